@@ -72,7 +72,7 @@ export interface CorruptionHost {
   readonly store: Store
   readonly flags: Pick<Flags, 'alarms'>
   readonly writes: PendingWrites
-  readonly peers: Pick<Peers, 'ask'>
+  readonly peers: Pick<Peers, 'request'>
   readonly deadlines: Deadlines
   readonly membership: Membership
   readonly role: Role
@@ -246,7 +246,7 @@ export class CorruptionCheck {
     const { run } = check
     const hash = { revision: run.revision, compactRevision: run.compactRevision }
     peer.inFlight = true
-    this.#host.peers.ask(peer.id, { hash }, PIPELINE_TIMEOUT_MS, (result) =>
+    this.#host.peers.request(peer.id, { hash }, PIPELINE_TIMEOUT_MS, (result) =>
       this.#turn(() => {
         peer.inFlight = false
         peer.nextPollTick = this.#host.ticks + HASH_POLL_TICKS

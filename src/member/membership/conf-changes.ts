@@ -56,13 +56,13 @@ export interface ChangesHost {
   readonly log: Pick<SqlLog, 'lastIndex'>
   readonly store: Pick<Store, 'appliedIndex' | 'recent' | 'remembers'>
   /** Tracks which members have been responsive recently. */
-  readonly liveness: Pick<Liveness, 'hasListened' | 'isAlive' | 'steadyTicks'>
+  readonly liveness: Pick<Liveness, 'isWarmedUp' | 'isAlive' | 'steadyTicks'>
   readonly catchUp: Pick<CatchUp, 'hasState'>
   readonly membership: Membership
   readonly conf: ConfState
   readonly leader: MemberId
   readonly role: Role
-  readonly term: Parameters<Forwards['make']>[2]
+  readonly term: Parameters<Forwards['buildProposal']>[2]
   readonly ticks: number
   /** The number of committed changes that have not yet taken effect on this member. */
   readonly changesHeld: number
@@ -147,7 +147,7 @@ export class ConfChanges {
       const entry = changeToEntry(first.id, first.change)
       if (role !== Role.Leader) {
         const data = encodeConfChange(entry)
-        peers.send(this.#forwards.makeChange(identity.id, leader, term, data, first.since))
+        peers.send(this.#forwards.buildConfChange(identity.id, leader, term, data, first.since))
       } else if (!this.#append(entry, first.since)) continue
       for (const attempt of list) {
         attempt.proposedAt = ticks
@@ -268,7 +268,7 @@ export class ConfChanges {
    */
   #checkQuorum(voters: readonly MemberId[], size: number): ChangeError | null | 'later' {
     if (voters.length === 1 || this.#countAlive(voters) >= quorum(size)) return null
-    return this.#host.liveness.hasListened ? Errors.unhealthy() : 'later'
+    return this.#host.liveness.isWarmedUp ? Errors.unhealthy() : 'later'
   }
 
   /**
@@ -278,7 +278,7 @@ export class ConfChanges {
    */
   #checkRemovable(id: MemberId, voters: readonly MemberId[]): ChangeError | null | 'later' {
     const { liveness, identity, catchUp } = this.#host
-    if (!liveness.hasListened && this.#countAlive(voters) < voters.length) return 'later'
+    if (!liveness.isWarmedUp && this.#countAlive(voters) < voters.length) return 'later'
     if (id !== identity.id && !liveness.isAlive(id)) return null
     const remaining = voters.filter((voter) => voter !== id)
     return this.#countAlive(remaining.filter((voter) => catchUp.hasState(voter))) <

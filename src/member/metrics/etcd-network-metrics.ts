@@ -16,7 +16,7 @@ export const flag = (value: boolean): number => (value ? 1 : 0)
 
 export function etcdPeerFamilies({ identity, membership, peers }: Replica): Family[] {
   const local = hex(identity.id)
-  const census = [...peers.census()]
+  const census = [...peers.stats()]
   const pair = (id: MemberId): Labels => ({ Local: local, Remote: hex(id) })
   return [
     gauge(

@@ -218,7 +218,7 @@ function callFamilies(replica: Replica): Family[] {
 }
 
 function peerFamilies({ peers }: Replica): Family[] {
-  const census = [...peers.census()]
+  const census = [...peers.stats()]
   return [
     counter(
       'quorate_peer_requests_total',

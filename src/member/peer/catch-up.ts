@@ -58,8 +58,8 @@ export class CatchUp {
   #wantsSnapshot: boolean
   #silentTicks = 0
   /** The members whose latest message reported that they have no state. */
-  readonly #stateless = new Set<MemberId>()
-  #giveUp = false
+  readonly #withoutState = new Set<MemberId>()
+  #shouldAbort = false
 
   constructor(host: CatchUpHost, ports: Ports, applier: Applier) {
     this.#host = host
@@ -68,7 +68,7 @@ export class CatchUp {
     this.#sender = new SnapshotSender(host.store, ports, host.peers, {
       turn: (fn) => host.turn(fn),
       meta: () => ({ meta: this.#meta(), membership: host.membership, ...this.#shared() }),
-      onBegin: (to) => this.counts.sends.onBegin(to),
+      onStart: (to) => this.counts.sends.onStart(to),
       onEnd: (to, ok) => {
         this.counts.sends.onEnd(to, ok)
         host.raft.reportSnapshot(to, ok)
@@ -76,7 +76,7 @@ export class CatchUp {
       },
     })
     this.#receiver = new SnapshotReceiver(host.store, {
-      onBegin: (from) => this.counts.receives.onBegin(from),
+      onStart: (from) => this.counts.receives.onStart(from),
       onReceived: (m, members, { flags, clusters }) => {
         this.counts.receives.onEnd(m.from, true)
         host.flags.restore(flags)
@@ -95,7 +95,7 @@ export class CatchUp {
   }
 
   /** Whether this member is receiving or waiting for a snapshot. */
-  get receives(): boolean {
+  get isReceiving(): boolean {
     return this.#host.store.restoring || this.#host.store.importing !== null
   }
 
@@ -104,16 +104,16 @@ export class CatchUp {
     return this.#wantsSnapshot
   }
 
-  get sends(): boolean {
+  get isSending(): boolean {
     return this.#sender.active > 0
   }
 
   wakeReason(): WakeReason | null {
-    return this.receives ? 'snapshotReceive' : null
+    return this.isReceiving ? 'snapshotReceive' : null
   }
 
   busyReason(): BusyReason | null {
-    if (this.sends) return 'snapshotSend'
+    if (this.isSending) return 'snapshotSend'
     return this.#host.store.hasTwoStates ? 'formerState' : null
   }
 
@@ -132,17 +132,17 @@ export class CatchUp {
       wantsSnapshot,
     }: { readonly noState?: boolean | null; readonly wantsSnapshot?: boolean | null },
   ): void {
-    if (noState) this.#stateless.add(from)
-    else this.#stateless.delete(from)
-    if (wantsSnapshot) this.#sendWanted(from)
+    if (noState) this.#withoutState.add(from)
+    else this.#withoutState.delete(from)
+    if (wantsSnapshot) this.#sendRequested(from)
   }
 
   /** Reports whether a peer has state that is recent enough not to need a snapshot. */
   hasState(id: MemberId): boolean {
-    return !this.#stateless.has(id) && !this.#sender.sendsTo(id)
+    return !this.#withoutState.has(id) && !this.#sender.sendsTo(id)
   }
 
-  #sendWanted(to: MemberId): void {
+  #sendRequested(to: MemberId): void {
     const { role, identity, term } = this.#host
     if (role !== Role.Leader) return
     this.#sender.start(
@@ -153,7 +153,7 @@ export class CatchUp {
   /** Aborts all transfers when this member stops being the leader. */
   stopSending(): void {
     this.#sender.stop()
-    this.counts.sends.gaveUp()
+    this.counts.sends.abortAll()
   }
 
   #meta(): SnapshotMeta {
@@ -215,17 +215,17 @@ export class CatchUp {
   }
 
   tick(): void {
-    if (!this.receives) return
+    if (!this.isReceiving) return
     const { store, peers, ticks } = this.#host
-    this.#silentTicks = this.#receiver.heard ? 0 : this.#silentTicks + 1
-    this.#receiver.heard = false
+    this.#silentTicks = this.#receiver.receivedStep ? 0 : this.#silentTicks + 1
+    this.#receiver.receivedStep = false
     if (store.restoring) {
       this.#wantsSnapshot = this.#silentTicks > ELECTION_TICKS
       // This member takes no part in elections, so it pings its peers to get the leader's
       // attention.
       if (this.#wantsSnapshot && ticks % ELECTION_TICKS === 0)
         for (const id of peers.ids()) peers.ping(id)
-    } else this.#giveUp = this.#silentTicks > SNAPSHOT_SILENCE_TICKS
+    } else this.#shouldAbort = this.#silentTicks > SNAPSHOT_SILENCE_TICKS
   }
 
   /**
@@ -234,13 +234,13 @@ export class CatchUp {
    */
   clearSlice(): boolean {
     const { store } = this.#host
-    if (this.#giveUp && store.importing !== null && store.abortImport(APPLY_SLICE_ROWS)) {
-      this.#giveUp = false
-      this.counts.receives.gaveUp()
+    if (this.#shouldAbort && store.importing !== null && store.abortImport(APPLY_SLICE_ROWS)) {
+      this.#shouldAbort = false
+      this.counts.receives.abortAll()
     }
     const clearing = store.importing?.clearing === true && !store.importing.aborting
     if (clearing) store.importSlice(APPLY_SLICE_ROWS)
     const removing = !store.removeSlice(APPLY_SLICE_ROWS)
-    return clearing || removing || (this.#giveUp && this.receives)
+    return clearing || removing || (this.#shouldAbort && this.isReceiving)
   }
 }

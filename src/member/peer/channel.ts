@@ -33,10 +33,10 @@ import { PeerCounts } from './peer-counts.ts'
 
 /** The close reason used by a member that is going to sleep. It does not indicate a failure. */
 export const ASLEEP = 'asleep'
-const SILENT = 'no response'
+const STREAM_TIMED_OUT = 'no response'
 const REPLACED = 'replaced by a newer stream'
-const NO_BATCH = 'malformed peer batch'
-const NO_RESPONSE = 'malformed peer response'
+const MALFORMED_BATCH = 'malformed peer batch'
+const MALFORMED_RESPONSE = 'malformed peer response'
 
 /** The parts of the member that a channel depends on. */
 export interface ChannelHost {
@@ -45,7 +45,7 @@ export interface ChannelHost {
   readonly memory: Memory
   readonly id: MemberId
   /** True if the member is asleep or stopped, and so needs no streams. */
-  readonly isResting: boolean
+  readonly isInactive: boolean
   /** All open streams, inbound and outbound. They keep the object in memory. */
   readonly streams: Set<PeerStream>
   /** Totals of the traffic sent to all peers. */
@@ -99,7 +99,7 @@ export class Channel {
    * The time of the first send since the peer's last message on the stream, or null if there has
    * been none.
    */
-  #unheardSince: number | null = null
+  #silentSince: number | null = null
 
   constructor(info: MemberInfo, host: ChannelHost) {
     this.info = info
@@ -164,7 +164,7 @@ export class Channel {
     // Never overtake the request in flight, because the leader drops proposals that arrive out of
     // order.
     if (this.#inFlight) return
-    const stream = this.#heardStream()
+    const stream = this.#liveStream()
     if (stream !== null) {
       if (stream.buffered >= STREAM_BUFFER_BYTES) return
       const body = this.#batch(this.#takeToSend())
@@ -175,7 +175,7 @@ export class Channel {
     }
     if (this.isUnknown) return
     if (!this.#isHanging) this.#open()
-    this.#request(this.#takeToSend())
+    this.#sendPipelined(this.#takeToSend())
   }
 
   /**
@@ -183,40 +183,44 @@ export class Channel {
    * connection to a machine that lost power accepts writes for about 15 minutes, and the machine
    * may be back long before that.
    */
-  #heardStream(): PeerStream | null {
+  #liveStream(): PeerStream | null {
     const stream = this.#stream
     if (stream === null) return null
     const now = this.#host.clock.now()
-    this.#unheardSince ??= now
-    if (this.#isWithin(STREAM_SILENCE_MS, this.#unheardSince)) return stream
+    this.#silentSince ??= now
+    if (this.#isWithin(STREAM_SILENCE_MS, this.#silentSince)) return stream
     this.#stream = null
     this.#brokenAt = now
     this.counts.disconnects++
-    stream.close(SILENT)
+    stream.close(STREAM_TIMED_OUT)
     return null
   }
 
   /** Wakes the peer by sending an empty batch over the pipeline. */
   ping(): void {
-    if (!this.isUnknown && !this.#inFlight && this.#outbox.length === 0) this.#request([])
+    if (!this.isUnknown && !this.#inFlight && this.#outbox.length === 0) this.#sendPipelined([])
   }
 
   /**
    * Sends a non-Raft request. `done` receives the response, or a string that describes the failure.
    */
-  ask(ask: PeerBatch, timeoutMs: number, done: (response: PeerResponse | string) => void): void {
+  request(
+    fields: PeerBatch,
+    timeoutMs: number,
+    done: (response: PeerResponse | string) => void,
+  ): void {
     const host = this.#host
     const { id } = this.info
     host.sent.requests++
     const body = PeerBatch.encode({
       ...host.envelope(id),
-      ...ask,
+      ...fields,
       lease: host.leaseMessage(id) ?? null,
     }).finish()
     const onResult = this.#countRequest(body)
     host.transport.request(this.info, body, timeoutMs, (result) => {
       onResult(result)
-      done(result.ok ? (peerResponse(result.body) ?? NO_RESPONSE) : result.reason)
+      done(result.ok ? (peerResponse(result.body) ?? MALFORMED_RESPONSE) : result.reason)
     })
   }
 
@@ -233,7 +237,7 @@ export class Channel {
     return PeerBatch.encode({ ...batch, lease: host.leaseMessage(id) ?? null }).finish()
   }
 
-  #request(messages: readonly Message[]): void {
+  #sendPipelined(messages: readonly Message[]): void {
     const host = this.#host
     this.#inFlight = true
     host.sent.requests++
@@ -272,7 +276,7 @@ export class Channel {
     host.transport.stream(this.info, {
       open: (stream) => {
         this.#isOpening = false
-        if (host.isResting) stream.close(ASLEEP)
+        if (host.isInactive) stream.close(ASLEEP)
         else {
           host.streams.add(stream)
           if (this.#stream === null) this.#use(stream)
@@ -280,9 +284,9 @@ export class Channel {
         }
       },
       message: (stream, body) => {
-        this.#onHeard(stream, body)
+        this.#onStreamMessage(stream, body)
         const batch = peerBatch(body)
-        if (batch === null) stream.close(NO_BATCH)
+        if (batch === null) stream.close(MALFORMED_BATCH)
         else host.onBatch(batch)
       },
       close: (stream, reason) => {
@@ -304,7 +308,7 @@ export class Channel {
   #use(stream: PeerStream): void {
     this.#stream = stream
     this.#streamSince = this.#host.clock.now()
-    this.#unheardSince = null
+    this.#silentSince = null
   }
 
   /**
@@ -320,9 +324,9 @@ export class Channel {
     old?.close(REPLACED)
   }
 
-  #onHeard(stream: PeerStream, body: Uint8Array): void {
+  #onStreamMessage(stream: PeerStream, body: Uint8Array): void {
     this.counts.onReceived(body.length)
-    if (stream === this.#stream) this.#unheardSince = null
+    if (stream === this.#stream) this.#silentSince = null
   }
 
   #onClose(stream: PeerStream, reason: string): void {
@@ -362,14 +366,14 @@ export class Channel {
       message: (stream, body) => {
         const batch = peerBatch(body)
         if (batch === null) {
-          stream.close(NO_BATCH)
+          stream.close(MALFORMED_BATCH)
           return
         }
         if (channel === undefined) {
           channel = channelOf(batch)
           if (channel !== undefined) channel.#onAccepted(stream)
         }
-        if (channel !== undefined) channel.#onHeard(stream, body)
+        if (channel !== undefined) channel.#onStreamMessage(stream, body)
         host.onBatch(batch)
       },
       close: (stream, reason) => {

@@ -33,19 +33,25 @@ export class Forwards {
     this.#boot = boot
   }
 
-  make(from: MemberId, to: MemberId, at: Term, data: readonly Uint8Array[]): Message {
-    return this.#make(from, to, at, EntryType.Normal, data)
+  buildProposal(from: MemberId, to: MemberId, at: Term, data: readonly Uint8Array[]): Message {
+    return this.#build(from, to, at, EntryType.Normal, data)
   }
 
   /**
    * Builds the message for a membership change, which is never batched. Its `index` carries
    * `PendingChange.since`.
    */
-  makeChange(from: MemberId, to: MemberId, at: Term, data: Uint8Array, since: LogIndex): Message {
-    return { ...this.#make(from, to, at, EntryType.ConfChange, [data]), index: since }
+  buildConfChange(
+    from: MemberId,
+    to: MemberId,
+    at: Term,
+    data: Uint8Array,
+    since: LogIndex,
+  ): Message {
+    return { ...this.#build(from, to, at, EntryType.ConfChange, [data]), index: since }
   }
 
-  #make(
+  #build(
     from: MemberId,
     to: MemberId,
     at: Term,
@@ -82,7 +88,7 @@ export class Forwards {
   }
 
   /** Reports whether clients may be waiting on the member `id`. */
-  inHurry(id: MemberId, tick: number): boolean {
+  hasWaitingClients(id: MemberId, tick: number): boolean {
     return tick - (this.#requestedAt.get(id) ?? -ELECTION_TICKS) < ELECTION_TICKS
   }
 }

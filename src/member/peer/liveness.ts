@@ -7,46 +7,46 @@ export const ALIVE_TICKS = 2 * ELECTION_TICKS
 /** Tracks the last contact with each member, in ticks of this incarnation. */
 export class Liveness {
   readonly #host: { readonly ticks: number }
-  readonly #heardAt = new Map<MemberId, number>()
+  readonly #lastContact = new Map<MemberId, number>()
   /** The start of each member's current period of uninterrupted contact. */
   readonly #steadySince = new Map<MemberId, number>()
-  #listeningSince = 0
+  #observingSince = 0
   /**
    * The start of this member's longest uninterrupted contact with any peer, as of the last reset.
    */
-  #inTouchSince = 0
+  #connectedSince = 0
 
   constructor(host: { readonly ticks: number }) {
     this.#host = host
   }
 
-  onHeard(id: MemberId): void {
-    if (!this.isHeardLately(id)) this.#steadySince.set(id, this.#host.ticks)
-    this.#heardAt.set(id, this.#host.ticks)
+  onContact(id: MemberId): void {
+    if (!this.hasRecentContact(id)) this.#steadySince.set(id, this.#host.ticks)
+    this.#lastContact.set(id, this.#host.ticks)
   }
 
   /**
    * Starts a new observation period after a wake or a leader change. Each peer must make contact
    * again to count as alive.
    */
-  listenAnew(): void {
+  restartObservation(): void {
     const { ticks } = this.#host
-    this.#listeningSince = ticks
-    this.#inTouchSince = ticks
+    this.#observingSince = ticks
+    this.#connectedSince = ticks
     for (const [id, since] of this.#steadySince) {
       // Allow for an election since the last contact with the previous leader.
-      const isRecent = ticks - (this.#heardAt.get(id) ?? 0) < 2 * ALIVE_TICKS
-      if (isRecent) this.#inTouchSince = Math.min(this.#inTouchSince, since)
+      const isRecent = ticks - (this.#lastContact.get(id) ?? 0) < 2 * ALIVE_TICKS
+      if (isRecent) this.#connectedSince = Math.min(this.#connectedSince, since)
     }
   }
 
   /** Whether the observation period is long enough for every live member to have made contact. */
-  get hasListened(): boolean {
-    return this.#host.ticks - this.#listeningSince > ALIVE_TICKS
+  get isWarmedUp(): boolean {
+    return this.#host.ticks - this.#observingSince > ALIVE_TICKS
   }
 
-  isHeardLately(id: MemberId): boolean {
-    const at = this.#heardAt.get(id)
+  hasRecentContact(id: MemberId): boolean {
+    const at = this.#lastContact.get(id)
     return at !== undefined && this.#host.ticks - at < ALIVE_TICKS
   }
 
@@ -56,16 +56,16 @@ export class Liveness {
    * which that leader was connected.
    */
   steadyTicks(id: MemberId): number {
-    if (!this.isHeardLately(id)) return 0
+    if (!this.hasRecentContact(id)) return 0
     const since = this.#steadySince.get(id) ?? 0
-    const isPrompt = since <= this.#listeningSince + ALIVE_TICKS
-    return this.#host.ticks - (isPrompt ? Math.min(since, this.#inTouchSince) : since)
+    const isPrompt = since <= this.#observingSince + ALIVE_TICKS
+    return this.#host.ticks - (isPrompt ? Math.min(since, this.#connectedSince) : since)
   }
 
   /**
    * Reports whether the member has made contact recently and within the current observation period.
    */
   isAlive(id: MemberId): boolean {
-    return this.isHeardLately(id) && (this.#heardAt.get(id) ?? 0) >= this.#listeningSince
+    return this.hasRecentContact(id) && (this.#lastContact.get(id) ?? 0) >= this.#observingSince
   }
 }

@@ -33,7 +33,7 @@ export interface PeersOwner {
   /** Returns the pending lease message, if any. */
   leaseMessage(to: MemberId): PeerBatch['lease']
   /** Reports whether clients may be waiting on this peer for a commit. */
-  inHurry(id: MemberId): boolean
+  hasWaitingClients(id: MemberId): boolean
   /** Runs a turn so that queued messages are sent. */
   wake(): void
   /** Called when a message to the peer was lost or may have been. */
@@ -41,7 +41,7 @@ export interface PeersOwner {
 }
 
 /** The state of one peer, for metrics. */
-export interface PeerCensus {
+export interface PeerStats {
   readonly info: MemberInfo
   readonly counts: PeerCounts
   readonly streaming: boolean
@@ -88,7 +88,7 @@ export class Peers implements Part {
       id: owner.id,
       streams: this.#streams,
       sent: this.sent,
-      get isResting() {
+      get isInactive() {
         return owner.asleep || self.#isStopped
       },
       envelope: (to) => this.envelope(to),
@@ -126,7 +126,7 @@ export class Peers implements Part {
   }
 
   /** Yields the traffic counters of each peer, for metrics. */
-  *census(): Iterable<PeerCensus> {
+  *stats(): Iterable<PeerStats> {
     for (const channel of this.#channels.values()) {
       const { info, counts, isStreaming, waitingBytes } = channel
       if (!channel.isUnknown) yield { info, counts, streaming: isStreaming, waiting: waitingBytes }
@@ -170,7 +170,11 @@ export class Peers implements Part {
     if (channel === undefined || !channel.add(m)) return
     // If no client is waiting, briefly delay a commit index update so that it can go out with the
     // next append. Under load this saves each follower one turn and one disk commit per batch.
-    if (m.type === MessageType.App && m.entries.length === 0 && !this.#owner.inHurry(m.to))
+    if (
+      m.type === MessageType.App &&
+      m.entries.length === 0 &&
+      !this.#owner.hasWaitingClients(m.to)
+    )
       this.#flushLater()
     else this.#dirty.add(channel)
   }
@@ -234,15 +238,15 @@ export class Peers implements Part {
    * Sends a non-Raft request to a peer. `done` receives the response, or a string that describes
    * the failure.
    */
-  ask(
+  request(
     id: MemberId,
-    ask: PeerBatch,
+    fields: PeerBatch,
     timeoutMs: number,
     done: (response: PeerResponse | string) => void,
   ): void {
     const channel = this.#known(id)
     if (channel === undefined) done('not a member')
-    else channel.ask(ask, timeoutMs, done)
+    else channel.request(fields, timeoutMs, done)
   }
 
   /** Returns the fields that every batch carries. */

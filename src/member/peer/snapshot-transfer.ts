@@ -31,7 +31,7 @@ import { messageFromWire, messageToWire, PeerBatch, peerResponse } from '../stor
 import type { Peers } from './peers.ts'
 
 /** How long a receiver can be unreachable and still resume its transfer, in milliseconds. */
-const SENT_HOLD_MS = 10 * PIN_MS
+const EXPORT_PIN_MS = 10 * PIN_MS
 
 type Step = quorate.member.ISnapshotStep
 type Progress = quorate.member.ISnapshotProgress
@@ -48,7 +48,7 @@ export interface SenderOwner {
   turn(fn: () => void): void
   /** Returns the current metadata for the snapshot's final message. */
   meta(): { meta: SnapshotMeta; membership: Membership } & SharedState
-  onBegin(to: MemberId): void
+  onStart(to: MemberId): void
   onEnd(to: MemberId, ok: boolean): void
 }
 
@@ -109,8 +109,8 @@ export class SnapshotSender {
       failures: 0,
     }
     this.#transfers.set(m.to, transfer)
-    this.#owner.onBegin(m.to)
-    this.#ask(transfer, {})
+    this.#owner.onStart(m.to)
+    this.#send(transfer, {})
   }
 
   /** Aborts all transfers after losing leadership. The next leader sends whatever is missing. */
@@ -119,7 +119,7 @@ export class SnapshotSender {
     this.#transfers.clear()
   }
 
-  #ask(transfer: Transfer, step: Step): void {
+  #send(transfer: Transfer, step: Step): void {
     const address = this.#peers.address(transfer.to)
     if (address === undefined) {
       this.#end(transfer, false)
@@ -142,7 +142,7 @@ export class SnapshotSender {
           transfer.failures++
           if (response !== null || transfer.failures > SNAPSHOT_MAX_RETRIES)
             this.#end(transfer, false)
-          else this.#later(transfer)
+          else this.#sendLater(transfer)
           return
         }
         transfer.failures = 0
@@ -152,11 +152,11 @@ export class SnapshotSender {
   }
 
   /** Sends a chunk after a pause. Without a chunk, it polls the receiver's progress. */
-  #later(transfer: Transfer, pauseMs = SNAPSHOT_RETRY_MS, chunk: Step = {}): void {
+  #sendLater(transfer: Transfer, pauseMs = SNAPSHOT_RETRY_MS, chunk: Step = {}): void {
     this.#clock.setTimer(pauseMs, () =>
       this.#owner.turn(() => {
         if (this.#transfers.get(transfer.to) === transfer)
-          this.#ask(transfer, { ...this.#envelope(transfer), ...chunk })
+          this.#send(transfer, { ...this.#envelope(transfer), ...chunk })
       }),
     )
   }
@@ -184,18 +184,18 @@ export class SnapshotSender {
             revision: revision(toNumber(progress.revision)),
             index: logIndex(toNumber(progress.index)),
           }
-      transfer.state = this.#store.beginExport(from, this.#clock.now() + SENT_HOLD_MS)
+      transfer.state = this.#store.beginExport(from, this.#clock.now() + EXPORT_PIN_MS)
       transfer.message = { ...transfer.raft, snapshot: meta }
       transfer.membership = membership
       transfer.shared = { flags, clusters }
-      this.#ask(transfer, this.#envelope(transfer))
+      this.#send(transfer, this.#envelope(transfer))
       return
     }
     // Keep the export pinned for as long as the receiver keeps requesting chunks, regardless of
     // size or speed.
-    transfer.state.renew(this.#clock.now() + SENT_HOLD_MS)
+    transfer.state.renew(this.#clock.now() + EXPORT_PIN_MS)
     if (progress.clearing) {
-      this.#later(transfer)
+      this.#sendLater(transfer)
       return
     }
     const cursor = progress.cursor ?? new Uint8Array(0)
@@ -203,7 +203,7 @@ export class SnapshotSender {
       const { data } = transfer.state.chunk(cursor, APPLY_SLICE_ROWS, SNAPSHOT_CHUNK_BYTES)
       // Yield between chunks. If members share a thread, these two would otherwise monopolize it
       // until the transfer ends.
-      this.#later(transfer, 0, { cursor, data })
+      this.#sendLater(transfer, 0, { cursor, data })
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
       this.#end(transfer, false)
@@ -219,7 +219,7 @@ export class SnapshotSender {
 
 export interface ReceiverOwner {
   /** Called when a new import starts. */
-  onBegin(from: MemberId): void
+  onStart(from: MemberId): void
   /**
    * Called when the store holds the complete snapshot. The log and Raft must be updated to match.
    */
@@ -235,7 +235,7 @@ export class SnapshotReceiver {
    * True if a step has arrived since the last tick. A stalled transfer is aborted or requested
    * again.
    */
-  heard = false
+  receivedStep = false
 
   constructor(store: Store, owner: ReceiverOwner) {
     this.#store = store
@@ -244,7 +244,7 @@ export class SnapshotReceiver {
 
   /** Handles one step of a transfer in the caller's turn. */
   step(step: Step): Progress {
-    this.heard = true
+    this.receivedStep = true
     const store = this.#store
     const id = step.transfer ?? new Uint8Array(0)
     const name = hexOf(id)
@@ -265,13 +265,13 @@ export class SnapshotReceiver {
       ) {
         // The state has changed since the offer, through the log or another transfer, so the delta
         // no longer applies.
-        throw new RefusedError("the snapshot delta does not match this member's state")
+        throw new SnapshotRejectedError("the snapshot delta does not match this member's state")
       }
       store.beginImport(id, header)
-      this.#owner.onBegin(messageFromWire(step.message).from)
+      this.#owner.onStart(messageFromWire(step.message).from)
     }
     const importing = store.importing
-    if (importing === null) throw new RefusedError('no snapshot transfer is in progress')
+    if (importing === null) throw new SnapshotRejectedError('no snapshot transfer is in progress')
     if (importing.clearing && !store.importSlice(APPLY_SLICE_ROWS)) return { clearing: true }
     const data = step.data
     if (
@@ -297,4 +297,4 @@ export class SnapshotReceiver {
 }
 
 /** Thrown for a step that does not match the receiver's state. The sender starts over. */
-export class RefusedError extends Error {}
+export class SnapshotRejectedError extends Error {}

@@ -14,29 +14,29 @@ export interface TransferCount {
 }
 
 /** Tracks transfers in one direction. At most one is in progress per peer. */
-class OneWay {
-  readonly #what: string
+class DirectionCounts {
+  readonly #direction: string
   readonly #ports: { readonly clock: Clock; readonly host: Host }
   readonly #nameOf: (id: MemberId) => string
   readonly #since = new Map<MemberId, number>()
   readonly peers = new Map<MemberId, TransferCount>()
 
   constructor(
-    what: string,
+    direction: string,
     ports: { readonly clock: Clock; readonly host: Host },
     nameOf: (id: MemberId) => string,
   ) {
-    this.#what = what
+    this.#direction = direction
     this.#ports = ports
     this.#nameOf = nameOf
   }
 
-  onBegin(id: MemberId): void {
+  onStart(id: MemberId): void {
     // A new transfer replaces an unfinished one.
     if (this.#since.has(id)) this.onEnd(id, false)
     this.#since.set(id, this.#ports.clock.now())
     this.#countOf(id).inFlight = 1
-    this.#ports.host.log('info', `snapshot ${this.#what}`, { peer: this.#nameOf(id) })
+    this.#ports.host.log('info', `snapshot ${this.#direction}`, { peer: this.#nameOf(id) })
   }
 
   onEnd(id: MemberId, ok: boolean): void {
@@ -49,14 +49,18 @@ class OneWay {
       count.successes++
       count.seconds.observe(ms / 1000)
     } else count.failures++
-    this.#ports.host.log(ok ? 'info' : 'warn', `snapshot ${this.#what} ${ok ? 'done' : 'failed'}`, {
-      peer: this.#nameOf(id),
-      ms,
-    })
+    this.#ports.host.log(
+      ok ? 'info' : 'warn',
+      `snapshot ${this.#direction} ${ok ? 'done' : 'failed'}`,
+      {
+        peer: this.#nameOf(id),
+        ms,
+      },
+    )
   }
 
   /** Counts all transfers in progress as failed. */
-  gaveUp(): void {
+  abortAll(): void {
     for (const id of [...this.#since.keys()]) this.onEnd(id, false)
   }
 
@@ -72,14 +76,14 @@ class OneWay {
 
 /** The counters for both directions. */
 export class TransferCounts {
-  readonly sends: OneWay
-  readonly receives: OneWay
+  readonly sends: DirectionCounts
+  readonly receives: DirectionCounts
 
   constructor(
     ports: { readonly clock: Clock; readonly host: Host },
     nameOf: (id: MemberId) => string,
   ) {
-    this.sends = new OneWay('send', ports, nameOf)
-    this.receives = new OneWay('receive', ports, nameOf)
+    this.sends = new DirectionCounts('send', ports, nameOf)
+    this.receives = new DirectionCounts('receive', ports, nameOf)
   }
 }

@@ -127,7 +127,7 @@ export class Proposer {
     while (writes.unproposed) {
       const data = this.#collect(FORWARD_BYTES)
       if (data.length === 0) return
-      peers.send(this.#forwards.make(identity.id, addressee, term, data))
+      peers.send(this.#forwards.buildProposal(identity.id, addressee, term, data))
     }
   }
 

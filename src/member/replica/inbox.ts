@@ -10,7 +10,7 @@ import { EntryType, type Message, MessageType, Role } from '../../raft/index.ts'
 import { clusterId, logIndex, type MemberId, memberId, term } from '../../types.ts'
 import type { ClusterFormat } from '../background/cluster-format.ts'
 import type { Forwards } from '../peer/forwards.ts'
-import { RefusedError } from '../peer/snapshot-transfer.ts'
+import { SnapshotRejectedError } from '../peer/snapshot-transfer.ts'
 import {
   messageFromWire,
   messageToWire,
@@ -135,7 +135,7 @@ export class Inbox {
           return 'of a newer format'
         snapshot = this.#host.catchUp.step(batch.snapshot)
       } catch (e) {
-        if (!(e instanceof RefusedError || e instanceof SnapshotFormatError)) throw e
+        if (!(e instanceof SnapshotRejectedError || e instanceof SnapshotFormatError)) throw e
         return e.message
       }
     }
@@ -204,7 +204,7 @@ export class Inbox {
 
   /** From now on this peer counts as known: if it is ever blank, it has lost its data. */
   #onHeard(from: MemberId): void {
-    this.#host.liveness.onHeard(from)
+    this.#host.liveness.onContact(from)
     this.#host.roster.onHeard(from)
   }
 

@@ -412,7 +412,7 @@ export class Replica implements ReplicaHost {
   // ---- time ----
 
   #expireWrites(now: number): void {
-    this.writes.expire(now, this.#ticks, this.applier.isRunning && !this.catchUp.receives)
+    this.writes.expire(now, this.#ticks, this.applier.isRunning && !this.catchUp.isReceiving)
   }
 
   /**

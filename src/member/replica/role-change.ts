@@ -17,7 +17,7 @@ export function onRoleChange(
     sleeper.onLeaderHeard()
   }
   sleeper.resetIdle()
-  replica.liveness.listenAnew()
+  replica.liveness.restartObservation()
   changes.proposeAgain()
   reads.startAgain()
   leases.followLeader()

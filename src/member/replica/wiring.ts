@@ -89,7 +89,7 @@ export function openPeers(replica: ReplicaHost & { readonly inbox: Inbox }, port
     onResponse: (from, response) => replica.turn(() => replica.inbox.onResponse(from, response)),
     onBatch: (batch) => replica.turn(() => replica.inbox.onBatch(batch)),
     leaseMessage: (to) => replica.leases.messageFor(to),
-    inHurry: (id) => replica.forwards.inHurry(id, replica.ticks),
+    hasWaitingClients: (id) => replica.forwards.hasWaitingClients(id, replica.ticks),
     formats: () => replica.format.fields,
     wake: () => replica.turn(() => {}),
     onUnreachable: (id) =>

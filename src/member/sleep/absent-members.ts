@@ -31,14 +31,14 @@ export class AbsentMembers {
   readonly #ports: Pick<Ports, 'sql' | 'clock'>
   #state: AbsenceState
   /** The tick at which the current probe started, or null if there is none. */
-  #lookingSince: number | null = null
+  #probingSince: number | null = null
 
   constructor(host: AbsentMembersHost, ports: Pick<Ports, 'sql' | 'clock'>) {
     this.#host = host
     this.#ports = ports
     this.#state = loadAbsence(ports.sql)
     host.deadlines.register('absence', () => {
-      this.#lookingSince = host.ticks
+      this.#probingSince = host.ticks
     })
     if (this.#state.due > 0) host.deadlines.set('absence', this.#state.due)
   }
@@ -48,12 +48,12 @@ export class AbsentMembers {
    * member.
    */
   wakeReason(): WakeReason | null {
-    return this.#lookingSince === null ? null : 'absentMember'
+    return this.#probingSince === null ? null : 'absentMember'
   }
 
   tick(): void {
-    const since = this.#lookingSince
-    if (since !== null && this.#host.ticks - since > ALIVE_TICKS) this.#lookingSince = null
+    const since = this.#probingSince
+    if (since !== null && this.#host.ticks - since > ALIVE_TICKS) this.#probingSince = null
   }
 
   /**
@@ -70,13 +70,13 @@ export class AbsentMembers {
     }
     // A due time further away than its own interval means that the clock was set back.
     if (deadlines.get('absence') !== null && due <= now + wait) return
-    const isAlone = leader === NO_MEMBER
-    if (isAlone && wait >= MAX_PROBE_INTERVAL_MS) {
+    const isLeaderless = leader === NO_MEMBER
+    if (isLeaderless && wait >= MAX_PROBE_INTERVAL_MS) {
       // A member without a quorum eventually stops probing.
       if (due > 0) this.#set({ due: 0, wait })
       return
     }
-    const isFirst = wait === 0 || (due === 0 && !isAlone)
+    const isFirst = wait === 0 || (due === 0 && !isLeaderless)
     const next = isFirst ? FIRST_PROBE_MS : Math.min(2 * wait, MAX_PROBE_INTERVAL_MS)
     this.#set({ due: now + next, wait: next })
   }

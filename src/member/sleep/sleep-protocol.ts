@@ -45,23 +45,23 @@ export interface SleepOwner {
   /** Reports whether these members and this one form a quorum of every voter set. */
   isQuorum(asleep: ReadonlySet<MemberId>): boolean
   /** Ticks since the last contact with the leader. 0 on the leader. */
-  readonly silence: number
+  readonly ticksSinceLeader: number
   turn(fn: () => void): void
   tick(): void
   /** Sends a sleep request. `done` is called once, in a turn. */
-  ask(
+  requestSleep(
     peer: MemberId,
     logEnd: LogEnd,
     timeoutMs: number,
     done: (response: 'asleep' | 'awake' | 'gone') => void,
   ): void
   /** Called just before sleeping, to close streams and persist in-memory state. */
-  beforeSleep(why: SleepReason): void
+  beforeSleep(reason: SleepReason): void
   /**
    * Called first on waking. `reason` is null if the member was only silent. `peer` is the name of
    * the member that caused the wake, if any.
    */
-  onWake(why: WakeReason | null, peer: string | null): void
+  onWake(reason: WakeReason | null, peer: string | null): void
 }
 
 /** The sleep state machine. Its ticker runs if and only if the member is not asleep. */
@@ -73,9 +73,9 @@ export class Sleep {
   #state: 'awake' | 'silent' | 'asleep' = 'asleep'
   #ticker: Timer | null = null
   /** The number of consecutive idle ticks. */
-  #quiet = 0
+  #idleTicks = 0
   #silentTicks = 0
-  #unanswered = new Set<MemberId>()
+  #pending = new Set<MemberId>()
   #asleep = new Set<MemberId>()
   /**
    * The number of failed attempts since the last sleep. Each one delays the next attempt further.
@@ -105,29 +105,29 @@ export class Sleep {
 
   /** Restarts the idle period after non-routine activity. */
   resetIdle(): void {
-    this.#quiet = 0
+    this.#idleTicks = 0
   }
 
   /** Wakes the member. Must be called in a turn. */
-  wake(why: WakeReason, peer: string | null = null): void {
-    this.#wake(why, peer)
+  wake(reason: WakeReason, peer: string | null = null): void {
+    this.#wake(reason, peer)
   }
 
-  #wake(why: WakeReason | null, peer: string | null): void {
+  #wake(reason: WakeReason | null, peer: string | null): void {
     if (this.#state === 'awake') return
     const slept = this.#state === 'asleep'
     this.#state = 'awake'
-    this.#quiet = 0
+    this.#idleTicks = 0
     if (this.#ticker === null) this.#tickLater()
     if (slept) this.#failedAttempts = 0
-    this.#owner.onWake(slept ? why : null, peer)
+    this.#owner.onWake(slept ? reason : null, peer)
   }
 
   /** Wakes the member if there is work for it. Runs at the end of every turn. */
   wakeIfNeeded(): void {
     if (this.#state === 'awake') return
-    const why = this.#owner.wakeReason()
-    if (why !== null) this.wake(why)
+    const reason = this.#owner.wakeReason()
+    if (reason !== null) this.wake(reason)
   }
 
   /** Stops the ticker in any state, even during a tick. Used when the incarnation ends. */
@@ -163,14 +163,15 @@ export class Sleep {
     if (this.#state === 'silent') {
       // The leader's silence always ends before the followers' election timeout.
       this.#silentTicks++
-      if (this.#silentTicks === SLEEP_QUIET_TICKS) this.#ask()
-      else if (this.#silentTicks > SLEEP_OFFER_TICKS) this.#giveUp()
+      if (this.#silentTicks === SLEEP_QUIET_TICKS) this.#requestSleep()
+      else if (this.#silentTicks > SLEEP_OFFER_TICKS) this.#abortAttempt()
       return
     }
     if (this.#state !== 'awake') return
-    this.#quiet = this.#owner.isBusy() ? 0 : this.#quiet + 1
+    this.#idleTicks = this.#owner.isBusy() ? 0 : this.#idleTicks + 1
     if (
-      this.#quiet >= this.#afterTicks * Math.min(2 ** this.#failedAttempts, SLEEP_BACKOFF_MAX) &&
+      this.#idleTicks >=
+        this.#afterTicks * Math.min(2 ** this.#failedAttempts, SLEEP_BACKOFF_MAX) &&
       this.#owner.prepareSleep() !== null
     ) {
       // Wait for the messages in flight to arrive. They would otherwise wake members that had just
@@ -181,48 +182,48 @@ export class Sleep {
       return
     }
     this.#owner.tick()
-    const { silence } = this.#owner
-    if (silence > LEADERLESS_SLEEP_TICKS && this.#quiet > LEADERLESS_SLEEP_TICKS) {
+    const { ticksSinceLeader } = this.#owner
+    if (ticksSinceLeader > LEADERLESS_SLEEP_TICKS && this.#idleTicks > LEADERLESS_SLEEP_TICKS) {
       this.#sleep('leaderless')
     }
   }
 
-  #ask(): void {
+  #requestSleep(): void {
     const logEnd = this.#owner.prepareSleep()
     if (logEnd === null) {
-      this.#giveUp()
+      this.#abortAttempt()
       return
     }
     const attempt = this.#attempt
     this.#asleep = new Set()
-    this.#unanswered = new Set(this.#owner.alivePeers())
-    for (const peer of [...this.#unanswered]) {
-      this.#owner.ask(peer, logEnd, SLEEP_TIMEOUT_MS, (response) => {
+    this.#pending = new Set(this.#owner.alivePeers())
+    for (const peer of [...this.#pending]) {
+      this.#owner.requestSleep(peer, logEnd, SLEEP_TIMEOUT_MS, (response) => {
         if (this.#state !== 'silent' || this.#attempt !== attempt) return
-        this.#unanswered.delete(peer)
+        this.#pending.delete(peer)
         if (response === 'asleep') this.#asleep.add(peer)
-        if (response === 'awake') this.#giveUp()
-        else this.#allAsleep()
+        if (response === 'awake') this.#abortAttempt()
+        else this.#sleepIfAllAgreed()
       })
     }
-    this.#allAsleep()
+    this.#sleepIfAllAgreed()
   }
 
-  #allAsleep(): void {
-    if (this.#state !== 'silent' || this.#unanswered.size > 0) return
+  #sleepIfAllAgreed(): void {
+    if (this.#state !== 'silent' || this.#pending.size > 0) return
     if (this.#owner.isQuorum(this.#asleep) && !this.#owner.isBusy()) this.#sleep('idle')
-    else this.#giveUp()
+    else this.#abortAttempt()
   }
 
   /** Abandons this attempt and resumes heartbeats before any follower times out. */
-  #giveUp(): void {
+  #abortAttempt(): void {
     this.#failedAttempts++
     this.#wake(null, null)
   }
 
-  #sleep(why: SleepReason): void {
+  #sleep(reason: SleepReason): void {
     invariant(this.#state !== 'asleep', 'the member must not already be asleep')
     this.stop()
-    this.#owner.beforeSleep(why)
+    this.#owner.beforeSleep(reason)
   }
 }

@@ -99,12 +99,12 @@ export class Sleeper {
         prepareSleep: () => this.#prepareSleep(),
         alivePeers: () => this.#alivePeers(),
         isQuorum: (asleep) => this.#isQuorum(asleep),
-        get silence() {
+        get ticksSinceLeader() {
           return self.#silence
         },
         turn: (fn) => host.turn(fn),
         tick: () => host.tick(),
-        ask: (peer, logEnd, timeoutMs, done) => this.#ask(peer, logEnd, timeoutMs, done),
+        requestSleep: (peer, logEnd, timeoutMs, done) => this.#ask(peer, logEnd, timeoutMs, done),
         beforeSleep: (why) => this.#beforeSleep(why),
         onWake: (why, peer) => this.#onWake(why, peer),
       },
@@ -261,7 +261,7 @@ export class Sleeper {
     const distance = (id: MemberId): number => peers.countsOf(id)?.shortestRoundTripMs ?? 0
     return peers
       .ids()
-      .filter((id) => liveness.isHeardLately(id))
+      .filter((id) => liveness.hasRecentContact(id))
       .sort((a, b) => distance(b) - distance(a))
   }
 
@@ -283,7 +283,7 @@ export class Sleeper {
     const index = log.lastIndex()
     if (leadTransferee !== NO_MEMBER || !this.#appliedAll(index)) return null
     for (const [id, { match }] of progress)
-      if (liveness.isHeardLately(id) && match !== index) return null
+      if (liveness.hasRecentContact(id) && match !== index) return null
     return leases.beforeSleep() ? { term, index } : null
   }
 
@@ -301,7 +301,7 @@ export class Sleeper {
     timeoutMs: number,
     done: (response: 'asleep' | 'awake' | 'gone') => void,
   ): void {
-    this.#host.peers.ask(peer, { sleep: logEnd }, timeoutMs, (response) =>
+    this.#host.peers.request(peer, { sleep: logEnd }, timeoutMs, (response) =>
       this.#host.turn(() => {
         // A member that does not answer may be awake all the same.
         if (typeof response === 'string') done(response === TIMED_OUT ? 'awake' : 'gone')
@@ -335,7 +335,7 @@ export class Sleeper {
     leases.onWake()
     this.meter.onWake(why, peer)
     this.#leaderTick = ticks
-    liveness.listenAnew()
+    liveness.restartObservation()
     this.#unheard = role !== Role.Leader
     this.#isWaking = true
     this.#mustLetGo = false

@@ -53,7 +53,7 @@ function removal(
       },
     },
     liveness: {
-      hasListened: true,
+      isWarmedUp: true,
       isAlive: (peer: bigint) => alive.includes(peer),
       steadyTicks: () => STEADY_TICKS,
     },
