@@ -1,6 +1,6 @@
 /**
- * What a member does to fall asleep and to wake up; member/sleep/sleep-protocol.ts decides when.
- * Here is what keeps the member awake, and which leader it asks when it wakes.
+ * The steps a member takes to sleep and wake. member/sleep/sleep-protocol.ts decides when. This
+ * module determines what keeps the member awake and which leader it contacts on waking.
  */
 
 import { FIRST_ENTRY_TICKS, SLEEP_BYTES, SLEEP_ENTRIES } from '../../limits.ts'
@@ -22,19 +22,19 @@ import type { AbsentMembers } from './absent-members.ts'
 import { AwakeMeter } from './awake-meter.ts'
 import { type LogEnd, Sleep } from './sleep-protocol.ts'
 
-/** Answers to messages sent before the silence. */
+/** Responses to messages that were sent before the leader went silent. */
 const ACKNOWLEDGEMENTS: ReadonlySet<MessageType> = new Set([
   MessageType.HeartbeatResp,
   MessageType.AppResp,
 ])
-/** Messages that a quiet cluster sends all the time. */
+/** Messages that an idle cluster exchanges continuously. */
 const ROUTINE: ReadonlySet<MessageType> = new Set([
   MessageType.Heartbeat,
   MessageType.App,
   ...ACKNOWLEDGEMENTS,
 ])
 
-/** What sleep needs of the member it is part of. */
+/** The parts of the member that sleeping depends on. */
 export interface SleeperHost {
   readonly identity: { readonly id: MemberId }
   readonly store: Store
@@ -48,7 +48,7 @@ export interface SleeperHost {
   readonly physical: PhysicalCompaction
   readonly absent: AbsentMembers
   readonly consensus: {
-    /** Writes down which member leads, and what is committed, for after a loss of memory. */
+    /** Persists the leader and the commit index so that they survive a restart. */
     saveLastLeader(leader: MemberId): void
     readonly isCommitSaved: boolean
   }
@@ -58,26 +58,26 @@ export interface SleeperHost {
   readonly vote: MemberId
   readonly commit: LogIndex
   readonly conf: ConfState
-  /** Ticks of this life. */
+  /** The number of ticks in this incarnation. */
   readonly ticks: number
   nameOf(id: MemberId): string
-  /** What waits here and needs the other members; null: nothing. */
+  /** Returns the pending work that needs the peers, or null if there is none. */
   wakeReason(): WakeReason | null
-  /** What else keeps this member awake; null: nothing. */
+  /** Returns any other work that keeps this member awake, or null if there is none. */
   busyReason(): BusyReason | null
   turn(fn: () => void): void
   tick(): void
 }
 
-/** Guards whether one life of a member is awake, and which leader it looks for when it wakes. */
+/** Connects the sleep protocol to the member, and finds the leader after a wake. */
 export class Sleeper {
   readonly meter: AwakeMeter
   readonly #host: SleeperHost
   readonly #sleep: Sleep
-  /** The leader when this member last fell asleep: it is asked first if no leader is known. */
+  /** The leader at the time of the last sleep. It is contacted first if no leader is known. */
   #lastLeader: MemberId
   #leaderTick = 0
-  /** The member is awake, and has not heard of a leader yet. */
+  /** True if no leader has made contact since the member woke. */
   #unheard = true
   #isWaking = false
   #mustLetGo = false
@@ -117,23 +117,28 @@ export class Sleeper {
     return this.#sleep.asleep
   }
 
-  /** The leader when this member last fell asleep; NO_MEMBER: none was known. */
+  /** The leader at the time of the last sleep, or NO_MEMBER if none was known. */
   get lastLeader(): MemberId {
     return this.#lastLeader
   }
 
-  /** The leader; if none is known and none could be heard of yet, the last one. */
+  /**
+   * The current leader, or the last one if the member is asleep or has had no contact since waking.
+   */
   get likelyLeader(): MemberId {
     const { leader } = this.#host
     return leader === NO_MEMBER && (this.asleep || this.#unheard) ? this.#lastLeader : leader
   }
 
-  /** The member is only just awake, and looks for the leader. */
+  /** Whether the member has just woken and is looking for the leader. */
   get seeking(): boolean {
     return this.#unheard && this.#silence < ALIVE_TICKS
   }
 
-  /** The member is only just awake, all have slept, and the last leader is not known to be gone. */
+  /**
+   * Whether the member has just woken from a cluster-wide sleep and the last leader is not known to
+   * be down.
+   */
   get isResuming(): boolean {
     return this.seeking && this.#lastLeader !== NO_MEMBER
   }
@@ -146,9 +151,9 @@ export class Sleeper {
     this.#sleep.stop()
   }
 
-  // ---- what happens to it ----
+  // ---- events ----
 
-  /** Something happened that does not happen in a quiet cluster. */
+  /** Restarts the idle period after non-routine activity. */
   resetIdle(): void {
     this.#sleep.resetIdle()
   }
@@ -159,26 +164,26 @@ export class Sleeper {
     this.#host.leases.onLeaderContact()
   }
 
-  /** A message was taken in. */
+  /** Called after Raft has processed a message. */
   onMessage(m: Message): void {
     if (m.from === this.#host.leader) this.onLeaderHeard()
     if (m.entries.length > 0 || !ROUTINE.has(m.type)) this.#sleep.resetIdle()
   }
 
   /**
-   * A batch came. Answers to messages sent before the silence wake nobody. An empty batch does: to
-   * wake is all that it asks.
+   * Wakes the member for an incoming batch, unless it holds only responses to messages sent before
+   * the silence. An empty batch is an explicit wake-up.
    */
   onBatch(from: MemberId, messages: readonly Message[]): void {
     if (this.#sleep.awake) return
     if (messages.length > 0 && messages.every((m) => ACKNOWLEDGEMENTS.has(m.type) && !m.reject))
       return
-    this.#sleep.wake('peer', this.#host.nameOf(from) || 'somebody')
+    this.#sleep.wake('peer', this.#host.nameOf(from) || 'unknown peer')
   }
 
   /**
-   * A call to a member broke. A leader that has not been heard of since this member woke is taken
-   * for gone by that alone.
+   * Called when a request to a peer fails. If that peer is the presumed leader and has not made
+   * contact since the wake, one failure is enough to start an election.
    */
   onUnreachable(id: MemberId): void {
     const { raft, role, store } = this.#host
@@ -189,23 +194,23 @@ export class Sleeper {
     raft.campaign()
   }
 
-  /** The leader asks this member to sleep; the leader's own log ends at `logEnd`. */
+  /** Handles a sleep request from the leader, whose log ends at `logEnd`. */
   onSleepRequest(from: MemberId, logEnd: quorate.member.ISleep): boolean {
     const { leader, term, role } = this.#host
     if (leader !== from || term !== toNumber(logEnd.term) || role !== Role.Follower) return false
     return this.#appliedAll(logIndex(toNumber(logEnd.index))) && this.#sleep.onSleepRequest()
   }
 
-  // ---- a turn ----
+  // ---- per-turn processing ----
 
-  /** When a turn begins to end: wakes the member, if something needs it. */
+  /** Wakes the member if there is work for it. Runs first at the end of a turn. */
   wakeIfNeeded(): void {
     this.#sleep.wakeIfNeeded()
   }
 
   /**
-   * Called once the event that woke the member has been taken in. True: there may be something to
-   * send.
+   * Called after the event that woke the member has been processed. Returns true if there may be
+   * messages to send.
    */
   lookForLeader(): boolean {
     if (!this.#isWaking) return false
@@ -215,8 +220,8 @@ export class Sleeper {
   }
 
   /**
-   * Nothing was written since this member woke to lead. A member whose log is longer than all
-   * others needs an entry, so that it knows what is committed.
+   * Appends the term's first entry if nothing has been written since this member woke as leader. A
+   * member whose log is longer than the others' needs that entry to learn what is committed.
    */
   tick(): void {
     const { role, ticks, raft } = this.#host
@@ -224,7 +229,7 @@ export class Sleeper {
       raft.writeFirstEntry()
   }
 
-  /** Lets go, after the turn, of what must not outlive it. */
+  /** Releases the resources that a sleeping member must not hold. Runs after the turn. */
   flush(): void {
     if (!this.#mustLetGo) return
     this.#mustLetGo = false
@@ -233,8 +238,8 @@ export class Sleeper {
   }
 
   /**
-   * No leader has spoken: asks the one that led before. If that is this member, it leads again, in
-   * a new term and at once: no other member has reason to.
+   * Contacts the previous leader if none has been in touch. If this member was the leader, it
+   * campaigns immediately for a new term, since no other member has a reason to.
    */
   #seek(): void {
     const { identity, leader, vote, conf, raft, peers } = this.#host
@@ -250,11 +255,11 @@ export class Sleeper {
     if (asked !== undefined && asked !== id) peers.ping(asked)
   }
 
-  // ---- for member/sleep/sleep-protocol.ts ----
+  // ---- callbacks for member/sleep/sleep-protocol.ts ----
 
   /**
-   * The farthest first: an object has only some calls under way at once (MAX_CALLS_IN_FLIGHT), and
-   * the near ones that wait for them take little longer.
+   * Returns the live peers, farthest first. An object can only have a few calls in flight
+   * (MAX_CALLS_IN_FLIGHT), and queuing the nearby peers adds the least delay.
    */
   #alivePeers(): readonly MemberId[] {
     const { peers, liveness } = this.#host
@@ -277,7 +282,7 @@ export class Sleeper {
   #prepareSleep(): LogEnd | null {
     const { role, conf, raft, log, leases, liveness, term } = this.#host
     if (role !== Role.Leader || conf.votersOutgoing.length > 0) return null
-    // The outcome of a write that was lost with another leader must not stay open over a sleep.
+    // Do not sleep while a write from an earlier leader could still be committed.
     if (!raft.settleTerm()) return null
     const { progress, leadTransferee } = raft.status()
     const index = log.lastIndex()
@@ -303,7 +308,7 @@ export class Sleeper {
   ): void {
     this.#host.peers.request(peer, { sleep: logEnd }, timeoutMs, (response) =>
       this.#host.turn(() => {
-        // A member that does not answer may be awake all the same.
+        // A member that timed out may still be awake.
         if (typeof response === 'string') done(response === TIMED_OUT ? 'awake' : 'gone')
         else if (response.rejection || response.uninitialized) done('gone')
         else done(response.asleep ? 'asleep' : 'awake')
@@ -314,7 +319,8 @@ export class Sleeper {
   #beforeSleep(why: SleepReason): void {
     const { raft, store, leader, consensus, absent, deadlines, physical, leases } = this.#host
     raft.sleep()
-    // What few entries did is left to the log: a new life applies them again.
+    // Skip the flush if only a few entries are unwritten. The next incarnation replays them from
+    // the log.
     if (!store.isUnwrittenWithin(SLEEP_ENTRIES, SLEEP_BYTES)) store.flush()
     physical.beforeSleep()
     const isNew = leader !== NO_MEMBER && leader !== this.#lastLeader
@@ -327,7 +333,7 @@ export class Sleeper {
     this.meter.onSleep(why)
   }
 
-  /** `why` is null if the member has only been silent. */
+  /** `reason` is null if the member was only silent. */
   #onWake(why: WakeReason | null, peer: string | null): void {
     const { raft, leases, role, liveness, ticks } = this.#host
     raft.wake()

@@ -1,15 +1,15 @@
-/** How a stream of watches ends with an error: the error as a message, then the socket's close. */
+/** Closes watch sockets with an error. */
 import { closeCode, closeReason, streamError } from '../../base/status.ts'
 import type { EtcdError } from '../../errors.ts'
 import type { ClientSocket, Sockets } from '../../ports.ts'
 
-/** Sends a socket the error, as a stream does, and closes the socket. */
+/** Sends the error as a stream message and then closes the socket. */
 export function refuseSocket(socket: ClientSocket, error: EtcdError): void {
   socket.send(streamError(error).trimEnd())
   socket.close(closeCode(error), closeReason(error))
 }
 
-/** The same for all that are open: nobody here will tell their watches of any event. */
+/** Closes all open sockets with an error, because this object will deliver no more events. */
 export function refuseSockets(sockets: Sockets, error: EtcdError): void {
   for (const socket of sockets.open()) refuseSocket(socket, error)
 }

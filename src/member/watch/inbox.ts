@@ -60,7 +60,7 @@ export class Inbox {
     const incomplete = this.#messages.length === 0 ? (this.#json?.waiting ?? 0) : 0
     if (this.#json !== null && incomplete + data.length > MAX_BODY_BYTES)
       throw Errors.requestTooLarge()
-    // A WebSocket has no backpressure towards the client: the platform delivers every message.
+    // The client gets no backpressure, because the platform delivers every WebSocket message.
     if (this.#messageBytes > WATCH_BACKLOG_BYTES) throw Errors.tooManyRequests()
     this.#messages.push({ data, receivedAt: now })
     this.#messageBytes += data.length + MESSAGE_OVERHEAD_BYTES
@@ -72,7 +72,7 @@ export class Inbox {
    */
   next(): Uint8Array | null {
     const [message] = this.#messages
-    invariant(message !== undefined, 'an empty inbox is not read')
+    invariant(message !== undefined, 'the inbox must not be empty')
     this.#requests ??= this.#json?.take(message.data) ?? protobufRequests(message.data)
     const { done, value } = this.#requests.next()
     if (!done) return value

@@ -1,17 +1,17 @@
-/** Progress notifications: streams with `progress_notify` hear how far they are, now and then. */
+/** Periodic progress notifications for watches with `progress_notify`. */
 import type { Clock, Random } from '../../ports.ts'
 import type { WatchStream } from './stream.ts'
 
 export interface ReportsEnvironment {
   readonly clock: Clock
   readonly random: Random
-  /** Milliseconds between progress notifications. */
+  /** The interval between progress notifications, in milliseconds. */
   readonly progressMs: number
-  /** Sets when `send` is to be called, even if the member sleeps; null: never. */
+  /** Schedules a call to `send`, even if the member is asleep. Null cancels it. */
   setDeadline(at: number | null): void
 }
 
-/** Guards when the next notification of any stream is due. */
+/** Tracks when the next notification is due across all streams. */
 export class ProgressReports {
   readonly #env: ReportsEnvironment
   #deadline: number | null = null
@@ -21,21 +21,24 @@ export class ProgressReports {
   }
 
   /**
-   * When a stream that reports now has its next report due. Up to a tenth is left to chance, as in
-   * etcd, so that not all streams report at once.
+   * Returns the next due time for a stream that reports now. As in etcd, it adds up to 10% jitter
+   * so that streams do not all report at once.
    */
   nextDue(): number {
     const { clock, random, progressMs } = this.#env
     return clock.now() + progressMs + random.int(Math.max(1, Math.floor(progressMs / 10)))
   }
 
-  /** A stream may be the next to report. If it is gone by then, that costs no more than a look. */
+  /**
+   * Moves the deadline earlier if this stream is due first. If the stream closes before then, the
+   * only cost is one extra check.
+   */
   expect(stream: WatchStream): void {
     if (stream.reports)
       this.#setDeadline(Math.min(this.#deadline ?? stream.progressAt, stream.progressAt))
   }
 
-  /** Sends the notifications whose time has come. */
+  /** Sends the notifications that are due. */
   send(streams: Iterable<WatchStream>, now: number): void {
     if (this.#deadline === null || now < this.#deadline) return
     let next: number | null = null

@@ -12,8 +12,8 @@ import type { Clock } from '../../ports.ts'
 
 /**
  * Pauses between scans, so that thousands of watches that reconnect at once share a few of them.
- * Only events that no watcher wanted lengthen the pause. While writes arrive, a scan also reads
- * twice as many bytes as they add, so that a prompt reader catches up under any write load.
+ * Only events that match no watcher lengthen the pause. While writes arrive, a scan also reads
+ * twice as many bytes as they add, so that a fast reader catches up under any write load.
  */
 export class ScanPace {
   readonly #hub: WatchHub

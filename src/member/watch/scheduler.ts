@@ -32,7 +32,7 @@ export class Scheduler {
     return this.#blocked.size > 0
   }
 
-  /** Files a stream according to its current state. Returns whether it is ready. */
+  /** Moves a stream to the set that matches its current state. Returns whether it is ready. */
   update(stream: WatchStream): boolean {
     if (!stream.hasWork) this.delete(stream)
     else if (this.#ready.has(stream) || stream.canProceed()) {

@@ -36,7 +36,7 @@ export interface StreamNumbers {
   readonly acknowledgedBytes: number
 }
 
-/** What is fixed when a stream is opened. */
+/** The properties that are fixed when a stream is opened. */
 export interface StreamIdentity {
   readonly id: Uint8Array
   readonly requireLeader: boolean
@@ -56,7 +56,7 @@ export interface WatchPlace {
   readonly next: number
 }
 
-/** A stream as an earlier incarnation left it. */
+/** A stream's state as saved by an earlier incarnation. */
 export interface LoadedStream {
   readonly record: StreamRecord
   readonly places: readonly WatchPlace[]
@@ -149,8 +149,8 @@ export class StreamRecord {
   }
 
   /**
-   * Prepares the attachment, and writes what does not fit it in the turn's transaction. `nextId` is
-   * the next automatic watch ID.
+   * Prepares the attachment, and writes any overflow to the table in the turn's transaction.
+   * `nextId` is the next automatic watch ID.
    */
   save(nextId: bigint): void {
     if (this.#attachment !== null && nextId === this.#nextId) return
@@ -191,7 +191,7 @@ export class StreamRecord {
   /** Returns the socket's attachment. It is valid until the next call. */
   attachment(numbers: StreamNumbers): Uint8Array {
     const bytes = this.#attachment
-    invariant(bytes !== null, 'a stream is saved before it is attached')
+    invariant(bytes !== null, 'a stream must be saved before it is attached')
     const view = new DataView(bytes.buffer, bytes.byteOffset)
     bytes[0] = FORMAT
     view.setFloat64(1, numbers.sent)

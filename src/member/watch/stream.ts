@@ -40,13 +40,13 @@ import type { LoadedStream, StreamRecord } from './stream-record.ts'
 /** What a stream needs from the member's `Watches`. */
 export interface StreamOwner extends OutboundEnvironment {
   readonly hub: WatchHub
-  /** Whether this turn has queued as many bytes as one turn may. */
+  /** Whether this turn has reached its limit of queued bytes. */
   readonly isTurnFull: boolean
   /** Returns the encoded header of a response at this revision. */
   header(encoding: WatchEncoding, revision: Revision): Encoded
-  /** Has the stream saved at the end of this turn and flushed after it. */
+  /** Marks the stream to be saved at the end of this turn and flushed after it. */
   touch(stream: WatchStream): void
-  /** Returns why no watch can be created now, or null. */
+  /** Returns the error that currently prevents creating watches, or null. */
   unavailable(): EtcdError | null
   /** Whether the member must catch up before it can process requests with these credentials. */
   mustWait(who: Credentials): boolean
@@ -72,7 +72,7 @@ export class WatchStream implements WatchOutlet {
   readonly #inbox: Inbox
   /** The memory of the stream, its watches and its inbox. */
   readonly #charge: Charge
-  /** As in etcd, a watch that a compaction has ended stays here until it is cancelled. */
+  /** As in etcd, a watch that a compaction has ended stays here until it is canceled. */
   readonly #watches = new Map<bigint, Watcher>()
   /** For each watch with progress_notify: whether it had no event since the last notification. */
   readonly #quiet = new Map<bigint, boolean>()
@@ -98,7 +98,7 @@ export class WatchStream implements WatchOutlet {
     this.progressAt = progressAt
   }
 
-  /** Continues a stream of an earlier incarnation. */
+  /** Resumes a stream from an earlier incarnation. */
   static resume(socket: ClientSocket, loaded: LoadedStream, owner: StreamOwner): WatchStream {
     const { numbers } = loaded
     const stream = new WatchStream(socket, loaded.record, owner, numbers.progressAt)
@@ -121,7 +121,7 @@ export class WatchStream implements WatchOutlet {
     return this.#error !== null
   }
 
-  /** Whether any watch wants progress notifications. */
+  /** Whether any watch has requested progress notifications. */
   get reports(): boolean {
     return this.#quiet.size > 0
   }
@@ -152,7 +152,8 @@ export class WatchStream implements WatchOutlet {
     this.#owner.touch(this)
     let work = 1
     if (this.#canRead()) work += this.#read(allowance)
-    // Waiting requests go first, or a busy watch could keep the window full and never be cancelled.
+    // Process waiting requests first, or a busy watch could keep the window full and never be
+    // canceled.
     if (!this.#canRead() && this.#canResume()) work += this.#owner.hub.drained(this)
     const timeout = this.#timeout()
     if (timeout !== null) this.fail(timeout)
@@ -233,7 +234,7 @@ export class WatchStream implements WatchOutlet {
       this.#notify({ id: NO_WATCH_ID, created: true, canceled: true, cancelReason })
       return
     }
-    // Skip notifications that became due while no watch wanted them.
+    // Skip notifications that became due while no watch had requested them.
     if (spec.progressNotify && this.progressAt <= this.#owner.clock.now())
       this.progressAt = this.#owner.nextReport()
     const watcher = this.#addWatcher(spec.id === 0n ? { ...spec, id: this.#pickId() } : spec)
@@ -284,7 +285,7 @@ export class WatchStream implements WatchOutlet {
     return watcher
   }
 
-  /** Cancels the watches that a change of auth has made impermissible. */
+  /** Cancels the watches that are no longer permitted after an auth change. */
   review(denied: (key: Uint8Array, rangeEnd: Uint8Array) => EtcdError | null): void {
     for (const [id, { spec }] of this.#watches) {
       const error = denied(spec.key, spec.rangeEnd)
@@ -410,7 +411,10 @@ export class WatchStream implements WatchOutlet {
 
   // ---- the end of a turn ----
 
-  /** Charges what the stream keeps beyond this turn. Fails the stream if that is over budget. */
+  /**
+   * Charges the memory that the stream retains after this turn. Fails the stream if that is over
+   * budget.
+   */
   settleMemory(): void {
     if (!this.ended && !this.#charge.trySet(this.#stateBytes)) this.fail(Errors.tooManyRequests())
   }
