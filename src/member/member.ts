@@ -39,7 +39,7 @@ import type { RemovalReason } from './storage/removal.ts'
 import { type CallResponse, type Reply, refusing, rejection } from './turn/answer.ts'
 import { standing } from './turn/logger.ts'
 import { Turn } from './turn/turn.ts'
-import { refuseSocket, refuseSockets } from './watch/closing.ts'
+import { closeAllWithError, closeWithError } from './watch/closing.ts'
 import type { WatchOptions } from './watch/streams.ts'
 
 const Method = quorate.member.Method
@@ -105,7 +105,8 @@ export class Member {
     }
     const { replica } = this
     if (replica !== null) this.#run(() => resume(replica))
-    else if (this.#state.kind !== 'removed') refuseSockets(this.#ports.sockets, this.#unavailable())
+    else if (this.#state.kind !== 'removed')
+      closeAllWithError(this.#ports.sockets, this.#unavailable())
   }
 
   #standing(): { readonly term: Term; readonly index: LogIndex } | null {
@@ -249,7 +250,7 @@ export class Member {
     this.#ports.host.log('error', 'member retires', { object: this.#config.object, reason: why })
     this.replica?.stop('retired')
     this.#state = { kind: 'retired', why }
-    refuseSockets(this.#ports.sockets, this.#unavailable())
+    closeAllWithError(this.#ports.sockets, this.#unavailable())
     this.#openCalls.refuse(this.#unavailable())
   }
 
@@ -309,7 +310,7 @@ export class Member {
   /** Takes a client's socket for watches, just accepted. */
   openWatch(socket: ClientSocket, options: WatchOptions): void {
     const replica = this.replica
-    if (replica === null) refuseSocket(socket, this.rejection ?? this.#unavailable())
+    if (replica === null) closeWithError(socket, this.rejection ?? this.#unavailable())
     else this.#run(() => replica.watches.open(socket, options))
   }
 
@@ -431,7 +432,7 @@ export class Member {
    */
   #restartAsNewCluster(): void {
     this.replica?.stop('begins anew')
-    refuseSockets(this.#ports.sockets, Errors.stopped())
+    closeAllWithError(this.#ports.sockets, Errors.stopped())
     this.#openReplica()
     this.#openCalls.refuse(Errors.stopped())
     this.#run(() => this.replica?.campaign())

@@ -18,7 +18,7 @@ import { type Identity, saveRemovedMember } from '../storage/member-table.ts'
 import { type PeerBatch, PeerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { RemovalReason } from '../storage/removal.ts'
 import { type CallResponse, rejection } from '../turn/answer.ts'
-import { refuseSockets } from '../watch/closing.ts'
+import { closeAllWithError } from '../watch/closing.ts'
 import { dropBlocks } from './restore-staging.ts'
 
 const { MemberAddresses, Method } = quorate.member
@@ -99,7 +99,7 @@ export class RemovedMember {
     this.#ports = ports
     this.#row = row
     this.#turn = turn
-    refuseSockets(ports.sockets, this.error)
+    closeAllWithError(ports.sockets, this.error)
     this.#scheduleWipe()
   }
 

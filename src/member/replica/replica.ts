@@ -259,7 +259,7 @@ export class Replica implements ReplicaHost {
    * A leader is known, or may be heard of in a moment: a member that sleeps has not looked for one.
    */
   get mayHaveLeader(): boolean {
-    return this.likelyLeader !== NO_MEMBER || this.asleep || this.sleeper.seeking
+    return this.likelyLeader !== NO_MEMBER || this.asleep || this.sleeper.isFindingLeader
   }
   /** Ticks of this life. */
   get ticks(): number {

@@ -14,7 +14,7 @@ export function onRoleChange(
   replica.events.onRoleChange({ leader, role }, before)
   if (leader !== NO_MEMBER) {
     counters.leaderChanges++
-    sleeper.onLeaderHeard()
+    sleeper.onLeaderContact()
   }
   sleeper.resetIdle()
   replica.liveness.restartObservation()

@@ -26,7 +26,7 @@ export function proposeAndApply(replica: Replica): readonly Answered[] {
   leases.followLeader()
   transfers.settle()
   drain(replica)
-  if (sleeper.lookForLeader()) drain(replica)
+  if (sleeper.findLeader()) drain(replica)
   if (applier.waiting === 0) return NOBODY
   const applied = applier.run()
   if (log.holdsMuch) store.flush()

@@ -23,15 +23,15 @@ import { AwakeMeter } from './awake-meter.ts'
 import { type LogEnd, Sleep } from './sleep-protocol.ts'
 
 /** Responses to messages that were sent before the leader went silent. */
-const ACKNOWLEDGEMENTS: ReadonlySet<MessageType> = new Set([
+const ACK_TYPES: ReadonlySet<MessageType> = new Set([
   MessageType.HeartbeatResp,
   MessageType.AppResp,
 ])
 /** Messages that an idle cluster exchanges continuously. */
-const ROUTINE: ReadonlySet<MessageType> = new Set([
+const ROUTINE_TYPES: ReadonlySet<MessageType> = new Set([
   MessageType.Heartbeat,
   MessageType.App,
-  ...ACKNOWLEDGEMENTS,
+  ...ACK_TYPES,
 ])
 
 /** The parts of the member that sleeping depends on. */
@@ -78,9 +78,9 @@ export class Sleeper {
   #lastLeader: MemberId
   #leaderTick = 0
   /** True if no leader has made contact since the member woke. */
-  #unheard = true
+  #awaitingLeader = true
   #isWaking = false
-  #mustLetGo = false
+  #releasePending = false
 
   constructor(
     host: SleeperHost,
@@ -100,13 +100,14 @@ export class Sleeper {
         alivePeers: () => this.#alivePeers(),
         isQuorum: (asleep) => this.#isQuorum(asleep),
         get ticksSinceLeader() {
-          return self.#silence
+          return self.#ticksSinceLeader
         },
         turn: (fn) => host.turn(fn),
         tick: () => host.tick(),
-        requestSleep: (peer, logEnd, timeoutMs, done) => this.#ask(peer, logEnd, timeoutMs, done),
-        beforeSleep: (why) => this.#beforeSleep(why),
-        onWake: (why, peer) => this.#onWake(why, peer),
+        requestSleep: (peer, logEnd, timeoutMs, done) =>
+          this.#requestSleep(peer, logEnd, timeoutMs, done),
+        beforeSleep: (reason) => this.#beforeSleep(reason),
+        onWake: (reason, peer) => this.#onWake(reason, peer),
       },
       ports.clock,
       options,
@@ -127,12 +128,12 @@ export class Sleeper {
    */
   get likelyLeader(): MemberId {
     const { leader } = this.#host
-    return leader === NO_MEMBER && (this.asleep || this.#unheard) ? this.#lastLeader : leader
+    return leader === NO_MEMBER && (this.asleep || this.#awaitingLeader) ? this.#lastLeader : leader
   }
 
   /** Whether the member has just woken and is looking for the leader. */
-  get seeking(): boolean {
-    return this.#unheard && this.#silence < ALIVE_TICKS
+  get isFindingLeader(): boolean {
+    return this.#awaitingLeader && this.#ticksSinceLeader < ALIVE_TICKS
   }
 
   /**
@@ -140,11 +141,11 @@ export class Sleeper {
    * be down.
    */
   get isResuming(): boolean {
-    return this.seeking && this.#lastLeader !== NO_MEMBER
+    return this.isFindingLeader && this.#lastLeader !== NO_MEMBER
   }
 
-  wake(why: WakeReason): void {
-    this.#sleep.wake(why)
+  wake(reason: WakeReason): void {
+    this.#sleep.wake(reason)
   }
 
   stop(): void {
@@ -158,16 +159,16 @@ export class Sleeper {
     this.#sleep.resetIdle()
   }
 
-  onLeaderHeard(): void {
+  onLeaderContact(): void {
     this.#leaderTick = this.#host.ticks
-    this.#unheard = false
+    this.#awaitingLeader = false
     this.#host.leases.onLeaderContact()
   }
 
   /** Called after Raft has processed a message. */
   onMessage(m: Message): void {
-    if (m.from === this.#host.leader) this.onLeaderHeard()
-    if (m.entries.length > 0 || !ROUTINE.has(m.type)) this.#sleep.resetIdle()
+    if (m.from === this.#host.leader) this.onLeaderContact()
+    if (m.entries.length > 0 || !ROUTINE_TYPES.has(m.type)) this.#sleep.resetIdle()
   }
 
   /**
@@ -176,8 +177,7 @@ export class Sleeper {
    */
   onBatch(from: MemberId, messages: readonly Message[]): void {
     if (this.#sleep.awake) return
-    if (messages.length > 0 && messages.every((m) => ACKNOWLEDGEMENTS.has(m.type) && !m.reject))
-      return
+    if (messages.length > 0 && messages.every((m) => ACK_TYPES.has(m.type) && !m.reject)) return
     this.#sleep.wake('peer', this.#host.nameOf(from) || 'unknown peer')
   }
 
@@ -187,7 +187,7 @@ export class Sleeper {
    */
   onUnreachable(id: MemberId): void {
     const { raft, role, store } = this.#host
-    if (!this.#unheard || this.asleep || role === Role.Leader || store.restoring) return
+    if (!this.#awaitingLeader || this.asleep || role === Role.Leader || store.restoring) return
     if (id !== this.likelyLeader || this.#host.wakeReason() === null) return
     this.#lastLeader = NO_MEMBER
     raft.forgetLeader()
@@ -212,10 +212,10 @@ export class Sleeper {
    * Called after the event that woke the member has been processed. Returns true if there may be
    * messages to send.
    */
-  lookForLeader(): boolean {
+  findLeader(): boolean {
     if (!this.#isWaking) return false
     this.#isWaking = false
-    if (this.#unheard && !this.#host.store.restoring) this.#seek()
+    if (this.#awaitingLeader && !this.#host.store.restoring) this.#contactLastLeader()
     return true
   }
 
@@ -231,8 +231,8 @@ export class Sleeper {
 
   /** Releases the resources that a sleeping member must not hold. Runs after the turn. */
   flush(): void {
-    if (!this.#mustLetGo) return
-    this.#mustLetGo = false
+    if (!this.#releasePending) return
+    this.#releasePending = false
     this.#host.watches.beforeSleep()
     this.#host.peers.closeAll()
   }
@@ -241,18 +241,18 @@ export class Sleeper {
    * Contacts the previous leader if none has been in touch. If this member was the leader, it
    * campaigns immediately for a new term, since no other member has a reason to.
    */
-  #seek(): void {
+  #contactLastLeader(): void {
     const { identity, leader, vote, conf, raft, peers } = this.#host
     const { id } = identity
     if (leader === NO_MEMBER && conf.voters.includes(id)) {
-      const led = vote === id && (this.#lastLeader === id || this.#lastLeader === NO_MEMBER)
-      if (led || conf.voters.length === 1) {
+      const wasLeader = vote === id && (this.#lastLeader === id || this.#lastLeader === NO_MEMBER)
+      if (wasLeader || conf.voters.length === 1) {
         raft.campaign({ force: true })
         return
       }
     }
-    const asked = [leader, this.#lastLeader, vote].find((member) => member !== NO_MEMBER)
-    if (asked !== undefined && asked !== id) peers.ping(asked)
+    const target = [leader, this.#lastLeader, vote].find((member) => member !== NO_MEMBER)
+    if (target !== undefined && target !== id) peers.ping(target)
   }
 
   // ---- callbacks for member/sleep/sleep-protocol.ts ----
@@ -270,7 +270,7 @@ export class Sleeper {
       .sort((a, b) => distance(b) - distance(a))
   }
 
-  get #silence(): number {
+  get #ticksSinceLeader(): number {
     return this.#host.role === Role.Leader ? 0 : this.#host.ticks - this.#leaderTick
   }
 
@@ -300,7 +300,7 @@ export class Sleeper {
     )
   }
 
-  #ask(
+  #requestSleep(
     peer: MemberId,
     logEnd: LogEnd,
     timeoutMs: number,
@@ -316,7 +316,7 @@ export class Sleeper {
     )
   }
 
-  #beforeSleep(why: SleepReason): void {
+  #beforeSleep(reason: SleepReason): void {
     const { raft, store, leader, consensus, absent, deadlines, physical, leases } = this.#host
     raft.sleep()
     // Skip the flush if only a few entries are unwritten. The next incarnation replays them from
@@ -329,21 +329,21 @@ export class Sleeper {
     absent.beforeSleep()
     leases.onSleep()
     deadlines.rest()
-    this.#mustLetGo = true
-    this.meter.onSleep(why)
+    this.#releasePending = true
+    this.meter.onSleep(reason)
   }
 
   /** `reason` is null if the member was only silent. */
-  #onWake(why: WakeReason | null, peer: string | null): void {
+  #onWake(reason: WakeReason | null, peer: string | null): void {
     const { raft, leases, role, liveness, ticks } = this.#host
     raft.wake()
-    if (why === null) return
+    if (reason === null) return
     leases.onWake()
-    this.meter.onWake(why, peer)
+    this.meter.onWake(reason, peer)
     this.#leaderTick = ticks
     liveness.restartObservation()
-    this.#unheard = role !== Role.Leader
+    this.#awaitingLeader = role !== Role.Leader
     this.#isWaking = true
-    this.#mustLetGo = false
+    this.#releasePending = false
   }
 }

@@ -69,10 +69,10 @@ export class ScanPace {
     return WATCH_SLICES_PER_TURN + Math.min(extra, WATCH_EXTRA_SLICES)
   }
 
-  #countWrites(isOn: boolean): void {
-    if (isOn)
+  #countWrites(enabled: boolean): void {
+    if (enabled)
       this.#unsubscribe ??= this.#store.subscribe((batch) => {
-        this.#writtenBytes += bytesOf(batch)
+        this.#writtenBytes += batchBytes(batch)
       })
     else {
       this.#unsubscribe?.()
@@ -82,6 +82,6 @@ export class ScanPace {
 }
 
 /** A batch without events was too large to list them, and counts as one slice. */
-function bytesOf({ events }: AppliedBatch): number {
+function batchBytes({ events }: AppliedBatch): number {
   return events?.reduce((sum, { kv }) => sum + kv.key.length + kv.value.length, 0) ?? SLICE_BYTES
 }

@@ -42,13 +42,13 @@ export interface StreamIdentity {
   readonly requireLeader: boolean
   readonly encoding: WatchEncoding
   readonly acks: boolean
-  readonly who: Credentials
+  readonly credentials: Credentials
   /** The user or network that is charged for the stream's memory. */
   readonly principal: string
 }
 
 /** A watch and its position. */
-export interface WatchPlace {
+export interface WatchPosition {
   readonly spec: WatchSpec
   /** A compaction has ended the watch. Its ID stays in use until the client cancels it. */
   readonly gone: boolean
@@ -59,7 +59,7 @@ export interface WatchPlace {
 /** A stream's state as saved by an earlier incarnation. */
 export interface LoadedStream {
   readonly record: StreamRecord
-  readonly places: readonly WatchPlace[]
+  readonly positions: readonly WatchPosition[]
   readonly nextId: bigint
   readonly numbers: StreamNumbers
 }
@@ -80,7 +80,10 @@ export class StreamRecord {
   #user = ''
   #nextId = 0n
   /** The live watches, each with the size of its latest entry. */
-  readonly #watches = new Map<bigint, { readonly place: WatchPlace; readonly bytes: number }>()
+  readonly #watches = new Map<
+    bigint,
+    { readonly position: WatchPosition; readonly bytes: number }
+  >()
   #liveBytes = 0
   /** The size of the whole log, the number of its rows, and the entries that follow them. */
   #logBytes = 0
@@ -97,20 +100,20 @@ export class StreamRecord {
   /** Replays a stream's log. `rows` holds the rows of all streams, from `loadRows`. */
   static load(sql: Sql, attachment: Uint8Array, rows: StreamRows): LoadedStream {
     const stream = wire.decode(attachment.subarray(NUMBERS_BYTES))
-    const record = new StreamRecord(sql, identityOf(stream))
+    const record = new StreamRecord(sql, decodeIdentity(stream))
     const chunks = rows.get(hexOf(stream.id)) ?? []
     const stored = concat(chunks)
     for (const entry of [...wire.decode(stored).watches, ...stream.watches]) {
       if ((entry.flags ?? 0) & Flag.Removed) record.delete(toI64(entry.id))
-      else record.set(placeOf(entry))
+      else record.set(decodePosition(entry))
     }
     const tail = wire.encode({ watches: stream.watches }).finish()
     record.#user = stream.user
     record.#rows = chunks.length
     record.#tail = [tail]
     record.#logBytes = stored.length + tail.length
-    const places = Array.from(record.#watches.values(), ({ place }) => place)
-    return { record, places, nextId: toI64(stream.nextId), numbers: readNumbers(attachment) }
+    const positions = Array.from(record.#watches.values(), ({ position }) => position)
+    return { record, positions, nextId: toI64(stream.nextId), numbers: readNumbers(attachment) }
   }
 
   /** The user who created the latest watch; empty if auth was off. */
@@ -124,12 +127,12 @@ export class StreamRecord {
   }
 
   /** Records a new watch, or the new position of an existing one. */
-  set(place: WatchPlace): void {
-    const { id } = place.spec
+  set(position: WatchPosition): void {
+    const { id } = position.spec
     const known = this.#watches.get(id)
-    if (known?.place.next === place.next && known.place.gone === place.gone) return
-    const entry = encode(place)
-    this.#watches.set(id, { place, bytes: entry.length })
+    if (known?.position.next === position.next && known.position.gone === position.gone) return
+    const entry = encode(position)
+    this.#watches.set(id, { position, bytes: entry.length })
     this.#liveBytes += entry.length - (known?.bytes ?? 0)
     this.#append(entry)
   }
@@ -157,7 +160,7 @@ export class StreamRecord {
     this.#nextId = nextId
     if (this.#logBytes > 2 * this.#liveBytes) {
       this.deleteRows()
-      this.#tail = Array.from(this.#watches.values(), ({ place }) => encode(place))
+      this.#tail = Array.from(this.#watches.values(), ({ position }) => encode(position))
       this.#logBytes = this.#liveBytes
     }
     const head = encodeHead(this.identity, this.#user, nextId)
@@ -216,14 +219,14 @@ export function loadRows(sql: Sql, attachments: Iterable<Uint8Array>): StreamRow
   if (!hasTable(sql, 'watch_stream')) return rows
   for (const attachment of attachments)
     rows.set(hexOf(wire.decode(attachment.subarray(NUMBERS_BYTES)).id), [])
-  const closed = new Map<string, Uint8Array>()
+  const authRequired = new Map<string, Uint8Array>()
   for (const row of sql.query('SELECT stream, data FROM watch_stream ORDER BY stream, chunk')) {
     const id = blob(row[0])
     const chunks = rows.get(hexOf(id))
-    if (chunks === undefined) closed.set(hexOf(id), id)
+    if (chunks === undefined) authRequired.set(hexOf(id), id)
     else chunks.push(blob(row[1]))
   }
-  for (const id of closed.values()) deleteRowsOf(sql, id)
+  for (const id of authRequired.values()) deleteRowsOf(sql, id)
   return rows
 }
 
@@ -242,8 +245,8 @@ function readNumbers(attachment: Uint8Array): StreamNumbers {
 }
 
 function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uint8Array {
-  const { id, requireLeader, encoding, acks, who, principal } = identity
-  const { token, verified, authRequired: closed } = who
+  const { id, requireLeader, encoding, acks, credentials, principal } = identity
+  const { token, verified, authRequired } = credentials
   return wire
     .encode({
       id,
@@ -253,7 +256,7 @@ function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uin
       principal,
       user,
       nextId: fromI64(nextId),
-      authRequired: closed ?? false,
+      authRequired: authRequired ?? false,
       token: token ?? '',
       verifiedUser: verified?.user ?? '',
       verifiedRevision: verified?.revision ?? 0,
@@ -263,25 +266,25 @@ function encodeHead(identity: StreamIdentity, user: string, nextId: bigint): Uin
     .finish()
 }
 
-function identityOf(stream: quorate.storage.WatchStream): StreamIdentity {
-  const { requireLeader, acks, principal, token, authRequired: closed } = stream
+function decodeIdentity(stream: quorate.storage.WatchStream): StreamIdentity {
+  const { requireLeader, acks, principal, token, authRequired } = stream
   const verified = {
     user: stream.verifiedUser,
     revision: stream.verifiedRevision,
     expires: stream.verifiedExpires,
     cluster: stream.verifiedCluster,
   }
-  const who = {
-    authRequired: closed,
+  const credentials = {
+    authRequired,
     ...(token ? { token } : {}),
     ...(verified.user ? { verified } : {}),
   }
   const encoding = stream.protobuf ? 'protobuf' : 'json'
-  return { id: stream.id.slice(), requireLeader, encoding, acks, who, principal }
+  return { id: stream.id.slice(), requireLeader, encoding, acks, credentials, principal }
 }
 
 /** Encodes one log entry. Concatenated entries decode as one WatchStream with all of them. */
-function encode({ spec, gone, next }: WatchPlace): Uint8Array {
+function encode({ spec, gone, next }: WatchPosition): Uint8Array {
   const flags =
     (spec.noPut ? Flag.NoPut : 0) |
     (spec.noDelete ? Flag.NoDelete : 0) |
@@ -294,7 +297,7 @@ function encode({ spec, gone, next }: WatchPlace): Uint8Array {
   return wire.encode({ watches: [watch] }).finish()
 }
 
-function placeOf(w: quorate.storage.Watch.$Properties): WatchPlace {
+function decodePosition(w: quorate.storage.Watch.$Properties): WatchPosition {
   const flags = w.flags ?? 0
   return {
     spec: {

@@ -49,9 +49,9 @@ export interface StreamOwner extends OutboundEnvironment {
   /** Returns the error that currently prevents creating watches, or null. */
   unavailable(): EtcdError | null
   /** Whether the member must catch up before it can process requests with these credentials. */
-  mustWait(who: Credentials): boolean
+  mustWait(credentials: Credentials): boolean
   /** Returns the user who may watch these keys (empty if auth is off), or throws an EtcdError. */
-  permit(who: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string
+  permit(credentials: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string
   onQueued(bytes: number): void
   onSent(responses: number, bytes: number): void
   /** Returns when the first progress notification of a stream is due. */
@@ -105,7 +105,7 @@ export class WatchStream implements WatchOutlet {
     stream.#nextId = loaded.nextId
     stream.#sent = numbers.sent
     stream.outbound.resume(numbers.sentBytes, numbers.acknowledgedBytes)
-    for (const { spec, gone, next } of loaded.places) {
+    for (const { spec, gone, next } of loaded.positions) {
       const watcher = stream.#addWatcher(spec)
       if (!gone)
         owner.hub.resume(
@@ -165,7 +165,8 @@ export class WatchStream implements WatchOutlet {
     if (oldestAt === null || !this.outbound.canRespond()) return false
     const owner = this.#owner
     return (
-      !owner.mustWait(this.record.identity.who) || owner.clock.now() >= oldestAt + TOKEN_WAIT_MS
+      !owner.mustWait(this.record.identity.credentials) ||
+      owner.clock.now() >= oldestAt + TOKEN_WAIT_MS
     )
   }
 
@@ -245,7 +246,7 @@ export class WatchStream implements WatchOutlet {
   /** Like `validate` and `#reserve`, returns etcd's `cancel_reason` on failure, otherwise null. */
   #authorize({ key, rangeEnd }: WatchSpec): string | null {
     try {
-      this.record.user = this.#owner.permit(this.record.identity.who, key, rangeEnd)
+      this.record.user = this.#owner.permit(this.record.identity.credentials, key, rangeEnd)
       return null
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
@@ -264,8 +265,8 @@ export class WatchStream implements WatchOutlet {
 
   /** An estimate of the memory that the stream uses, apart from its output. */
   get #stateBytes(): number {
-    const { who, principal } = this.record.identity
-    const variable = this.#keyBytes + (who.token?.length ?? 0) + principal.length
+    const { credentials, principal } = this.record.identity
+    const variable = this.#keyBytes + (credentials.token?.length ?? 0) + principal.length
     const overhead = WATCH_STREAM_BYTES + this.#watches.size * WATCH_OVERHEAD_BYTES
     return overhead + COPIES * variable + this.#inbox.bytes
   }

@@ -196,7 +196,14 @@ export class Watches implements Part, StreamOwner {
     const { requireLeader, encoding, acks, who = {} } = options
     const { sql, random, access } = this.#env
     const principal = access.principalOf(who) || (options.network ?? '')
-    const identity = { id: random.bytes(8), requireLeader, encoding, acks, who, principal }
+    const identity = {
+      id: random.bytes(8),
+      requireLeader,
+      encoding,
+      acks,
+      credentials: who,
+      principal,
+    }
     const stream = new WatchStream(socket, new StreamRecord(sql, identity), this, this.nextReport())
     this.#streams.set(socket, stream)
     this.counts.opened++
