@@ -1,10 +1,10 @@
 /**
- * One cluster member: what comes from outside (calls, peers, streams, the alarm), and the turn that
- * every event is.
+ * The entry point for everything that reaches a member: calls, peer requests, streams and the
+ * alarm.
  *
- * A turn is one synchronous transaction: it steps the core and writes all that it changed. What it
- * sends leaves after it. A throw in a turn ends this life of the member, so that memory and disk
- * are given up together.
+ * Each event is handled in one turn: a synchronous transaction that steps the Raft core and writes
+ * all resulting changes. Outgoing messages are sent after it commits. If a turn throws, the member
+ * aborts, which discards its in-memory state together with the uncommitted writes.
  */
 
 import { invariant } from '../base/invariant.ts'
@@ -49,21 +49,21 @@ const NOTHING = new Uint8Array(0)
 const NO_MEMBER_YET: State = { kind: 'uninitialized' }
 
 /**
- * Milliseconds: until the next alarm of a member that has retired. What is due is for newer code,
- * which may have no other reason to wake.
+ * The alarm interval of a retired member, in milliseconds. The alarm is kept set so that it wakes
+ * newer code, once deployed, to do the work that is due.
  */
 const RETIRED_ALARM_MS = 60_000
 
-/** Guards one object's life in memory. */
+/** One incarnation of a member. Tracks its lifecycle state and runs each event as a turn. */
 export class Member {
   readonly #ports: Ports
   readonly #config: MemberConfig
-  /** The highest format that this code knows. */
+  /** The highest format that this version supports. */
   readonly #knows: number
   readonly #bootstrap: Bootstrap
   readonly #turn: Turn
   #state: State = NO_MEMBER_YET
-  /** A turn has thrown: memory is void, and the code that holds this object must let go of it. */
+  /** Set after a turn has thrown. The in-memory state is then invalid. */
   #ended = false
   readonly #openCalls: OpenCalls
 
@@ -114,7 +114,7 @@ export class Member {
     return replica === null ? null : { term: replica.term, index: replica.store.appliedIndex }
   }
 
-  /** Takes what the edge has counted, for `/metrics`. This is no turn: nothing else changes. */
+  /** Adds the edge's counters to `/metrics`. It changes no other state, so it needs no turn. */
   onEdgeCounts(counts: readonly quorate.member.IEdgeCount[], limited: number): void {
     this.replica?.counters.countAtEdge(counts, limited)
   }
@@ -124,15 +124,15 @@ export class Member {
   }
 
   get #living(): Living | null {
-    return this.#state.kind === 'living' ? this.#state : null
+    return this.#state.kind === 'active' ? this.#state : null
   }
 
-  /** Null: the object is no member. */
+  /** The replica, or null if the object is not an active member. */
   get replica(): Replica | null {
     return this.#living?.replica ?? null
   }
 
-  /** This life is over: the code that holds this object must let go of it. */
+  /** Whether this incarnation has aborted. If so, the caller must discard this object. */
   get ended(): boolean {
     return this.#ended
   }
@@ -142,7 +142,8 @@ export class Member {
       this.#ports,
       {
         turn: (fn) => {
-          // An event of a replica that was removed, or began anew, has no replica to come back to.
+          // Ignore late events from a replica that has since been removed or replaced by a
+          // recovery.
           if (this.replica === replica) this.#run(fn)
         },
         uninitializedPeer: (peer, known) => this.#bootstrap.uninitializedPeer(peer, known),
@@ -151,14 +152,14 @@ export class Member {
       this.#config,
     )
     this.#state = {
-      kind: 'living',
+      kind: 'active',
       replica,
       calls: new CallDispatcher(replica, this.#ports),
       ending: null,
     }
   }
 
-  // ---- a turn ----
+  // ---- turns ----
 
   #run<T>(fn: () => T): T {
     this.#insistOnIncarnation()
@@ -166,7 +167,7 @@ export class Member {
   }
 
   #insistOnIncarnation(): void {
-    if (this.#ended) throw new Error('quorate: this life of the member has ended')
+    if (this.#ended) throw new Error('quorate: the member has aborted and is restarting')
   }
 
   #finishTurn(): void {
@@ -175,7 +176,7 @@ export class Member {
     const { replica, calls } = living
     calls.respond(proposeAndApply(replica))
     serveAndSchedule(replica, this.#ports.clock.now())
-    // This comes last: it replaces what the turn has written.
+    // This must come last, because it overwrites the turn's other writes.
     const { ending: end } = living
     if (end?.kind === 'removed') {
       const identity = {
@@ -183,7 +184,7 @@ export class Member {
         formerClusters: replica.removalNotices.formerClusters,
       }
       writeRemoval(this.#ports, identity, replica.membership, end.why)
-    } else if (end?.kind === 'anew')
+    } else if (end?.kind === 'recover')
       end.reply({ body: recoveredToWire(recover(replica, this.#ports, this.#config.object)) })
   }
 
@@ -197,12 +198,12 @@ export class Member {
     this.replica?.flush()
     const end = this.#living?.ending
     if (end?.kind === 'removed') this.#finishRemoval()
-    else if (end?.kind === 'anew') this.#restartAsNewCluster()
+    else if (end?.kind === 'recover') this.#restartAsNewCluster()
   }
 
-  // ---- how a life ends ----
+  // ---- removal and shutdown ----
 
-  /** The cluster has removed this member, or was deleted, in this turn. */
+  /** Called within a turn when this member is removed or its cluster is deleted. */
   #onRemoved(why: RemovalReason): void {
     const living = this.#living
     if (living === null || living.ending?.kind === 'removed') return
@@ -214,19 +215,22 @@ export class Member {
 
   #finishRemoval(): void {
     const row = loadRemovedMember(this.#ports.sql)
-    invariant(row !== null, 'who was removed has its row')
+    invariant(row !== null, 'a removed member must have a removal record')
     this.replica?.stop('removed')
     const { error } = this.#becomeRemoved(row)
     this.#openCalls.refuse(error)
     this.#turn.flush()
   }
 
-  /** A cluster was deleted that this object was to be in: it can't become a member any more. */
+  /**
+   * Handles the deletion of a cluster that this object had not joined yet. It can never join it
+   * now.
+   */
   #onWipedUninitialized(wipe: quorate.member.IWipe): void {
     this.#bootstrap.stop()
     writeDeletion(this.#ports, wipe)
     const row = loadRemovedMember(this.#ports.sql)
-    invariant(row !== null, 'a row that was just written is there')
+    invariant(row !== null, 'the removal record must exist after it is written')
     this.#becomeRemoved(row)
   }
 
@@ -236,31 +240,36 @@ export class Member {
     return removed
   }
 
-  /** Ends this life: memory, and what was not committed, are gone. */
+  /** Aborts this incarnation, discarding its in-memory state and uncommitted writes. */
   end(reason: string): void {
     if (this.#ended) return
     this.#ended = true
     this.replica?.stop('ended')
-    this.#ports.host.log('error', 'member ends', { object: this.#config.object, reason })
+    this.#ports.host.log('error', 'member aborted', { object: this.#config.object, reason })
     this.#ports.host.abort(reason)
   }
 
-  /** From here on the member answers with this reason, and does nothing else. */
+  /**
+   * Stops the member because it needs newer code. It rejects all further requests with `reason`.
+   */
   #retire(why: string): void {
-    this.#ports.host.log('error', 'member retires', { object: this.#config.object, reason: why })
+    this.#ports.host.log('error', 'member needs upgrade', {
+      object: this.#config.object,
+      reason: why,
+    })
     this.replica?.stop('retired')
     this.#state = { kind: 'retired', why }
     closeAllWithError(this.#ports.sockets, this.#unavailable())
     this.#openCalls.refuse(this.#unavailable())
   }
 
-  // ---- events from outside ----
+  // ---- external events ----
 
   /**
-   * Takes calls that the edge sends. `reply` is called once for each, in this turn or later. Before
-   * that, `working` may be called again and again for a call that is under way and takes long;
-   * `queued` is called when a call begins to wait for memory or for other large responses. `owner`
-   * is the account to charge if the response is kept.
+   * Handles a batch of calls from the edge. `reply` is called once per call, in this turn or a
+   * later one, and receives the `owner` to charge if the response is kept. Before that, `working`
+   * may be called repeatedly for a long-running call, and `queued` is called when a call starts to
+   * wait for memory or behind other large responses.
    */
   calls(
     list: readonly Call[],
@@ -293,28 +302,28 @@ export class Member {
     else state.calls.handle(call, reply)
   }
 
-  /** Why an object that is no member, or must not be one, answers nobody. */
+  /** Returns the error of an uninitialized or retired member. */
   #unavailable(): EtcdError {
-    const how = 'it belongs to no cluster yet: POST /clusters/<name> makes one'
+    const how = 'it does not belong to a cluster yet. Create one with POST /clusters/<name>'
     return this.#state.kind === 'retired'
       ? new EtcdError(Code.Unavailable, this.#state.why)
       : Errors.uninitialized(how)
   }
 
-  /** Why this object answers nobody; null: it does answer. */
+  /** The error that this object rejects all requests with, or null if it is an active member. */
   get rejection(): EtcdError | null {
     if (this.#state.kind === 'removed') return this.#state.removed.error
-    return this.#state.kind === 'living' ? null : this.#unavailable()
+    return this.#state.kind === 'active' ? null : this.#unavailable()
   }
 
-  /** Takes a client's socket for watches, just accepted. */
+  /** Registers a newly accepted watch socket. */
   openWatch(socket: ClientSocket, options: WatchOptions): void {
     const replica = this.replica
     if (replica === null) closeWithError(socket, this.rejection ?? this.#unavailable())
     else this.#run(() => replica.watches.open(socket, options))
   }
 
-  /** Handles one message on a watch socket: watch requests, or an acknowledgement. */
+  /** Handles one message on a watch socket: watch requests or an acknowledgment. */
   onSocketMessage(socket: ClientSocket, data: string | Uint8Array): void {
     const watches = this.replica?.watches
     if (watches === undefined || this.#ended) return
@@ -322,18 +331,18 @@ export class Member {
       this.#run(() => watches.onMessage(socket, data))
   }
 
-  /** A socket is closed, or broken. */
+  /** Handles a socket that has closed or failed. */
   onSocketClose(socket: ClientSocket): void {
     const watches = this.replica?.watches
     if (watches !== undefined && !this.#ended) this.#run(() => watches.onClose(socket))
   }
 
-  /** Name of the member that leads, as far as this one knows; empty: it knows none. */
+  /** The name of the leader as seen by this member, or empty if unknown. */
   get leaderName(): string {
     return this.replica?.leaderName ?? ''
   }
 
-  /** Version of the members' addresses that this object knows. */
+  /** The version of this object's member address list. */
   get membersVersion(): number {
     const replica = this.replica
     if (replica !== null) return membersVersion(replica.membership)
@@ -344,18 +353,18 @@ export class Member {
     return this.replica?.boot ?? 0n
   }
 
-  /** One pipeline request of a peer. */
+  /** Handles one pipeline request from a peer and returns the encoded response. */
   peer(body: Uint8Array): Uint8Array {
     const batch = peerBatch(body)
     if (batch === null)
       return PeerResponse.encode({
         version: WIRE_VERSION,
-        rejection: 'bytes that are no batch',
+        rejection: 'malformed batch',
       }).finish()
     if (this.#state.kind === 'removed') return this.#state.removed.peer(batch)
     this.#insistOnIncarnation()
     const response = this.#turn.commit(() => answerPeer(this.#forPeers, batch))
-    // Messages for the asker ride in the answer; the others leave by themselves.
+    // Messages for the requesting peer piggyback on the response. `flush` sends the others.
     const bytes = response()
     const counts = this.replica?.peers.countsOf(memberId(toU64(batch.from)))
     counts?.onReceived(body.length)
@@ -375,7 +384,7 @@ export class Member {
     }
   }
 
-  /** The accepting end of a stream that a peer opened. */
+  /** Accepts a stream that a peer has opened. */
   acceptStream(stream: PeerStream): StreamEvents {
     if (this.replica === null) {
       stream.close(UNINITIALIZED)
@@ -385,25 +394,28 @@ export class Member {
   }
 
   /**
-   * Work may be due. Never throws: the platform would only call again, and the next event finds the
-   * failure as well.
+   * Handles the alarm. Never throws: the platform would only retry, and the next event will run
+   * into the same failure anyway.
    */
   alarm(): void {
     if (this.#ended) return
     const { alarm, clock } = this.#ports
     try {
       this.#run(() => {
-        if (this.#state.kind === 'living') this.#state.replica.alarm()
+        if (this.#state.kind === 'active') this.#state.replica.alarm()
         else if (this.#state.kind === 'removed') this.#state.removed.alarm()
         else if (this.#state.kind === 'retired') alarm.set(clock.now() + RETIRED_ALARM_MS)
         else this.#bootstrap.alarm()
       })
     } catch (e) {
-      this.#ports.host.log('error', 'alarm', { object: this.#config.object, error: String(e) })
+      this.#ports.host.log('error', 'alarm handler failed', {
+        object: this.#config.object,
+        error: String(e),
+      })
     }
   }
 
-  // ---- a majority is lost ----
+  // ---- recovery from quorum loss ----
 
   #askToRecover(
     { replica, calls }: Living,
@@ -421,17 +433,16 @@ export class Member {
           const error = over ? Errors.stopped() : rejectionOf()
           if (error !== null) reply(rejection(error))
           else if (!over)
-            living.ending = { kind: 'anew', reply: replica.events.recordingReply(call, reply) }
+            living.ending = { kind: 'recover', reply: replica.events.recordingReply(call, reply) }
         }),
     )
   }
 
   /**
-   * Ends the life before: callers that wait for it are refused, and watches go on elsewhere or here
-   * again.
+   * Replaces the replica after a recovery. Pending calls fail, and watch clients have to reconnect.
    */
   #restartAsNewCluster(): void {
-    this.replica?.stop('begins anew')
+    this.replica?.stop('cluster recovered')
     closeAllWithError(this.#ports.sockets, Errors.stopped())
     this.#openReplica()
     this.#openCalls.refuse(Errors.stopped())

@@ -25,8 +25,8 @@ export class OpenCalls {
   }
 
   /**
-   * Opens the reservation of a call of `user`, and returns the function that responds to it. Only
-   * the first response counts, and `send` gets it after the turn.
+   * Opens a reservation for a call by `user`, and returns the function that responds to the call.
+   * Only the first response counts. It is passed to `send` after the turn.
    */
   add(
     call: IncomingCall,
@@ -51,7 +51,7 @@ export class OpenCalls {
     return reply
   }
 
-  /** Fails all open calls. A write may have been applied nevertheless. */
+  /** Fails all open calls. The outcome of a write is reported as unknown. */
   refuse(error: EtcdError): void {
     for (const { isWrite, reply } of [...this.#open])
       reply({ ...rejection(error), unknown: isWrite })

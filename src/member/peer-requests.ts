@@ -1,6 +1,6 @@
 /**
- * What an object answers to a request of the pipeline, whatever it is: a member, blank, or a member
- * that is about to leave. (A removed member answers by itself: member/bootstrap/removed-member.ts.)
+ * Handles pipeline requests from peers in every state of a member except after its removal, which
+ * bootstrap/removed-member.ts handles.
  */
 import { UNINITIALIZED } from '../errors.ts'
 import type { Sql } from '../ports.ts'
@@ -12,16 +12,16 @@ import { loadRemovedMember, removeStorageId } from './storage/member-table.ts'
 import { type PeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
 
-/** What it needs of the object (member.ts). */
+/** The parts of `Member` that peer requests need. */
 export interface PeerRequestsOwner {
   readonly state: State
   readonly bootstrap: Bootstrap
-  /** The highest format that this code knows. */
+  /** The highest format that this version supports. */
   readonly maxFormat: number
   readonly sql: Sql
-  /** The member was removed, or its cluster deleted, in this turn. */
+  /** Called within a turn when the member is removed or its cluster is deleted. */
   onRemoved(why: RemovalReason): void
-  /** The object was no member, and never will be one. */
+  /** Called when the cluster is deleted before this object has joined it. */
   onWipedUninitialized(wipe: quorate.member.IWipe): void
 }
 
@@ -29,18 +29,18 @@ function say(fields: PeerResponse): () => Uint8Array {
   return () => PeerResponse.encode({ version: WIRE_VERSION, ...fields }).finish()
 }
 
-/** Takes a request, in a turn. Returns the function that builds the answer after the turn. */
+/** Handles a request within a turn. Returns a function that builds the response after the turn. */
 export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Uint8Array {
   const { state, bootstrap, maxFormat: knows } = owner
   if (state.kind === 'retired') return say({ rejection: state.why })
   if (batch.uninitialized)
-    return say({ uninitialized: state.kind !== 'living' && !bootstrap.creating, maxFormat: knows })
-  if (state.kind === 'living' && state.ending?.kind === 'removed')
-    return say({ rejection: 'leaves' })
+    return say({ uninitialized: state.kind !== 'active' && !bootstrap.creating, maxFormat: knows })
+  if (state.kind === 'active' && state.ending?.kind === 'removed')
+    return say({ rejection: 'being removed' })
   if (batch.wipe) return wipe(owner, batch.wipe)
   if (batch.introduce) return say(bootstrap.onIntroduction(batch.introduce))
-  if (state.kind !== 'living') {
-    // A founder that is removed before it was introduced is to cost nothing.
+  if (state.kind !== 'active') {
+    // An initial member that is removed before it was initialized must leave no billable storage.
     if (batch.removal) removeStorageId(owner.sql)
     return say({
       uninitialized: true,
@@ -53,16 +53,16 @@ export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Ui
 }
 
 /**
- * The object's cluster was deleted: whatever the object was, it keeps a row that says so, and is no
- * member any more.
+ * Handles the deletion of the object's cluster. Whatever its state, the object keeps only a record
+ * of the deletion.
  */
 function wipe(owner: PeerRequestsOwner, deletion: quorate.member.IWipe): () => Uint8Array {
   const { state, sql } = owner
-  if (state.kind !== 'living') owner.onWipedUninitialized(deletion)
+  if (state.kind !== 'active') owner.onWipedUninitialized(deletion)
   else if (toU64(deletion.cluster) === state.replica.identity.origin) owner.onRemoved('deleted')
-  else return say({ rejection: 'belongs to another cluster' })
+  else return say({ rejection: 'wrong cluster' })
   return () => {
     const removedMember = loadRemovedMember(sql)
-    return say(removedMember === null ? { rejection: 'leaves' } : { removedMember })()
+    return say(removedMember === null ? { rejection: 'being removed' } : { removedMember })()
   }
 }

@@ -20,7 +20,7 @@ export type State =
 
 /** A member of a cluster. */
 export interface Living {
-  readonly kind: 'living'
+  readonly kind: 'active'
   readonly replica: Replica
   readonly calls: CallDispatcher
   /**
@@ -34,7 +34,7 @@ export type Ending =
   /** The member was removed, or its cluster deleted. */
   | { readonly kind: 'removed'; readonly why: RemovalReason }
   /** The cluster begins anew with this member, and the caller that asked for it is answered. */
-  | { readonly kind: 'anew'; readonly reply: (response: CallResponse) => void }
+  | { readonly kind: 'recover'; readonly reply: (response: CallResponse) => void }
 
 export interface MemberConfig extends Partial<ReplicaOptions> {
   /** Name of the object, e.g. `default/m1`. */

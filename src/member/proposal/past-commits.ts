@@ -17,7 +17,9 @@ const MARKS_PER_WINDOW = 20
 export class PastCommits {
   readonly #sql: Sql
   readonly #clock: LeaseClock
-  /** Ascending. The first is beyond the request window, once there have been so many entries. */
+  /**
+   * In ascending order. Once the log is long enough, the first sample precedes the request window.
+   */
   #marks: readonly PastCommit[]
 
   constructor(sql: Sql, wall: Pick<Clock, 'now'>) {

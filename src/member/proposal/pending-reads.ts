@@ -1,7 +1,7 @@
 /**
- * Linearizable reads that wait here: first for a quorum round that began after they came (one round
- * for all that wait), then until the index that the round named is applied. Reads at a minimum
- * revision wait only for that revision.
+ * Reads that are waiting on this member. A linearizable read waits for a ReadIndex round that
+ * started after it arrived, and then for that round's index to be applied. All waiting reads share
+ * one round. A read with a minimum revision waits only for that revision.
  */
 import { Errors, type EtcdError } from '../../errors.ts'
 import { READ_INDEX_RETRY_TICKS } from '../../limits.ts'
@@ -14,23 +14,23 @@ import type { Waits } from '../turn/waits.ts'
 export interface PendingRead {
   readonly serve: () => void
   readonly fail: (error: EtcdError) => void
-  /** On the member's clock, milliseconds. */
+  /** In milliseconds, on the member's clock. */
   readonly deadline: number
-  /** Told when the round is back. */
+  /** Notified when the round is confirmed. */
   readonly waits?: Pick<Waits, 'onConfirmed'>
 }
 
 /**
- * The most rounds remembered that were given up and may still be confirmed: more than a leader a
- * world away keeps under way.
+ * The maximum number of timed-out rounds that can still be confirmed. It exceeds the number in
+ * flight to even the most distant leader.
  */
 const MAX_LATE_ROUNDS = 16
 
-/** Guards the reads that wait, and the round that is out. */
+/** Batches linearizable reads into ReadIndex rounds, with one active round at a time. */
 export class PendingReads {
   /**
-   * `slow`: rounds begun again because they took too long. `failed`: linearizable reads whose time
-   * was up before they could be served.
+   * `slow` counts rounds that timed out and were retried. `failed` counts linearizable reads that
+   * missed their deadline.
    */
   slow = 0
   failed = 0
@@ -40,17 +40,14 @@ export class PendingReads {
   #waiting: PendingRead[] = []
   #round: { readonly sequence: bigint; readonly reads: PendingRead[]; startedAt: number } | null =
     null
-  /**
-   * Rounds given up for lost, and their reads: a confirmation that comes after all is as good for
-   * these reads.
-   */
+  /** Timed-out rounds and their reads. A late confirmation is still valid for those reads. */
   readonly #late = new Map<bigint, ReadonlySet<PendingRead>>()
-  /** Confirmed reads whose index is not applied yet, by index, ascending. */
+  /** Confirmed reads whose index is not applied yet, sorted by index. */
   #confirmed: { readonly index: LogIndex; readonly reads: PendingRead[] }[] = []
   #atRevision: { readonly revision: Revision; readonly read: PendingRead }[] = []
   #count = 0
 
-  /** `now`: the time to tell `waits`, in milliseconds. */
+  /** `now` returns the time in milliseconds, for latency metrics. */
   constructor(boot: BootId, now: () => number) {
     this.#boot = boot
     this.#now = now
@@ -64,7 +61,7 @@ export class PendingReads {
     return this.#count > 0 ? 'linearizableRead' : null
   }
 
-  /** A caller's read is bounded by its call's reservation (member/api/admission.ts). */
+  /** Queues a linearizable read. Memory reservations bound the queue (see api/admission.ts). */
   add(read: PendingRead): void {
     this.#count++
     this.#waiting.push(read)
@@ -75,7 +72,10 @@ export class PendingReads {
     this.#atRevision.push({ revision, read })
   }
 
-  /** The context of a round to start now, or null when none is wanted. */
+  /**
+   * Starts a round and returns its context, or returns null if one is active or no reads are
+   * waiting.
+   */
   nextRound(tick: number): Uint8Array | null {
     if (this.#round !== null || this.#waiting.length === 0) return null
     this.#sequence++
@@ -92,7 +92,7 @@ export class PendingReads {
     return bytes
   }
 
-  /** A round came back, perhaps late. */
+  /** Handles the confirmation of a round, which may already have timed out. */
   onConfirmed(state: ReadState): void {
     if (state.context.length !== 16) return
     const view = new DataView(state.context.buffer, state.context.byteOffset, 16)
@@ -117,7 +117,7 @@ export class PendingReads {
     }
   }
 
-  /** Rounds may be confirmed out of their order: each read waits for the index of its own round. */
+  /** Rounds can be confirmed out of order, so each read waits for the index of its own round. */
   #confirm(index: LogIndex, reads: PendingRead[]): void {
     if (reads.length === 0) return
     const now = this.#now()
@@ -127,7 +127,9 @@ export class PendingReads {
     else this.#confirmed.splice(at, 0, { index, reads })
   }
 
-  /** The round that is out may never come back: its reads wait for a new one as well. */
+  /**
+   * Requeues the reads of the active round, which may be lost. Either round can then confirm them.
+   */
   startAgain(): void {
     const round = this.#round
     if (round === null) return
@@ -140,7 +142,7 @@ export class PendingReads {
     this.#round = null
   }
 
-  /** Serves the reads that may be served at this applied index and revision. */
+  /** Serves all reads that are satisfied at this applied index and revision. */
   serve(applied: LogIndex, revision: Revision): void {
     while (this.#confirmed.length > 0) {
       const first = this.#confirmed[0]
@@ -190,7 +192,7 @@ export class PendingReads {
   }
 }
 
-/** The reads that are in the set, and the reads that are not. */
+/** Splits `reads` into those that are in `set` and those that are not. */
 function parted(
   reads: readonly PendingRead[],
   set: ReadonlySet<PendingRead>,

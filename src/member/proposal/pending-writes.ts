@@ -1,7 +1,7 @@
 /**
- * Writes whose callers wait here. A write is found again by its request id when its entry is
- * applied on this member, whichever member proposed it. Until then it may be proposed again, marked
- * as a second try.
+ * Writes whose callers are waiting on this member. When an entry is applied here, it is matched to
+ * its write by request ID, regardless of which member proposed it. Until then, the write may be
+ * proposed again, marked as a retry.
  */
 import type { Principal } from '../../auth/index.ts'
 import { Errors } from '../../errors.ts'
@@ -23,28 +23,31 @@ export interface PendingWrite {
   readonly id: RequestId
   readonly method: Method
   readonly body: Uint8Array
-  /** The user that the entry names. */
+  /** The user to record in the log entry. */
   readonly who: Principal | null
   readonly request: EntryRequest
   readonly replies: Reply[]
-  /** On the member's clock, milliseconds. */
+  /** In milliseconds, on the member's clock. */
   deadline: number
-  /** The caller says that this is another try, or the write has left this member before. */
+  /** Whether the caller marked this as a retry, or this member has already proposed it. */
   retry: boolean
-  /** No earlier try is at this log index or before it; 0: not known. */
+  /** All earlier attempts are after this log index. 0 means unknown. */
   since: LogIndex
   /**
-   * No try is among the entries that this member has applied, and it would see one among the next.
-   * So `since` follows the applied index, and an entry that comes too late is only proposed again.
+   * Set if no attempt is among the applied entries, and this member would see one in any later
+   * entry. `since` then follows the applied index, and an entry that is committed too late is
+   * proposed again instead of failing.
    */
   isTracked: boolean
-  /** What its first caller waits for. */
+  /** The timings of the first caller. */
   readonly waits?: Waits
-  /** Tick of the last proposal; null: not proposed since the leader is known. */
+  /**
+   * The tick of the last proposal, or null if the write has to be proposed to the current leader.
+   */
   proposedAt: number | null
 }
 
-/** A write that a member makes by itself, under an id of its own. */
+/** Creates a write that the member issues itself, with a fresh request ID. */
 export function ownWrite(
   random: Random,
   write: Pick<PendingWrite, 'method' | 'body' | 'request' | 'deadline'> & {
@@ -55,21 +58,21 @@ export function ownWrite(
   const { method, body, request, deadline, who = null, reply } = write
   const id = mintRequestId(random)
   const replies = reply === undefined ? [] : [reply]
-  // The same done twice by the member itself does no harm, and it must not be given up.
+  // Internal writes are idempotent and must never be dropped as too old, so they skip tracking.
   const first = { retry: false, since: logIndex(0), isTracked: false, proposedAt: null }
   return { id, method, body, who, request, replies, deadline, ...first }
 }
 
-/** The waiting writes. The reservations of their calls bound them (member/api/admission.ts). */
+/** The pending writes. Memory reservations bound their number (see api/admission.ts). */
 export class PendingWrites {
   readonly #pending = new Map<RequestId, PendingWrite>()
-  /** When the last tick was, in milliseconds. */
+  /** The time of the last tick, in milliseconds. */
   #tickedAt = 0
-  /** Some write has not been proposed to the present leader. */
+  /** Whether any write has yet to be proposed to the current leader. */
   unproposed = false
-  /** Writes that callers asked of this member, in this life. */
+  /** The number of client writes that this incarnation has received. */
   asked = 0
-  /** Writes that were answered with a timeout, in this life. */
+  /** The number of writes that have timed out in this incarnation. */
   timedOut = 0
 
   get size(): number {
@@ -80,7 +83,9 @@ export class PendingWrites {
     return this.#pending.size > 0 ? 'write' : null
   }
 
-  /** @throws EtcdError another request waits under this id */
+  /**
+   * Adds a client's write. Throws an EtcdError if a different request is pending with the same ID.
+   */
   add(write: PendingWrite): void {
     const known = this.#pending.get(write.id)
     if (known !== undefined) {
@@ -93,8 +98,8 @@ export class PendingWrites {
   }
 
   /**
-   * Adds a write of the member itself. It is never refused, since leases end under load too: the
-   * caller has to bound the number of such writes.
+   * Adds an internal write. These are never rejected, because leases must expire even under load,
+   * so the caller has to bound their number.
    */
   addOwn(write: PendingWrite): void {
     this.#pending.set(write.id, write)
@@ -105,7 +110,7 @@ export class PendingWrites {
     return this.#pending.get(id)
   }
 
-  /** The write's outcome is known: it waits no longer. */
+  /** Removes and returns a write whose outcome is known. */
   take(id: RequestId): PendingWrite | undefined {
     const write = this.#pending.get(id)
     if (write === undefined) return undefined
@@ -114,8 +119,8 @@ export class PendingWrites {
   }
 
   /**
-   * Entries to propose now, in the cluster's format. An entry that may have been proposed before is
-   * marked. `applied`: this member's applied index.
+   * Returns the entries to propose now, encoded in the cluster's format. Any that may have been
+   * proposed before are marked as retries. `applied` is this member's applied index.
    */
   collect(tick: number, maxBytes: number, format: number, applied: LogIndex): Uint8Array[] {
     const entries: Uint8Array[] = []
@@ -136,15 +141,16 @@ export class PendingWrites {
     return entries
   }
 
-  /** Another member leads, or none: whatever was proposed may be lost. */
+  /** Marks all writes for proposal again, since a leader change may have lost them. */
   proposeAgain(): void {
     for (const write of this.#pending.values()) write.proposedAt = null
     this.unproposed = this.#pending.size > 0
   }
 
   /**
-   * A snapshot has taken the place of entries. Where it does not say whether a write was among
-   * them, the write times out, as in etcd, but at once: another member may know.
+   * Handles a snapshot that has replaced log entries. If it cannot show whether a write was among
+   * them, the write times out as in etcd, but immediately, because another member may have the
+   * result.
    */
   onSnapshot(store: Pick<Store, 'recent' | 'remembers'>): void {
     for (const write of this.#pending.values()) {
@@ -162,9 +168,8 @@ export class PendingWrites {
   }
 
   /**
-   * Answers the writes whose time is up. A write that was proposed too long ago is taken for lost,
-   * and is proposed again. `working`: a long entry is being applied here. Then no write times out
-   * and none is proposed again: all writes wait behind the entry.
+   * Fails writes that are past their deadline, and marks overdue proposals for a retry. `working`
+   * means that a long entry is being applied, which blocks all writes and so pauses both timers.
    */
   expire(now: number, tick: number, working: boolean): void {
     const sinceLast = this.#tickedAt === 0 ? 0 : now - this.#tickedAt
@@ -188,14 +193,14 @@ export class PendingWrites {
 }
 
 /**
- * Whether the caller of one write may get the answer to the other. Request ids ensure that
- * (member/api/request-id.ts); what they leave to chance must not open anything.
+ * Reports whether two writes may share a response. Request IDs should already guarantee this (see
+ * api/request-id.ts), but a collision must not leak another user's response.
  */
 function isSameRequest(a: PendingWrite, b: PendingWrite): boolean {
   return a.method === b.method && a.who?.user === b.who?.user && loginOf(a) === loginOf(b)
 }
 
-/** The user whose token is asked for; null: no token is. */
+/** Returns the user name if the write is a login, and null otherwise. */
 function loginOf({ request }: PendingWrite): string | null {
   return request.kind === 'auth' && request.op.kind === 'authenticate' ? request.op.name : null
 }

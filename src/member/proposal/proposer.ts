@@ -1,7 +1,6 @@
 /**
- * How the writes and changes that wait at a member come into the log. A leader appends them,
- * another member sends them to the leader, and a new leader appends them after the first entry of
- * its term.
+ * Moves pending writes and membership changes into the log. A leader appends them, a follower
+ * forwards them to the leader, and a new leader appends them after the first entry of its term.
  */
 import {
   FORWARD_BYTES,
@@ -24,7 +23,7 @@ import { decodeWrite } from '../storage/log-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import { ownWrite, type PendingWrites } from './pending-writes.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the replica that the proposer needs. */
 export interface ProposalsHost {
   readonly identity: { readonly id: MemberId }
   readonly store: Pick<Store, 'restoring' | 'appliedIndex'>
@@ -35,7 +34,7 @@ export interface ProposalsHost {
   readonly changes: { propose(): void }
   readonly flags: Pick<Flags, 'format'>
   readonly leader: MemberId
-  /** Whom writes are sent to; NO_MEMBER: nobody. */
+  /** The member that writes are forwarded to, or NO_MEMBER. */
   readonly addressee: MemberId
   readonly role: Role
   readonly term: Term
@@ -43,20 +42,20 @@ export interface ProposalsHost {
   readonly isLearner: boolean
 }
 
-/**
- * Guards what was proposed here last beside callers' writes, so that nothing is proposed twice
- * without need.
- */
+/** Proposes pending work, and tracks what was already sent to avoid needless duplicates. */
 export class Proposer {
   readonly #host: ProposalsHost
   readonly #applier: Applier
   readonly #forwards: Forwards
   readonly #random: Random
-  /** Who was sent all that waits here before it was known to lead, and its term; null: nobody. */
+  /**
+   * The candidate, and its term, that received all pending writes before it was known to be the
+   * leader.
+   */
   #sentAhead: { readonly to: MemberId; readonly term: Term } | null = null
-  /** What others sent to this member because they gave it their votes in `term`. */
+  /** Writes forwarded by the members that voted for this one in `term`. */
   #kept: { readonly term: Term; bytes: number; readonly data: Uint8Array[] } | null = null
-  /** The last finish proposed here; null: none was. */
+  /** The last finish marker that this member proposed. */
   #finishing: { index: LogIndex; term: Term; tick: number } | null = null
 
   constructor(host: ProposalsHost, applier: Applier, forwards: Forwards, random: Random) {
@@ -67,8 +66,8 @@ export class Proposer {
   }
 
   /**
-   * Keeps the writes of a member that voted for this candidate, until it is elected. The voter
-   * proposes those that do not fit again.
+   * Buffers a voter's writes until this candidate is elected. Any that exceed the buffer are
+   * dropped, and the voter proposes them again.
    */
   keep(data: readonly Uint8Array[]): void {
     const { term } = this.#host
@@ -84,10 +83,7 @@ export class Proposer {
     return this.#kept?.bytes ?? 0
   }
 
-  /**
-   * The writes that wait here, and those that came with votes: they go into the log after the first
-   * entry of the new term.
-   */
+  /** Returns the local and buffered writes to append after the first entry of the new term. */
   onElected(): readonly Uint8Array[] {
     const { writes, log, identity, term } = this.#host
     const kept = this.#kept?.term === term ? this.#kept.data : []
@@ -98,14 +94,16 @@ export class Proposer {
     return this.#collect(MAX_UNCOMMITTED_BYTES).concat(kept)
   }
 
-  /** Another leader is known: what was on its way to the former leader may be lost. */
+  /**
+   * Handles a new leader. Writes that were sent to any other member may be lost, and are resent.
+   */
   onLeaderKnown(): void {
     const { leader, term, writes } = this.#host
     if (this.#sentAhead?.to !== leader || this.#sentAhead.term !== term) writes.proposeAgain()
     this.#sentAhead = null
   }
 
-  /** Proposes the changes and writes that wait, and the finish of a long entry. */
+  /** Proposes pending membership changes and writes, and the finish marker of a long entry. */
   propose(): void {
     this.#write()
     this.#finish()
@@ -136,7 +134,7 @@ export class Proposer {
     return writes.collect(ticks, maxBytes, flags.format, store.appliedIndex)
   }
 
-  /** A long entry whose slices are done here may show everywhere: see member/apply/applier.ts. */
+  /** Proposes the finish marker of a completed long entry. See apply/applier.ts. */
   #finish(): void {
     const long = this.#applier.awaitingFinish
     if (long === null) return
@@ -149,8 +147,8 @@ export class Proposer {
   }
 
   /**
-   * Proposes the use of a token, so that the token lives on. No caller waits for that: if nothing
-   * comes of it, the next use proposes it again.
+   * Proposes a token renewal. This is best effort: if it is lost, the token's next use proposes it
+   * again.
    */
   proposeTokenUse(index: LogIndex, now: number, expires: number): void {
     const { isLearner, store, writes } = this.#host

@@ -1,6 +1,6 @@
 /**
- * How large the database may become. That is checked before a write is proposed: an entry in the
- * log is applied everywhere, or nowhere.
+ * Enforces the storage quota. The check runs before a write is proposed, because every member must
+ * apply a committed entry the same way.
  */
 import { Errors } from '../../errors.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
@@ -15,7 +15,7 @@ import { type Reply, rejection } from '../turn/answer.ts'
 import type { PendingWrites } from './pending-writes.ts'
 import { raiseAlarm } from './raise-alarm.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the replica that the quota check needs. */
 export interface QuotaHost {
   readonly identity: { readonly id: MemberId }
   readonly flags: Pick<Flags, 'alarms'>
@@ -23,7 +23,7 @@ export interface QuotaHost {
   readonly writes: PendingWrites
 }
 
-/** Guards the size of this member's database at the last look, and what was admitted since. */
+/** Estimates the database size as the last measured size plus the writes admitted since. */
 export class Quota {
   readonly bytes: number
   readonly #host: QuotaHost
@@ -40,8 +40,8 @@ export class Quota {
   }
 
   /**
-   * Whether there is no room for a request. If so, the alarm is raised, and `reply` gets the
-   * refusal once the alarm stands, or can't be raised; at once where too many wait for that.
+   * Returns true if the request would exceed the quota. In that case it raises the NOSPACE alarm,
+   * and passes the error to `reply` once the alarm has been applied or has failed.
    */
   refuses(request: EntryRequest, reply: Reply): boolean {
     const cost = estimateCost(request)
@@ -56,7 +56,7 @@ export class Quota {
   }
 
   #look(): void {
-    // For a while the database holds a state that is about to go.
+    // During a snapshot the database temporarily holds two states, so keep the previous size.
     if (this.#host.store.hasTwoStates) return
     const now = this.#ports.clock.now()
     const age = now - this.#lookedAt
@@ -82,8 +82,8 @@ export class Quota {
 }
 
 /**
- * Parses etcd's --quota-backend-bytes: 0 or nothing is the default, negative is off. Null: it is no
- * whole number.
+ * Parses etcd's --quota-backend-bytes. Zero or empty selects the default, and a negative value
+ * disables the quota. Returns null if the text is not an integer.
  */
 export function parseQuota(text: string | undefined): number | null {
   const bytes = /^\s*[+-]?\d+\s*$/.test(text ?? '0')

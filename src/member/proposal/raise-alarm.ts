@@ -1,4 +1,4 @@
-/** An alarm that this member raises by itself, in its own name or another's. */
+/** Alarms that a member raises on its own initiative, for itself or for another member. */
 
 import { AlarmAction, type AlarmRequest, encodeAlarm } from '../../etcd/maintenance.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -8,7 +8,7 @@ import type { MemberId, RequestId } from '../../types.ts'
 import type { Reply } from '../turn/answer.ts'
 import { ownWrite, type PendingWrites } from './pending-writes.ts'
 
-/** Proposes the alarm, as an entry; `reply` hears when it stands, or that it does not. */
+/** Proposes an alarm. `reply` is called once the alarm has been applied or has failed. */
 export function raiseAlarm(
   writes: PendingWrites,
   { clock, random }: Pick<Ports, 'clock' | 'random'>,

@@ -1,17 +1,15 @@
 /**
- * Raft as a member runs it: the core, its log, its hard state, and the order in which a Ready is
- * carried out.
+ * Drives the Raft core: owns its log and hard state, and processes each Ready.
  *
- * The durability rule: a member may tell others of a vote, of entries taken or of a commit index
- * only once it would still know that after a loss of memory. Here the rule costs no waiting. A
- * Ready is carried out in a turn, which is one transaction. What it sends lies in the outboxes of
- * `peers` until `flush`, which follows the transaction. The platform lets nothing leave an object
- * before all that was written earlier is durable (its output gate). So only two things must be true
- * here: rows and messages of one Ready belong to the same turn, and nothing of a Ready is sent by a
- * way that does not wait for the turn's end.
+ * Raft requires that a vote, an appended entry or a commit index is durable before other members
+ * learn of it. We get this without waiting. A Ready is processed within one turn, which is one
+ * transaction, and its messages stay in the outboxes of `peers` until `flush` runs after the
+ * transaction. The platform's output gate then holds them until all earlier writes are durable.
+ * That leaves two rules: a Ready's writes and messages must belong to the same turn, and no message
+ * may be sent before the turn ends.
  *
- * The core counts its own votes and acknowledgements at once (`advance`): they are written in the
- * same transaction as all that is built on them.
+ * The core counts its own votes and acknowledgments immediately (`advance`). This is safe because
+ * they are written in the same transaction as everything that depends on them.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -51,39 +49,41 @@ import { type Identity, loadHardState, saveHardState } from '../storage/member-t
 import { SqlLog } from '../storage/sql-log.ts'
 import type { ReplicaOptions } from './options.ts'
 
-/** What it needs of the member it is part of. */
+/** The parts of the replica that `Consensus` needs. */
 export interface ConsensusHost {
   readonly identity: Identity
   readonly boot: BootId
   readonly roster: Roster
   readonly store: Store
-  /** Whether this member is on record: before that it asks for no votes. */
+  /** A member must not campaign until its incarnation has been recorded in the membership. */
   readonly joining: { readonly started: boolean }
-  /** How many changes of members are committed and not in force here yet. */
+  /** The number of membership changes that are committed but not yet applied. */
   readonly changesHeld: number
-  /** The leader when this member last fell asleep, written beside the hard state. */
+  /** The leader when this member last went to sleep. It is stored with the hard state. */
   readonly lastLeader: MemberId
-  /** This member asks for votes. Returns the context of the reads that wait here; null: none. */
+  /** Called when this member campaigns. Returns the ReadIndex context of pending reads, or null. */
   onCampaign(): Uint8Array | null
   /**
-   * This member has just been elected. Returns the entries that follow the first entry of its term.
+   * Called when this member is elected. Returns the entries to append after its term's first entry.
    */
   onElected(): readonly Uint8Array[]
-  /** Whether this member, just elected, may put off the first entry of its term. */
+  /** Whether this member, if just elected, may defer the first entry of its term. */
   readonly mayPutOffFirstEntry: boolean
-  /** This member has given another one its vote. */
+  /** Called when this member votes for another. */
   onVoted(): void
   /** Sends a message after this turn's transaction. */
   send(message: Message): void
-  /** Another member leads, or this member has another role. */
+  /** Called when the leader or this member's role changes. */
   onSoftState(now: SoftState, before: SoftState): void
-  /** These entries are to be applied, in order. */
+  /** Receives committed entries, to be applied in order. */
   onCommitted(entries: readonly Entry[]): void
-  /** A quorum round came back: reads that wait for it may be served once its index is applied. */
+  /**
+   * Called when a ReadIndex round is confirmed. Its reads can be served once its index is applied.
+   */
   onReadState(state: ReadState): void
 }
 
-/** Guards the hard state, and that the core, the log and the disk agree on it. */
+/** Keeps the hard state consistent between the Raft core, the log and storage. */
 export class Consensus {
   readonly raft: Raft
   readonly log: SqlLog
@@ -92,11 +92,13 @@ export class Consensus {
   #term: Term
   #vote: MemberId
   #commit: LogIndex
-  /** What the newest row says that tells of it. */
+  /** The commit index that was last persisted. */
   #savedCommit: LogIndex
   #leader: MemberId = NO_MEMBER
   #role: Role = Role.Follower
-  /** Whom this member gave its vote in this term, while no leader is known; NO_MEMBER: nobody. */
+  /**
+   * The candidate that this member voted for in this term while there is no leader, or NO_MEMBER.
+   */
   #candidate: MemberId = NO_MEMBER
 
   constructor(
@@ -137,14 +139,14 @@ export class Consensus {
     return { term: this.#term, vote: this.#vote, commit: this.#commit }
   }
 
-  /** The leader, as far as this member knows; NO_MEMBER: it knows none. */
+  /** The leader as seen by this member, or NO_MEMBER. */
   get leader(): MemberId {
     return this.#leader
   }
 
   /**
-   * Whom writes and reads are sent to: the leader, or a candidate that has this member's vote. It
-   * may lead by the time that they arrive. NO_MEMBER: nobody.
+   * The member to forward writes and reads to, or NO_MEMBER. This is the leader, or else the
+   * candidate that this member voted for, which may be the leader by the time they arrive.
    */
   get addressee(): MemberId {
     return this.#leader === NO_MEMBER ? this.#candidate : this.#leader
@@ -154,21 +156,18 @@ export class Consensus {
     return this.#role
   }
 
-  /**
-   * Writes the leader beside the present hard state, so that it is remembered over a loss of
-   * memory.
-   */
+  /** Persists the current hard state along with the last leader. */
   saveLastLeader(lastLeader: MemberId): void {
     saveHardState(this.#sql, { ...this.#hardState, lastLeader })
     this.#savedCommit = this.#commit
   }
 
-  /** After a loss of memory this member would know that all is committed which is so now. */
+  /** Whether the current commit index would survive a restart. */
   get isCommitSaved(): boolean {
     return this.#commit <= higher(this.#savedCommit, this.#host.store.writtenIndex)
   }
 
-  /** Carries out one Ready, if the core has one. False: it has none. */
+  /** Processes one Ready. Returns false if the core has none. */
   step(): boolean {
     if (!this.raft.hasReady()) return false
     this.#ready(this.raft.ready())
@@ -178,10 +177,13 @@ export class Consensus {
 
   #ready(ready: Ready): void {
     const { term, vote, commit } = ready.hardState ?? this.#hardState
-    invariant(term >= this.#term && commit >= this.#commit, 'term and commit index never regress')
-    // A member that has a change of membership in its log remembers the commit index that came with
-    // the change. All that the proposer had applied, a finish among it, must be applied here before
-    // a second change lets this member campaign.
+    invariant(
+      term >= this.#term && commit >= this.#commit,
+      'term and commit index must never decrease',
+    )
+    // Persist the commit index along with any membership change. Everything that the proposer had
+    // applied, including finish markers, must be applied here before a second change can let this
+    // member campaign.
     const changes = ready.entries.some((e) => e.type === EntryType.ConfChange)
     const save = term !== this.#term || vote !== this.#vote || changes
     if (term !== this.#term) this.#candidate = NO_MEMBER
@@ -198,7 +200,7 @@ export class Consensus {
     for (const message of ready.messages) {
       invariant(
         !asksForVote(message) || this.#host.joining.started,
-        'a member that is not on record never asks for votes',
+        'a member must not campaign before it has joined',
       )
       this.#host.send(message)
       if (message.type === MessageType.VoteResp && !message.reject) this.#onVoted(message.to)
@@ -208,7 +210,7 @@ export class Consensus {
   }
 
   #onVoted(candidate: MemberId): void {
-    if (this.#candidate === candidate) return // asked twice
+    if (this.#candidate === candidate) return // A duplicate vote request.
     this.#candidate = candidate
     this.#host.onVoted()
   }
@@ -246,7 +248,7 @@ function openCore(
     maxUncommittedBytes: MAX_UNCOMMITTED_BYTES,
     maxInflightAppends: MAX_INFLIGHT_APPENDS,
     maxInflightBytes: MAX_INFLIGHT_BYTES,
-    disableProposalForwarding: true, // forwarded here, numbered: see member/proposal/proposer.ts
+    disableProposalForwarding: true, // We forward them ourselves, with sequence numbers.
     disableConfChangeValidation: false,
     onCampaign: () => host.onCampaign(),
     onElected: () => host.onElected(),
@@ -255,8 +257,8 @@ function openCore(
     oneRound,
     incarnation: host.identity.incarnation,
     incarnationOf: (id) => host.roster.get(id)?.incarnation ?? 0n,
-    // A member without a state can't lead. But its vote is good, since its log is whole, and may be
-    // needed before any member can send it a state.
+    // A member without a state machine cannot lead. It can still vote, because its log is intact,
+    // and its vote may be needed to elect the leader that will send it a snapshot.
     mayCampaign: () => host.joining.started && !host.store.restoring,
     changesHeld: () => host.changesHeld,
   })

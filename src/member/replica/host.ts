@@ -33,7 +33,7 @@ import type { Deadlines } from '../turn/deadlines.ts'
 import type { LogLine } from '../turn/logger.ts'
 import type { Watches } from '../watch/streams.ts'
 
-/** What the inbox, the wiring and the change handlers use of the `Replica` that calls them. */
+/** The view of `Replica` that the inbox, the wiring and the change handlers depend on. */
 export interface ReplicaHost {
   readonly identity: Identity
   readonly boot: BootId

@@ -1,7 +1,7 @@
 /**
- * Takes what peers say: batches on a stream, requests of the pipeline, and answers to this member's
- * own requests. Each is checked and passed to the parts that listen, and its messages go into the
- * core.
+ * Receives peer traffic: stream batches, pipeline requests, and responses to this member's own
+ * requests. Validates each one, notifies the interested components, and steps its messages into the
+ * Raft core.
  */
 import { SnapshotFormatError } from '../../mvcc/index.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -21,12 +21,12 @@ import type { Logger } from '../turn/logger.ts'
 import type { ReplicaHost } from './host.ts'
 import type { ReplicaOwner } from './options.ts'
 
-/** What a removed peer is told. */
+/** The rejection sent to a removed peer. */
 const REMOVED = 'removed'
 
 /**
- * Guards the core against messages that are not for it: of another cluster or format, too much for
- * now, or from a removed member.
+ * Filters out messages from other clusters, from removed members or in unsupported formats, and
+ * drops appends under backpressure.
  */
 export class Inbox {
   readonly #host: ReplicaHost
@@ -49,25 +49,25 @@ export class Inbox {
     this.#logger = logger
   }
 
-  /** Why a batch is not for this member, or null. */
+  /** Returns the reason to reject a batch, or null if it is acceptable. */
   #refuses(batch: PeerBatch): string | null {
     if (toU64(batch.cluster) !== this.#host.identity.cluster)
-      return this.#host.removalNotices.isFormer(batch) ? REMOVED : 'another cluster'
-    if (toU64(batch.to) !== this.#host.identity.id) return 'another member'
+      return this.#host.removalNotices.isFormer(batch) ? REMOVED : 'wrong cluster'
+    if (toU64(batch.to) !== this.#host.identity.id) return 'wrong member'
     const from = memberId(toU64(batch.from))
     if (this.#host.membership.removed.includes(from)) return REMOVED
-    return this.#format.supports(batch.version) ? null : 'of a newer format'
+    return this.#format.supports(batch.version) ? null : 'unsupported format'
   }
 
-  /** Takes a batch, within a turn. */
+  /** Handles a batch within a turn. */
   onBatch(batch: PeerBatch): void {
     const refused = this.#refuses(batch)
     if (refused !== null) {
       this.#logger.seldom(
         'warn',
-        'refused',
+        'peer rejected',
         { reason: refused, peer: toU64(batch.from).toString(16) },
-        `refused ${refused}`,
+        `rejected ${refused}`,
       )
       return
     }
@@ -77,8 +77,8 @@ export class Inbox {
   }
 
   /**
-   * Takes what a peer says, in a batch of its own or in an answer. `wakes`: it may wake this
-   * member, whatever it says.
+   * Handles the contents of a peer's batch or response. If `wakes` is set, it may wake this member
+   * even if it has no messages.
    */
   #onMessages(from: MemberId, said: PeerBatch | PeerResponse, wakes: boolean): void {
     const { colos, sleeper, leases, catchUp } = this.#host
@@ -93,8 +93,8 @@ export class Inbox {
   }
 
   /**
-   * Takes a pipeline request, within a turn. Returns the function that builds the answer after the
-   * turn, or why the request is refused.
+   * Handles a pipeline request within a turn. Returns a function that builds the response after the
+   * turn, or a rejection reason.
    */
   onRequest(batch: PeerBatch): (() => Uint8Array) | string {
     const refused = this.#refuses(batch)
@@ -122,17 +122,17 @@ export class Inbox {
     }
     let snapshot: quorate.member.ISnapshotProgress | null = null
     if (batch.snapshot) {
-      // The last step's message must be one that the core takes: of the present term.
+      // The core would ignore the final chunk's message if it came from an earlier term.
       if (
         batch.snapshot.membership &&
         !namesMember(batch.snapshot.membership, this.#host.identity.id)
       )
-        return 'of before this member'
+        return 'snapshot predates this member'
       if (batch.snapshot.message && toNumber(batch.snapshot.message.term) < this.#host.term)
-        return 'of an older term'
+        return 'stale term'
       try {
         if ((batch.snapshot.flags?.format ?? 0) > this.#host.flags.maxFormat)
-          return 'of a newer format'
+          return 'unsupported format'
         snapshot = this.#host.catchUp.step(batch.snapshot)
       } catch (e) {
         if (!(e instanceof SnapshotRejectedError || e instanceof SnapshotFormatError)) throw e
@@ -157,11 +157,11 @@ export class Inbox {
     }
   }
 
-  /** Takes the answer to a batch of this member's, within a turn. */
+  /** Handles the response to one of this member's batches, within a turn. */
   onResponse(from: MemberId, response: PeerResponse): void {
     if (response.uninitialized) {
       this.#host.raft.reportUnreachable(from)
-      // The roster is asked: the channel's info may be older than the peer's last change.
+      // Use the roster, because the channel's copy may predate the peer's last change.
       const peer = this.#host.roster.get(from)
       if (peer?.joining) this.#host.joining.onUninitialized(from, toU64(response.incarnation))
       else if (peer !== undefined) this.#owner.uninitializedPeer(peer, this.#host.isKnown(from))
@@ -179,7 +179,7 @@ export class Inbox {
       }
       if (removedMember) {
         const { addresses } = removedMember
-        // The member that has left may know that this one had left before it.
+        // The removed peer's membership may show that this member was removed before it.
         if (addresses && this.#host.roster.isExcludedBy(addresses)) {
           this.#owner.onRemoved(removedMember)
           return
@@ -193,16 +193,18 @@ export class Inbox {
       const peer = this.#host.nameOf(from)
       this.#logger.seldom(
         'warn',
-        'refused by peer',
+        'rejected by peer',
         { peer, reason: response.rejection },
-        `refused by ${peer}`,
+        `rejected by ${peer}`,
       )
       return
     }
     this.#onMessages(from, response, false)
   }
 
-  /** From now on this peer counts as known: if it is ever blank, it has lost its data. */
+  /**
+   * Marks a peer as live and known. If it later reports being uninitialized, it has lost its data.
+   */
   #onHeard(from: MemberId): void {
     this.#host.liveness.onContact(from)
     this.#host.roster.onHeard(from)
@@ -220,9 +222,9 @@ export class Inbox {
         this.#onForwarded(m)
         return
       case MessageType.App:
-        // Entries that apply can't follow would overwrite what it still needs: the leader sends
-        // them again. A member without a state has no use for entries: its log may begin behind
-        // the first.
+        // Drop appends while apply is too far behind, since they would overwrite entries that it
+        // still needs. The leader resends them. Also drop them until the first snapshot arrives,
+        // because the log may start after these entries.
         if (
           m.entries.length > 0 &&
           (!this.#host.log.mayTake || this.#host.catchUp.awaitsFirstState)
@@ -233,15 +235,15 @@ export class Inbox {
         this.#host.events.onHandover(m.term)
         break
       case MessageType.Snap:
-        return // comes with its state, as a transfer
+        return // Snapshots arrive through a transfer, with their data.
     }
     this.#host.raft.step(m)
   }
 
-  /** Another member forwards writes, or a change of membership. */
+  /** Handles writes or a membership change forwarded by another member. */
   #onForwarded(m: Message): void {
     const { raft, log, term, changes, leaderMover, proposals } = this.#host
-    // The vote that makes this member the leader may have come just before, in the same batch.
+    // Read the core's role, because the deciding vote may have arrived earlier in this batch.
     const { role } = raft
     const leads = role === Role.Leader
     if (!leads && role !== Role.Candidate) return

@@ -1,4 +1,4 @@
-/** What a change of the members means to the parts of a replica. */
+/** Propagates a membership change to the components of a replica. */
 import { type MemberInfo, membershipChanges } from '../../cluster/membership.ts'
 import type { RecentEntry } from '../../mvcc/index.ts'
 import { type ConfChange, Role } from '../../raft/index.ts'
@@ -6,10 +6,7 @@ import type { LogIndex, RequestId } from '../../types.ts'
 import type { ReplicaHost } from './host.ts'
 import type { ReplicaOwner } from './options.ts'
 
-/**
- * Brings a change into force for the applier. Returns why it changed nothing; 0: it did change the
- * members.
- */
+/** Applies a membership change for the applier. Returns 0 on success, or the rejection reason. */
 export function applyConfChange(
   replica: ReplicaHost,
   owner: ReplicaOwner,
@@ -29,10 +26,7 @@ export function applyConfChange(
   return reason
 }
 
-/**
- * Takes over the new members: logs a line for each that differs, and counts promotions if this
- * member leads.
- */
+/** Updates the peer list and logs each changed member. The leader also counts promotions. */
 export function onMembershipChange(replica: ReplicaHost, before: readonly MemberInfo[]): void {
   const { members } = replica.membership
   for (const { change, member } of membershipChanges(before, members)) {
