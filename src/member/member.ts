@@ -28,7 +28,7 @@ import { prepareRecovery, recover, recoveredToWire } from './bootstrap/force-new
 import { RemovedMember, writeDeletion, writeRemoval } from './bootstrap/removed-member.ts'
 import { type Inspection, inspect } from './inspection.ts'
 import { OpenCalls } from './open-calls.ts'
-import { answerPeer, type PeerRequestsOwner } from './peer-requests.ts'
+import { handlePeerRequest, type PeerRequestHost } from './peer-requests.ts'
 import { withDefaults } from './replica/options.ts'
 import { Replica } from './replica/replica.ts'
 import { proposeAndApply, resume, serveAndSchedule } from './replica/turn-order.ts'
@@ -44,9 +44,9 @@ import type { WatchOptions } from './watch/streams.ts'
 
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
-const NO_MEMBER_YET: State = { kind: 'uninitialized' }
+const INITIAL_STATE: State = { kind: 'uninitialized' }
 
 /**
  * The alarm interval of a retired member, in milliseconds. The alarm is kept set so that it wakes
@@ -59,17 +59,17 @@ export class Member {
   readonly #ports: Ports
   readonly #config: MemberConfig
   /** The highest format that this version supports. */
-  readonly #knows: number
+  readonly #maxFormat: number
   readonly #bootstrap: Bootstrap
   readonly #turn: Turn
-  #state: State = NO_MEMBER_YET
+  #state: State = INITIAL_STATE
   /** Set after a turn has thrown. The in-memory state is then invalid. */
   #ended = false
   readonly #openCalls: OpenCalls
 
   constructor(ports: Ports, config: MemberConfig) {
     this.#config = config
-    this.#knows = withDefaults(config).maxFormat
+    this.#maxFormat = withDefaults(config).maxFormat
     this.#turn = new Turn(ports.sql, {
       finishTurn: () => this.#finishTurn(),
       onFailed: (e) => this.end(e instanceof Error ? (e.stack ?? e.message) : String(e)),
@@ -77,9 +77,9 @@ export class Member {
       onFlushed: () => this.#onFlushed(),
     })
     this.#openCalls = new OpenCalls(this.#turn, ports.memory)
-    this.#ports = { ...ports, host: standing(ports.host, () => this.#standing()) }
+    this.#ports = { ...ports, host: standing(ports.host, () => this.#logContext()) }
     const self = this
-    this.#bootstrap = new Bootstrap(this.#ports, config, this.#knows, {
+    this.#bootstrap = new Bootstrap(this.#ports, config, this.#maxFormat, {
       get replica() {
         return self.replica
       },
@@ -109,7 +109,7 @@ export class Member {
       closeAllWithError(this.#ports.sockets, this.#unavailable())
   }
 
-  #standing(): { readonly term: Term; readonly index: LogIndex } | null {
+  #logContext(): { readonly term: Term; readonly index: LogIndex } | null {
     const { replica } = this
     return replica === null ? null : { term: replica.term, index: replica.store.appliedIndex }
   }
@@ -123,13 +123,13 @@ export class Member {
     return this.#ports.memory
   }
 
-  get #living(): Living | null {
+  get #active(): Living | null {
     return this.#state.kind === 'active' ? this.#state : null
   }
 
   /** The replica, or null if the object is not an active member. */
   get replica(): Replica | null {
-    return this.#living?.replica ?? null
+    return this.#active?.replica ?? null
   }
 
   /** Whether this incarnation has aborted. If so, the caller must discard this object. */
@@ -147,7 +147,7 @@ export class Member {
           if (this.replica === replica) this.#run(fn)
         },
         uninitializedPeer: (peer, known) => this.#bootstrap.uninitializedPeer(peer, known),
-        onRemoved: (why) => this.#onRemoved(why),
+        onRemoved: (reason) => this.#onRemoved(reason),
       },
       this.#config,
     )
@@ -162,22 +162,22 @@ export class Member {
   // ---- turns ----
 
   #run<T>(fn: () => T): T {
-    this.#insistOnIncarnation()
+    this.#assertNotEnded()
     return this.#turn.run(fn)
   }
 
-  #insistOnIncarnation(): void {
+  #assertNotEnded(): void {
     if (this.#ended) throw new Error('quorate: the member has aborted and is restarting')
   }
 
   #finishTurn(): void {
-    const living = this.#living
-    if (living === null) return
-    const { replica, calls } = living
+    const active = this.#active
+    if (active === null) return
+    const { replica, calls } = active
     calls.respond(proposeAndApply(replica))
     serveAndSchedule(replica, this.#ports.clock.now())
     // This must come last, because it overwrites the turn's other writes.
-    const { ending: end } = living
+    const { ending: end } = active
     if (end?.kind === 'removed') {
       const identity = {
         ...replica.identity,
@@ -191,12 +191,12 @@ export class Member {
   #onTransactionDone(): void {
     const { replica } = this
     const newer = replica?.unknownFormat ?? null
-    if (newer !== null) this.#retire(new NewerDataError(newer, this.#knows).message)
+    if (newer !== null) this.#retire(new NewerDataError(newer, this.#maxFormat).message)
   }
 
   #onFlushed(): void {
     this.replica?.flush()
-    const end = this.#living?.ending
+    const end = this.#active?.ending
     if (end?.kind === 'removed') this.#finishRemoval()
     else if (end?.kind === 'recover') this.#restartAsNewCluster()
   }
@@ -204,12 +204,12 @@ export class Member {
   // ---- removal and shutdown ----
 
   /** Called within a turn when this member is removed or its cluster is deleted. */
-  #onRemoved(why: RemovalReason): void {
-    const living = this.#living
-    if (living === null || living.ending?.kind === 'removed') return
-    living.ending = { kind: 'removed', why }
-    const event = why === 'deleted' ? 'deleted' : 'removed'
-    const id = String(living.replica.identity.id)
+  #onRemoved(reason: RemovalReason): void {
+    const active = this.#active
+    if (active === null || active.ending?.kind === 'removed') return
+    active.ending = { kind: 'removed', why: reason }
+    const event = reason === 'deleted' ? 'deleted' : 'removed'
+    const id = String(active.replica.identity.id)
     this.#ports.host.log('info', event, { object: this.#config.object, id })
   }
 
@@ -218,7 +218,7 @@ export class Member {
     invariant(row !== null, 'a removed member must have a removal record')
     this.replica?.stop('removed')
     const { error } = this.#becomeRemoved(row)
-    this.#openCalls.refuse(error)
+    this.#openCalls.failAll(error)
     this.#turn.flush()
   }
 
@@ -252,15 +252,15 @@ export class Member {
   /**
    * Stops the member because it needs newer code. It rejects all further requests with `reason`.
    */
-  #retire(why: string): void {
+  #retire(reason: string): void {
     this.#ports.host.log('error', 'member needs upgrade', {
       object: this.#config.object,
-      reason: why,
+      reason,
     })
     this.replica?.stop('retired')
-    this.#state = { kind: 'retired', why }
+    this.#state = { kind: 'retired', why: reason }
     closeAllWithError(this.#ports.sockets, this.#unavailable())
-    this.#openCalls.refuse(this.#unavailable())
+    this.#openCalls.failAll(this.#unavailable())
   }
 
   // ---- external events ----
@@ -291,23 +291,23 @@ export class Member {
   #call(call: Call, reply: Reply): void {
     const state = this.#state
     const { method } = call
-    const body = call.body ?? NOTHING
+    const body = call.body ?? EMPTY
     if (state.kind === 'retired') reply(rejection(this.#unavailable()))
     else if (state.kind === 'removed') reply(state.removed.call(call))
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)
     else if (method === Method.RESTORE) reply(this.#bootstrap.restore(body))
     else if (state.kind === 'uninitialized') reply(rejection(this.#unavailable()))
     else if (method === Method.RECOVER)
-      refusing(reply, () => this.#askToRecover(state, call, reply))
+      refusing(reply, () => this.#requestRecovery(state, call, reply))
     else state.calls.handle(call, reply)
   }
 
   /** Returns the error of an uninitialized or retired member. */
   #unavailable(): EtcdError {
-    const how = 'it does not belong to a cluster yet. Create one with POST /clusters/<name>'
+    const hint = 'it does not belong to a cluster yet. Create one with POST /clusters/<name>'
     return this.#state.kind === 'retired'
       ? new EtcdError(Code.Unavailable, this.#state.why)
-      : Errors.uninitialized(how)
+      : Errors.uninitialized(hint)
   }
 
   /** The error that this object rejects all requests with, or null if it is an active member. */
@@ -362,8 +362,8 @@ export class Member {
         rejection: 'malformed batch',
       }).finish()
     if (this.#state.kind === 'removed') return this.#state.removed.peer(batch)
-    this.#insistOnIncarnation()
-    const response = this.#turn.commit(() => answerPeer(this.#forPeers, batch))
+    this.#assertNotEnded()
+    const response = this.#turn.commit(() => handlePeerRequest(this.#peerHost, batch))
     // Messages for the requesting peer piggyback on the response. `flush` sends the others.
     const bytes = response()
     const counts = this.replica?.peers.countsOf(memberId(toU64(batch.from)))
@@ -373,13 +373,13 @@ export class Member {
     return bytes
   }
 
-  get #forPeers(): PeerRequestsOwner {
+  get #peerHost(): PeerRequestHost {
     return {
       state: this.#state,
       bootstrap: this.#bootstrap,
-      maxFormat: this.#knows,
+      maxFormat: this.#maxFormat,
       sql: this.#ports.sql,
-      onRemoved: (why) => this.#onRemoved(why),
+      onRemoved: (reason) => this.#onRemoved(reason),
       onWipedUninitialized: (wipe) => this.#onWipedUninitialized(wipe),
     }
   }
@@ -417,7 +417,7 @@ export class Member {
 
   // ---- recovery from quorum loss ----
 
-  #askToRecover(
+  #requestRecovery(
     { replica, calls }: Living,
     call: Call,
     reply: (response: CallResponse) => void,
@@ -426,14 +426,14 @@ export class Member {
       replica,
       this.#ports,
       { call, authError: calls.checkRoot(call), reply },
-      (rejectionOf) =>
+      (checkRecovery) =>
         this.#run(() => {
-          const living = this.#living
-          const over = living?.replica !== replica || living.ending !== null
-          const error = over ? Errors.stopped() : rejectionOf()
+          const active = this.#active
+          const isStale = active?.replica !== replica || active.ending !== null
+          const error = isStale ? Errors.stopped() : checkRecovery()
           if (error !== null) reply(rejection(error))
-          else if (!over)
-            living.ending = { kind: 'recover', reply: replica.events.recordingReply(call, reply) }
+          else if (!isStale)
+            active.ending = { kind: 'recover', reply: replica.events.recordingReply(call, reply) }
         }),
     )
   }
@@ -445,7 +445,7 @@ export class Member {
     this.replica?.stop('cluster recovered')
     closeAllWithError(this.#ports.sockets, Errors.stopped())
     this.#openReplica()
-    this.#openCalls.refuse(Errors.stopped())
+    this.#openCalls.failAll(Errors.stopped())
     this.#run(() => this.replica?.campaign())
   }
 

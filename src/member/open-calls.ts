@@ -5,7 +5,7 @@ import type { IncomingCall } from './api/call-meter.ts'
 import { type CallResponse, type Reply, rejection, sizeOf } from './turn/answer.ts'
 import type { Turn } from './turn/turn.ts'
 
-interface OpenCall {
+interface PendingCall {
   readonly isWrite: boolean
   readonly reply: Reply
 }
@@ -17,7 +17,7 @@ interface OpenCall {
 export class OpenCalls {
   readonly #turn: Pick<Turn, 'reply'>
   readonly #memory: MemberMemory
-  readonly #open = new Set<OpenCall>()
+  readonly #open = new Set<PendingCall>()
 
   constructor(turn: Pick<Turn, 'reply'>, memory: MemberMemory) {
     this.#turn = turn
@@ -36,23 +36,23 @@ export class OpenCalls {
     const owner = callOwner({ cluster: this.#memory.cluster, principal: user }, call.method)
     const reservation = this.#memory.open(owner)
     const isWrite = (call.requestId?.length ?? 0) > 0
-    const reply: Reply = (answer) => {
+    const reply: Reply = (result) => {
       if (!this.#open.delete(open)) return
-      const fits = reservation.tryResize(sizeOf(answer))
-      const response = fits ? answer : { ...rejection(Errors.tooManyRequests()), unknown: isWrite }
+      const fits = reservation.tryResize(sizeOf(result))
+      const response = fits ? result : { ...rejection(Errors.tooManyRequests()), unknown: isWrite }
       this.#turn.reply(() => {
         reservation.release()
         send(response, owner)
       })
     }
-    const open: OpenCall = { isWrite, reply }
+    const open: PendingCall = { isWrite, reply }
     this.#open.add(open)
     call.reservation = reservation
     return reply
   }
 
   /** Fails all open calls. The outcome of a write is reported as unknown. */
-  refuse(error: EtcdError): void {
+  failAll(error: EtcdError): void {
     for (const { isWrite, reply } of [...this.#open])
       reply({ ...rejection(error), unknown: isWrite })
   }

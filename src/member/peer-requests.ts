@@ -13,56 +13,58 @@ import { type PeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec
 import type { RemovalReason } from './storage/removal.ts'
 
 /** The parts of `Member` that peer requests need. */
-export interface PeerRequestsOwner {
+export interface PeerRequestHost {
   readonly state: State
   readonly bootstrap: Bootstrap
   /** The highest format that this version supports. */
   readonly maxFormat: number
   readonly sql: Sql
   /** Called within a turn when the member is removed or its cluster is deleted. */
-  onRemoved(why: RemovalReason): void
+  onRemoved(reason: RemovalReason): void
   /** Called when the cluster is deleted before this object has joined it. */
   onWipedUninitialized(wipe: quorate.member.IWipe): void
 }
 
-function say(fields: PeerResponse): () => Uint8Array {
+function respondWith(fields: PeerResponse): () => Uint8Array {
   return () => PeerResponse.encode({ version: WIRE_VERSION, ...fields }).finish()
 }
 
 /** Handles a request within a turn. Returns a function that builds the response after the turn. */
-export function answerPeer(owner: PeerRequestsOwner, batch: PeerBatch): () => Uint8Array {
-  const { state, bootstrap, maxFormat: knows } = owner
-  if (state.kind === 'retired') return say({ rejection: state.why })
+export function handlePeerRequest(host: PeerRequestHost, batch: PeerBatch): () => Uint8Array {
+  const { state, bootstrap, maxFormat } = host
+  if (state.kind === 'retired') return respondWith({ rejection: state.why })
   if (batch.uninitialized)
-    return say({ uninitialized: state.kind !== 'active' && !bootstrap.creating, maxFormat: knows })
+    return respondWith({ uninitialized: state.kind !== 'active' && !bootstrap.creating, maxFormat })
   if (state.kind === 'active' && state.ending?.kind === 'removed')
-    return say({ rejection: 'being removed' })
-  if (batch.wipe) return wipe(owner, batch.wipe)
-  if (batch.introduce) return say(bootstrap.onIntroduction(batch.introduce))
+    return respondWith({ rejection: 'being removed' })
+  if (batch.wipe) return wipe(host, batch.wipe)
+  if (batch.introduce) return respondWith(bootstrap.onIntroduction(batch.introduce))
   if (state.kind !== 'active') {
     // An initial member that is removed before it was initialized must leave no billable storage.
-    if (batch.removal) removeStorageId(owner.sql)
-    return say({
+    if (batch.removal) removeStorageId(host.sql)
+    return respondWith({
       uninitialized: true,
       rejection: UNINITIALIZED,
       incarnation: fromU64(bootstrap.incarnation),
     })
   }
   const response = state.replica.inbox.onRequest(batch)
-  return typeof response === 'string' ? say({ rejection: response }) : response
+  return typeof response === 'string' ? respondWith({ rejection: response }) : response
 }
 
 /**
  * Handles the deletion of the object's cluster. Whatever its state, the object keeps only a record
  * of the deletion.
  */
-function wipe(owner: PeerRequestsOwner, deletion: quorate.member.IWipe): () => Uint8Array {
-  const { state, sql } = owner
-  if (state.kind !== 'active') owner.onWipedUninitialized(deletion)
-  else if (toU64(deletion.cluster) === state.replica.identity.origin) owner.onRemoved('deleted')
-  else return say({ rejection: 'wrong cluster' })
+function wipe(host: PeerRequestHost, deletion: quorate.member.IWipe): () => Uint8Array {
+  const { state, sql } = host
+  if (state.kind !== 'active') host.onWipedUninitialized(deletion)
+  else if (toU64(deletion.cluster) === state.replica.identity.origin) host.onRemoved('deleted')
+  else return respondWith({ rejection: 'wrong cluster' })
   return () => {
     const removedMember = loadRemovedMember(sql)
-    return say(removedMember === null ? { rejection: 'being removed' } : { removedMember })()
+    return respondWith(
+      removedMember === null ? { rejection: 'being removed' } : { removedMember },
+    )()
   }
 }

@@ -307,7 +307,7 @@ export class CallDispatcher {
     const request = this.#withTime(decodeWrite(method, body))
     const recent = replica.store.recent(id)
     // A retry of an applied request does not count against the quota.
-    if (recent === null && replica.quota.refuses(request, reply)) return
+    if (recent === null && replica.quota.rejectIfFull(request, reply)) return
     const denial = this.#checkPermission(call, id, principal, request)
     if (denial !== null) {
       if (isConfirmed) throw denial
@@ -323,7 +323,7 @@ export class CallDispatcher {
       id,
       method,
       body,
-      who: principal,
+      principal,
       ...(call.waits ? { waits: call.waits } : {}),
       request,
       replies: [reply],

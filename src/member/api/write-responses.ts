@@ -79,7 +79,7 @@ export class WriteResponses {
         queued: () => {
           for (const r of write.replies) r.queued?.()
         },
-        user: write.who?.user ?? '',
+        user: write.principal?.user ?? '',
       })
     if (request.kind !== 'compaction' || !request.physical) {
       respond()
@@ -140,7 +140,7 @@ export class WriteResponses {
       queued: () => {
         for (const r of write.replies) r.queued?.()
       },
-      user: write.who?.user ?? '',
+      user: write.principal?.user ?? '',
     })
   }
 

@@ -18,7 +18,7 @@ import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Role } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER, type RequestId, type Revision, revision } from '../../types.ts'
-import { ownWrite, type PendingWrites } from '../proposal/pending-writes.ts'
+import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 import {
   type CompactionState,
   loadCompactionState,
@@ -205,7 +205,7 @@ export class AutoCompact {
     const { clock, host, random, sql } = this.#ports
     const request = { kind: 'compaction', revision: to, physical: false } as const
     host.log('info', 'starting auto compaction', { revision: to })
-    const write = ownWrite(random, {
+    const write = internalWrite(random, {
       method: quorate.member.Method.COMPACT,
       body: encodeCompactionRequest(request),
       request,
@@ -221,6 +221,6 @@ export class AutoCompact {
       },
     })
     this.#inFlight = write.id
-    this.#host.writes.addOwn(write)
+    this.#host.writes.addInternal(write)
   }
 }

@@ -17,7 +17,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { Role } from '../../raft/index.ts'
 import type { MemberId, RequestId } from '../../types.ts'
 import type { Flags } from '../apply/flags.ts'
-import { ownWrite, type PendingWrites } from '../proposal/pending-writes.ts'
+import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 
 /** The parts of the member that format negotiation depends on. */
 export interface FormatHost {
@@ -26,7 +26,7 @@ export interface FormatHost {
   readonly membership: Membership
   readonly role: Role
   readonly ticks: number
-  readonly writes: Pick<PendingWrites, 'get' | 'addOwn'>
+  readonly writes: Pick<PendingWrites, 'get' | 'addInternal'>
 }
 
 /** Tracks the maximum format that each peer has reported during this incarnation. */
@@ -83,13 +83,13 @@ export class ClusterFormat {
     if (this.#inFlight !== null && writes.get(this.#inFlight) !== undefined) return
     const format = this.#commonFormat()
     if (format <= flags.format) return
-    const write = ownWrite(this.#random, {
+    const write = internalWrite(this.#random, {
       method: quorate.member.Method.RAISE_FORMAT,
       body: quorate.member.FormatChange.encode({ format }).finish(),
       request: { kind: 'raiseFormat', format },
       deadline: now + PROPOSAL_TIMEOUT_MS,
     })
     this.#inFlight = write.id
-    writes.addOwn(write)
+    writes.addInternal(write)
   }
 }

@@ -14,7 +14,7 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { LeaseId, LogIndex, MemberId, RequestId, Term } from '../../types.ts'
-import { ownWrite } from '../proposal/pending-writes.ts'
+import { internalWrite } from '../proposal/pending-writes.ts'
 import type { LeaseResponse } from './requests.ts'
 import { LeaseResponses, type ReceivedLeaseRequest } from './responses.ts'
 import type { AppliedGrant, AppliedRevoke, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
@@ -247,15 +247,15 @@ export class LeaderLeases implements LeaseRole {
   #revoke(id: LeaseId, granted: LogIndex): void {
     const { host, ports } = this.#parts
     const request = { kind: 'leaseRevoke', id, granted } as const
-    const write = ownWrite(ports.random, {
+    const write = internalWrite(ports.random, {
       method: quorate.member.Method.LEASE_REVOKE,
       body: encodeLeaseRevokeRequest(request),
       request,
-      who: INTERNAL_PRINCIPAL,
+      principal: INTERNAL_PRINCIPAL,
       deadline: Number.POSITIVE_INFINITY,
     })
     this.#revokes.add(write.id)
-    host.writes.addOwn(write)
+    host.writes.addInternal(write)
   }
 
   // ---- requests ----

@@ -25,7 +25,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { Role } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'
 import type { Clusters } from '../apply/cluster-list.ts'
-import { ownWrite, type PendingWrites } from '../proposal/pending-writes.ts'
+import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 import { idToWire, PeerBatch, peerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
 import { isOver } from '../turn/caller-deadline.ts'
@@ -212,8 +212,8 @@ export class ClusterDeletion {
       attempts,
       next,
     }
-    this.#host.writes.addOwn(
-      ownWrite(this.#ports.random, {
+    this.#host.writes.addInternal(
+      internalWrite(this.#ports.random, {
         method: quorate.member.Method.CLUSTER_CHANGE,
         body: encodeListChange(change),
         request: { kind: 'clusters', change },

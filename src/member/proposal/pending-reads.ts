@@ -107,12 +107,12 @@ export class PendingReads {
     const late = this.#late.get(sequence)
     if (late === undefined) return
     this.#late.delete(sequence)
-    const [done, waiting] = parted(this.#waiting, late)
+    const [done, waiting] = partition(this.#waiting, late)
     this.#waiting = waiting
     if (round === null) this.#confirm(state.index, done)
     else {
-      const [more, out] = parted(round.reads, late)
-      this.#round = out.length > 0 ? { ...round, reads: out } : null
+      const [more, remaining] = partition(round.reads, late)
+      this.#round = remaining.length > 0 ? { ...round, reads: remaining } : null
       this.#confirm(state.index, done.concat(more))
     }
   }
@@ -130,7 +130,7 @@ export class PendingReads {
   /**
    * Requeues the reads of the active round, which may be lost. Either round can then confirm them.
    */
-  startAgain(): void {
+  restartRound(): void {
     const round = this.#round
     if (round === null) return
     this.#late.set(round.sequence, new Set(round.reads))
@@ -166,7 +166,7 @@ export class PendingReads {
   tick(now: number, tick: number): void {
     if (this.#round !== null && tick - this.#round.startedAt >= READ_INDEX_RETRY_TICKS) {
       this.slow++
-      this.startAgain()
+      this.restartRound()
     }
     if (this.#count === 0) return
     const expire = (reads: PendingRead[]): PendingRead[] => {
@@ -193,7 +193,7 @@ export class PendingReads {
 }
 
 /** Splits `reads` into those that are in `set` and those that are not. */
-function parted(
+function partition(
   reads: readonly PendingRead[],
   set: ReadonlySet<PendingRead>,
 ): [PendingRead[], PendingRead[]] {

@@ -24,7 +24,7 @@ export interface PendingWrite {
   readonly method: Method
   readonly body: Uint8Array
   /** The user to record in the log entry. */
-  readonly who: Principal | null
+  readonly principal: Principal | null
   readonly request: EntryRequest
   readonly replies: Reply[]
   /** In milliseconds, on the member's clock. */
@@ -48,19 +48,19 @@ export interface PendingWrite {
 }
 
 /** Creates a write that the member issues itself, with a fresh request ID. */
-export function ownWrite(
+export function internalWrite(
   random: Random,
   write: Pick<PendingWrite, 'method' | 'body' | 'request' | 'deadline'> & {
-    readonly who?: Principal
+    readonly principal?: Principal
     readonly reply?: Reply
   },
 ): PendingWrite {
-  const { method, body, request, deadline, who = null, reply } = write
+  const { method, body, request, deadline, principal = null, reply } = write
   const id = mintRequestId(random)
   const replies = reply === undefined ? [] : [reply]
   // Internal writes are idempotent and must never be dropped as too old, so they skip tracking.
   const first = { retry: false, since: logIndex(0), isTracked: false, proposedAt: null }
-  return { id, method, body, who, request, replies, deadline, ...first }
+  return { id, method, body, principal, request, replies, deadline, ...first }
 }
 
 /** The pending writes. Memory reservations bound their number (see api/admission.ts). */
@@ -71,7 +71,7 @@ export class PendingWrites {
   /** Whether any write has yet to be proposed to the current leader. */
   unproposed = false
   /** The number of client writes that this incarnation has received. */
-  asked = 0
+  received = 0
   /** The number of writes that have timed out in this incarnation. */
   timedOut = 0
 
@@ -87,21 +87,21 @@ export class PendingWrites {
    * Adds a client's write. Throws an EtcdError if a different request is pending with the same ID.
    */
   add(write: PendingWrite): void {
-    const known = this.#pending.get(write.id)
-    if (known !== undefined) {
-      if (!isSameRequest(known, write)) throw Errors.requestIdInUse()
-      known.replies.push(...write.replies)
+    const existing = this.#pending.get(write.id)
+    if (existing !== undefined) {
+      if (!isSameRequest(existing, write)) throw Errors.requestIdInUse()
+      existing.replies.push(...write.replies)
       return
     }
-    this.asked++
-    this.addOwn(write)
+    this.received++
+    this.addInternal(write)
   }
 
   /**
    * Adds an internal write. These are never rejected, because leases must expire even under load,
    * so the caller has to bound their number.
    */
-  addOwn(write: PendingWrite): void {
+  addInternal(write: PendingWrite): void {
     this.#pending.set(write.id, write)
     this.unproposed = true
   }
@@ -197,10 +197,14 @@ export class PendingWrites {
  * api/request-id.ts), but a collision must not leak another user's response.
  */
 function isSameRequest(a: PendingWrite, b: PendingWrite): boolean {
-  return a.method === b.method && a.who?.user === b.who?.user && loginOf(a) === loginOf(b)
+  return (
+    a.method === b.method &&
+    a.principal?.user === b.principal?.user &&
+    loginUser(a) === loginUser(b)
+  )
 }
 
 /** Returns the user name if the write is a login, and null otherwise. */
-function loginOf({ request }: PendingWrite): string | null {
+function loginUser({ request }: PendingWrite): string | null {
   return request.kind === 'auth' && request.op.kind === 'authenticate' ? request.op.name : null
 }

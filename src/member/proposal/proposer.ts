@@ -21,10 +21,10 @@ import type { Forwards } from '../peer/forwards.ts'
 import type { Peers } from '../peer/peers.ts'
 import { decodeWrite } from '../storage/log-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
-import { ownWrite, type PendingWrites } from './pending-writes.ts'
+import { internalWrite, type PendingWrites } from './pending-writes.ts'
 
 /** The parts of the replica that the proposer needs. */
-export interface ProposalsHost {
+export interface ProposerHost {
   readonly identity: { readonly id: MemberId }
   readonly store: Pick<Store, 'restoring' | 'appliedIndex'>
   readonly log: Pick<SqlLog, 'mayPropose'>
@@ -35,7 +35,7 @@ export interface ProposalsHost {
   readonly flags: Pick<Flags, 'format'>
   readonly leader: MemberId
   /** The member that writes are forwarded to, or NO_MEMBER. */
-  readonly addressee: MemberId
+  readonly forwardTarget: MemberId
   readonly role: Role
   readonly term: Term
   readonly ticks: number
@@ -44,7 +44,7 @@ export interface ProposalsHost {
 
 /** Proposes pending work, and tracks what was already sent to avoid needless duplicates. */
 export class Proposer {
-  readonly #host: ProposalsHost
+  readonly #host: ProposerHost
   readonly #applier: Applier
   readonly #forwards: Forwards
   readonly #random: Random
@@ -54,11 +54,11 @@ export class Proposer {
    */
   #sentAhead: { readonly to: MemberId; readonly term: Term } | null = null
   /** Writes forwarded by the members that voted for this one in `term`. */
-  #kept: { readonly term: Term; bytes: number; readonly data: Uint8Array[] } | null = null
+  #buffered: { readonly term: Term; bytes: number; readonly data: Uint8Array[] } | null = null
   /** The last finish marker that this member proposed. */
   #finishing: { index: LogIndex; term: Term; tick: number } | null = null
 
-  constructor(host: ProposalsHost, applier: Applier, forwards: Forwards, random: Random) {
+  constructor(host: ProposerHost, applier: Applier, forwards: Forwards, random: Random) {
     this.#host = host
     this.#applier = applier
     this.#forwards = forwards
@@ -69,29 +69,29 @@ export class Proposer {
    * Buffers a voter's writes until this candidate is elected. Any that exceed the buffer are
    * dropped, and the voter proposes them again.
    */
-  keep(data: readonly Uint8Array[]): void {
+  buffer(data: readonly Uint8Array[]): void {
     const { term } = this.#host
-    if (this.#kept?.term !== term) this.#kept = { term, bytes: 0, data: [] }
+    if (this.#buffered?.term !== term) this.#buffered = { term, bytes: 0, data: [] }
     for (const entry of data) {
-      if (this.#kept.bytes + entry.length > FORWARD_BYTES) return
-      this.#kept.bytes += entry.length
-      this.#kept.data.push(entry)
+      if (this.#buffered.bytes + entry.length > FORWARD_BYTES) return
+      this.#buffered.bytes += entry.length
+      this.#buffered.data.push(entry)
     }
   }
 
   get heldBytes(): number {
-    return this.#kept?.bytes ?? 0
+    return this.#buffered?.bytes ?? 0
   }
 
   /** Returns the local and buffered writes to append after the first entry of the new term. */
   onElected(): readonly Uint8Array[] {
     const { writes, log, identity, term } = this.#host
-    const kept = this.#kept?.term === term ? this.#kept.data : []
-    this.#kept = null
+    const buffered = this.#buffered?.term === term ? this.#buffered.data : []
+    this.#buffered = null
     writes.proposeAgain()
     this.#sentAhead = { to: identity.id, term }
     if (!log.mayPropose) return []
-    return this.#collect(MAX_UNCOMMITTED_BYTES).concat(kept)
+    return this.#collect(MAX_UNCOMMITTED_BYTES).concat(buffered)
   }
 
   /**
@@ -110,9 +110,9 @@ export class Proposer {
   }
 
   #write(): void {
-    const { changes, writes, leader, addressee } = this.#host
+    const { changes, writes, leader, forwardTarget } = this.#host
     changes.propose()
-    if (!writes.unproposed || addressee === NO_MEMBER) return
+    if (!writes.unproposed || forwardTarget === NO_MEMBER) return
     const { role, log, raft } = this.#host
     if (role === Role.Leader) {
       if (!log.mayPropose) return
@@ -121,11 +121,11 @@ export class Proposer {
       return
     }
     const { identity, term, peers } = this.#host
-    if (leader === NO_MEMBER) this.#sentAhead = { to: addressee, term }
+    if (leader === NO_MEMBER) this.#sentAhead = { to: forwardTarget, term }
     while (writes.unproposed) {
       const data = this.#collect(FORWARD_BYTES)
       if (data.length === 0) return
-      peers.send(this.#forwards.buildProposal(identity.id, addressee, term, data))
+      peers.send(this.#forwards.buildProposal(identity.id, forwardTarget, term, data))
     }
   }
 
@@ -157,6 +157,6 @@ export class Proposer {
     const method = quorate.member.Method.AUTH_TOKEN_USE
     const request = decodeWrite(method, body)
     const deadline = now + PROPOSAL_TIMEOUT_MS
-    writes.addOwn(ownWrite(this.#random, { method, body, request, deadline }))
+    writes.addInternal(internalWrite(this.#random, { method, body, request, deadline }))
   }
 }

@@ -29,7 +29,7 @@ export class Quota {
   readonly #host: QuotaHost
   readonly #ports: Pick<Ports, 'sql' | 'clock' | 'random'>
   #size = 0
-  #lookedAt = Number.NEGATIVE_INFINITY
+  #measuredAt = Number.NEGATIVE_INFINITY
   #admitted = 0
   #raising: RequestId | null = null
 
@@ -43,10 +43,10 @@ export class Quota {
    * Returns true if the request would exceed the quota. In that case it raises the NOSPACE alarm,
    * and passes the error to `reply` once the alarm has been applied or has failed.
    */
-  refuses(request: EntryRequest, reply: Reply): boolean {
+  rejectIfFull(request: EntryRequest, reply: Reply): boolean {
     const cost = estimateCost(request)
     if (cost === 0 || this.bytes < 0) return false
-    this.#look()
+    this.#refreshSize()
     if (this.#size + this.#admitted + cost < this.bytes) {
       this.#admitted += cost
       return false
@@ -55,29 +55,29 @@ export class Quota {
     return true
   }
 
-  #look(): void {
+  #refreshSize(): void {
     // During a snapshot the database temporarily holds two states, so keep the previous size.
     if (this.#host.store.hasTwoStates) return
     const now = this.#ports.clock.now()
-    const age = now - this.#lookedAt
+    const age = now - this.#measuredAt
     if (age >= 0 && age < QUOTA_REFRESH_MS && this.#admitted < QUOTA_REFRESH_BYTES) return
     this.#size = this.#ports.sql.size
-    this.#lookedAt = now
+    this.#measuredAt = now
     this.#admitted = 0
   }
 
-  #raise(then: () => void): void {
+  #raise(done: () => void): void {
     const { identity, flags, writes } = this.#host
     if (flags.alarms.some((a) => a.member === identity.id && a.type === AlarmType.NoSpace)) {
-      then()
+      done()
       return
     }
     const raising = this.#raising === null ? undefined : writes.get(this.#raising)
     if (raising !== undefined) {
-      raising.replies.push(then)
+      raising.replies.push(done)
       return
     }
-    this.#raising = raiseAlarm(writes, this.#ports, identity.id, AlarmType.NoSpace, then)
+    this.#raising = raiseAlarm(writes, this.#ports, identity.id, AlarmType.NoSpace, done)
   }
 }
 

@@ -6,7 +6,7 @@ import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { MemberId, RequestId } from '../../types.ts'
 import type { Reply } from '../turn/answer.ts'
-import { ownWrite, type PendingWrites } from './pending-writes.ts'
+import { internalWrite, type PendingWrites } from './pending-writes.ts'
 
 /** Proposes an alarm. `reply` is called once the alarm has been applied or has failed. */
 export function raiseAlarm(
@@ -17,13 +17,13 @@ export function raiseAlarm(
   reply: Reply,
 ): RequestId {
   const alarm: AlarmRequest = { kind: 'alarm', action: AlarmAction.Activate, member, alarm: type }
-  const write = ownWrite(random, {
+  const write = internalWrite(random, {
     method: quorate.member.Method.ALARM,
     body: encodeAlarm(alarm),
     request: alarm,
     deadline: clock.now() + PROPOSAL_TIMEOUT_MS,
     reply,
   })
-  writes.addOwn(write)
+  writes.addInternal(write)
   return write.id
 }

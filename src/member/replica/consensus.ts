@@ -68,7 +68,7 @@ export interface ConsensusHost {
    */
   onElected(): readonly Uint8Array[]
   /** Whether this member, if just elected, may defer the first entry of its term. */
-  readonly mayPutOffFirstEntry: boolean
+  readonly mayDeferFirstEntry: boolean
   /** Called when this member votes for another. */
   onVoted(): void
   /** Sends a message after this turn's transaction. */
@@ -148,7 +148,7 @@ export class Consensus {
    * The member to forward writes and reads to, or NO_MEMBER. This is the leader, or else the
    * candidate that this member voted for, which may be the leader by the time they arrive.
    */
-  get addressee(): MemberId {
+  get forwardTarget(): MemberId {
     return this.#leader === NO_MEMBER ? this.#candidate : this.#leader
   }
 
@@ -199,7 +199,7 @@ export class Consensus {
     if (ready.softState !== null) this.#become(ready.softState)
     for (const message of ready.messages) {
       invariant(
-        !asksForVote(message) || this.#host.joining.started,
+        !isVoteRequest(message) || this.#host.joining.started,
         'a member must not campaign before it has joined',
       )
       this.#host.send(message)
@@ -252,7 +252,7 @@ function openCore(
     disableConfChangeValidation: false,
     onCampaign: () => host.onCampaign(),
     onElected: () => host.onElected(),
-    mayPutOffFirstEntry: () => host.mayPutOffFirstEntry,
+    mayPutOffFirstEntry: () => host.mayDeferFirstEntry,
     stepDownOnRemoval: true,
     oneRound,
     incarnation: host.identity.incarnation,
@@ -264,6 +264,6 @@ function openCore(
   })
 }
 
-function asksForVote(m: Message): boolean {
+function isVoteRequest(m: Message): boolean {
   return m.type === MessageType.Vote || m.type === MessageType.PreVote
 }

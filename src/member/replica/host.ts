@@ -81,6 +81,6 @@ export interface ReplicaHost {
   readonly logLine: LogLine
   isKnown(id: MemberId): boolean
   nameOf(id: MemberId): string
-  removalOf(cluster: ClusterId): quorate.member.IRemoval
+  removalProof(cluster: ClusterId): quorate.member.IRemoval
   turn(fn: () => void): void
 }

@@ -50,7 +50,7 @@ export class Inbox {
   }
 
   /** Returns the reason to reject a batch, or null if it is acceptable. */
-  #refuses(batch: PeerBatch): string | null {
+  #validate(batch: PeerBatch): string | null {
     if (toU64(batch.cluster) !== this.#host.identity.cluster)
       return this.#host.removalNotices.isFormer(batch) ? REMOVED : 'wrong cluster'
     if (toU64(batch.to) !== this.#host.identity.id) return 'wrong member'
@@ -61,13 +61,13 @@ export class Inbox {
 
   /** Handles a batch within a turn. */
   onBatch(batch: PeerBatch): void {
-    const refused = this.#refuses(batch)
-    if (refused !== null) {
+    const rejection = this.#validate(batch)
+    if (rejection !== null) {
       this.#logger.seldom(
         'warn',
         'peer rejected',
-        { reason: refused, peer: toU64(batch.from).toString(16) },
-        `rejected ${refused}`,
+        { reason: rejection, peer: toU64(batch.from).toString(16) },
+        `rejected ${rejection}`,
       )
       return
     }
@@ -80,16 +80,16 @@ export class Inbox {
    * Handles the contents of a peer's batch or response. If `wakes` is set, it may wake this member
    * even if it has no messages.
    */
-  #onMessages(from: MemberId, said: PeerBatch | PeerResponse, wakes: boolean): void {
+  #onMessages(from: MemberId, payload: PeerBatch | PeerResponse, wakes: boolean): void {
     const { colos, sleeper, leases, catchUp } = this.#host
     this.#onHeard(from)
-    colos.onColo(from, said.colo)
-    this.#format.recordPeerFormat(from, said.maxFormat)
-    const messages = (said.messages ?? []).map(messageFromWire)
-    if (wakes || messages.length > 0 || said.wantsSnapshot) sleeper.onBatch(from, messages)
+    colos.onColo(from, payload.colo)
+    this.#format.recordPeerFormat(from, payload.maxFormat)
+    const messages = (payload.messages ?? []).map(messageFromWire)
+    if (wakes || messages.length > 0 || payload.wantsSnapshot) sleeper.onBatch(from, messages)
     for (const m of messages) if (m.from === from) this.#step(m)
-    if (said.lease) leases.onMessage(from, toU64(said.boot), said.lease)
-    catchUp.onPeerState(from, said)
+    if (payload.lease) leases.onMessage(from, toU64(payload.boot), payload.lease)
+    catchUp.onPeerState(from, payload)
   }
 
   /**
@@ -97,12 +97,11 @@ export class Inbox {
    * turn, or a rejection reason.
    */
   onRequest(batch: PeerBatch): (() => Uint8Array) | string {
-    const refused = this.#refuses(batch)
-    if (refused !== null) {
+    const rejection = this.#validate(batch)
+    if (rejection !== null) {
       const removal =
-        refused === REMOVED ? this.#host.removalOf(clusterId(toU64(batch.cluster))) : null
-      return () =>
-        PeerResponse.encode({ ...this.#format.fields, rejection: refused, removal }).finish()
+        rejection === REMOVED ? this.#host.removalProof(clusterId(toU64(batch.cluster))) : null
+      return () => PeerResponse.encode({ ...this.#format.fields, rejection, removal }).finish()
     }
     const from = memberId(toU64(batch.from))
     if (batch.removal) {
@@ -125,7 +124,7 @@ export class Inbox {
       // The core would ignore the final chunk's message if it came from an earlier term.
       if (
         batch.snapshot.membership &&
-        !namesMember(batch.snapshot.membership, this.#host.identity.id)
+        !includesMember(batch.snapshot.membership, this.#host.identity.id)
       )
         return 'snapshot predates this member'
       if (batch.snapshot.message && toNumber(batch.snapshot.message.term) < this.#host.term)
@@ -245,11 +244,11 @@ export class Inbox {
     const { raft, log, term, changes, leaderMover, proposals } = this.#host
     // Read the core's role, because the deciding vote may have arrived earlier in this batch.
     const { role } = raft
-    const leads = role === Role.Leader
-    if (!leads && role !== Role.Candidate) return
+    const isLeader = role === Role.Leader
+    if (!isLeader && role !== Role.Candidate) return
     if (!log.mayPropose || !this.#forwards.accept(m, term)) return
     const data = m.entries.map((e) => e.data)
-    if (!leads) proposals.keep(data)
+    if (!isLeader) proposals.buffer(data)
     else if (m.entries.some((e) => e.type === EntryType.ConfChange)) changes.onForwarded(m)
     else {
       leaderMover.onForwarded(m.from, m.entries.length)
@@ -258,6 +257,6 @@ export class Inbox {
   }
 }
 
-function namesMember({ members }: quorate.member.IMembership, id: MemberId): boolean {
+function includesMember({ members }: quorate.member.IMembership, id: MemberId): boolean {
   return (members ?? []).some((m) => toU64(m.id) === id)
 }

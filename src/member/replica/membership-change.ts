@@ -20,7 +20,7 @@ export function applyConfChange(
   const { reason, removed: gone } = roster.apply(raft, entry, index, before)
   onMembershipChange(replica, members)
   replica.joining.onMembershipChange()
-  if (gone?.id === identity.id) owner.onRemoved(replica.removalOf(identity.cluster))
+  if (gone?.id === identity.id) owner.onRemoved(replica.removalProof(identity.cluster))
   else if (gone !== null) replica.removalNotices.onRemoved(gone)
   replica.changes.onApplied(id, reason)
   return reason

@@ -249,8 +249,8 @@ export class Replica implements ReplicaHost {
     return this.sleeper.likelyLeader
   }
   /** Whom writes are sent to; NO_MEMBER: nobody. */
-  get addressee(): MemberId {
-    return this.consensus.addressee
+  get forwardTarget(): MemberId {
+    return this.consensus.forwardTarget
   }
   get asleep(): boolean {
     return this.sleeper.asleep
@@ -405,7 +405,7 @@ export class Replica implements ReplicaHost {
   }
 
   /** What shows a removed member, of this cluster or of a former one, that it is removed. */
-  removalOf(cluster: ClusterId): quorate.member.IRemoval {
+  removalProof(cluster: ClusterId): quorate.member.IRemoval {
     return this.roster.removal(cluster, this.log, this.commit)
   }
 

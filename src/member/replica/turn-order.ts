@@ -74,8 +74,8 @@ export function serveAndSchedule(replica: Replica, now: number): void {
 function drain({ proposals, reads, raft, consensus, ticks }: Replica): void {
   for (;;) {
     proposals.propose()
-    const context = consensus.addressee === NO_MEMBER ? null : reads.nextRound(ticks)
-    if (context !== null && raft.readIndex(context) !== null) reads.startAgain()
+    const context = consensus.forwardTarget === NO_MEMBER ? null : reads.nextRound(ticks)
+    if (context !== null && raft.readIndex(context) !== null) reads.restartRound()
     if (!consensus.step()) return
   }
 }

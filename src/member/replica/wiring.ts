@@ -35,11 +35,11 @@ export function openConsensus(
       return replica.sleeper.lastLeader
     },
     onCampaign() {
-      replica.reads.startAgain()
+      replica.reads.restartRound()
       return replica.reads.nextRound(replica.ticks)
     },
     onElected: () => replica.proposals.onElected(),
-    get mayPutOffFirstEntry() {
+    get mayDeferFirstEntry() {
       return replica.sleeper.isResuming && replica.changesHeld === 0
     },
     onVoted: () => replica.writes.proposeAgain(),

@@ -67,7 +67,7 @@ export interface Proposal {
   /** The same request, decoded, with what the encoded one has no room for. */
   readonly request?: EntryRequest
   /** The user who asked; null: the call names none, or auth was off. */
-  readonly who: Principal | null
+  readonly principal: Principal | null
 }
 
 /** What an entry says of earlier tries of its request. */
@@ -90,9 +90,9 @@ export interface LoggedRequest {
 export function encodeEntry(p: Proposal, { retry, since }: Tries, format: number): Uint8Array {
   const wire: quorate.member.ILogEntry = { version: format, requestId: bytesOfHex(p.id), retry }
   if (since > 0) wire.since = since
-  if (p.who !== null) {
-    wire.user = p.who.user
-    wire.authRevision = p.who.revision
+  if (p.principal !== null) {
+    wire.user = p.principal.user
+    wire.authRevision = p.principal.revision
   }
   switch (p.method) {
     case Method.PUT:

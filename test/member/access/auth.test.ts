@@ -485,9 +485,9 @@ describe('a log entry', () => {
       requestId: new Uint8Array(16),
       put: put.body,
     }).finish()
-    expect(encodeEntry({ ...put, who: null }, FIRST, 1)).toEqual(before)
+    expect(encodeEntry({ ...put, principal: null }, FIRST, 1)).toEqual(before)
     const { who } = decodeEntry(
-      encodeEntry({ ...put, who: { user: 'ann', revision: authRevisionOf(7) } }, FIRST, 1),
+      encodeEntry({ ...put, principal: { user: 'ann', revision: authRevisionOf(7) } }, FIRST, 1),
       1,
     )
     expect(who).toEqual({ user: 'ann', revision: 7 })

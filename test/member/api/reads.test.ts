@@ -38,7 +38,7 @@ test('each read waits until the index of its own round is applied', () => {
   const { reads, served, add } = setUp()
   add('a')
   const first = reads.nextRound(0) as Uint8Array
-  reads.startAgain()
+  reads.restartRound()
   add('b')
   const second = reads.nextRound(1) as Uint8Array
   // Both rounds are confirmed, the later one first.
