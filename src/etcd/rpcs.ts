@@ -8,8 +8,8 @@ import type { Rpc } from './generated/rpcs.ts'
 import { RPCS } from './generated/rpcs.ts'
 
 /**
- * What etcd adds to a request before it compares it with --max-request-bytes: the raft request's
- * header with an id of ten bytes, and tag and length of the request within it (measured on 3.7.3).
+ * The bytes that etcd adds to a request before comparing it with --max-request-bytes: the Raft
+ * request header with a ten-byte ID, plus the request's tag and length. Measured on etcd 3.7.3.
  */
 const ENVELOPE_BYTES = 18
 
@@ -17,7 +17,7 @@ export function proposable(message: Uint8Array): void {
   if (message.length + ENVELOPE_BYTES > bounds.requestBytes) throw Errors.requestTooLarge()
 }
 
-/** Throws etcd's refusal of a transaction. */
+/** Throws etcd's error for an invalid transaction. */
 export function checkTxn(message: Uint8Array): void {
   const txn = decodeTxn(message)
   checkRequest(txn)
@@ -30,13 +30,13 @@ export function checkPut(message: Uint8Array): void {
   proposable(message)
 }
 
-/** Throws etcd's refusal of a delete. */
+/** Throws etcd's error for an invalid delete. */
 export function checkDeleteRange(message: Uint8Array): void {
   checkRequest(decodeDeleteRange(message))
   proposable(message)
 }
 
-/** Throws etcd's refusal of a message that its gRPC server would not receive. */
+/** Throws etcd's error for a message that exceeds its gRPC server's receive limit. */
 export function receivable(message: Uint8Array): void {
   if (message.length > MAX_BODY_BYTES) throw Errors.messageTooLarge(message.length, MAX_BODY_BYTES)
 }

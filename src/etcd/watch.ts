@@ -15,23 +15,23 @@ export type WatchEncoding = 'json' | 'protobuf'
 /** JSON as a string, or protobuf as bytes. The JSON is ASCII, so `length` is in bytes for both. */
 export type Encoded = string | Uint8Array
 
-/** A client's request on a stream. */
+/** A client's request on a watch stream. */
 export type WatchRequest =
-  /** `spec.id` 0: the server picks one. */
+  /** If `spec.id` is 0, the server assigns an ID. */
   | { readonly kind: 'create'; readonly spec: WatchSpec }
   | { readonly kind: 'cancel'; readonly id: bigint }
   | { readonly kind: 'progress' }
-  /** No request that is known: etcd skips it. */
+  /** An empty or unknown request, which etcd ignores. */
   | { readonly kind: 'none' }
 
 const EMPTY = new Uint8Array(0)
-/** The smallest key: etcd watches it if no key is given. */
+/** The smallest key, which etcd watches if the request has no key. */
 const FIRST_KEY = Uint8Array.of(0)
 const NOPUT = 0
 const NODELETE = 1
 const decoder = new TextDecoder()
 
-/** A WatchRequest; its bytes are copies, since a watch outlives its request. */
+/** Decodes a WatchRequest. The keys are copied, because a watch outlives its request. */
 export function decodeWatchRequest(message: Uint8Array): WatchRequest {
   const r = new WireReader(message)
   let request: WatchRequest = { kind: 'none' }

@@ -1,6 +1,6 @@
 /**
- * The MVCC store of one member: keys, revisions, history, leases, applied index.
- * All of it is synchronous; writes happen in the caller's transaction.
+ * A member's MVCC store: keys, revisions, history, leases and the applied index. The API is
+ * synchronous, and writes run in the caller's transaction.
  */
 export { decodeCursor, encodeCursor } from './model/cursor.ts'
 export { HISTORY_ROW_BYTES } from './model/limits.ts'

@@ -1,7 +1,7 @@
 /**
- * Physical compaction, in slices. It removes versions and tombstones that no read can see any more,
- * and puts what is left of small rows together. It keeps what etcd 3.7 keeps: the newest version of
- * each key, and the tombstones of the compacted revision itself.
+ * Physical compaction, run in slices. It removes versions and tombstones that no read can see
+ * anymore, and merges the rows that become small. Like etcd 3.7, it keeps the newest version of
+ * each key and the tombstones of the compaction revision itself.
  */
 import { MAX_HOLD_MS } from '../../limits.ts'
 import { blob } from '../../ports.ts'
@@ -36,36 +36,37 @@ import type { Budget } from '../tables/scan.ts'
 import { Superseded } from './superseded.ts'
 
 const NOTHING = new Uint8Array(0)
-/** So much of a large value costs as much as a row of small ones. */
+/** This many bytes of a large value cost as much as one row of small values. */
 const LARGE_ROW_BYTES = 4 * HISTORY_ROW_BYTES
 
-/** Whether a hold has ended. Its end may have been set by a clock that has gone back since. */
+/**
+ * Reports whether a hold has expired. An expiry too far in the future also counts, because the
+ * clock may have moved backward since it was set.
+ */
 function isOver({ expiresAt }: { readonly expiresAt: number }, now: number): boolean {
   return expiresAt <= now || expiresAt > now + MAX_HOLD_MS
 }
 
-/**
- * How far physical compaction may go now: no further than the lowest pin, nor than the revisions
- * that have waited long enough.
- */
+/** Returns the highest revision that may be purged now, given the pins and the grace period. */
 function limitOf(store: StoreState, now: number, graceMs: number): Revision {
   let pinned = MAX_REVISION
   for (const pin of store.pins) {
     if (isOver(pin, now)) store.pins.delete(pin)
     else pinned = lower(pinned, pin.revision)
   }
-  // Whoever reads a state whose pin is over begins again.
+  // The reader of an expired export has to start over.
   for (const hold of store.exports) if (isOver(hold, now)) store.exports.delete(hold)
   const limit = graceMs === 0 ? store.compact.compacted : waited(store, now, graceMs, pinned)
   return lower(limit, pinned)
 }
 
 /**
- * The revision up to which everything compacted has waited for `graceMs`. A new life of a member
- * does not know who reads here: pins are lost with the memory, and their readers make them again
- * within that time. The end of the wait is in a row, since short lives would else all wait in vain.
- * A pin moves that end on, because the next life may be short, too. What is compacted meanwhile
- * waits next.
+ * Returns the revision up to which compacted history has outlasted the grace period `graceMs`.
+ *
+ * Pins are lost on restart, and readers renew them within the grace period. The deadline is stored
+ * in SQLite, because otherwise a member that restarts frequently would never reach it. An active
+ * pin extends the deadline, in case the member restarts again soon. Revisions compacted during one
+ * grace period wait for the next.
  */
 function waited(store: StoreState, now: number, graceMs: number, pinned: Revision): Revision {
   const { compact } = store
@@ -82,8 +83,8 @@ function waited(store: StoreState, now: number, graceMs: number, pinned: Revisio
 }
 
 /**
- * Does one slice. True: nothing is left to do now. `graceMs`: how long what was compacted waits for
- * pins to be made again; 0: none are missing.
+ * Runs one slice of physical compaction. Returns true if there is nothing more to do for now.
+ * `graceMs` is how long to wait for readers to renew lost pins, or 0 if none were lost.
  */
 export function compactSlice(
   store: StoreState,
@@ -110,12 +111,13 @@ export function compactSlice(
 }
 
 /**
- * Guards one pass over the rows of `history`. First it finds what was superseded; then it removes
- * that, from the oldest row on. So what is left always names all that is to go, and a life that
- * ends in the middle costs no more than that the next one begins the pass anew.
+ * One compaction pass over the `history` table. It first collects the superseded versions and then
+ * removes them, oldest row first. The remaining rows therefore always reference everything that
+ * still has to be removed, and a restart only costs repeating the pass.
  *
- * The first pass of a life is small and takes one slice: a member whose lives are short gets on,
- * too. Later ones are larger, because each may write the same old rows again.
+ * The first pass after a restart is small enough for one slice, so a member that restarts
+ * frequently still makes progress. Later passes are larger, because each one may rewrite the same
+ * old rows.
  */
 class Purge implements PurgePass {
   readonly #store: StoreState
@@ -123,12 +125,12 @@ class Purge implements PurgePass {
   readonly #purged: Revision
   readonly #most: number
   #ready = false
-  /** Rows up to here are done. */
+  /** The last row processed. */
   #at: RowKey = BEFORE_ALL
-  /** Number of the last version there, within its revision. */
+  /** The sub revision of the last version in that row. */
   #sub = -1
 
-  /** It removes about `most` versions. */
+  /** The pass removes roughly `maxVersions` versions. */
   constructor(store: StoreState, target: Revision, most: number) {
     this.#store = store
     this.#purged = store.compact.purged
@@ -136,12 +138,12 @@ class Purge implements PurgePass {
     this.#most = most
   }
 
-  /** The revision to which it goes: the target, or lower where that would be too much at once. */
+  /** The revision at which the pass ends: the target, or lower if that is too much for one pass. */
   get upTo(): Revision {
     return this.#dead.upTo
   }
 
-  /** True: it is done. */
+  /** Runs one slice. Returns true when the pass is complete. */
   run(rowBudget: number): boolean {
     const budget = { rows: rowBudget, bytes: Number.MAX_SAFE_INTEGER }
     const first = this.#most === PURGE_VERSIONS_FIRST
@@ -161,12 +163,13 @@ class Purge implements PurgePass {
     return done
   }
 
-  /** The next row to look at; null: there is none. */
+  /** Returns the next row to process, or null at the end. */
   #next(packer: Packer): HistoryRow | null {
     const { sql } = this.#store
     const at = this.#at
-    // Old rows are looked at only if something in them is to go, or if they can take in what is
-    // left of the row before. The rows of the last compacted revision have tombstones that go now.
+    // Visit an already purged row only if it contains a superseded version or can absorb the
+    // remainder of the previous row. Always visit the rows of the last purged revision, whose
+    // tombstones can now be removed.
     if (at.rev < this.#purged && !packer.small) {
       packer.finish()
       const dead = this.#dead.next(at.rev, this.#sub + 1)
@@ -176,7 +179,7 @@ class Purge implements PurgePass {
     return this.#within(nextRow(sql, at))
   }
 
-  /** A row that has nothing up to the pass's end is none. */
+  /** Returns `row`, or null if it lies entirely beyond the end of the pass. */
   #within(row: HistoryRow | null): HistoryRow | null {
     if (row === null || row.key.rev <= this.upTo) return row
     if (row.versions === null) return null
@@ -187,7 +190,8 @@ class Purge implements PurgePass {
   #clean(row: HistoryRow, packer: Packer, budget: Budget): void {
     const versions = row.versions === null ? NOTHING : blob(row.versions)
     const records = recordsOf(versions)
-    // Not that of the last version that is left: what went after it may still be named.
+    // Use the row's sub revision, not that of its last remaining version. Later versions that were
+    // already removed may still be in the superseded set.
     if (row.versions !== null || row.key.rev !== this.#at.rev) this.#sub = row.sub
     this.#at = row.key
     budget.rows -= 1 + records.length / VERSIONS_PER_ROW
@@ -198,7 +202,7 @@ class Purge implements PurgePass {
     packer.add(row, records.length, left)
   }
 
-  /** Whether a version goes; the row of a key that was deleted goes with its tombstone. */
+  /** Reports whether to drop a version. Dropping a tombstone also deletes the key's row. */
   #goes(record: StoredVersion): boolean {
     if (record.rev > this.upTo) return false
     if (this.#dead.has(record)) return true
@@ -211,13 +215,13 @@ class Purge implements PurgePass {
   }
 }
 
-/** Guards neighbouring rows that become one. */
+/** Merges adjacent history rows into one. */
 class Packer {
   readonly #store: StoreState
   readonly #writer = new RecordWriter()
-  /** Without their versions: many rows with large ones may go at once. */
+  /** The rows to merge. Their versions are omitted, because a merge may cover many large rows. */
   #rows: Omit<HistoryRow, 'versions'>[] = []
-  /** Number of the last version in them, within its revision. */
+  /** The sub revision of the last version in those rows. */
   #sub = 0
   #entries: EntryRecord[] = []
   #entryBytes = 0
@@ -227,23 +231,23 @@ class Packer {
     this.#store = store
   }
 
-  /** What is left is so little that the next row should take it in. */
+  /** Whether the pending data is so small that it should be merged with the next row. */
   get small(): boolean {
     return this.#writer.length > 0 && this.#writer.length < HISTORY_ROW_BYTES / 4
   }
 
-  /** `before`: how many versions the row has had, of which some are left. */
+  /** Adds a row that had `originalCount` versions, of which `remaining` are kept. */
   add(row: HistoryRow, before: number, left: readonly StoredVersion[]): void {
     const { appliedIndex, window, exports } = this.#store
-    // Who is being sent a state needs the entries that were recent there.
+    // A snapshot's receiver needs the deduplication window as of the snapshot's index.
     const recent = exports.size > 0 || row.idx > appliedIndex - window.size
     const entries = recent && row.entries !== null ? blob(row.entries) : null
     const bytes = left.reduce((sum, { whole }) => sum + whole.length, 0)
     const entryBytes = entries?.length ?? 0
     if (Math.max(this.#writer.length + bytes, this.#entryBytes + entryBytes) > HISTORY_ROW_BYTES)
       this.finish()
-    // Not that of an older revision: it would say that the row has versions of its own one, which
-    // are in the next.
+    // Do not keep the sub revision of an older revision. It would imply that this row has versions
+    // of its own revision, when those are in the next row.
     if (row.versions !== null || row.key.rev !== this.#rows.at(-1)?.key.rev) this.#sub = row.sub
     this.#rows.push({ key: row.key, sub: row.sub, idx: row.idx, entries: row.entries })
     this.#changed ||= left.length < before
@@ -263,7 +267,7 @@ class Packer {
         first === undefined
           ? null
           : encodeEntries(revisionBefore(first), this.#entries, keysAfter(end.entries))
-      // The newest row says how far entries are applied, even if nothing else is left of it.
+      // The newest row records the applied index, so it is kept even if it is otherwise empty.
       if (versions.length > 0 || entries !== null || end.idx === writtenIndex)
         replaceRow(sql, end.key, {
           sub: this.#sub,

@@ -6,16 +6,16 @@ import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from '../tables/history-t
 import { recordsOf, type StoredVersion } from '../tables/record.ts'
 import type { Budget, Scanned } from '../tables/scan.ts'
 
-/** Versions are remembered in runs of this many, each sorted once it is full: 512 KiB. */
+/** Versions are stored in runs of this size (512 KiB). A run is sorted when it is full. */
 const RUN = 65_536
 /**
- * Bits of a version's number within its revision, beside the revision's own 40. Where one revision
- * changed more keys than that counts, the versions beyond stay for good.
+ * The bits for the sub revision, next to the revision's 40. If a revision changes more keys than
+ * this can represent, the excess versions are never removed.
  */
 const SUB_BITS = 24n
 
 const SUBS = (1n << SUB_BITS) - 1n
-/** By how many times `makeSome` may exceed its budget to come to the end of a revision. */
+/** The factor by which `buildBounded` may exceed its budget to reach the end of a revision. */
 const OVERRUN = 8
 
 type Numbered = Pick<Place, 'rev' | 'sub'>
@@ -25,10 +25,12 @@ function numberOf({ rev, sub }: Numbered): bigint {
 }
 
 /**
- * Guards the set of versions up to revision `below` that a later version, up to `upTo`, took the
- * place of: no read from `upTo` on sees them. It is made from the rows of `history` that physical
- * compaction has not gone through, since there each version names the one before it. Whatever
- * compaction removes meanwhile, it removes the older first, so nothing that is left goes unnamed.
+ * The set of versions up to revision `below` that were superseded by a version up to `upTo`. No
+ * read at or after `upTo` can see them.
+ *
+ * The set is built from the `history` rows that have not been purged yet, in which each version
+ * links to its predecessor. Concurrent compaction removes older versions first, so every remaining
+ * superseded version is still linked from its successor.
  */
 export class Superseded {
   readonly #store: Scanned
@@ -40,10 +42,10 @@ export class Superseded {
   #run = new BigUint64Array(1024)
   #count = 0
   #size = 0
-  /** The revision of the last version that was read. */
+  /** The revision of the last version read. */
   #last = revision(0)
 
-  /** `purged`: compaction has removed all that was superseded up to there. */
+  /** Everything superseded up to revision `purged` has already been removed. */
   constructor(store: Scanned, purged: Revision, upTo: Revision, below = upTo) {
     this.#store = store
     this.#below = below
@@ -52,31 +54,34 @@ export class Superseded {
     this.#ended = purged >= upTo || below < 1
   }
 
-  /** How many versions there are in it. */
+  /** The number of versions in the set. */
   get size(): number {
     return this.#size
   }
 
-  /** The revision up to which the superseding versions count. */
+  /** The last revision whose changes are taken into account. */
   get upTo(): Revision {
     return this.#upTo
   }
 
-  /** All versions up to this revision have been read; `upTo` once the set is whole. */
+  /** The revision up to which history has been read. Equals `upTo` once the set is complete. */
   get reached(): Revision {
     return this.#ended ? this.#upTo : this.#last
   }
 
   /**
-   * Goes on to read. True: the set is whole. Once it has `most` versions, it ends at the end of a
-   * revision, and `upTo` is lower.
+   * Continues building the set and returns true when it is complete. After collecting `maxVersions`
+   * versions, it stops at the next revision boundary and lowers `upTo`.
    */
   make(budget: Budget, most = Number.POSITIVE_INFINITY): boolean {
     while (!this.#ended && budget.rows > 0) this.#readRow(budget, most)
     return this.#ended
   }
 
-  /** The same in one go, but for a revision that is too large for that: then it is false. */
+  /**
+   * Like `build`, but completes in one call by stopping early. Returns false only if a single
+   * revision is too large for that.
+   */
   makeSome(budget: Budget, most: number): boolean {
     const least = -OVERRUN * budget.rows
     while (!this.#ended && budget.rows > least)
@@ -84,7 +89,7 @@ export class Superseded {
     return this.#ended
   }
 
-  /** The same up to revision `rev`, in one go. */
+  /** Builds the set up to revision `rev` in one call, without a budget. */
   makeUpTo(rev: Revision): void {
     const budget = { rows: Number.POSITIVE_INFINITY, bytes: 0 }
     while (!this.#ended && (rev >= this.#upTo || this.#last <= rev))
@@ -116,7 +121,7 @@ export class Superseded {
       this.#end(this.#upTo)
       return
     }
-    // A revision may go on in the next row.
+    // Stop only at a revision boundary, because a revision may span several rows.
     if (this.#size >= most && this.#last > 0 && first.rev > this.#last) {
       this.#end(preceding(first.rev))
       return
@@ -128,7 +133,7 @@ export class Superseded {
     }
   }
 
-  /** The first of them that is not before (rev, sub); null: there is none. */
+  /** Returns the first version in the set at or after (rev, sub), or null. */
   next(rev: Revision, sub: number): { readonly rev: Revision; readonly sub: number } | null {
     const from = sub > SUBS ? numberOf({ rev: following(rev), sub: 0 }) : numberOf({ rev, sub })
     let first: bigint | null = null
@@ -165,7 +170,7 @@ export class Superseded {
   }
 }
 
-/** The place of the first number that is not below `wanted`. */
+/** Returns the index of the first number that is at least `target`. */
 function lowerBound(sorted: BigUint64Array, wanted: bigint): number {
   let low = 0
   let high = sorted.length

@@ -1,4 +1,4 @@
-/** A range's cursor as bytes, for callers that keep it elsewhere between pages. */
+/** Serializes range cursors, for callers that hold them elsewhere between pages. */
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { revision } from '../../types.ts'
@@ -10,10 +10,10 @@ export function encodeCursor(c: RangeCursor): Uint8Array {
   return wire.PageCursor.encode({ format: 1, ...c }).finish()
 }
 
-/** Throws where the bytes are not a cursor, or are one of newer code. */
+/** Throws if the bytes are not a cursor or were written by a newer version. */
 export function decodeCursor(bytes: Uint8Array): RangeCursor {
   const c = wire.PageCursor.decode(bytes)
-  if (c.format !== 1) throw new Error(`a cursor of format ${c.format}, this code reads format 1`)
+  if (c.format !== 1) throw new Error(`unsupported cursor format ${c.format}, expected 1`)
   return {
     from: c.from,
     revision: revision(toNumber(c.revision)),

@@ -3,21 +3,21 @@ import { byteString } from './keys.ts'
 interface Run {
   readonly starts: string[]
   readonly ends: string[]
-  /** The largest end of the intervals up to this one. */
+  /** The running maximum of `ends`. */
   readonly reach: string[]
 }
 
 /**
- * Guards a set of intervals of keys (as byte strings) to which additions and questions come in
- * turns. It has sorted runs, each at least twice as long as the next. So n additions and questions
- * cost about n log² n, whatever a caller sends.
+ * A set of key intervals (as byte strings) that supports interleaved inserts and lookups. It keeps
+ * sorted runs, each at least twice as long as the next, so n operations cost O(n log² n) for any
+ * input.
  */
 export class DeleteSet {
   #runs: Run[] = []
 
   /**
-   * Adds etcd's [key, rangeEnd); an empty rangeEnd: the key alone. An interval that ends before it
-   * begins covers nothing.
+   * Adds the range [key, rangeEnd), or a single key if `rangeEnd` is empty. An inverted range
+   * covers nothing.
    */
   add(key: Uint8Array, rangeEnd: Uint8Array): void {
     const start = byteString(key)
@@ -48,7 +48,7 @@ export class DeleteSet {
   }
 }
 
-/** The first index whose value is above `key`. */
+/** Returns the index of the first value greater than `key`. */
 function upperBound(sorted: readonly string[], key: string): number {
   let low = 0
   let high = sorted.length

@@ -1,11 +1,11 @@
-/** 4 MiB: of a million keys, one in 300 is looked up in vain; of ten million, one in five. */
+/** 4 MiB. The false positive rate is 1 in 300 for a million keys, and 1 in 5 for ten million. */
 const FILTER_BITS = 25
 
-/** Guards which keys have come so far: a Bloom filter. */
+/** A Bloom filter of the keys seen so far. */
 export class CameBefore {
   readonly #words = new Uint32Array(2 ** (FILTER_BITS - 5))
 
-  /** Notes a key by its hash. False: it comes for the first time. */
+  /** Adds a key by its hash. Returns false if the key is definitely new. */
   add(hash: number): boolean {
     const first = this.#set(hash >>> (32 - FILTER_BITS))
     const second = this.#set(Math.imul(hash, 0x9e3779b1) >>> (32 - FILTER_BITS))

@@ -1,18 +1,18 @@
-/** Keys are bytes, ordered as bytes. */
+/** Keys are byte strings, compared bytewise. */
 import { compareBytes, successor } from '../../base/bytes.ts'
 import { hexOf } from '../../base/hex.ts'
 import type { RequestId } from '../../types.ts'
 import { requestId } from '../../types.ts'
 
-/** How many characters one call makes of bytes: each is an argument. */
+/** The maximum bytes per `String.fromCharCode` call, since each byte is an argument. */
 const CHARS = 4096
 
 /**
- * The same bytes as a string of one char each. It is a Map's key, and two of them compare as their
- * bytes do.
+ * Converts bytes to a string with one character per byte. The result works as a Map key and sorts
+ * like the bytes.
  */
 export function byteString(bytes: Uint8Array): string {
-  // Not spread: that goes through an iterator, ten times as slow.
+  // Spread syntax would use an iterator and be ten times slower.
   const text = (part: Uint8Array) => String.fromCharCode.apply(null, part as unknown as number[])
   if (bytes.length <= CHARS) return text(bytes)
   let s = ''
@@ -24,17 +24,16 @@ export function requestIdOf(bytes: Uint8Array): RequestId {
   return requestId(hexOf(bytes))
 }
 
-/**
- * The keys that a range request names: keys ≥ start and < end. `end` null: there is no end.
- * `single`: only the key `start`.
- */
+/** The keys in [start, end). A null `end` means unbounded. `single` means only the key `start`. */
 export interface Span {
   readonly start: Uint8Array
   readonly end: Uint8Array | null
   readonly single: boolean
 }
 
-/** etcd's key and range_end as a span (etcd server/etcdserver/txn/delete.go, mkGteRange). */
+/**
+ * Converts etcd's key and range_end to a span (etcd server/etcdserver/txn/delete.go, mkGteRange).
+ */
 export function spanOf(key: Uint8Array, rangeEnd: Uint8Array): Span {
   if (rangeEnd.length === 0) return { start: key, end: successor(key), single: true }
   if (rangeEnd.length === 1 && rangeEnd[0] === 0) return { start: key, end: null, single: false }

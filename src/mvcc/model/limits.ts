@@ -1,98 +1,99 @@
 /**
- * The store's own limits, in bytes or counts, as the name or comment says. Limits that callers meet
- * are in src/limits.ts.
+ * Internal limits of the store, in bytes or counts. Limits that affect clients are in
+ * src/limits.ts.
  */
 const KiB = 1024
 
 /**
- * A row of `history` is closed above this. Whoever wants one version reads the whole row; whoever
- * reads them all wants few rows.
+ * The size at which a `history` row is closed. Point lookups read a whole row and favor small rows,
+ * while scans favor large ones.
  */
 export const HISTORY_ROW_BYTES = 16 * KiB
 /**
- * Behind so many rows of one revision its rows are closed above that: they are enough for a delete
- * of all the keys that a database holds.
+ * After a revision has this many rows, its rows grow to LONG_REVISION_ROW_BYTES. That leaves enough
+ * rows to delete every key in a full database.
  */
 export const LONG_REVISION_ROWS = 4096
 export const LONG_REVISION_ROW_BYTES = 256 * KiB
 /**
- * Once the newest revision has so many rows, its entries are packed, so many into each. To those of
- * the receiver a snapshot may add as many.
+ * When the newest revision reaches this many rows, its entries are repacked at ENTRIES_PER_ROW per
+ * row. A snapshot may add as many rows again on the receiver.
  */
 export const PACKED_FROM_ROWS = 32 * KiB
 export const ENTRIES_PER_ROW = 512
 /**
- * A value up to this size lies in its key's row, too, so that a range reads no history. A row of
- * more than some 1,000 bytes SQLite would read from further pages, even to compare its key.
+ * Values up to this size are also stored in the key's row, so that a range need not read the
+ * history. Above about 1,000 bytes, SQLite spills a row to overflow pages and reads them even to
+ * compare its key.
  */
 export const INLINE_VALUE_BYTES = 768
-/**
- * How many versions one pass of physical compaction removes, about: their numbers are in memory, 8
- * bytes each.
- */
+/** Roughly how many versions one compaction pass removes. Each takes 8 bytes of memory. */
 export const PURGE_VERSIONS = 256 * KiB
-/** The same for the first pass in a life of the member, which is not interrupted. */
+/** The same limit for the first pass after a restart, which runs without yielding. */
 export const PURGE_VERSIONS_FIRST = 256
-/** So many versions that are read from one row of history cost as much as a row of its own. */
+/** Reading this many versions from a history row costs as much as reading one row. */
 export const VERSIONS_PER_ROW = 8
-/** How many rows one statement of a scan asks for, at first and at most. */
+/** The initial and the maximum number of rows per query in a scan. */
 export const SCAN_FIRST_ROWS = 8
 export const SCAN_PAGE_ROWS = 1024
-/** How many rows one statement goes past that has deleted keys left out. */
+/** The maximum number of rows examined by a query that filters out deleted keys. */
 export const SCAN_SKIPPED_ROWS = 10_000
-/** So many rows that a statement goes past cost as much as one that it hands out. */
+/** Skipping this many rows in a query costs as much as returning one. */
 export const SKIPPED_PER_ROW = 25
-/** How many counted intervals are remembered: of the current revision, and of past ones. */
+/** The number of cached range counts, for the current revision and for past revisions. */
 export const COUNTS_LIVE = 32
 export const COUNTS_PINNED = 128
-/** Of both ends of such an interval: longer ones are counted each time. */
+/** A range's count is cached only if its start and end keys together fit in this many bytes. */
 export const COUNTED_SPAN_BYTES = 4096
-/** How many counts under way can be shared. */
+/** The maximum number of in-progress counts that readers can share. */
 export const COUNTS_SHARED = 32
 /**
- * Memory for the keys whose newest version is known to the next put, about, and how long such a key
- * may be: some 65,536 keys.
+ * The approximate size of the cache of newest versions (about 65,536 keys), and the length of the
+ * longest key that it holds.
  */
 export const KNOWN_BYTES = 16 * KiB * KiB
 export const KNOWN_KEY_BYTES = 128
 /** The approximate memory of one entry in the deduplication window. */
 export const REQUEST_ENTRY_BYTES = 150
 /**
- * A write that changes more keys than this may take several turns on some member. So it shows on no
- * member before all know of it. The number is part of what an entry means: never change it without
- * a new cluster version.
+ * A write that changes more keys than this may take several turns on some members, so it becomes
+ * visible on none until all members have learned of it. This number is part of the meaning of a log
+ * entry: never change it without a new cluster version.
  */
 export const LONG_CHANGES = 1024
 /**
- * What entries did to keys is in memory until it is one of these: so many versions, so many bytes
- * of keys and values, so many entries, or so many rows that these have visited. More of them are
- * written in fewer rows; a new life has as many to apply again, in one turn.
+ * Applied changes are buffered in memory until they reach one of these limits: versions, bytes of
+ * keys and values, entries, or rows visited. Higher limits mean fewer rows written, but more
+ * entries to reapply in a single turn after a restart.
  */
 export const UNWRITTEN_VERSIONS = 2048
 export const UNWRITTEN_BYTES = KiB * KiB
 export const UNWRITTEN_ENTRIES = 4096
 export const UNWRITTEN_ROWS = 64 * KiB
 /**
- * So many keys that go at once are written to the tables at once: there is little that their rows
- * would wait for.
+ * A delete of at least this many keys is written to the tables immediately, because buffering it
+ * would gain little.
  */
 export const DELETED_TOGETHER = 256
-/** How many events of one batch are handed to subscribers; beyond, they read the history. */
+/**
+ * The maximum number of events passed to subscribers per batch. If there are more, subscribers read
+ * the history instead.
+ */
 export const APPLIED_EVENTS = 4096
 /**
- * How many revoked leases are remembered for a snapshot that is being sent; beyond, the snapshot is
- * given up.
+ * The maximum number of revoked leases tracked for an outgoing snapshot. Exceeding it aborts the
+ * snapshot.
  */
 export const EXPORT_REVOKED_LEASES = 50_000
 /**
- * Through how many revisions a backup looks at a time for what is compacted and still on the disk.
+ * How many revisions a backup scans at a time for versions that are compacted but not yet purged.
  */
 export const BACKUP_LOOK_REVISIONS = 64 * KiB
-/** So many versions that a backup takes as they stand cost as much as the row that they are in. */
+/** Copying this many versions into a backup costs as much as reading their row. */
 export const BACKUP_VERSIONS_PER_ROW = 32
-/** How many rows of history a backup reads by one statement, at most: each may have 2 MB. */
+/** The maximum number of history rows that a backup reads per query. Each may be up to 2 MB. */
 export const BACKUP_ROWS_AT_ONCE = 8
 /** How many leases a backup reads at a time. */
 export const BACKUP_PAGE_LEASES = 1000
-/** Rows without a revision that left the request window are removed once in so many batches. */
+/** Every this many batches, entry-only rows that have left the deduplication window are removed. */
 export const TRIM_EVERY = 64

@@ -1,47 +1,49 @@
 /**
- * Where the older versions of a key are in the history, so that few steps lead to the one that a
- * revision saw, however many there are: a skew-binary list (Okasaki, "Purely Functional Data
- * Structures", 9.3). A key's row holds the roots of the list; the history holds the rest of it, two
- * places at each version.
+ * An index of a key's older versions. It finds the version visible at any revision in few steps,
+ * however many versions there are. The structure is a skew-binary list (Okasaki, "Purely Functional
+ * Data Structures", 9.3). The key's row stores the roots of the list, and each version in the
+ * history stores two links.
  */
 import type { Revision } from '../../types.ts'
 
-/** A version of a key by its revision. `deleted`: it is a tombstone. */
+/** A reference to a version of a key. `deleted` is true for a tombstone. */
 export interface Place {
   readonly rev: Revision
   readonly sub: number
   readonly deleted: boolean
 }
 
-/** A version, and how many versions are reached through it, itself included: 2^n − 1. */
+/**
+ * The root of one tree in the list. `weight` is the tree's size including the root, always 2^n − 1.
+ */
 export interface Root extends Place {
   readonly weight: number
 }
 
-/** Newest first; the first is the version right before the key's newest. */
+/** The roots, newest first. The first is the predecessor of the key's newest version. */
 export type Older = readonly Root[]
 
 export const NO_OLDER: Older = []
 
-/** What the history holds beside a version. */
+/** The links stored with each version in the history. */
 export interface Links {
-  /** The version right before. */
+  /** The previous version. */
   readonly prev: Place | null
-  /** One further back. */
+  /** A skip pointer to an earlier version. */
   readonly jump: Place | null
 }
 
 export const NO_LINKS: Links = { prev: null, jump: null }
 
-/** The links of a version whose older versions are these. */
+/** Returns the links for a version, given its older versions. */
 export function linksOf([first, second]: Older): Links {
   if (first === undefined) return NO_LINKS
   return { prev: first, jump: second?.weight === first.weight ? second : null }
 }
 
 /**
- * The older versions once `newest`, whose older versions were `older`, is replaced. What no read
- * from revision `floor` on can see is left out.
+ * Returns the list that results when `newest`, with older versions `older`, is superseded. Omits
+ * roots that no read at or after revision `floor` can see.
  */
 export function replaced(newest: Place, older: Older, floor: Revision): Older {
   const { rev, sub, deleted } = newest
@@ -56,7 +58,7 @@ export function replaced(newest: Place, older: Older, floor: Revision): Older {
 
 const FIELDS = 3
 
-/** As numbers for a row. */
+/** Flattens the list into numbers for storage. */
 export function numbersOf(older: Older): number[] {
   return older.flatMap(({ rev, sub, deleted, weight }) => [
     weight,

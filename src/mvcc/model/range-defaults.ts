@@ -1,7 +1,7 @@
 import type { RangeRequest } from './types.ts'
 
 const NOTHING = new Uint8Array(0)
-/** A new range with the values of a client that sets nothing. */
+/** Returns a new range request with every field at its default. */
 export function emptyRange(): { -readonly [K in keyof RangeRequest]: RangeRequest[K] } {
   return {
     kind: 'range',
@@ -21,7 +21,7 @@ export function emptyRange(): { -readonly [K in keyof RangeRequest]: RangeReques
   }
 }
 
-/** A range with these options, and nothing else set. */
+/** Returns a range request with `options` applied over the defaults. */
 export function ranged(options: Partial<RangeRequest>): RangeRequest {
   return Object.assign(emptyRange(), options)
 }

@@ -1,6 +1,4 @@
-/**
- * Why an entry of the log was refused when it was applied. The numbers are stored: never reuse one.
- */
+/** Result codes of applied log entries. These numbers are stored, so never reuse one. */
 import { authResultToError } from '../../auth/index.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 
@@ -14,13 +12,13 @@ export const Result = {
   FutureRevision: 6,
   NoSpace: 20,
   Corrupt: 21,
-  // 100 … 199 are auth's: src/auth/results.ts.
-  /** From here on the numbers are the caller's, given to Batch.note. */
+  // 100 to 199 are reserved for auth (src/auth/results.ts).
+  /** Codes from here on are defined by the caller and passed to `Batch.skip`. */
   Foreign: 1000,
 } as const
 export type Result = (typeof Result)[keyof typeof Result]
 
-/** The error of a stored result; null for Ok, and for numbers of the caller. */
+/** Returns the error for a stored result code, or null for `Ok` and for caller-defined codes. */
 export function errorOf(result: number): EtcdError | null {
   switch (result) {
     case Result.KeyNotFound:

@@ -1,6 +1,6 @@
 /**
- * Requests and answers of the store, in types of its own: bytes, branded numbers, bigint leases.
- * src/etcd/convert.ts turns etcd's wire messages into these and back.
+ * The store's request and response types, which use bytes, branded numbers and bigint lease IDs.
+ * src/etcd/convert.ts converts them to and from etcd's wire messages.
  */
 import type { AuthOp } from '../../auth/types.ts'
 import type { EtcdError } from '../../errors.ts'
@@ -8,8 +8,8 @@ import type { LeaseId, LogIndex, Revision } from '../../types.ts'
 import type { Place } from './older.ts'
 
 /**
- * etcd's range_end: empty = the one key; one zero byte = every key ≥ key (and, with key one zero
- * byte, all keys).
+ * etcd's range_end. Empty means a single key. A single zero byte means all keys ≥ `key`, or all
+ * keys if `key` is also a single zero byte.
  */
 export type RangeEnd = Uint8Array
 
@@ -17,7 +17,7 @@ export interface KeyValue {
   readonly key: Uint8Array
   readonly createRevision: Revision
   readonly modRevision: Revision
-  /** How many puts there were since the key was created; 1 at creation. 0 on a delete event. */
+  /** The number of puts since the key was created, starting at 1. It is 0 in a delete event. */
   readonly version: number
   readonly value: Uint8Array
   readonly lease: LeaseId
@@ -28,24 +28,21 @@ export type SortOrder = (typeof SortOrder)[keyof typeof SortOrder]
 export const SortTarget = { Key: 0, Version: 1, Create: 2, Mod: 3, Value: 4 } as const
 export type SortTarget = (typeof SortTarget)[keyof typeof SortTarget]
 
-/**
- * 64-bit numbers of a request beyond ±2^53 arrive clamped to ±Number.MAX_SAFE_INTEGER: no revision
- * is so large.
- */
+/** 64-bit fields are clamped to ±Number.MAX_SAFE_INTEGER, which no real revision reaches. */
 export interface RangeRequest {
   readonly kind: 'range'
   readonly key: Uint8Array
   readonly rangeEnd: RangeEnd
-  /** ≤ 0: no limit. */
+  /** A value ≤ 0 means no limit. */
   readonly limit: number
-  /** ≤ 0: the newest. */
+  /** A value ≤ 0 means the latest revision. */
   readonly revision: number
   readonly sortOrder: SortOrder
   readonly sortTarget: SortTarget
   readonly serializable: boolean
   readonly keysOnly: boolean
   readonly countOnly: boolean
-  /** 0: no bound. Negative bounds are compared as they are. */
+  /** 0 means no bound. Negative bounds are compared as is. */
   readonly minModRevision: number
   readonly maxModRevision: number
   readonly minCreateRevision: number
@@ -70,8 +67,8 @@ export interface DeleteRangeRequest {
 }
 
 /**
- * Raw numbers: etcd accepts unknown results and targets, and compares them as its code falls
- * through.
+ * Compares keep the raw numbers, because etcd accepts unknown results and targets and falls through
+ * its switch statements.
  */
 export const CompareResult = { Equal: 0, Greater: 1, Less: 2, NotEqual: 3 } as const
 export const CompareTarget = { Version: 0, Create: 1, Mod: 2, Value: 3, Lease: 4 } as const
@@ -82,13 +79,13 @@ export interface Compare {
   readonly key: Uint8Array
   readonly rangeEnd: RangeEnd
   /**
-   * The operand of the target; operands of other targets read as zero. Exact: a bigint where a
-   * number would round.
+   * The operand for `target`. An operand meant for another target reads as zero. Integers are
+   * bigints, so they are exact.
    */
   readonly operand: Uint8Array | bigint
 }
 
-/** An op without a request (`{}`) is kind 'empty'. */
+/** An operation without a request (`{}`) has kind 'empty'. */
 export type RequestOp =
   | RangeRequest
   | PutRequest
@@ -106,19 +103,19 @@ export interface TxnRequest {
 export interface CompactionRequest {
   readonly kind: 'compaction'
   readonly revision: number
-  /** Answer only once the rows are gone from the disk. */
+  /** Whether to respond only after the compacted data has been removed from disk. */
   readonly physical: boolean
 }
 
 export interface LeaseGrantRequest {
   readonly kind: 'leaseGrant'
-  /** Never 0 here: the proposer has picked one. */
+  /** Never 0, because the proposer has already assigned an ID. */
   readonly id: LeaseId
-  /** Seconds, as granted (raised to the minimum by the proposer). */
+  /** The granted TTL in seconds, already raised to the minimum by the proposer. */
   readonly ttl: number
   /**
-   * When the lease was asked for, by the proposer's clock, milliseconds since the epoch. It only
-   * says where to look first.
+   * When the lease was requested, in milliseconds since the epoch on the proposer's clock. It is
+   * only a hint for scheduling the first expiry check.
    */
   readonly time?: number
 }
@@ -127,19 +124,18 @@ export interface LeaseRevokeRequest {
   readonly kind: 'leaseRevoke'
   readonly id: LeaseId
   /**
-   * Only the lease that this entry granted, because an id may have been granted again. Absent:
-   * whichever lease has the id.
+   * If set, revokes the lease only if the entry at this index granted it. Lease IDs can be reused.
    */
   readonly granted?: LogIndex
 }
 
-/** A change of auth. It touches no key and makes no revision. */
+/** An auth change. It does not modify keys or create a revision. */
 export interface AuthRequest {
   readonly kind: 'auth'
   readonly op: AuthOp
 }
 
-/** The requests that an entry of the log may carry. */
+/** The requests that a log entry can contain. */
 export type WriteRequest =
   | PutRequest
   | DeleteRangeRequest
@@ -149,10 +145,7 @@ export type WriteRequest =
   | LeaseRevokeRequest
   | AuthRequest
 
-/**
- * Answers. The header's `revision` is filled in by the caller that has it; nested headers carry
- * only `headerRevision`.
- */
+/** Responses have no header, which the caller adds. Nested responses have only `headerRevision`. */
 export interface RangeResponse {
   readonly kind: 'range'
   readonly kvs: readonly KeyValue[]
@@ -178,11 +171,11 @@ export interface TxnResponse {
 }
 
 export type OpResponse = (RangeResponse | PutResponse | DeleteRangeResponse | TxnResponse) & {
-  /** Revision in the nested header, as in etcd; null where etcd's nested header is empty. */
+  /** The revision in the nested header, or null if etcd leaves that header empty. */
   readonly headerRevision: Revision | null
 }
 
-/** Answers to requests that touch no key. */
+/** The following responses contain no keys. */
 export interface CompactionResponse {
   readonly kind: 'compaction'
 }
@@ -190,7 +183,7 @@ export interface CompactionResponse {
 export interface LeaseGrantResponse {
   readonly kind: 'leaseGrant'
   readonly id: LeaseId
-  /** Seconds, as granted. */
+  /** The granted TTL in seconds. */
   readonly ttl: number
 }
 
@@ -200,7 +193,7 @@ export interface LeaseRevokeResponse {
 
 export interface AuthResponse {
   readonly kind: 'auth'
-  /** The token that was made; null: none was requested. */
+  /** The issued token, or null if none was requested. */
   readonly token: string | null
 }
 
@@ -214,110 +207,108 @@ export type WriteResponse =
   | AuthResponse
 
 /**
- * One page of a range; most answers are one page. The `kvs` of all pages in sequence are the
- * answer's.
+ * One page of a range response. Most responses fit in a single page. Concatenating the `kvs` of all
+ * pages gives the full result.
  */
 export interface RangePage extends RangeResponse {
-  /**
-   * The store's current revision at the time of the request: the header's revision, on every page.
-   */
+  /** The store's revision at the time of the request. It is the same on every page. */
   readonly headerRevision: Revision
   /**
-   * Where the next page begins; null on the last page. `count` and `more` are those of the whole
-   * answer, on every page.
+   * The cursor of the next page, or null on the last page. `count` and `more` always describe the
+   * full result.
    */
   readonly next: RangeCursor | null
 }
 
 /**
- * Continues a range that was cut into pages. It is valid only with the same request. See
- * encodeCursor.
+ * The position in a paginated range. It is valid only with the original request. See
+ * `encodeCursor`.
  */
 export interface RangeCursor {
-  /** First key of the next page. */
+  /** The first key of the next page. */
   readonly from: Uint8Array
   /** The revision at which all pages are read. */
   readonly revision: Revision
   readonly headerRevision: Revision
-  /** How many keys were answered so far. */
+  /** The number of keys returned so far. */
   readonly returned: number
   readonly count: number
   readonly more: boolean
 }
 
 /**
- * What applying one entry did: everything that is needed to build its answer later by reading. It
- * is never stored. A second try recovers it from the history.
+ * The effect of applying an entry, with everything needed to build the response later by reading
+ * the store. It is never stored. A retry recovers it from the history.
  */
 export interface Outcome {
-  /** The store's revision after the entry: the answer's header. */
+  /** The store's revision after the entry, used in the response header. */
   readonly revision: Revision
-  /** Whether the entry made `revision`. */
+  /** Whether the entry created `revision`. */
   readonly wrote: boolean
-  /** Why nothing was done; null: it was done. */
+  /** The reason why the entry was rejected, or null if it succeeded. */
   readonly error: EtcdError | null
-  /**
-   * The branch that each transaction took, the outermost first, depth first (only for transactions
-   * that were reached).
-   */
+  /** The branch taken by each transaction that was reached, in depth-first pre-order. */
   readonly branches: readonly boolean[]
-  /**
-   * One for each op that was executed. Nested ops are in their place; transactions themselves are
-   * left out.
-   */
+  /** One item per executed operation, in order. Nested transactions are flattened. */
   readonly ops: readonly OpOutcome[]
-  /** The token that authenticating has made. */
+  /** The token issued by an authenticate request. */
   readonly token?: string
 }
 
 export interface OpOutcome {
   /**
-   * How many changes of this revision were made before the op. The op saw the state at (revision,
-   * sub < this).
+   * The number of changes in this revision before the operation. The operation saw exactly those
+   * changes.
    */
   readonly sub: number
-  /** How many keys the op changed. */
+  /** The number of keys that the operation changed. */
   readonly changed: number
 }
 
-/** What is remembered of an entry, for a second try of its request. */
+/** A record in the deduplication window, used to respond to a retried request. */
 export interface RecentEntry {
   readonly index: LogIndex
   /** The store's revision after the entry. */
   readonly revision: Revision
   readonly wrote: boolean
-  /** 0, or a code of results.ts: errorOf(result) is the error. */
+  /** A code from results.ts, or 0 for success. `resultToError` converts it to an error. */
   readonly result: number
 }
 
-/** An entry that is applied in several turns; its revision does not show yet. */
+/** An entry that takes several turns to apply. Its revision is not visible yet. */
 export interface PendingJob {
   readonly index: LogIndex
-  /** The revision it is writing, current + 1. */
+  /** The revision being written, which is the current revision + 1. */
   readonly revision: Revision
-  /** It has changed more than LONG_CHANGES keys, so it shows only when it may. */
+  /**
+   * Whether it has changed more than LONG_CHANGES keys, and so needs `mayPublish` to become
+   * visible.
+   */
   readonly long: boolean
 }
 
-/** One change of one key. On a delete, `kv` has only key and modRevision, as in etcd's events. */
+/** A change to one key. As in etcd, a delete event's `kv` has only `key` and `modRevision`. */
 export interface Event {
   readonly kv: KeyValue
   readonly deleted: boolean
   readonly sub: number
-  /** Where the key's version before is; null: there was none; absent: the key's row tells. */
+  /**
+   * The key's previous version, or null if there was none. If absent, it is looked up in the key's
+   * row.
+   */
   readonly before?: Place | null
 }
 
 /**
- * The request of a watch. `key` and `rangeEnd` are as etcd's server reads them: an empty key is one
- * zero byte.
+ * The parameters of a watch. As in etcd's server, an empty key has been replaced by a single zero
+ * byte.
  */
 export interface WatchSpec {
-  /** Signed, 64 bits. */
+  /** A signed 64-bit integer. */
   readonly id: bigint
   readonly key: Uint8Array
   readonly rangeEnd: Uint8Array
-  /** As requested; ≤ 0: from now on. */
+  /** The requested start revision. A value ≤ 0 watches future changes only. */
   readonly startRevision: number
   readonly noPut: boolean
   readonly noDelete: boolean
@@ -326,44 +317,44 @@ export interface WatchSpec {
   readonly progressNotify: boolean
 }
 
-/** What one applied batch made visible. */
+/** The changes that one applied batch made visible. */
 export interface AppliedBatch {
-  /** Applied index after the batch. */
+  /** The applied index after the batch. */
   readonly index: LogIndex
-  /** First revision that the batch made; last + 1 if it made none. */
+  /** The first revision that the batch created, or `last` + 1 if it created none. */
   readonly first: Revision
-  /** Current revision after the batch. */
+  /** The current revision after the batch. */
   readonly last: Revision
   /**
-   * Events of first … last in order; null: they are too many to hold, so read them with
-   * Store.history.
+   * The events from `first` to `last`, in order. Null if there are too many to buffer, in which
+   * case use `Store.history`.
    */
   readonly events: readonly Event[] | null
 }
 
 export interface HashResponse {
-  /** CRC32C, unsigned 32 bits. */
+  /** A CRC32C, as an unsigned 32-bit integer. */
   readonly hash: number
   readonly compactRevision: Revision
   readonly hashRevision: Revision
-  /** The header's revision: the store's, at the time of the request. */
+  /** The store's revision at the time of the request. */
   readonly headerRevision: Revision
 }
 
 /**
- * Work that may take longer than a turn. Call `step` until it returns something other than null, in
- * as many turns as it takes. A job never writes, and does not see others' writes between its steps.
- * Throws EtcdError: `compacted` where a physical compaction overtook it (see Store.pin),
- * ResourceExhausted where the answer outgrows a limit.
+ * A read that may span several turns. Call `step` until it returns a non-null result. A job never
+ * writes, and it does not see writes made between its steps. It throws the EtcdError `compacted` if
+ * physical compaction overtakes it (see `Store.pin`), or ResourceExhausted if the response exceeds
+ * a limit.
  */
 export interface Job<T> {
-  /** The lowest revision that it reads: pin this if the job lives longer than its turn. */
+  /** The lowest revision that the job reads. Pin it if the job outlives the current turn. */
   readonly pinRevision: Revision
-  /** Bytes of its answer that it holds so far. */
+  /** The bytes of response data collected so far. */
   readonly bytes: number
   /**
-   * Visits about `rowBudget` rows and gathers about `byteBudget` bytes at most; always makes
-   * progress.
+   * Visits at most about `rowBudget` rows and collects at most about `byteBudget` bytes. Always
+   * makes progress.
    */
   step(rowBudget: number, byteBudget: number): T | null
 }
@@ -371,6 +362,6 @@ export interface Job<T> {
 /** An event as it is sent to watchers. */
 export interface EncodedEvent {
   readonly data: string | Uint8Array
-  /** Its size in protobuf, which decides where a response is split into fragments. */
+  /** Its size in protobuf, which determines where a response is split into fragments. */
   readonly size: number
 }

@@ -1,6 +1,6 @@
 /**
- * Refuses what can be refused by a look at a request alone, in etcd's order and words (etcd
- * server/etcdserver/api/v3rpc/key.go). The edge calls it before it sends anything on.
+ * Stateless request validation, with the same order of checks and the same errors as etcd
+ * (server/etcdserver/api/v3rpc/key.go). The edge runs it before forwarding a request.
  */
 import { Errors } from '../../errors.ts'
 import { MAX_NESTED_OPS, MAX_REQUEST_BYTES, MAX_TXN_OPS } from '../../limits.ts'
@@ -12,7 +12,7 @@ import type { PutRequest, RangeRequest, RequestOp, TxnRequest, WriteRequest } fr
 /** Limits that `quorate etcd` sets once at startup: --max-txn-ops and --max-request-bytes. */
 export const bounds = { txnOps: MAX_TXN_OPS, requestBytes: MAX_REQUEST_BYTES }
 
-/** Throws the EtcdError that refuses the request. */
+/** Throws an EtcdError if the request is invalid. */
 export function checkRequest(request: RangeRequest | WriteRequest): void {
   switch (request.kind) {
     case 'txn':
@@ -55,7 +55,7 @@ function checkPut(r: PutRequest): void {
   if (r.ignoreLease && r.lease !== NO_LEASE) throw Errors.leaseProvided()
 }
 
-/** The longest of its lists counts; a nested transaction may have what is left. */
+/** The longest list counts toward the limit, and nested transactions get the remainder. */
 function checkTxn(txn: TxnRequest, most: number): void {
   const ops = Math.max(txn.compare.length, txn.success.length, txn.failure.length)
   if (ops > most) throw Errors.tooManyOps()
@@ -65,8 +65,8 @@ function checkTxn(txn: TxnRequest, most: number): void {
 }
 
 /**
- * What one request may cost: a compare of a range looks at all its keys, and nobody writes
- * meanwhile. `left` is counted down, for the nested ones too.
+ * Limits the total cost of a request, because a range compare scans every key in the range and
+ * blocks writes while it runs. `remaining` is shared with nested transactions.
  */
 function checkSize(txn: TxnRequest, left: { ops: number; ranges: number }): void {
   const { compare, success, failure } = txn
@@ -78,9 +78,9 @@ function checkSize(txn: TxnRequest, left: { ops: number; ranges: number }): void
 }
 
 /**
- * On one path no key may be put twice, nor put and deleted: etcd's checkIntervals, even where etcd
- * is generous. (A delete up to the end of all keys, range_end "\0", overlaps nothing. A delete in a
- * later sibling is not compared with the puts of an earlier one.)
+ * Rejects a transaction in which one path puts a key twice, or both puts and deletes it. This
+ * matches etcd's checkIntervals, including its gaps: an unbounded delete (range_end "\0") overlaps
+ * nothing, and a delete in a later sibling is not checked against the puts of an earlier one.
  */
 function checkOverlap(ops: readonly RequestOp[]): {
   readonly puts: Set<string>
@@ -109,7 +109,7 @@ function addPut(puts: Set<string>, deletes: DeleteSet, key: string, twice: boole
 }
 
 /**
- * Whether a transaction can change nothing, so that it need not go through the log (etcd's
+ * Reports whether a transaction is read-only and can therefore bypass the log (etcd's
  * IsTxnReadonly).
  */
 export function isReadOnly(txn: TxnRequest): boolean {

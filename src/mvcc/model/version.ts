@@ -1,8 +1,10 @@
-/** One version of a key, and its conversions to what clients see. */
+/** A key version, and its conversions to the types that clients see. */
 import type { LeaseId, Revision } from '../../types.ts'
 import type { Event, KeyValue } from './types.ts'
 
-/** One version of a key. `version` 0: a tombstone. `value` is empty if it was not asked for. */
+/**
+ * One version of a key. `version` is 0 for a tombstone. `value` is empty if it was not requested.
+ */
 export interface Version {
   readonly key: Uint8Array
   readonly rev: Revision
@@ -24,7 +26,7 @@ export function keyValueOf(v: Version): KeyValue {
   }
 }
 
-/** A change, as etcd's watchers see it. */
+/** Converts a version to a watch event. */
 export function eventOf(version: Version): Event {
   return { kv: keyValueOf(version), deleted: version.version === 0, sub: version.sub }
 }

@@ -1,4 +1,4 @@
-/** CRC32C (Castagnoli), as etcd hashes with it; a running sum starts at 0. */
+/** CRC32C (Castagnoli), the checksum that etcd uses for its hashes. The initial value is 0. */
 const TABLES: Uint32Array[] = []
 {
   const first = new Uint32Array(256)
@@ -15,7 +15,7 @@ const TABLES: Uint32Array[] = []
 }
 const [T0, T1, T2, T3] = TABLES as [Uint32Array, Uint32Array, Uint32Array, Uint32Array]
 
-/** Continues the sum `crc` with `length` bytes. Unsigned 32 bits. */
+/** Updates `crc` with the first `length` bytes. Returns an unsigned 32-bit integer. */
 export function crc32c(crc: number, bytes: Uint8Array, length = bytes.length): number {
   let c = ~crc
   let i = 0

@@ -1,6 +1,6 @@
 /**
- * etcd's HashKV (server/storage/mvcc/hash.go): the same number for the same history, however far
- * physical compaction is.
+ * etcd's HashKV (server/storage/mvcc/hash.go). The same history gives the same hash, regardless of
+ * the progress of physical compaction.
  */
 import { Errors } from '../../errors.ts'
 import { higher, MAX_REVISION, type Revision, revision } from '../../types.ts'
@@ -18,8 +18,8 @@ import { crc32c } from './crc32c.ts'
 const BUCKET = new TextEncoder().encode('key')
 
 /**
- * `asked` 0: the current revision. Below 0, as in etcd, nothing is hashed. Throws EtcdError
- * compacted or future.
+ * Hashes the history up to revision `requested`, or the current revision if it is 0. As in etcd, a
+ * negative revision hashes nothing. Throws an EtcdError for a compacted or future revision.
  */
 export function hashJob(store: StoreState, asked: number): Job<HashResponse> {
   store.checkReadable(MAX_REVISION)
@@ -28,7 +28,7 @@ export function hashJob(store: StoreState, asked: number): Job<HashResponse> {
   if (asked > 0 && asked < compacted) throw Errors.compacted()
   if (asked > current) throw Errors.futureRevision()
   const hashed = asked === 0 ? current : revision(asked)
-  // All changes after the compacted revision are hashed, so none of them may go.
+  // Every change after the compaction revision is hashed, so pin them all.
   const pin = higher(revision(0), compacted)
   const anyKey = hashed === current && store.keys !== null ? store.keys > 0 : null
   return new WorkJob(
@@ -44,7 +44,7 @@ export function hashJob(store: StoreState, asked: number): Job<HashResponse> {
 interface Hashed {
   readonly upTo: Revision
   readonly compacted: Revision
-  /** Whether there was any key at `upTo`; null: to be looked up, past all that are deleted. */
+  /** Whether any key was live at `upTo`, or null if that takes a scan past the deleted keys. */
   readonly anyKey: boolean | null
 }
 
@@ -53,8 +53,8 @@ function* hashUpTo(
   { upTo, compacted, anyKey }: Hashed,
   budget: Budget,
 ): Work<number> {
-  // etcd compares with the versions that a compaction at `upTo` would keep, unless it would keep
-  // none: where no key is left, it hashes what the last compaction kept.
+  // etcd filters by the versions that a compaction at `upTo` would keep. If no keys remain, it
+  // hashes what the last compaction kept instead.
   const keepsAny = compacted < 1 || upTo < 1 || (anyKey ?? (yield* anyLive(store, upTo, budget)))
   const seenFrom = keepsAny ? upTo : compacted
   const unseen = new Superseded(store, store.compact.purged, seenFrom, compacted)
@@ -64,9 +64,9 @@ function* hashUpTo(
   for (let records = walk.next(); records !== null; records = walk.next()) {
     budget.rows -= 1 + records.length / VERSIONS_PER_ROW
     for (const record of records) {
-      // After the compacted revision all are hashed. Up to it, only those that `seenFrom` sees, and
-      // no tombstones. (One of the compacted revision itself is kept but not hashed, so that older
-      // versions of etcd, which drop it, agree.)
+      // Hash every version after the compaction revision. Up to that revision, hash only the
+      // versions visible at `visibleAt`, and skip tombstones. A tombstone at the compaction
+      // revision is kept but not hashed, to agree with older etcd versions that drop it.
       if (record.rev <= compacted && (record.deleted || unseen.has(record))) continue
       hash = crc32c(crc32c(hash, bucketKey(record)), record.message)
       budget.bytes -= record.message.length

@@ -1,4 +1,4 @@
-/** Events of the past, for watches that catch up. */
+/** Reads past events for watchers that are catching up. */
 import { following, preceding, type Revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
 import type { Place } from '../model/older.ts'
@@ -10,18 +10,20 @@ import { type StoredVersion, versionOfRecord } from '../tables/record.ts'
 import { after } from '../tables/versions.ts'
 
 export interface Events {
-  /** In order; the last of them may be of revision `next`, which is then not whole yet. */
+  /**
+   * The events in order. The last ones may belong to revision `next`, which is still incomplete.
+   */
   readonly events: readonly Event[]
   /**
-   * All events of the revisions below this were handed out. The end is reached when it is above the
-   * revision that was current at the call.
+   * All events below this revision have been returned. The scan is complete once this exceeds the
+   * revision that was current when it started.
    */
   readonly next: Revision
 }
 
 /**
- * Guards one walk through the events of [from, current]. It holds none of them between its steps: a
- * revision may have more than fit in memory.
+ * Iterates over the events from `from` to the current revision. It does not buffer events between
+ * steps, because a single revision may not fit in memory.
  */
 export class History implements Job<Events> {
   readonly pinRevision: Revision
@@ -29,7 +31,7 @@ export class History implements Job<Events> {
   readonly #store: StoreState
   readonly #to: Revision
   readonly #walk: HistoryWalk
-  /** Versions of the present row; those before `place` are done. */
+  /** The versions of the current row. Those before `#index` have been returned. */
   #records: readonly StoredVersion[] = []
   #place = 0
   #next: Revision
@@ -73,9 +75,9 @@ export class History implements Job<Events> {
 }
 
 /**
- * The value of a key before `revision`, for a watch's prev_kv; null: there was none, or it is
- * compacted away. `place`: where the version before the event's is, if the caller knows; it saves
- * the way there, which is long for a key with very many versions.
+ * Returns a key's value before `revision`, for a watch's prev_kv. Returns null if there was none or
+ * it has been compacted. If the caller knows the previous version, passing it as `ref` avoids a
+ * search, which is slow for keys with many versions.
  */
 export function valueBefore(
   { versions }: StoreState,
@@ -83,7 +85,8 @@ export function valueBefore(
   revision: Revision,
   place?: Place | null,
 ): KeyValue | null {
-  // Nested transactions may change a key twice: then that version is of the same revision.
+  // Nested transactions can change a key twice, so the previous version may be in the same
+  // revision.
   const isKnown = place !== undefined && place?.rev !== revision
   if (isKnown && (place === null || place.deleted)) return null
   const version =
