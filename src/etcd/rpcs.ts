@@ -13,7 +13,7 @@ import { RPCS } from './generated/rpcs.ts'
  */
 const ENVELOPE_BYTES = 18
 
-export function proposable(message: Uint8Array): void {
+export function checkProposalSize(message: Uint8Array): void {
   if (message.length + ENVELOPE_BYTES > bounds.requestBytes) throw Errors.requestTooLarge()
 }
 
@@ -21,23 +21,23 @@ export function proposable(message: Uint8Array): void {
 export function checkTxn(message: Uint8Array): void {
   const txn = decodeTxn(message)
   checkRequest(txn)
-  if (!isReadOnly(txn)) proposable(message)
+  if (!isReadOnly(txn)) checkProposalSize(message)
 }
 
 /** Throws etcd's error for an invalid put. */
 export function checkPut(message: Uint8Array): void {
   checkRequest(decodePut(message))
-  proposable(message)
+  checkProposalSize(message)
 }
 
 /** Throws etcd's error for an invalid delete. */
 export function checkDeleteRange(message: Uint8Array): void {
   checkRequest(decodeDeleteRange(message))
-  proposable(message)
+  checkProposalSize(message)
 }
 
 /** Throws etcd's error for a message that exceeds its gRPC server's receive limit. */
-export function receivable(message: Uint8Array): void {
+export function checkMessageSize(message: Uint8Array): void {
   if (message.length > MAX_BODY_BYTES) throw Errors.messageTooLarge(message.length, MAX_BODY_BYTES)
 }
 

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { limitsOf, limitsSource, pageOf } from '../../scripts/limits.ts'
 import * as convert from '../../src/etcd/convert.ts'
 import * as limits from '../../src/limits.ts'
-import { ranged } from '../../src/mvcc/index.ts'
+import { rangeRequest } from '../../src/mvcc/index.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { Cluster } from '../harness/cluster.ts'
 import { b64 } from '../harness/encoding.ts'
@@ -232,7 +232,7 @@ describe('at its edge', () => {
     const ask = (): { code?: number | null; message?: string | null } | null => {
       let said: { code?: number | null; message?: string | null } | null = null
       const body = convert.encodeRangeRequest(
-        ranged({ key: new Uint8Array([97]), serializable: true }),
+        rangeRequest({ key: new Uint8Array([97]), serializable: true }),
       )
       m1.instance.calls(
         [{ method: quorate.member.Method.RANGE, body, minRevision: 2 }],
@@ -252,7 +252,7 @@ describe('at its edge', () => {
     m1.put('a', '1')
     let at = -1
     const body = convert.encodeRangeRequest(
-      ranged({ key: new Uint8Array([97]), serializable: true }),
+      rangeRequest({ key: new Uint8Array([97]), serializable: true }),
     )
     m1.instance.calls(
       [{ method: quorate.member.Method.RANGE, body, minRevision: 2 }],

@@ -1,7 +1,7 @@
 /** Many keys that one range deletes are read and written a page at a time. */
 
 import { expect, it } from 'vitest'
-import { DELETED_TOGETHER } from '../../src/mvcc/model/limits.ts'
+import { BULK_DELETE_KEYS } from '../../src/mvcc/model/limits.ts'
 import type { LeaseId } from '../../src/types.ts'
 import { latin1Text } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
@@ -26,8 +26,8 @@ it('leave the same in the tables as when they are deleted one by one', () => {
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.uint8Array({ minLength: 1, maxLength: 12 }).map(latin1Text), {
-        minLength: DELETED_TOGETHER + 20,
-        maxLength: DELETED_TOGETHER + 200,
+        minLength: BULK_DELETE_KEYS + 20,
+        maxLength: BULK_DELETE_KEYS + 200,
         size: 'max',
       }),
       // SQLite's values have a largest size, so a page with a long key takes another way.

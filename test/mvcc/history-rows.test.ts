@@ -15,7 +15,7 @@ vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
   HISTORY_ROW_BYTES: 150,
   // So reads of present values need the history, too.
   INLINE_VALUE_BYTES: 0,
-  DELETED_TOGETHER: 1,
+  BULK_DELETE_KEYS: 1,
 }))
 const RUNS = rounds(60, 1500)
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']

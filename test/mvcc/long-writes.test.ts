@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { AppliedBatch, Outcome, WriteRequest } from '../../src/mvcc/index.ts'
+import type { AppliedBatch, ApplyOutcome, WriteRequest } from '../../src/mvcc/index.ts'
 import type { LogIndex } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { storedVersions } from '../harness/versions.ts'
@@ -37,7 +37,7 @@ function applyLong(
   request: WriteRequest,
   crashes: (turn: number) => boolean,
   mayShow: (turn: number) => boolean,
-): Outcome {
+): ApplyOutcome {
   const { sql } = replica
   const before = replica.store.revision
   const index = (replica.store.appliedIndex + 1) as LogIndex

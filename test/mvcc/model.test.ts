@@ -11,7 +11,7 @@ import { anyRange, anyReadTxn, anyWrite, grant, LEASES, range } from './requests
 vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   // So both ways to delete keys are taken.
-  DELETED_TOGETHER: 2,
+  BULK_DELETE_KEYS: 2,
 }))
 vi.mock('../../src/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/limits.ts')>()),

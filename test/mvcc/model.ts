@@ -4,7 +4,7 @@
  * the store under test.
  */
 import type { EtcdError } from '../../src/errors.ts'
-import { errorOf, Result } from '../../src/mvcc/index.ts'
+import { Result, resultToError } from '../../src/mvcc/index.ts'
 import type {
   Compare,
   KeyValue,
@@ -306,7 +306,7 @@ export function plain(v: ModelVersion): KeyValue {
 
 function errorIn(e: unknown): EtcdError {
   if (!(e instanceof Refused)) throw e
-  return errorOf(e.result) as EtcdError
+  return resultToError(e.result) as EtcdError
 }
 
 function covers(key: Uint8Array, rangeEnd: Uint8Array, k: Uint8Array): boolean {

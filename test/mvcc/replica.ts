@@ -1,9 +1,9 @@
 /** A store on a database of its own, driven as a member drives it. */
 import { EtcdError } from '../../src/errors.ts'
 import {
+  type ApplyOutcome,
   type Batch,
   type Job,
-  type Outcome,
   openStore,
   type Store,
   type WriteRequest,
@@ -57,14 +57,14 @@ export class Replica {
   }
 
   /** Applies one entry in as many turns as it takes. */
-  apply(request: WriteRequest, rowBudget = 1000, id: RequestId | null = null): Outcome {
+  apply(request: WriteRequest, rowBudget = 1000, id: RequestId | null = null): ApplyOutcome {
     const [outcome] = this.applyAll([{ request, id }], 1, rowBudget)
-    return outcome as Outcome
+    return outcome as ApplyOutcome
   }
 
   /** Applies entries in batches of `size`; an outcome each, null for notes. */
-  applyAll(entries: readonly Entry[], size: number, rowBudget = 1000): (Outcome | null)[] {
-    const outcomes: (Outcome | null)[] = []
+  applyAll(entries: readonly Entry[], size: number, rowBudget = 1000): (ApplyOutcome | null)[] {
+    const outcomes: (ApplyOutcome | null)[] = []
     while (outcomes.length < entries.length) {
       this.sql.transaction(() => {
         const batch = this.store.beginBatch()

@@ -65,10 +65,10 @@ export function applyLimits(l: Limits): void {
     PURGE_VERSIONS_FIRST: l.purgeVersions,
     PURGE_VERSIONS: 4 * l.purgeVersions,
     LONG_CHANGES: l.longChanges,
-    DELETED_TOGETHER: l.longChanges,
+    BULK_DELETE_KEYS: l.longChanges,
     TRIM_EVERY: 4,
     BACKUP_PAGE_LEASES: l.backupLeases,
-    BACKUP_LOOK_REVISIONS: 50,
+    BACKUP_SCAN_REVISIONS: 50,
   })
 }
 

@@ -5,7 +5,7 @@ import { invariant } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { errorOf, isReadOnly, type RecentEntry } from '../../mvcc/index.ts'
+import { isReadOnly, type RecentEntry, resultToError } from '../../mvcc/index.ts'
 import type { Clock, Host, Memory, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -350,7 +350,9 @@ export class CallDispatcher {
     // caller can mark its own request IDs as retries at will, so that mark does not count.
     if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
     const permission = permitsWrite(store, principal ?? ANONYMOUS_PRINCIPAL, request)
-    return permission === AuthResult.Ok ? null : errorOf(flags.checkAlarms(request) ?? permission)
+    return permission === AuthResult.Ok
+      ? null
+      : resultToError(flags.checkAlarms(request) ?? permission)
   }
 
   /**

@@ -5,9 +5,9 @@ import { encodeAuthResponse } from '../../etcd/auth.ts'
 import type { Header } from '../../etcd/convert.ts'
 import * as convert from '../../etcd/convert.ts'
 import {
-  errorOf,
-  type Outcome,
+  type ApplyOutcome,
   type RecentEntry,
+  resultToError,
   type WriteRequest,
   type WriteResponse,
 } from '../../mvcc/index.ts'
@@ -57,7 +57,7 @@ export class WriteResponses {
   }
 
   /** `request` is the request as decoded from the log entry. */
-  #respondApplied(write: PendingWrite, outcome: Outcome, request: WriteRequest): void {
+  #respondApplied(write: PendingWrite, outcome: ApplyOutcome, request: WriteRequest): void {
     const reply: Reply = (respond) => {
       for (const r of write.replies) r(respond)
     }
@@ -104,7 +104,7 @@ export class WriteResponses {
     request: EntryRequest,
     permission: AuthResult,
   ): void {
-    const error = errorOf(permission) ?? errorOf(recent.result)
+    const error = resultToError(permission) ?? resultToError(recent.result)
     if (error !== null) {
       for (const r of write.replies) r(rejectedWrite(error))
       return

@@ -1,5 +1,5 @@
 import type { AuthResult } from '../../auth/index.ts'
-import type { Outcome, RecentEntry, WriteRequest } from '../../mvcc/index.ts'
+import type { ApplyOutcome, RecentEntry, WriteRequest } from '../../mvcc/index.ts'
 import type { LogIndex, RequestId } from '../../types.ts'
 import type { EntryRequest, StateRequest } from '../storage/log-entry.ts'
 
@@ -7,7 +7,7 @@ import type { EntryRequest, StateRequest } from '../storage/log-entry.ts'
  * An applied entry and its result. `id` is the request ID, which a local caller may be waiting for.
  */
 export type Applied = { readonly index: LogIndex; readonly id: RequestId } & (
-  | { readonly kind: 'write'; readonly request: WriteRequest; readonly outcome: Outcome }
+  | { readonly kind: 'write'; readonly request: WriteRequest; readonly outcome: ApplyOutcome }
   /** A change to the flags or the cluster list. */
   | { readonly kind: 'state'; readonly request: StateRequest; readonly result: number }
   /**

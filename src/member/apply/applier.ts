@@ -12,7 +12,13 @@
 import { AuthResult } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
 import { APPLY_BATCH_ENTRIES, APPLY_SLICE_ROWS } from '../../limits.ts'
-import { type Batch, errorOf, type RecentEntry, Result, type Store } from '../../mvcc/index.ts'
+import {
+  type Batch,
+  type RecentEntry,
+  Result,
+  resultToError,
+  type Store,
+} from '../../mvcc/index.ts'
 import { type ConfChange, decodeConfChange, type Entry, EntryType } from '../../raft/index.ts'
 import {
   higher,
@@ -246,7 +252,13 @@ export class Applier {
     if (rejection !== null) {
       batch.note(index, id, rejection)
       const { revision } = this.#store
-      const outcome = { revision, wrote: false, error: errorOf(rejection), branches: [], ops: [] }
+      const outcome = {
+        revision,
+        wrote: false,
+        error: resultToError(rejection),
+        branches: [],
+        ops: [],
+      }
       return { kind: 'write', index, id, request, outcome }
     }
     const permission = isContinuation

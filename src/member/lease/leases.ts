@@ -5,7 +5,7 @@
  * there is no traffic (follower-leases.ts). See docs/internals/leases.md.
  */
 import { MAX_RENEWED } from '../../limits.ts'
-import type { Outcome, WriteRequest } from '../../mvcc/index.ts'
+import type { ApplyOutcome, WriteRequest } from '../../mvcc/index.ts'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import { Role } from '../../raft/index.ts'
 import {
@@ -135,7 +135,12 @@ export class Leases {
   }
 
   /** Called for each write applied in this turn. Only grants and revocations are relevant. */
-  onApplied(requestId: RequestId, request: WriteRequest, outcome: Outcome, index: LogIndex): void {
+  onApplied(
+    requestId: RequestId,
+    request: WriteRequest,
+    outcome: ApplyOutcome,
+    index: LogIndex,
+  ): void {
     const { counters } = this.#host
     const done = outcome.error === null
     if (request.kind === 'leaseGrant' && done) {

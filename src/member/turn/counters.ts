@@ -4,9 +4,9 @@
  */
 import { exponential, Histogram } from '../../base/exposition.ts'
 import {
+  type ApplyOutcome,
   leavesOf,
   type OpResponse,
-  type Outcome,
   type WriteRequest,
   type WriteResponse,
 } from '../../mvcc/index.ts'
@@ -132,7 +132,7 @@ export class Counters {
    * Counts what a write did to keys, as etcd counts it: by operation, whatever the operation hit,
    * but a lease's end by key.
    */
-  countWrite(request: WriteRequest, outcome: Outcome): void {
+  countWrite(request: WriteRequest, outcome: ApplyOutcome): void {
     if (outcome.error !== null) return
     switch (request.kind) {
       case 'put':

@@ -35,7 +35,7 @@ import { RecordWriter, recordsOf, type StoredVersion, versionOfRecord } from '..
 import type { Budget } from '../tables/scan.ts'
 import { Superseded } from './superseded.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** This many bytes of a large value cost as much as one row of small values. */
 const LARGE_ROW_BYTES = 4 * HISTORY_ROW_BYTES
 
@@ -43,20 +43,21 @@ const LARGE_ROW_BYTES = 4 * HISTORY_ROW_BYTES
  * Reports whether a hold has expired. An expiry too far in the future also counts, because the
  * clock may have moved backward since it was set.
  */
-function isOver({ expiresAt }: { readonly expiresAt: number }, now: number): boolean {
+function isExpired({ expiresAt }: { readonly expiresAt: number }, now: number): boolean {
   return expiresAt <= now || expiresAt > now + MAX_HOLD_MS
 }
 
 /** Returns the highest revision that may be purged now, given the pins and the grace period. */
-function limitOf(store: StoreState, now: number, graceMs: number): Revision {
+function purgeLimit(store: StoreState, now: number, graceMs: number): Revision {
   let pinned = MAX_REVISION
   for (const pin of store.pins) {
-    if (isOver(pin, now)) store.pins.delete(pin)
+    if (isExpired(pin, now)) store.pins.delete(pin)
     else pinned = lower(pinned, pin.revision)
   }
   // The reader of an expired export has to start over.
-  for (const hold of store.exports) if (isOver(hold, now)) store.exports.delete(hold)
-  const limit = graceMs === 0 ? store.compact.compacted : waited(store, now, graceMs, pinned)
+  for (const hold of store.exports) if (isExpired(hold, now)) store.exports.delete(hold)
+  const limit =
+    graceMs === 0 ? store.compact.compacted : advanceGracePeriod(store, now, graceMs, pinned)
   return lower(limit, pinned)
 }
 
@@ -68,14 +69,19 @@ function limitOf(store: StoreState, now: number, graceMs: number): Revision {
  * pin extends the deadline, in case the member restarts again soon. Revisions compacted during one
  * grace period wait for the next.
  */
-function waited(store: StoreState, now: number, graceMs: number, pinned: Revision): Revision {
+function advanceGracePeriod(
+  store: StoreState,
+  now: number,
+  graceMs: number,
+  pinned: Revision,
+): Revision {
   const { compact } = store
-  const left = compact.waitingUntil - now
+  const remainingMs = compact.waitingUntil - now
   if (compact.waiting <= compact.purged) {
     if (compact.compacted <= compact.purged) return compact.purged
     compact.waiting = compact.compacted
-  } else if (left <= graceMs && (pinned >= compact.waiting || left > graceMs / 2)) {
-    return left > 0 ? compact.purged : compact.waiting
+  } else if (remainingMs <= graceMs && (pinned >= compact.waiting || remainingMs > graceMs / 2)) {
+    return remainingMs > 0 ? compact.purged : compact.waiting
   }
   compact.waitingUntil = now + graceMs
   writeCompact(store.sql, compact)
@@ -94,7 +100,7 @@ export function compactSlice(
 ): boolean {
   if (store.importing !== null) return true
   const { compact, sql } = store
-  const limit = limitOf(store, now, graceMs)
+  const limit = purgeLimit(store, now, graceMs)
   if (compact.target === 0) {
     if (limit <= compact.purged) return true
     compact.target = limit
@@ -121,9 +127,9 @@ export function compactSlice(
  */
 class Purge implements PurgePass {
   readonly #store: StoreState
-  readonly #dead: Superseded
+  readonly #superseded: Superseded
   readonly #purged: Revision
-  readonly #most: number
+  readonly #maxVersions: number
   #ready = false
   /** The last row processed. */
   #at: RowKey = BEFORE_ALL
@@ -131,64 +137,67 @@ class Purge implements PurgePass {
   #sub = -1
 
   /** The pass removes roughly `maxVersions` versions. */
-  constructor(store: StoreState, target: Revision, most: number) {
+  constructor(store: StoreState, target: Revision, maxVersions: number) {
     this.#store = store
     this.#purged = store.compact.purged
-    this.#dead = new Superseded(store, this.#purged, target)
-    this.#most = most
+    this.#superseded = new Superseded(store, this.#purged, target)
+    this.#maxVersions = maxVersions
   }
 
   /** The revision at which the pass ends: the target, or lower if that is too much for one pass. */
   get upTo(): Revision {
-    return this.#dead.upTo
+    return this.#superseded.upTo
   }
 
   /** Runs one slice. Returns true when the pass is complete. */
   run(rowBudget: number): boolean {
     const budget = { rows: rowBudget, bytes: Number.MAX_SAFE_INTEGER }
-    const first = this.#most === PURGE_VERSIONS_FIRST
+    const first = this.#maxVersions === PURGE_VERSIONS_FIRST
     this.#ready ||= first
-      ? this.#dead.makeSome(budget, this.#most)
-      : this.#dead.make(budget, this.#most)
+      ? this.#superseded.buildBounded(budget, this.#maxVersions)
+      : this.#superseded.build(budget, this.#maxVersions)
     if (!this.#ready) return false
     if (first) budget.rows = Number.POSITIVE_INFINITY
-    const packer = new Packer(this.#store)
+    const merger = new RowMerger(this.#store)
     let done = false
     while (budget.rows > 0 && !done) {
-      const row = this.#next(packer)
+      const row = this.#next(merger)
       if (row === null) done = true
-      else this.#clean(row, packer, budget)
+      else this.#clean(row, merger, budget)
     }
-    packer.finish()
+    merger.finish()
     return done
   }
 
   /** Returns the next row to process, or null at the end. */
-  #next(packer: Packer): HistoryRow | null {
+  #next(merger: RowMerger): HistoryRow | null {
     const { sql } = this.#store
     const at = this.#at
     // Visit an already purged row only if it contains a superseded version or can absorb the
     // remainder of the previous row. Always visit the rows of the last purged revision, whose
     // tombstones can now be removed.
-    if (at.rev < this.#purged && !packer.small) {
-      packer.finish()
-      const dead = this.#dead.next(at.rev, this.#sub + 1)
-      const from = dead !== null && dead.rev < this.#purged ? dead : { rev: this.#purged, sub: 0 }
-      return this.#within(rowFrom(sql, from.rev, from.sub))
+    if (at.rev < this.#purged && !merger.isSmall) {
+      merger.finish()
+      const superseded = this.#superseded.next(at.rev, this.#sub + 1)
+      const from =
+        superseded !== null && superseded.rev < this.#purged
+          ? superseded
+          : { rev: this.#purged, sub: 0 }
+      return this.#ifInRange(rowFrom(sql, from.rev, from.sub))
     }
-    return this.#within(nextRow(sql, at))
+    return this.#ifInRange(nextRow(sql, at))
   }
 
   /** Returns `row`, or null if it lies entirely beyond the end of the pass. */
-  #within(row: HistoryRow | null): HistoryRow | null {
+  #ifInRange(row: HistoryRow | null): HistoryRow | null {
     if (row === null || row.key.rev <= this.upTo) return row
     if (row.versions === null) return null
     const first = recordsOf(blob(row.versions))[0]
     return first === undefined || first.rev > this.upTo ? null : row
   }
 
-  #clean(row: HistoryRow, packer: Packer, budget: Budget): void {
-    const versions = row.versions === null ? NOTHING : blob(row.versions)
+  #clean(row: HistoryRow, merger: RowMerger, budget: Budget): void {
+    const versions = row.versions === null ? EMPTY : blob(row.versions)
     const records = recordsOf(versions)
     // Use the row's sub revision, not that of its last remaining version. Later versions that were
     // already removed may still be in the superseded set.
@@ -196,16 +205,16 @@ class Purge implements PurgePass {
     this.#at = row.key
     budget.rows -= 1 + records.length / VERSIONS_PER_ROW
     budget.rows -= Math.floor(versions.length / LARGE_ROW_BYTES)
-    const left = records.filter((record) => !this.#goes(record))
-    budget.rows -= (records.length - left.length) / 4
-    this.#store.removed += records.length - left.length
-    packer.add(row, records.length, left)
+    const remaining = records.filter((record) => !this.#shouldDrop(record))
+    budget.rows -= (records.length - remaining.length) / 4
+    this.#store.removed += records.length - remaining.length
+    merger.add(row, records.length, remaining)
   }
 
   /** Reports whether to drop a version. Dropping a tombstone also deletes the key's row. */
-  #goes(record: StoredVersion): boolean {
+  #shouldDrop(record: StoredVersion): boolean {
     if (record.rev > this.upTo) return false
-    if (this.#dead.has(record)) return true
+    if (this.#superseded.has(record)) return true
     if (!record.deleted || record.rev === this.upTo) return false
     const { sql, versions } = this.#store
     const { key } = versionOfRecord(record)
@@ -216,7 +225,7 @@ class Purge implements PurgePass {
 }
 
 /** Merges adjacent history rows into one. */
-class Packer {
+class RowMerger {
   readonly #store: StoreState
   readonly #writer = new RecordWriter()
   /** The rows to merge. Their versions are omitted, because a merge may cover many large rows. */
@@ -232,17 +241,17 @@ class Packer {
   }
 
   /** Whether the pending data is so small that it should be merged with the next row. */
-  get small(): boolean {
+  get isSmall(): boolean {
     return this.#writer.length > 0 && this.#writer.length < HISTORY_ROW_BYTES / 4
   }
 
   /** Adds a row that had `originalCount` versions, of which `remaining` are kept. */
-  add(row: HistoryRow, before: number, left: readonly StoredVersion[]): void {
+  add(row: HistoryRow, originalCount: number, remaining: readonly StoredVersion[]): void {
     const { appliedIndex, window, exports } = this.#store
     // A snapshot's receiver needs the deduplication window as of the snapshot's index.
     const recent = exports.size > 0 || row.idx > appliedIndex - window.size
     const entries = recent && row.entries !== null ? blob(row.entries) : null
-    const bytes = left.reduce((sum, { whole }) => sum + whole.length, 0)
+    const bytes = remaining.reduce((sum, { whole }) => sum + whole.length, 0)
     const entryBytes = entries?.length ?? 0
     if (Math.max(this.#writer.length + bytes, this.#entryBytes + entryBytes) > HISTORY_ROW_BYTES)
       this.finish()
@@ -250,8 +259,8 @@ class Packer {
     // of its own revision, when those are in the next row.
     if (row.versions !== null || row.key.rev !== this.#rows.at(-1)?.key.rev) this.#sub = row.sub
     this.#rows.push({ key: row.key, sub: row.sub, idx: row.idx, entries: row.entries })
-    this.#changed ||= left.length < before
-    for (const { whole } of left) this.#writer.copy(whole)
+    this.#changed ||= remaining.length < originalCount
+    for (const { whole } of remaining) this.#writer.copy(whole)
     if (entries !== null) this.#entries.push(...decodeEntries(entries))
     this.#entryBytes += entryBytes
   }

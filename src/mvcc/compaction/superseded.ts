@@ -1,26 +1,26 @@
 import { blob } from '../../ports.ts'
 import { following, preceding, type Revision, revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
-import type { Place } from '../model/older.ts'
+import type { VersionRef } from '../model/older.ts'
 import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from '../tables/history-table.ts'
 import { recordsOf, type StoredVersion } from '../tables/record.ts'
 import type { Budget, Scanned } from '../tables/scan.ts'
 
 /** Versions are stored in runs of this size (512 KiB). A run is sorted when it is full. */
-const RUN = 65_536
+const RUN_LENGTH = 65_536
 /**
  * The bits for the sub revision, next to the revision's 40. If a revision changes more keys than
  * this can represent, the excess versions are never removed.
  */
 const SUB_BITS = 24n
 
-const SUBS = (1n << SUB_BITS) - 1n
+const MAX_SUB = (1n << SUB_BITS) - 1n
 /** The factor by which `buildBounded` may exceed its budget to reach the end of a revision. */
 const OVERRUN = 8
 
-type Numbered = Pick<Place, 'rev' | 'sub'>
+type RevisionAndSub = Pick<VersionRef, 'rev' | 'sub'>
 
-function numberOf({ rev, sub }: Numbered): bigint {
+function packRef({ rev, sub }: RevisionAndSub): bigint {
   return (BigInt(rev) << SUB_BITS) | BigInt(sub)
 }
 
@@ -38,7 +38,7 @@ export class Superseded {
   #upTo: Revision
   #at: RowKey
   #ended = false
-  readonly #full: BigUint64Array[] = []
+  readonly #sealed: BigUint64Array[] = []
   #run = new BigUint64Array(1024)
   #count = 0
   #size = 0
@@ -73,8 +73,8 @@ export class Superseded {
    * Continues building the set and returns true when it is complete. After collecting `maxVersions`
    * versions, it stops at the next revision boundary and lowers `upTo`.
    */
-  make(budget: Budget, most = Number.POSITIVE_INFINITY): boolean {
-    while (!this.#ended && budget.rows > 0) this.#readRow(budget, most)
+  build(budget: Budget, maxVersions = Number.POSITIVE_INFINITY): boolean {
+    while (!this.#ended && budget.rows > 0) this.#readRow(budget, maxVersions)
     return this.#ended
   }
 
@@ -82,28 +82,28 @@ export class Superseded {
    * Like `build`, but completes in one call by stopping early. Returns false only if a single
    * revision is too large for that.
    */
-  makeSome(budget: Budget, most: number): boolean {
-    const least = -OVERRUN * budget.rows
-    while (!this.#ended && budget.rows > least)
-      this.#readRow(budget, budget.rows > 0 ? most : this.#size)
+  buildBounded(budget: Budget, maxVersions: number): boolean {
+    const minBudget = -OVERRUN * budget.rows
+    while (!this.#ended && budget.rows > minBudget)
+      this.#readRow(budget, budget.rows > 0 ? maxVersions : this.#size)
     return this.#ended
   }
 
   /** Builds the set up to revision `rev` in one call, without a budget. */
-  makeUpTo(rev: Revision): void {
+  buildUpTo(rev: Revision): void {
     const budget = { rows: Number.POSITIVE_INFINITY, bytes: 0 }
     while (!this.#ended && (rev >= this.#upTo || this.#last <= rev))
       this.#readRow(budget, Number.POSITIVE_INFINITY)
   }
 
-  #readRow(budget: Budget, most: number): void {
+  #readRow(budget: Budget, maxVersions: number): void {
     this.#store.flush()
     const row = nextRow(this.#store.sql, this.#at)
     budget.rows--
     if (row === null) this.#end(this.#upTo)
     else {
       this.#at = row.key
-      if (row.versions !== null) this.#read(recordsOf(blob(row.versions)), budget, most)
+      if (row.versions !== null) this.#read(recordsOf(blob(row.versions)), budget, maxVersions)
     }
   }
 
@@ -113,7 +113,7 @@ export class Superseded {
     this.#seal()
   }
 
-  #read(records: readonly StoredVersion[], budget: Budget, most: number): void {
+  #read(records: readonly StoredVersion[], budget: Budget, maxVersions: number): void {
     budget.rows -= records.length / VERSIONS_PER_ROW
     const first = records[0]
     if (first === undefined) return
@@ -122,61 +122,61 @@ export class Superseded {
       return
     }
     // Stop only at a revision boundary, because a revision may span several rows.
-    if (this.#size >= most && this.#last > 0 && first.rev > this.#last) {
+    if (this.#size >= maxVersions && this.#last > 0 && first.rev > this.#last) {
       this.#end(preceding(first.rev))
       return
     }
     for (const { rev, prev } of records) {
       if (rev > this.#upTo) break
       this.#last = rev
-      if (prev !== null && prev.rev <= this.#below && prev.sub <= SUBS) this.#add(prev)
+      if (prev !== null && prev.rev <= this.#below && prev.sub <= MAX_SUB) this.#add(prev)
     }
   }
 
   /** Returns the first version in the set at or after (rev, sub), or null. */
   next(rev: Revision, sub: number): { readonly rev: Revision; readonly sub: number } | null {
-    const from = sub > SUBS ? numberOf({ rev: following(rev), sub: 0 }) : numberOf({ rev, sub })
+    const from = sub > MAX_SUB ? packRef({ rev: following(rev), sub: 0 }) : packRef({ rev, sub })
     let first: bigint | null = null
-    for (const run of this.#full) {
+    for (const run of this.#sealed) {
       const number = run[lowerBound(run, from)]
       if (number !== undefined && (first === null || number < first)) first = number
     }
     if (first === null) return null
-    return { rev: revision(Number(first >> SUB_BITS)), sub: Number(first & SUBS) }
+    return { rev: revision(Number(first >> SUB_BITS)), sub: Number(first & MAX_SUB) }
   }
 
-  has(place: Numbered): boolean {
-    if (this.#size === 0 || place.sub > SUBS) return false
-    const number = numberOf(place)
-    return this.#full.some((run) => run[lowerBound(run, number)] === number)
+  has(ref: RevisionAndSub): boolean {
+    if (this.#size === 0 || ref.sub > MAX_SUB) return false
+    const number = packRef(ref)
+    return this.#sealed.some((run) => run[lowerBound(run, number)] === number)
   }
 
-  #add(place: Place): void {
+  #add(ref: VersionRef): void {
     if (this.#count === this.#run.length) {
-      const grown = new BigUint64Array(Math.min(RUN, this.#count * 4))
+      const grown = new BigUint64Array(Math.min(RUN_LENGTH, this.#count * 4))
       grown.set(this.#run)
       this.#run = grown
     }
-    this.#run[this.#count++] = numberOf(place)
+    this.#run[this.#count++] = packRef(ref)
     this.#size++
-    if (this.#count === RUN) this.#seal()
+    if (this.#count === RUN_LENGTH) this.#seal()
   }
 
   #seal(): void {
     if (this.#count === 0) return
-    this.#full.push(this.#run.subarray(0, this.#count).sort())
+    this.#sealed.push(this.#run.subarray(0, this.#count).sort())
     this.#run = new BigUint64Array(1024)
     this.#count = 0
   }
 }
 
 /** Returns the index of the first number that is at least `target`. */
-function lowerBound(sorted: BigUint64Array, wanted: bigint): number {
+function lowerBound(sorted: BigUint64Array, target: bigint): number {
   let low = 0
   let high = sorted.length
   while (low < high) {
     const middle = (low + high) >> 1
-    if ((sorted[middle] as bigint) < wanted) low = middle + 1
+    if ((sorted[middle] as bigint) < target) low = middle + 1
     else high = middle
   }
   return low

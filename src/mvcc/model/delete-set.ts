@@ -4,7 +4,7 @@ interface Run {
   readonly starts: string[]
   readonly ends: string[]
   /** The running maximum of `ends`. */
-  readonly reach: string[]
+  readonly maxEnd: string[]
 }
 
 /**
@@ -22,7 +22,7 @@ export class DeleteSet {
   add(key: Uint8Array, rangeEnd: Uint8Array): void {
     const start = byteString(key)
     const end = rangeEnd.length === 0 ? `${start}\0` : byteString(rangeEnd)
-    if (start < end) this.#push({ starts: [start], ends: [end], reach: [end] })
+    if (start < end) this.#push({ starts: [start], ends: [end], maxEnd: [end] })
   }
 
   addAll(other: DeleteSet): void {
@@ -32,7 +32,7 @@ export class DeleteSet {
   covers(key: string): boolean {
     return this.#runs.some((run) => {
       const i = upperBound(run.starts, key) - 1
-      return i >= 0 && (run.reach[i] as string) > key
+      return i >= 0 && (run.maxEnd[i] as string) > key
     })
   }
 
@@ -61,8 +61,8 @@ function upperBound(sorted: readonly string[], key: string): number {
 }
 
 function merge(a: Run, b: Run): Run {
-  const run: Run = { starts: [], ends: [], reach: [] }
-  let reach = ''
+  const run: Run = { starts: [], ends: [], maxEnd: [] }
+  let maxEnd = ''
   for (let i = 0, j = 0; i < a.starts.length || j < b.starts.length; ) {
     const first =
       j >= b.starts.length ||
@@ -70,10 +70,10 @@ function merge(a: Run, b: Run): Run {
     const from = first ? a : b
     const k = first ? i++ : j++
     const end = from.ends[k] as string
-    if (end > reach) reach = end
+    if (end > maxEnd) maxEnd = end
     run.starts.push(from.starts[k] as string)
     run.ends.push(end)
-    run.reach.push(reach)
+    run.maxEnd.push(maxEnd)
   }
   return run
 }

@@ -2,7 +2,7 @@
 const FILTER_BITS = 25
 
 /** A Bloom filter of the keys seen so far. */
-export class CameBefore {
+export class KeyFilter {
   readonly #words = new Uint32Array(2 ** (FILTER_BITS - 5))
 
   /** Adds a key by its hash. Returns false if the key is definitely new. */

@@ -51,8 +51,8 @@ export const COUNTS_SHARED = 32
  * The approximate size of the cache of newest versions (about 65,536 keys), and the length of the
  * longest key that it holds.
  */
-export const KNOWN_BYTES = 16 * KiB * KiB
-export const KNOWN_KEY_BYTES = 128
+export const KEY_CACHE_BYTES = 16 * KiB * KiB
+export const MAX_CACHED_KEY_BYTES = 128
 /** The approximate memory of one entry in the deduplication window. */
 export const REQUEST_ENTRY_BYTES = 150
 /**
@@ -74,7 +74,7 @@ export const UNWRITTEN_ROWS = 64 * KiB
  * A delete of at least this many keys is written to the tables immediately, because buffering it
  * would gain little.
  */
-export const DELETED_TOGETHER = 256
+export const BULK_DELETE_KEYS = 256
 /**
  * The maximum number of events passed to subscribers per batch. If there are more, subscribers read
  * the history instead.
@@ -88,11 +88,11 @@ export const EXPORT_REVOKED_LEASES = 50_000
 /**
  * How many revisions a backup scans at a time for versions that are compacted but not yet purged.
  */
-export const BACKUP_LOOK_REVISIONS = 64 * KiB
+export const BACKUP_SCAN_REVISIONS = 64 * KiB
 /** Copying this many versions into a backup costs as much as reading their row. */
 export const BACKUP_VERSIONS_PER_ROW = 32
 /** The maximum number of history rows that a backup reads per query. Each may be up to 2 MB. */
-export const BACKUP_ROWS_AT_ONCE = 8
+export const BACKUP_ROWS_PER_QUERY = 8
 /** How many leases a backup reads at a time. */
 export const BACKUP_PAGE_LEASES = 1000
 /** Every this many batches, entry-only rows that have left the deduplication window are removed. */

@@ -7,7 +7,7 @@
 import type { Revision } from '../../types.ts'
 
 /** A reference to a version of a key. `deleted` is true for a tombstone. */
-export interface Place {
+export interface VersionRef {
   readonly rev: Revision
   readonly sub: number
   readonly deleted: boolean
@@ -16,27 +16,27 @@ export interface Place {
 /**
  * The root of one tree in the list. `weight` is the tree's size including the root, always 2^n − 1.
  */
-export interface Root extends Place {
+export interface Root extends VersionRef {
   readonly weight: number
 }
 
 /** The roots, newest first. The first is the predecessor of the key's newest version. */
-export type Older = readonly Root[]
+export type OlderVersions = readonly Root[]
 
-export const NO_OLDER: Older = []
+export const NO_OLDER: OlderVersions = []
 
 /** The links stored with each version in the history. */
 export interface Links {
   /** The previous version. */
-  readonly prev: Place | null
+  readonly prev: VersionRef | null
   /** A skip pointer to an earlier version. */
-  readonly jump: Place | null
+  readonly jump: VersionRef | null
 }
 
 export const NO_LINKS: Links = { prev: null, jump: null }
 
 /** Returns the links for a version, given its older versions. */
-export function linksOf([first, second]: Older): Links {
+export function linksOf([first, second]: OlderVersions): Links {
   if (first === undefined) return NO_LINKS
   return { prev: first, jump: second?.weight === first.weight ? second : null }
 }
@@ -45,21 +45,25 @@ export function linksOf([first, second]: Older): Links {
  * Returns the list that results when `newest`, with older versions `older`, is superseded. Omits
  * roots that no read at or after revision `floor` can see.
  */
-export function replaced(newest: Place, older: Older, floor: Revision): Older {
+export function pushVersion(
+  newest: VersionRef,
+  older: OlderVersions,
+  floor: Revision,
+): OlderVersions {
   const { rev, sub, deleted } = newest
   if (rev <= floor) return [{ rev, sub, deleted, weight: 1 }]
   const [first, second] = older
-  const joins = first !== undefined && second?.weight === first.weight
-  const weight = joins ? 1 + 2 * first.weight : 1
-  const all = [{ rev, sub, deleted, weight }, ...(joins ? older.slice(2) : older)]
-  const last = all.findIndex((root) => root.rev <= floor)
-  return last < 0 ? all : all.slice(0, last + 1)
+  const merges = first !== undefined && second?.weight === first.weight
+  const weight = merges ? 1 + 2 * first.weight : 1
+  const roots = [{ rev, sub, deleted, weight }, ...(merges ? older.slice(2) : older)]
+  const last = roots.findIndex((root) => root.rev <= floor)
+  return last < 0 ? roots : roots.slice(0, last + 1)
 }
 
 const FIELDS = 3
 
 /** Flattens the list into numbers for storage. */
-export function numbersOf(older: Older): number[] {
+export function flattenOlder(older: OlderVersions): number[] {
   return older.flatMap(({ rev, sub, deleted, weight }) => [
     weight,
     rev,
@@ -67,7 +71,7 @@ export function numbersOf(older: Older): number[] {
   ])
 }
 
-export function olderOf(numbers: readonly number[]): Older {
+export function unflattenOlder(numbers: readonly number[]): OlderVersions {
   const older: Root[] = []
   for (let i = 0; i + FIELDS <= numbers.length; i += FIELDS) {
     const [weight, rev, sub] = numbers.slice(i, i + FIELDS) as [number, Revision, number]

@@ -1,12 +1,12 @@
 import type { RangeRequest } from './types.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** Returns a new range request with every field at its default. */
 export function emptyRange(): { -readonly [K in keyof RangeRequest]: RangeRequest[K] } {
   return {
     kind: 'range',
-    key: NOTHING,
-    rangeEnd: NOTHING,
+    key: EMPTY,
+    rangeEnd: EMPTY,
     limit: 0,
     revision: 0,
     sortOrder: 0,
@@ -22,6 +22,6 @@ export function emptyRange(): { -readonly [K in keyof RangeRequest]: RangeReques
 }
 
 /** Returns a range request with `options` applied over the defaults. */
-export function ranged(options: Partial<RangeRequest>): RangeRequest {
+export function rangeRequest(options: Partial<RangeRequest>): RangeRequest {
   return Object.assign(emptyRange(), options)
 }

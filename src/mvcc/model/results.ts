@@ -19,7 +19,7 @@ export const Result = {
 export type Result = (typeof Result)[keyof typeof Result]
 
 /** Returns the error for a stored result code, or null for `Ok` and for caller-defined codes. */
-export function errorOf(result: number): EtcdError | null {
+export function resultToError(result: number): EtcdError | null {
   switch (result) {
     case Result.KeyNotFound:
       return Errors.keyNotFound()

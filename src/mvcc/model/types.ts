@@ -5,7 +5,7 @@
 import type { AuthOp } from '../../auth/types.ts'
 import type { EtcdError } from '../../errors.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
-import type { Place } from './older.ts'
+import type { VersionRef } from './older.ts'
 
 /**
  * etcd's range_end. Empty means a single key. A single zero byte means all keys ≥ `key`, or all
@@ -240,7 +240,7 @@ export interface RangeCursor {
  * The effect of applying an entry, with everything needed to build the response later by reading
  * the store. It is never stored. A retry recovers it from the history.
  */
-export interface Outcome {
+export interface ApplyOutcome {
   /** The store's revision after the entry, used in the response header. */
   readonly revision: Revision
   /** Whether the entry created `revision`. */
@@ -296,7 +296,7 @@ export interface Event {
    * The key's previous version, or null if there was none. If absent, it is looked up in the key's
    * row.
    */
-  readonly before?: Place | null
+  readonly before?: VersionRef | null
 }
 
 /**

@@ -45,8 +45,8 @@ function checkKey(key: Uint8Array): void {
 
 function checkRange(r: RangeRequest): void {
   checkKey(r.key)
-  const known = (n: number, last: number) => Number.isInteger(n) && n >= 0 && n <= last
-  if (!known(r.sortOrder, 2) || !known(r.sortTarget, 4)) throw Errors.invalidSortOption()
+  const inRange = (n: number, last: number) => Number.isInteger(n) && n >= 0 && n <= last
+  if (!inRange(r.sortOrder, 2) || !inRange(r.sortTarget, 4)) throw Errors.invalidSortOption()
 }
 
 function checkPut(r: PutRequest): void {
@@ -56,25 +56,25 @@ function checkPut(r: PutRequest): void {
 }
 
 /** The longest list counts toward the limit, and nested transactions get the remainder. */
-function checkTxn(txn: TxnRequest, most: number): void {
+function checkTxn(txn: TxnRequest, maxVersions: number): void {
   const ops = Math.max(txn.compare.length, txn.success.length, txn.failure.length)
-  if (ops > most) throw Errors.tooManyOps()
+  if (ops > maxVersions) throw Errors.tooManyOps()
   for (const compare of txn.compare) checkKey(compare.key)
-  for (const op of txn.success) checkOp(op, most - ops)
-  for (const op of txn.failure) checkOp(op, most - ops)
+  for (const op of txn.success) checkOp(op, maxVersions - ops)
+  for (const op of txn.failure) checkOp(op, maxVersions - ops)
 }
 
 /**
  * Limits the total cost of a request, because a range compare scans every key in the range and
  * blocks writes while it runs. `remaining` is shared with nested transactions.
  */
-function checkSize(txn: TxnRequest, left: { ops: number; ranges: number }): void {
+function checkSize(txn: TxnRequest, remaining: { ops: number; ranges: number }): void {
   const { compare, success, failure } = txn
-  left.ops -= compare.length + success.length + failure.length
-  left.ranges -= compare.filter(({ rangeEnd }) => rangeEnd.length > 0).length
-  if (left.ops < 0 || left.ranges < 0) throw Errors.tooManyOps()
+  remaining.ops -= compare.length + success.length + failure.length
+  remaining.ranges -= compare.filter(({ rangeEnd }) => rangeEnd.length > 0).length
+  if (remaining.ops < 0 || remaining.ranges < 0) throw Errors.tooManyOps()
   for (const ops of [success, failure])
-    for (const op of ops) if (op.kind === 'txn') checkSize(op, left)
+    for (const op of ops) if (op.kind === 'txn') checkSize(op, remaining)
 }
 
 /**
@@ -102,8 +102,8 @@ function checkOverlap(ops: readonly RequestOp[]): {
   return { puts, deletes }
 }
 
-function addPut(puts: Set<string>, deletes: DeleteSet, key: string, twice: boolean): void {
-  if (puts.has(key) && !twice) throw Errors.duplicateKey()
+function addPut(puts: Set<string>, deletes: DeleteSet, key: string, allowDuplicate: boolean): void {
+  if (puts.has(key) && !allowDuplicate) throw Errors.duplicateKey()
   if (deletes.covers(key)) throw Errors.duplicateKey()
   puts.add(key)
 }

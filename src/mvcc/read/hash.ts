@@ -21,13 +21,13 @@ const BUCKET = new TextEncoder().encode('key')
  * Hashes the history up to revision `requested`, or the current revision if it is 0. As in etcd, a
  * negative revision hashes nothing. Throws an EtcdError for a compacted or future revision.
  */
-export function hashJob(store: StoreState, asked: number): Job<HashResponse> {
+export function hashJob(store: StoreState, requested: number): Job<HashResponse> {
   store.checkReadable(MAX_REVISION)
   const { compacted } = store.compact
   const current = store.revision
-  if (asked > 0 && asked < compacted) throw Errors.compacted()
-  if (asked > current) throw Errors.futureRevision()
-  const hashed = asked === 0 ? current : revision(asked)
+  if (requested > 0 && requested < compacted) throw Errors.compacted()
+  if (requested > current) throw Errors.futureRevision()
+  const hashed = requested === 0 ? current : revision(requested)
   // Every change after the compaction revision is hashed, so pin them all.
   const pin = higher(revision(0), compacted)
   const anyKey = hashed === current && store.keys !== null ? store.keys > 0 : null
@@ -41,7 +41,7 @@ export function hashJob(store: StoreState, asked: number): Job<HashResponse> {
   )
 }
 
-interface Hashed {
+interface HashScope {
   readonly upTo: Revision
   readonly compacted: Revision
   /** Whether any key was live at `upTo`, or null if that takes a scan past the deleted keys. */
@@ -50,15 +50,15 @@ interface Hashed {
 
 function* hashUpTo(
   store: StoreState,
-  { upTo, compacted, anyKey }: Hashed,
+  { upTo, compacted, anyKey }: HashScope,
   budget: Budget,
 ): Work<number> {
   // etcd filters by the versions that a compaction at `upTo` would keep. If no keys remain, it
   // hashes what the last compaction kept instead.
   const keepsAny = compacted < 1 || upTo < 1 || (anyKey ?? (yield* anyLive(store, upTo, budget)))
-  const seenFrom = keepsAny ? upTo : compacted
-  const unseen = new Superseded(store, store.compact.purged, seenFrom, compacted)
-  while (!unseen.make(budget)) yield
+  const visibleAt = keepsAny ? upTo : compacted
+  const superseded = new Superseded(store, store.compact.purged, visibleAt, compacted)
+  while (!superseded.build(budget)) yield
   const walk = new HistoryWalk(store, revision(0), upTo)
   let hash = crc32c(0, BUCKET)
   for (let records = walk.next(); records !== null; records = walk.next()) {
@@ -67,7 +67,7 @@ function* hashUpTo(
       // Hash every version after the compaction revision. Up to that revision, hash only the
       // versions visible at `visibleAt`, and skip tombstones. A tombstone at the compaction
       // revision is kept but not hashed, to agree with older etcd versions that drop it.
-      if (record.rev <= compacted && (record.deleted || unseen.has(record))) continue
+      if (record.rev <= compacted && (record.deleted || superseded.has(record))) continue
       hash = crc32c(crc32c(hash, bucketKey(record)), record.message)
       budget.bytes -= record.message.length
     }

@@ -1,7 +1,7 @@
 /** Reads past events for watchers that are catching up. */
 import { following, preceding, type Revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
-import type { Place } from '../model/older.ts'
+import type { VersionRef } from '../model/older.ts'
 import type { Event, Job, KeyValue } from '../model/types.ts'
 import { eventOf, keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
@@ -9,7 +9,7 @@ import { HistoryWalk } from '../tables/history-walk.ts'
 import { type StoredVersion, versionOfRecord } from '../tables/record.ts'
 import { after } from '../tables/versions.ts'
 
-export interface Events {
+export interface EventPage {
   /**
    * The events in order. The last ones may belong to revision `next`, which is still incomplete.
    */
@@ -25,7 +25,7 @@ export interface Events {
  * Iterates over the events from `from` to the current revision. It does not buffer events between
  * steps, because a single revision may not fit in memory.
  */
-export class History implements Job<Events> {
+export class History implements Job<EventPage> {
   readonly pinRevision: Revision
   readonly bytes = 0
   readonly #store: StoreState
@@ -33,7 +33,7 @@ export class History implements Job<Events> {
   readonly #walk: HistoryWalk
   /** The versions of the current row. Those before `#index` have been returned. */
   #records: readonly StoredVersion[] = []
-  #place = 0
+  #index = 0
   #next: Revision
 
   constructor(store: StoreState, from: Revision) {
@@ -45,7 +45,7 @@ export class History implements Job<Events> {
     this.#walk = new HistoryWalk(store, from, this.#to)
   }
 
-  step(rowBudget: number, byteBudget: number): Events {
+  step(rowBudget: number, byteBudget: number): EventPage {
     this.#store.checkReadable(this.pinRevision)
     const events: Event[] = []
     let bytes = byteBudget
@@ -64,13 +64,13 @@ export class History implements Job<Events> {
   }
 
   #read(): StoredVersion | null {
-    while (this.#place >= this.#records.length) {
+    while (this.#index >= this.#records.length) {
       const records = this.#walk.next()
       if (records === null) return null
       this.#records = records
-      this.#place = 0
+      this.#index = 0
     }
-    return this.#records[this.#place++] ?? null
+    return this.#records[this.#index++] ?? null
   }
 }
 
@@ -83,15 +83,15 @@ export function valueBefore(
   { versions }: StoreState,
   key: Uint8Array,
   revision: Revision,
-  place?: Place | null,
+  ref?: VersionRef | null,
 ): KeyValue | null {
   // Nested transactions can change a key twice, so the previous version may be in the same
   // revision.
-  const isKnown = place !== undefined && place?.rev !== revision
-  if (isKnown && (place === null || place.deleted)) return null
+  const isKnown = ref !== undefined && ref?.rev !== revision
+  if (isKnown && (ref === null || ref.deleted)) return null
   const version =
-    isKnown && place !== null
-      ? versions.of(place.rev, place.sub)
+    isKnown && ref !== null
+      ? versions.of(ref.rev, ref.sub)
       : versions.at(key, after(preceding(revision)), true)
   return version === null || version.version === 0 ? null : keyValueOf(version)
 }

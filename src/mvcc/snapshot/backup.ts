@@ -21,13 +21,13 @@ import {
 } from '../../types.ts'
 import { Superseded } from '../compaction/superseded.ts'
 import {
-  BACKUP_LOOK_REVISIONS,
   BACKUP_PAGE_LEASES,
-  BACKUP_ROWS_AT_ONCE,
+  BACKUP_ROWS_PER_QUERY,
+  BACKUP_SCAN_REVISIONS,
   BACKUP_VERSIONS_PER_ROW,
   EXPORT_REVOKED_LEASES,
 } from '../model/limits.ts'
-import type { Place } from '../model/older.ts'
+import type { VersionRef } from '../model/older.ts'
 import type { ExportHold, StoreState } from '../state/store-state.ts'
 import { type HistoryRow, nextRows, rowFrom } from '../tables/history-table.ts'
 import { RecordReader } from '../tables/record.ts'
@@ -193,8 +193,8 @@ export class Backup implements ExportHold {
   }
 
   #lookForCompacted(from: BackupPosition): BackupPosition {
-    const to = revision(from.main + BACKUP_LOOK_REVISIONS)
-    this.#compacted.makeUpTo(to)
+    const to = revision(from.main + BACKUP_SCAN_REVISIONS)
+    this.#compacted.buildUpTo(to)
     // A restore may have left a gap of a billion revisions: it is passed in one step.
     const main = higher(to, this.#compacted.reached)
     return main < this.header.compacted ? { ...from, main } : { ...from, ...KEYS_START }
@@ -204,7 +204,7 @@ export class Backup implements ExportHold {
     const { sql } = this.#store
     const to = this.header.revision
     // After a loss of memory it is made anew.
-    this.#compacted.makeUpTo(this.header.compacted)
+    this.#compacted.buildUpTo(this.header.compacted)
     this.#store.flush()
     let at = from
     let row = rowFrom(sql, at.main, at.sub + 1)
@@ -217,7 +217,7 @@ export class Backup implements ExportHold {
       if (ahead.length === 0) {
         // Large ones come one by one: no more are read than a piece has room for.
         const room = Math.ceil(chunk.bytes / (versions.length + 1))
-        ahead = nextRows(sql, row.key, Math.min(room, BACKUP_ROWS_AT_ONCE))
+        ahead = nextRows(sql, row.key, Math.min(room, BACKUP_ROWS_PER_QUERY))
       }
       row = ahead.shift() ?? null
     }
@@ -259,7 +259,7 @@ export class Backup implements ExportHold {
   }
 
   /** Whether etcd would still have the version after the whole compaction (compact.ts). */
-  #kept(record: Place): boolean {
+  #kept(record: VersionRef): boolean {
     const { compacted } = this.header
     if (record.rev > compacted) return true
     return !this.#compacted.has(record) && (!record.deleted || record.rev === compacted)

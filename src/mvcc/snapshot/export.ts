@@ -207,7 +207,7 @@ export class Exporter implements Export, ExportHold {
   /** Adds one row: of its versions and entries those that the receiver lacks. */
   #row(chunk: Chunk, position: ExportPosition): ExportPosition {
     const { index, revision } = this.header
-    if (!this.#compacted.make(chunk)) return position
+    if (!this.#compacted.build(chunk)) return position
     const row = nextRow(this.#store.sql, position.row)
     const all = row === null || row.versions === null ? [] : recordsOf(blob(row.versions))
     // A row may have come to hold what was written after the snapshot began, too.

@@ -7,9 +7,9 @@
 import { compareBytes } from '../../base/bytes.ts'
 import { attach, detach } from '../../lease/index.ts'
 import { NO_LEASE, type Revision } from '../../types.ts'
-import type { CameBefore } from '../model/key-filter.ts'
+import type { KeyFilter } from '../model/key-filter.ts'
 import { byteString } from '../model/keys.ts'
-import { linksOf, NO_OLDER, replaced } from '../model/older.ts'
+import { linksOf, NO_OLDER, pushVersion } from '../model/older.ts'
 import type { StoreState } from '../state/store-state.ts'
 import type { RowContent } from '../tables/history-table.ts'
 import { type Newest, readKeys, writeNewest } from '../tables/key-table.ts'
@@ -36,7 +36,7 @@ interface Sent {
 }
 
 /** `came`: the keys of the rows before; null: any key may have come. */
-export function fill(store: StoreState, rows: readonly SentRow[], came: CameBefore | null): void {
+export function fill(store: StoreState, rows: readonly SentRow[], came: KeyFilter | null): void {
   const { sql } = store
   /** Hashes of keys that may have come before, in these rows or in others. */
   const again = new Set<number>()
@@ -96,7 +96,7 @@ function lookUp(
 }
 
 function olderOf({ floor }: StoreState, { rev, sub, version, older }: Newest): Newest['older'] {
-  return replaced({ rev, sub, deleted: version === 0 }, older, floor)
+  return pushVersion({ rev, sub, deleted: version === 0 }, older, floor)
 }
 
 /** Changes which lease holds the key. */

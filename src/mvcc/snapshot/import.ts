@@ -18,7 +18,7 @@ import { blob, firstRow, type SqlValue } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { higher, logIndex, MAX_REVISION, NO_LEASE, revision } from '../../types.ts'
-import { CameBefore } from '../model/key-filter.ts'
+import { KeyFilter } from '../model/key-filter.ts'
 import { NO_OLDER } from '../model/older.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { newestRow, removeRow, removeRows, rowAt, storedVersion } from '../tables/history-table.ts'
@@ -80,7 +80,7 @@ export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotH
     clearing: true,
     cursor: NOTHING,
     aborting: false,
-    ...(full && !header.withKeys ? { came: new CameBefore() } : {}),
+    ...(full && !header.withKeys ? { came: new KeyFilter() } : {}),
   }
   store.job = null
   removeJob(store.sql)

@@ -7,7 +7,7 @@ import { blob, readKeyRows, rowsBehind, SHORT_KEY, type Sql } from '../../ports.
 import type { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { NO_LEASE } from '../../types.ts'
-import { NO_LINKS, NO_OLDER, numbersOf, olderOf } from '../model/older.ts'
+import { flattenOlder, NO_LINKS, NO_OLDER, unflattenOlder } from '../model/older.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { storedVersion } from '../tables/history-table.ts'
 import { MOST_WHOLE, readWholePage } from '../tables/key-pages.ts'
@@ -56,7 +56,7 @@ export function keysBehind(
     if (newest === null || isGone) continue
     writer.add(isInline(newest) ? newest : { ...newest, value: NOTHING }, NO_LINKS)
     sizes.push(newest.size)
-    older.push({ positions: numbersOf(newest.older) })
+    older.push({ positions: flattenOlder(newest.older) })
   }
   const isEnd = looked === page.length && ended
   const bytes = writer.length
@@ -110,7 +110,7 @@ export function takeKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
     return {
       ...versionOfRecord(record),
       size: sizes?.[i] ?? 0,
-      older: places.length === 0 ? NO_OLDER : olderOf(places.map(toNumber)),
+      older: places.length === 0 ? NO_OLDER : unflattenOlder(places.map(toNumber)),
     }
   })
   writeNewest(sql, keys)

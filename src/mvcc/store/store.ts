@@ -15,13 +15,13 @@ import type { Sql } from '../../ports.ts'
 import type { LeaseId, LogIndex, RequestId, Revision } from '../../types.ts'
 import { compactSlice } from '../compaction/compact.ts'
 import { LONG_CHANGES } from '../model/limits.ts'
-import type { Place } from '../model/older.ts'
+import type { VersionRef } from '../model/older.ts'
 import type {
   AppliedBatch,
+  ApplyOutcome,
   HashResponse,
   Job,
   KeyValue,
-  Outcome,
   PendingJob,
   RangeCursor,
   RangePage,
@@ -206,7 +206,7 @@ export class Store {
    * where that history is compacted; then there is only the header. Throws the outcome's error, if
    * it has one.
    */
-  response(request: WriteRequest, outcome: Outcome): Job<Answered<WriteResponse | null>> {
+  response(request: WriteRequest, outcome: ApplyOutcome): Job<Answered<WriteResponse | null>> {
     return answerJob(this.#state, request, outcome)
   }
 
@@ -214,7 +214,10 @@ export class Store {
    * Recovers the outcome for a second try of the request; null where the history that it needs is
    * compacted.
    */
-  recover(request: WriteRequest, recent: RecentEntry): Job<{ readonly outcome: Outcome | null }> {
+  recover(
+    request: WriteRequest,
+    recent: RecentEntry,
+  ): Job<{ readonly outcome: ApplyOutcome | null }> {
     return recoverJob(this.#state, request, recent)
   }
 
@@ -293,7 +296,7 @@ export class Store {
    * The value of a key before `revision` (a watch's prev_kv); null: there was none, or it is
    * compacted away. `place`: where it is, as an event says (Event.before).
    */
-  before(key: Uint8Array, revision: Revision, place?: Place | null): KeyValue | null {
+  before(key: Uint8Array, revision: Revision, place?: VersionRef | null): KeyValue | null {
     return valueBefore(this.#state, key, revision, place)
   }
 

@@ -6,7 +6,7 @@ import { leaseBytes, leaseColumn, leaseIdFromBytes } from '../../lease/index.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
 import { INLINE_VALUE_BYTES } from '../model/limits.ts'
-import { NO_OLDER, type Older } from '../model/older.ts'
+import { NO_OLDER, type OlderVersions } from '../model/older.ts'
 import type { Version } from '../model/version.ts'
 import { DECIMAL_BYTES, olderOfRecord, RecordWriter } from './record.ts'
 
@@ -23,7 +23,7 @@ export const KEY_TABLE = `CREATE TABLE IF NOT EXISTS key(
 export interface Newest extends Version {
   /** Bytes of the value. */
   readonly size: number
-  readonly older: Older
+  readonly older: OlderVersions
 }
 
 /** Columns from `rev` on: rev, sub, create_rev, version, lease, size[, value]. */
@@ -48,7 +48,7 @@ function decodeVersion(
 
 const writer = new RecordWriter()
 
-function encodeOlder(older: Older): Uint8Array | null {
+function encodeOlder(older: OlderVersions): Uint8Array | null {
   if (older.length === 0) return null
   writer.addOlder(older)
   return writer.take()

@@ -7,7 +7,7 @@ import { blob, firstRow, type Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { type LogIndex, logIndex, type Revision, revision } from '../../types.ts'
-import type { CameBefore } from '../model/key-filter.ts'
+import type { KeyFilter } from '../model/key-filter.ts'
 
 const wire = quorate.storage
 
@@ -52,7 +52,7 @@ export interface ImportRow {
   cursor: Uint8Array
   aborting: boolean
   /** In memory alone: the keys that have come, where this life has seen all of them. */
-  readonly came?: CameBefore
+  readonly came?: KeyFilter
 }
 
 function read(sql: Sql, name: string): Uint8Array | null {

@@ -5,7 +5,7 @@
  */
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import { leaseId, NO_LEASE, revision } from '../../types.ts'
-import type { Links, Older, Place, Root } from '../model/older.ts'
+import type { Links, OlderVersions, Root, VersionRef } from '../model/older.ts'
 import type { Version } from '../model/version.ts'
 
 /**
@@ -38,7 +38,7 @@ const Field = {
   Message: 8,
 } as const
 
-export interface StoredVersion extends Place, Links {
+export interface StoredVersion extends VersionRef, Links {
   /** etcd's KeyValue message; a tombstone's has the key alone. */
   readonly message: Uint8Array
   /** All of it, as it stands in its row. */
@@ -52,7 +52,7 @@ function varintSize(n: number): number {
 }
 
 /** How many bytes `addOlder` writes at most. */
-export function mostOlderBytes(older: Older): number {
+export function mostOlderBytes(older: OlderVersions): number {
   return older.length === 0 ? 0 : older.length * ROOT_BYTES + 4
 }
 
@@ -96,7 +96,7 @@ export class RecordWriter {
   }
 
   /** The way to the older versions, as a key's row holds it (OlderVersions); nothing for none. */
-  addOlder(older: Older): void {
+  addOlder(older: OlderVersions): void {
     if (older.length === 0) return
     this.#reserve(mostOlderBytes(older))
     const places = this.#open((1 << 3) | BYTES)
@@ -197,17 +197,17 @@ export class RecordWriter {
 }
 
 /** A place's number within its revision, and whether it is a tombstone, as one number. */
-function placed({ sub, deleted }: Place): number {
+function placed({ sub, deleted }: VersionRef): number {
   return sub * 2 + (deleted ? 1 : 0)
 }
 
-function placeOf(rev: number, back: number, sub: number): Place | null {
+function placeOf(rev: number, back: number, sub: number): VersionRef | null {
   if (back === 0) return null
   return { rev: revision(rev - back + 1), sub: Math.floor(sub / 2), deleted: sub % 2 === 1 }
 }
 
 /** What `addOlder` has written. */
-export function olderOfRecord(bytes: Uint8Array): Older {
+export function olderOfRecord(bytes: Uint8Array): OlderVersions {
   const reader = new WireReader(bytes)
   const older: Root[] = []
   while (!reader.done) {
@@ -227,7 +227,7 @@ export function olderOfRecord(bytes: Uint8Array): Older {
  * Guards a position in the versions of a row. Who goes through very many takes of each what it
  * needs, and there is no object for it.
  */
-export class RecordReader implements Place {
+export class RecordReader implements VersionRef {
   rev = revision(0)
   sub = 0
   deleted = false
@@ -406,7 +406,7 @@ export function versionOfRecord({ rev, sub, deleted, message }: StoredVersion): 
 }
 
 /** The key of the version in etcd's bucket `key`. */
-export function bucketKey({ rev, sub, deleted }: Place): Uint8Array {
+export function bucketKey({ rev, sub, deleted }: VersionRef): Uint8Array {
   const key = new Uint8Array(deleted ? TOMBSTONE_KEY_BYTES : KEY_BYTES)
   writeUint64(key, 0, rev)
   key[8] = 0x5f // '_'

@@ -18,7 +18,7 @@ import {
   SCAN_SKIPPED_ROWS,
   SKIPPED_PER_ROW,
 } from '../model/limits.ts'
-import type { Place } from '../model/older.ts'
+import type { VersionRef } from '../model/older.ts'
 import type { Version } from '../model/version.ts'
 import { type KeyState, readPage } from './key-pages.ts'
 import { isInline, type Newest, newestOf } from './key-table.ts'
@@ -224,13 +224,13 @@ export class Scan {
       (newest.version === 0 || this.#mode === 'meta' || isInline(newest))
     const others = keys.filter((newest) => !isInRow(newest))
     const places = others.length === 0 ? [] : versions.placesSeen(others, this.#at)
-    const stored = places.filter((place) => place?.deleted === false) as Place[]
+    const stored = places.filter((place) => place?.deleted === false) as VersionRef[]
     const read = stored.length === 0 ? null : versions.some(stored, budget.bytes)
     budget.rows -= stored.length
     let next = 0
     return (newest) => {
       if (isInRow(newest)) return newest.version === 0 ? null : newest
-      const place = places[next++] as Place | null
+      const place = places[next++] as VersionRef | null
       return place === null || place.deleted
         ? null
         : (read?.get(place) ?? versions.of(place.rev, place.sub))

@@ -11,13 +11,20 @@ import {
 } from '../../types.ts'
 import { byteString } from '../model/keys.ts'
 import {
-  DELETED_TOGETHER,
-  KNOWN_BYTES,
-  KNOWN_KEY_BYTES,
+  BULK_DELETE_KEYS,
+  KEY_CACHE_BYTES,
+  MAX_CACHED_KEY_BYTES,
   UNWRITTEN_BYTES,
   UNWRITTEN_VERSIONS,
 } from '../model/limits.ts'
-import { linksOf, NO_OLDER, type Older, type Place, type Root, replaced } from '../model/older.ts'
+import {
+  linksOf,
+  NO_OLDER,
+  type OlderVersions,
+  pushVersion,
+  type Root,
+  type VersionRef,
+} from '../model/older.ts'
 import type { Version } from '../model/version.ts'
 import type { HistoryEnd } from './history-end.ts'
 import { HistoryReader } from './history-table.ts'
@@ -52,7 +59,12 @@ export function visible(rev: Revision, sub: number, at: At): boolean {
   return rev < at.main || (rev === at.main && sub < at.sub)
 }
 
-function tombstone(key: Uint8Array, rev: Revision, sub: number, older: Older = NO_OLDER): Newest {
+function tombstone(
+  key: Uint8Array,
+  rev: Revision,
+  sub: number,
+  older: OlderVersions = NO_OLDER,
+): Newest {
   return {
     key,
     rev,
@@ -66,7 +78,7 @@ function tombstone(key: Uint8Array, rev: Revision, sub: number, older: Older = N
   }
 }
 
-function byPlace(a: Place, b: Place): number {
+function byPlace(a: VersionRef, b: VersionRef): number {
   return a.rev - b.rev || a.sub - b.sub
 }
 
@@ -78,7 +90,7 @@ function gone(): never {
  * The version of a key that a state sees, if the key's row says where it is; else one that the
  * state does not see, from which the history leads there. Null: there is none.
  */
-function seenOf(newest: KeyState, seen: (place: Place) => boolean): Place | null {
+function seenOf(newest: KeyState, seen: (place: VersionRef) => boolean): VersionRef | null {
   const { rev, sub, version, older } = newest
   const place = { rev, sub, deleted: version === 0 }
   if (seen(place)) return place
@@ -228,8 +240,8 @@ export class Versions {
    * The versions at these places, by place; it stops once it has `bytes` bytes of them. Each row of
    * the history is read once.
    */
-  some(places: readonly Place[], bytes: number): Map<Place, Version> {
-    const found = new Map<Place, Version>()
+  some(places: readonly VersionRef[], bytes: number): Map<VersionRef, Version> {
+    const found = new Map<VersionRef, Version>()
     const reader = new HistoryReader(this.#sql)
     let left = bytes
     for (const place of [...places].sort(byPlace)) {
@@ -246,11 +258,11 @@ export class Versions {
    * Where the versions are that a state sees of some keys; null: it sees none, or it is compacted.
    * The keys are gone back together, so that what lies together in the history is read once.
    */
-  placesSeen(keys: readonly KeyState[], at: At): (Place | null)[] {
-    const seen = (place: Place) => visible(place.rev, place.sub, at)
-    const places: (Place | null)[] = []
+  placesSeen(keys: readonly KeyState[], at: At): (VersionRef | null)[] {
+    const seen = (place: VersionRef) => visible(place.rev, place.sub, at)
+    const places: (VersionRef | null)[] = []
     /** Of these keys, versions that the state does not see. */
-    let unseen: { readonly key: number; from: Place }[] = []
+    let unseen: { readonly key: number; from: VersionRef }[] = []
     keys.forEach((newest, key) => {
       const place = seenOf(newest, seen)
       if (place !== null && !seen(place)) unseen.push({ key, from: place })
@@ -286,10 +298,10 @@ export class Versions {
   }
 
   /** The older versions of what follows `before`. */
-  #olderAfter(before: KeyState | null): Older {
+  #olderAfter(before: KeyState | null): OlderVersions {
     if (before === null) return NO_OLDER
     const { rev, sub, version, older } = before
-    return replaced({ rev, sub, deleted: version === 0 }, older, this.#host.floor)
+    return pushVersion({ rev, sub, deleted: version === 0 }, older, this.#host.floor)
   }
 
   /**
@@ -300,7 +312,7 @@ export class Versions {
     const deleted = keys.map((before, i) =>
       tombstone(before.key, rev, sub + i, this.#olderAfter(before)),
     )
-    if (deleted.length < DELETED_TOGETHER) for (const newest of deleted) this.#take(newest)
+    if (deleted.length < BULK_DELETE_KEYS) for (const newest of deleted) this.#take(newest)
     else this.#writeDeleted(deleted)
     return deleted
   }
@@ -364,11 +376,11 @@ export class Versions {
   }
 
   #know(name: string, newest: Newest | null, value: Uint8Array = NOTHING): void {
-    if (name.length > KNOWN_KEY_BYTES) return
+    if (name.length > MAX_CACHED_KEY_BYTES) return
     this.#known.set(name, newest === null ? null : { ...newest, key: NOTHING, value })
     this.#knownBytes += 200 + name.length + 50 * (newest?.older.length ?? 0)
     if (value.length > 0) this.#knownBytes += 300 + value.length
-    if (this.#knownBytes < KNOWN_BYTES / 2) return
+    if (this.#knownBytes < KEY_CACHE_BYTES / 2) return
     this.#older = this.#known
     this.#known = new Map()
     this.#knownBytes = 0
@@ -376,7 +388,7 @@ export class Versions {
 
   /** The approximate memory of the known keys. */
   get cacheBytes(): number {
-    return this.#knownBytes + (this.#older.size > 0 ? KNOWN_BYTES / 2 : 0)
+    return this.#knownBytes + (this.#older.size > 0 ? KEY_CACHE_BYTES / 2 : 0)
   }
 
   clearCache(): void {

@@ -12,13 +12,13 @@ import {
   revision,
 } from '../../types.ts'
 import { APPLIED_EVENTS, LONG_CHANGES, TRIM_EVERY } from '../model/limits.ts'
-import { errorOf, Result } from '../model/results.ts'
+import { Result, resultToError } from '../model/results.ts'
 import type {
+  ApplyOutcome,
   CompactionRequest,
   Event,
   LeaseGrantRequest,
   OpOutcome,
-  Outcome,
   PutRequest,
   WriteRequest,
 } from '../model/types.ts'
@@ -40,7 +40,7 @@ export type WriteStep =
   /** `held`: every slice of a long write is written, and it waits for a call that may show it. */
   | { readonly done: false; readonly held: boolean }
   /** `rows`: about how many it has visited in this batch. */
-  | { readonly done: true; readonly outcome: Outcome; readonly rows: number }
+  | { readonly done: true; readonly outcome: ApplyOutcome; readonly rows: number }
 
 /**
  * Guards the entries applied in one transaction of the caller. Everything up to `finish` belongs in
@@ -341,7 +341,7 @@ class ApplyBatch implements Batch {
       outcome: {
         revision,
         wrote,
-        error: result === Result.Ok ? null : errorOf(result),
+        error: result === Result.Ok ? null : resultToError(result),
         branches,
         ops,
       },

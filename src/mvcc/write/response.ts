@@ -5,15 +5,15 @@
 import { Errors, EtcdError } from '../../errors.ts'
 import { lower, preceding, type Revision, revision } from '../../types.ts'
 import { spanOf } from '../model/keys.ts'
-import { ranged } from '../model/range-defaults.ts'
-import { errorOf, Result } from '../model/results.ts'
+import { rangeRequest } from '../model/range-defaults.ts'
+import { Result, resultToError } from '../model/results.ts'
 import type {
+  ApplyOutcome,
   DeleteRangeRequest,
   Job,
   KeyValue,
   OpOutcome,
   OpResponse,
-  Outcome,
   PutRequest,
   RangeRequest,
   RecentEntry,
@@ -41,13 +41,13 @@ const NO_OP: OpOutcome = { sub: 0, changed: 0 }
 /** The parts from which one answer is built. */
 interface Source {
   readonly store: StoreState
-  readonly outcome: Outcome
+  readonly outcome: ApplyOutcome
   readonly budget: Budget
   readonly gathered: Gathered
 }
 
 /** The state that an op saw. */
-function seenBy(outcome: Outcome, op: OpOutcome): At {
+function seenBy(outcome: ApplyOutcome, op: OpOutcome): At {
   return outcome.wrote ? within(outcome.revision, op.sub) : after(outcome.revision)
 }
 
@@ -55,7 +55,7 @@ function seenBy(outcome: Outcome, op: OpOutcome): At {
  * The revision in the nested header of an op: the transaction's once it has changed something, else
  * the one before.
  */
-function nestedRevision(outcome: Outcome, changes: number): Revision {
+function nestedRevision(outcome: ApplyOutcome, changes: number): Revision {
   return outcome.wrote && changes === 0 ? preceding(outcome.revision) : outcome.revision
 }
 
@@ -81,7 +81,7 @@ function* answerDelete(
     return { kind: 'deleteRange', deleted: op.changed, prevKvs: [] }
   const prev = yield* rangeWhole(
     s.store,
-    ranged({ key: request.key, rangeEnd: request.rangeEnd }),
+    rangeRequest({ key: request.key, rangeEnd: request.rangeEnd }),
     seenBy(s.outcome, op),
     s.budget,
     s.gathered,
@@ -141,7 +141,7 @@ function* answerOf(s: Source, request: WriteRequest): Work<WriteResponse> {
 }
 
 /** The lowest revision that the answer reads; null: it reads none. */
-function lowestRead(request: WriteRequest, outcome: Outcome): Revision | null {
+function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | null {
   const before = outcome.wrote ? preceding(outcome.revision) : outcome.revision
   if (request.kind === 'txn') {
     let lowest: Revision | null = null
@@ -163,7 +163,7 @@ function readBy(op: LeafOp, before: Revision): Revision | null {
 export function answerJob(
   store: StoreState,
   request: WriteRequest,
-  outcome: Outcome,
+  outcome: ApplyOutcome,
 ): Job<Answered<WriteResponse | null>> {
   if (outcome.error !== null) throw outcome.error
   const lowest = lowestRead(request, outcome)
@@ -191,7 +191,7 @@ export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered
       const at = after(current)
       const branches = yield* branchesOf(store, request, at, budget)
       const leaves = leavesOf(request, branches)
-      const error = errorOf(checkLeaves(store, leaves, at, current))
+      const error = resultToError(checkLeaves(store, leaves, at, current))
       if (error !== null) throw error
       const outcome = {
         revision: current,
@@ -227,18 +227,18 @@ export function recoverJob(
   store: StoreState,
   request: WriteRequest,
   recent: RecentEntry,
-): Job<{ readonly outcome: Outcome | null }> {
+): Job<{ readonly outcome: ApplyOutcome | null }> {
   const before = recent.wrote ? preceding(recent.revision) : recent.revision
   const reads =
     recent.result === Result.Ok && (request.kind === 'txn' || request.kind === 'deleteRange')
   const work = new WorkJob(
     before,
     () => reads && before < store.floor && compactedAway(),
-    function* (budget): Work<{ outcome: Outcome | null }> {
+    function* (budget): Work<{ outcome: ApplyOutcome | null }> {
       const base = {
         revision: recent.revision,
         wrote: recent.wrote,
-        error: errorOf(recent.result),
+        error: resultToError(recent.result),
         branches: [],
         ops: [NO_OP],
       }

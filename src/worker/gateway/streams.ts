@@ -6,7 +6,7 @@
 import { streamError } from '../../base/status.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import { receivable } from '../../etcd/rpcs.ts'
+import { checkMessageSize } from '../../etcd/rpcs.ts'
 import { readJSON } from '../../proto/json/protojson.ts'
 import type { CallContext } from '../context/context.ts'
 import { readBody } from '../http/body.ts'
@@ -33,7 +33,7 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
   const request = rpc.requestStream ? null : await readRequest(rpc, http, context.owner)
   try {
     if (request !== null) {
-      receivable(request)
+      checkMessageSize(request)
       return await respondWithLines(rpc, streamOfOne(request), context, () => {})
     }
     const isShort = Number(http.headers.get('content-length') ?? Infinity) <= SHORT_BODY_BYTES

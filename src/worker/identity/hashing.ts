@@ -5,7 +5,7 @@ import { hexOf } from '../../base/hex.ts'
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as messages from '../../etcd/auth.ts'
-import { proposable } from '../../etcd/rpcs.ts'
+import { checkProposalSize } from '../../etcd/rpcs.ts'
 import {
   MAX_BCRYPT_COST,
   MAX_HASH_CHARS,
@@ -24,7 +24,7 @@ function checkHashRate(network: string | null): void {
 
 /** Throws an EtcdError if the new user could never log in, or the password cannot be hashed. */
 export function checkUserAdd(message: Uint8Array): void {
-  proposable(message)
+  checkProposalSize(message)
   const { name, password, noPassword } = messages.decodeUserAdd(message)
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) {
     throw new EtcdError(
@@ -37,7 +37,7 @@ export function checkUserAdd(message: Uint8Array): void {
 
 /** Throws an EtcdError if the new password or hash could never be used to log in. */
 export function checkChangePassword(message: Uint8Array): void {
-  proposable(message)
+  checkProposalSize(message)
   const { password, hashed } = messages.decodeChangePassword(message)
   checkLength(password)
   if (password === '' && hashed.length > MAX_HASH_CHARS) {

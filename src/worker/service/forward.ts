@@ -1,7 +1,13 @@
 /** RPCs that a member implements. The edge validates, audits and forwards them. */
 
 import type { Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
-import { checkDeleteRange, checkPut, checkRange, checkTxn, proposable } from '../../etcd/rpcs.ts'
+import {
+  checkDeleteRange,
+  checkProposalSize,
+  checkPut,
+  checkRange,
+  checkTxn,
+} from '../../etcd/rpcs.ts'
 import type { CallContext } from '../context/context.ts'
 import type { CallResponse, MemberClient, Method } from '../context/contract.ts'
 import {
@@ -37,7 +43,7 @@ const HASHERS: Readonly<Partial<Record<RpcName, typeof hashUserAdd>>> = {
 export function validate(rpc: Rpc, request: Uint8Array): void {
   const check = CHECKS[rpc.name]
   if (check !== undefined) check(request)
-  else if (rpc.write) proposable(request)
+  else if (rpc.write) checkProposalSize(request)
 }
 
 /** Sends a request to `method` of a member and returns the response. Rejects like `unary`. */

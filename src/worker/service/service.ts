@@ -8,7 +8,7 @@
  */
 
 import type { RPCS, Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
-import { receivable } from '../../etcd/rpcs.ts'
+import { checkMessageSize } from '../../etcd/rpcs.ts'
 import type { CallContext } from '../context/context.ts'
 import type { AuthEnv } from './authenticate.ts'
 import { authenticate } from './authenticate.ts'
@@ -67,7 +67,7 @@ export async function unary(
   context: CallContext<ServiceEnv>,
   encoding: ResponseEncoding,
 ): Promise<EncodedResponse> {
-  receivable(request)
+  checkMessageSize(request)
   if (rpc.member !== null) return forward(rpc, rpc.member, request, context, encoding)
   const call = new RunningCall(context, request.length)
   try {

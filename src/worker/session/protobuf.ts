@@ -2,7 +2,7 @@
 
 import { Code, EtcdError } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
-import { receivable } from '../../etcd/rpcs.ts'
+import { checkMessageSize } from '../../etcd/rpcs.ts'
 import { MAX_STREAM_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
 import type { Call } from '../../proto/session.ts'
@@ -24,7 +24,7 @@ export const PROTOBUF_ENCODING: ResponseEncoding = {
 
 /** Throws an EtcdError unless `message` is a well-formed request of `rpc`. */
 export function checkRequestMessage(rpc: Rpc, message: Uint8Array): void {
-  receivable(message)
+  checkMessageSize(message)
   checkEncoded(rpc.request, message)
 }
 

@@ -8,7 +8,7 @@ import {
   SMALL_RESPONSE_BYTES,
   UNCLAIMED_RESPONSE_MS,
 } from '../../../src/limits.ts'
-import { BACKUP_FORMAT, ranged } from '../../../src/mvcc/index.ts'
+import { BACKUP_FORMAT, rangeRequest } from '../../../src/mvcc/index.ts'
 import type { PutRequest, RequestOp, TxnRequest } from '../../../src/mvcc/model/types.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
@@ -38,7 +38,7 @@ const KEYS = 12
 const SIZE = 125_000
 const LARGE = Buffer.alloc(SIZE, 'x')
 const TIMEOUT_MS = 1000
-const ALL = ranged({ key: bytes('k'), rangeEnd: bytes('l') })
+const ALL = rangeRequest({ key: bytes('k'), rangeEnd: bytes('l') })
 const EMPTY = new Uint8Array(0)
 
 let cluster: Cluster
@@ -158,8 +158,8 @@ describe('when memory is short', () => {
     m1.fillMemory()
     m1.put('small', 'v')
     const responses = [
-      ask(callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') })))),
-      ask(reads(txn(ranged({ key: bytes('small') })))),
+      ask(callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') })))),
+      ask(reads(txn(rangeRequest({ key: bytes('small') })))),
       ask(callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, countOnly: true }))),
       ask(callOf(Method.PUT, convert.encodePutRequest(put('small', 'w', true)))),
       ask(callOf(Method.MEMBER_LIST, EMPTY)),
@@ -186,7 +186,7 @@ describe('when memory is short', () => {
     ],
     [
       'one key',
-      () => callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('k01') }))),
+      () => callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('k01') }))),
     ],
     ['the list of leases', () => callOf(Method.LEASE_LEASES, EMPTY)],
     ['all clusters', () => callOf(Method.CLUSTER_LIST, EMPTY)],
@@ -313,7 +313,7 @@ describe('very many ranges of many keys at once', () => {
   test('in one piece begin over several turns, and small reads do not wait for them', () => {
     const small = callOf(
       Method.RANGE,
-      convert.encodeRangeRequest(ranged({ key: bytes('none'), serializable: true })),
+      convert.encodeRangeRequest(rangeRequest({ key: bytes('none'), serializable: true })),
     )
     const answered = askAll([...Array.from({ length: 24 }, () => range()), small])
     expect(answered).toContain(24)
@@ -394,7 +394,7 @@ test('a user whose share is used up by small responses can still write', () => {
   // This leaves enough for both calls, but not for the response to the read.
   for (const reservation of unread.slice(0, 4)) reservation.release()
   const asked = ask(
-    callOf(Method.RANGE, convert.encodeRangeRequest(ranged({ key: bytes('small') }))),
+    callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') }))),
   )
   const lease = { kind: 'leaseGrant', id: leaseId(7n), ttl: 60 } as const
   const granted = ask(callOf(Method.LEASE_GRANT, convert.encodeLeaseGrantRequest(lease)))

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CallServer } from '../../../src/durable/call-server.ts'
 import * as convert from '../../../src/etcd/convert.ts'
 import { MAX_HASHES, PIN_MS, PROPOSAL_TIMEOUT_MS } from '../../../src/limits.ts'
-import { ranged } from '../../../src/mvcc/index.ts'
+import { rangeRequest } from '../../../src/mvcc/index.ts'
 import {
   type PutRequest,
   SortOrder,
@@ -226,7 +226,7 @@ describe('work that grows with the data is answered, however long it takes', () 
   test('a range that sorts all keys, asked for once', async () => {
     fill()
     const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
-    const body = convert.encodeRangeRequest(ranged({ ...ALL, ...order }))
+    const body = convert.encodeRangeRequest(rangeRequest({ ...ALL, ...order }))
     const { response, ms } = await awaited(call(Method.RANGE, body))
     expect(said(response)).toBe(OK)
     // More than a silent member is given before the next one is asked.
@@ -240,7 +240,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     m1.node.serviceTimeMs = 1500
     const deletion = awaited(deleting())
     const behind = awaited(putting('behind'))
-    const body = convert.encodeRangeRequest(ranged({ key: Buffer.from('key/000000') }))
+    const body = convert.encodeRangeRequest(rangeRequest({ key: Buffer.from('key/000000') }))
     const read = await awaited(call(Method.RANGE, body))
     expect(toNumber(etcd.RangeResponse.decode(read.response.body ?? NOTHING).count)).toBe(1)
     expect(read.ms).toBeLessThan(5000)

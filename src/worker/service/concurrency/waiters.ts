@@ -5,7 +5,7 @@
  */
 
 import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
-import { ranged } from '../../../mvcc/index.ts'
+import { rangeRequest } from '../../../mvcc/index.ts'
 import {
   type PutRequest,
   type RangeRequest,
@@ -46,7 +46,12 @@ export function placeOfLease({ key }: Keys, lease: LeaseId): Uint8Array {
 
 /** The read of the first key in the queue. */
 export function firstOf(keys: Keys): RangeRequest {
-  return ranged({ ...keys, limit: 1, sortTarget: SortTarget.Create, sortOrder: SortOrder.Ascend })
+  return rangeRequest({
+    ...keys,
+    limit: 1,
+    sortTarget: SortTarget.Create,
+    sortOrder: SortOrder.Ascend,
+  })
 }
 
 interface Entered {
@@ -68,7 +73,7 @@ export async function enter(client: Client, keys: Keys, put: PutRequest): Promis
   const head = firstOf(keys)
   const entered = await client.enter(
     key,
-    ifCreatedAt(key, 0n, [put, head], [ranged({ key }), head]),
+    ifCreatedAt(key, 0n, [put, head], [rangeRequest({ key }), head]),
   )
   const [own, holder] = entered.succeeded ? [undefined, entered.ranges[0]] : entered.ranges
   const stood = own?.kvs[0]
@@ -89,7 +94,7 @@ export async function untilFirst(
   keys: Keys,
   { key, revision }: { readonly key: Uint8Array; readonly revision: bigint },
 ): Promise<{ readonly own: DecodedKeyValue | undefined; readonly header: Uint8Array }> {
-  const before = ranged({
+  const before = rangeRequest({
     ...keys,
     limit: 1,
     sortTarget: SortTarget.Create,
@@ -98,7 +103,7 @@ export async function untilFirst(
     keysOnly: true,
   })
   for (;;) {
-    const { ranges, revision: now, header } = await client.ranges([before, ranged({ key })])
+    const { ranges, revision: now, header } = await client.ranges([before, rangeRequest({ key })])
     const [last] = ranges[0]?.kvs ?? []
     if (last === undefined) return { own: ranges[1]?.kvs[0], header }
     await untilDeleted(client, last.key, now)
