@@ -4,7 +4,7 @@
  */
 export { decodeCursor, encodeCursor } from './model/cursor.ts'
 export { HISTORY_ROW_BYTES } from './model/limits.ts'
-export { NO_LINKS } from './model/older.ts'
+export { NO_LINKS } from './model/older-versions.ts'
 export { rangeRequest } from './model/range-defaults.ts'
 export { Result, resultToError } from './model/results.ts'
 export * from './model/types.ts'

@@ -1,7 +1,7 @@
 import { blob } from '../../ports.ts'
 import { following, preceding, type Revision, revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
-import type { VersionRef } from '../model/older.ts'
+import type { VersionRef } from '../model/older-versions.ts'
 import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from '../tables/history-table.ts'
 import { recordsOf, type StoredVersion } from '../tables/record.ts'
 import type { Budget, Scanned } from '../tables/scan.ts'

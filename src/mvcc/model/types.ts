@@ -5,7 +5,7 @@
 import type { AuthOp } from '../../auth/types.ts'
 import type { EtcdError } from '../../errors.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
-import type { VersionRef } from './older.ts'
+import type { VersionRef } from './older-versions.ts'
 
 /**
  * etcd's range_end. Empty means a single key. A single zero byte means all keys ≥ `key`, or all

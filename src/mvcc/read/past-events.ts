@@ -1,7 +1,7 @@
 /** Reads past events for watchers that are catching up. */
 import { following, preceding, type Revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
-import type { VersionRef } from '../model/older.ts'
+import type { VersionRef } from '../model/older-versions.ts'
 import type { Event, Job, KeyValue } from '../model/types.ts'
 import { eventOf, keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'

@@ -27,7 +27,7 @@ import {
   BACKUP_VERSIONS_PER_ROW,
   EXPORT_REVOKED_LEASES,
 } from '../model/limits.ts'
-import type { VersionRef } from '../model/older.ts'
+import type { VersionRef } from '../model/older-versions.ts'
 import type { ExportHold, StoreState } from '../state/store-state.ts'
 import { type HistoryRow, nextRows, rowFrom } from '../tables/history-table.ts'
 import { RecordReader } from '../tables/record.ts'

@@ -7,7 +7,7 @@ import { blob, readKeyRows, rowsBehind, SHORT_KEY, type Sql } from '../../ports.
 import type { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { NO_LEASE } from '../../types.ts'
-import { flattenOlder, NO_LINKS, NO_OLDER, unflattenOlder } from '../model/older.ts'
+import { flattenOlder, NO_LINKS, NO_OLDER, unflattenOlder } from '../model/older-versions.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { storedVersion } from '../tables/history-table.ts'
 import { MOST_WHOLE, readWholePage } from '../tables/key-pages.ts'

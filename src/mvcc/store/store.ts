@@ -15,7 +15,7 @@ import type { Sql } from '../../ports.ts'
 import type { LeaseId, LogIndex, RequestId, Revision } from '../../types.ts'
 import { compactSlice } from '../compaction/compact.ts'
 import { LONG_CHANGES } from '../model/limits.ts'
-import type { VersionRef } from '../model/older.ts'
+import type { VersionRef } from '../model/older-versions.ts'
 import type {
   AppliedBatch,
   ApplyOutcome,

@@ -5,7 +5,7 @@
  */
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
-import { NO_OLDER } from '../model/older.ts'
+import { NO_OLDER } from '../model/older-versions.ts'
 import { type Newest, writeNewest } from './key-table.ts'
 import { mostOlderBytes, olderOfRecord, RecordWriter } from './record.ts'
 

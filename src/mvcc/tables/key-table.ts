@@ -6,7 +6,7 @@ import { leaseBytes, leaseColumn, leaseIdFromBytes } from '../../lease/index.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, type Revision, revision } from '../../types.ts'
 import { INLINE_VALUE_BYTES } from '../model/limits.ts'
-import { NO_OLDER, type OlderVersions } from '../model/older.ts'
+import { NO_OLDER, type OlderVersions } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { DECIMAL_BYTES, olderOfRecord, RecordWriter } from './record.ts'
 

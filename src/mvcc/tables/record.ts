@@ -5,7 +5,7 @@
  */
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import { leaseId, NO_LEASE, revision } from '../../types.ts'
-import type { Links, OlderVersions, Root, VersionRef } from '../model/older.ts'
+import type { Links, OlderVersions, Root, VersionRef } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 
 /**

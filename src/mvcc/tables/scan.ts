@@ -18,7 +18,7 @@ import {
   SCAN_SKIPPED_ROWS,
   SKIPPED_PER_ROW,
 } from '../model/limits.ts'
-import type { VersionRef } from '../model/older.ts'
+import type { VersionRef } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { type KeyState, readPage } from './key-pages.ts'
 import { isInline, type Newest, newestOf } from './key-table.ts'

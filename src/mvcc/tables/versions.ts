@@ -24,7 +24,7 @@ import {
   pushVersion,
   type Root,
   type VersionRef,
-} from '../model/older.ts'
+} from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import type { HistoryEnd } from './history-end.ts'
 import { HistoryReader } from './history-table.ts'
