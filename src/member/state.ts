@@ -5,38 +5,38 @@ import type { Replica } from './replica/replica.ts'
 import type { RemovalReason } from './storage/removal.ts'
 import type { CallResponse } from './turn/answer.ts'
 
-/** What an object is in this life of its memory. */
+/** The lifecycle state of a member's object. */
 export type State =
-  /** The object has not been made a member. */
+  /** The object has not joined a cluster. */
   | { readonly kind: 'uninitialized' }
   | Living
-  /** The member was removed, or its cluster deleted: one row says so. */
+  /** The member was removed or its cluster was deleted. Only a record of that remains. */
   | { readonly kind: 'removed'; readonly removed: RemovedMember }
   /**
-   * The object has met what only newer code understands, in its rows or in what it heard. It
-   * answers `why`, and nothing else.
+   * The object has found stored data or received a message in a newer format than this version
+   * supports. It rejects all requests with `reason`.
    */
   | { readonly kind: 'retired'; readonly why: string }
 
-/** A member of a cluster. */
+/** An active member of a cluster. */
 export interface Living {
   readonly kind: 'active'
   readonly replica: Replica
   readonly calls: CallDispatcher
   /**
-   * Set in the turn in which this life ends. The life ends once what the turn sends has left. Null:
-   * it goes on.
+   * Set during the turn that ends this state. The transition happens after the turn's output is
+   * sent.
    */
   ending: Ending | null
 }
 
 export type Ending =
-  /** The member was removed, or its cluster deleted. */
+  /** The member was removed or its cluster was deleted. */
   | { readonly kind: 'removed'; readonly why: RemovalReason }
-  /** The cluster begins anew with this member, and the caller that asked for it is answered. */
+  /** The cluster is being recovered from this member. `reply` responds to the recovery call. */
   | { readonly kind: 'recover'; readonly reply: (response: CallResponse) => void }
 
 export interface MemberConfig extends Partial<ReplicaOptions> {
-  /** Name of the object, e.g. `default/m1`. */
+  /** The object's name, such as `default/m1`. */
   readonly object: string
 }

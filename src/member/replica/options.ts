@@ -1,7 +1,4 @@
-/**
- * The options that a replica begins with, and the owner that it tells what becomes of it
- * (member/replica/replica.ts).
- */
+/** The options of a replica, and its callbacks to the `Member` that owns it. */
 import type { Machine } from '../../cluster/machine.ts'
 import type { MemberInfo } from '../../cluster/membership.ts'
 import {
@@ -17,45 +14,43 @@ import type { LeaderPreference } from '../leadership/placement.ts'
 import type { RemovalReason } from '../storage/removal.ts'
 import type { LogLimits } from '../storage/sql-log.ts'
 
-/** What the deployment configures, and the intervals and bounds that a test may change. */
+/** Deployment settings, plus the intervals and limits that tests override. */
 export interface ReplicaOptions {
   readonly tickMs: number
-  /** Ticks without anything to do before a leader asks the members to sleep. */
+  /** The number of idle ticks after which a leader asks the members to sleep. */
   readonly sleepAfterTicks: number
   readonly log: Partial<LogLimits>
-  /** The most leases in a leader's memory. */
+  /** The maximum number of leases that a leader keeps in memory. */
   readonly maxRenewed: number
-  /** The revisions that automatic compaction leaves; null: it is off. */
+  /** The history that auto compaction retains, or null to disable it. */
   readonly retention: Retention | null
   readonly watchProgressMs: number
-  /** Bytes of the database above which this member raises the alarm; negative: never. */
+  /** The database size at which this member raises NOSPACE. A negative value disables the quota. */
   readonly quotaBytes: number
-  /** The members or regions that should lead. */
+  /** The preferred leaders, by member or region. */
   readonly leaders: LeaderPreference
-  /** How long after a write the members' data is compared; 0: never. */
+  /** How long after a write the members compare their data. 0 disables the check. */
   readonly corruptCheckMs: number
-  /** What is asked at a follower takes one round trip to the leader (raft/one-round.ts). */
+  /** Serves a request at a follower in a single round trip to the leader. See raft/one-round.ts. */
   readonly oneRound: boolean
-  /** The highest format of entries and messages that this member takes part in. */
+  /** The highest format of entries and messages that this member supports. */
   readonly maxFormat: number
-  /**
-   * Where clients reach each member, by its name: a member that was added tells the others its own.
-   */
+  /** Client URLs by member name. A member that is added later publishes its own. */
   readonly clientURLs: ReadonlyMap<string, string>
-  /** The machine that the member has for itself; null: it has none, as on Cloudflare. */
+  /** The settings of a member that runs on its own machine. Null on Cloudflare. */
   readonly machine: Machine | null
 }
 
 export interface ReplicaOwner {
-  /** Runs `fn` as one turn: one transaction, then what it sends. */
+  /** Runs `fn` as one turn: a transaction, followed by sending its output. */
   turn(fn: () => void): void
-  /** A peer says that it is blank. */
+  /** Called when a peer reports that it is uninitialized. */
   uninitializedPeer(peer: MemberInfo, known: boolean): void
-  /** This member was removed, or its cluster deleted. Runs within the turn. */
+  /** Called within a turn when this member is removed or its cluster is deleted. */
   onRemoved(why: RemovalReason): void
 }
 
-/** An option that is not given has its default from limits.ts. */
+/** Fills in missing options with the defaults from limits.ts. */
 export function withDefaults(options: Partial<ReplicaOptions>): ReplicaOptions {
   return {
     tickMs: TICK_MS,

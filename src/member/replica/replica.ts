@@ -1,7 +1,7 @@
 /**
- * A living member: the consensus core, the log, the store and the channels. The order in which one
- * turn moves them is in turn-order.ts. Everything here runs inside a turn of its owner (member.ts),
- * but `flush`, which follows it.
+ * An active member: its Raft core, log, store and peer channels. turn-order.ts defines the order in
+ * which a turn runs them. Everything here runs within a turn of the owning `Member`, except
+ * `flush`, which runs after it.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -75,7 +75,7 @@ import { TickTimer } from './tick-timer.ts'
 import { openAccess, openConsensus, openPeers, openPhysical, openWatches } from './wiring.ts'
 import { WorkingMemory } from './working-memory.ts'
 
-/** Guards one member's life between two losses of memory. */
+/** A member's in-memory state. Rebuilt from SQLite after every restart or eviction. */
 export class Replica implements ReplicaHost {
   readonly identity: Identity
   readonly boot: BootId
@@ -149,7 +149,7 @@ export class Replica implements ReplicaHost {
     this.raft = raft
     const last = log.lastIndex()
     const lastTerm = log.term(last)
-    invariant(typeof lastTerm === 'number', 'the last entry has a term')
+    invariant(typeof lastTerm === 'number', 'the last entry must have a term')
     this.#logAtStart = { index: last, term: lastTerm }
     this.forwards = new Forwards(this.boot)
     this.pastCommits = new PastCommits(sql, ports.clock)
@@ -198,8 +198,7 @@ export class Replica implements ReplicaHost {
   }
 
   /**
-   * The parts in the order in which ticks reach them. The first of them that has a reason says why
-   * this member is awake.
+   * Lists the parts in tick order. The first one with a wake reason determines the reason reported.
    */
   #listParts(): Parts {
     return new Parts([
@@ -235,7 +234,7 @@ export class Replica implements ReplicaHost {
     ])
   }
 
-  // ---- what others may know ----
+  // ---- accessors ----
 
   get leader(): MemberId {
     return this.consensus.leader
@@ -244,11 +243,11 @@ export class Replica implements ReplicaHost {
   get key(): string {
     return objectPrefix(this.identity.clusterName, this.identity.generation)
   }
-  /** The leader; if Raft knows none, perhaps the leader when this member last fell asleep. */
+  /** The leader. If Raft has none, this may be the leader from before this member last slept. */
   get likelyLeader(): MemberId {
     return this.sleeper.likelyLeader
   }
-  /** Whom writes are sent to; NO_MEMBER: nobody. */
+  /** The member that writes are forwarded to, or NO_MEMBER. */
   get forwardTarget(): MemberId {
     return this.consensus.forwardTarget
   }
@@ -256,12 +255,13 @@ export class Replica implements ReplicaHost {
     return this.sleeper.asleep
   }
   /**
-   * A leader is known, or may be heard of in a moment: a member that sleeps has not looked for one.
+   * Whether a leader is known or may be found shortly. A sleeping member has not looked for one
+   * yet.
    */
   get mayHaveLeader(): boolean {
     return this.likelyLeader !== NO_MEMBER || this.asleep || this.sleeper.isFindingLeader
   }
-  /** Ticks of this life. */
+  /** The number of ticks in this incarnation. */
   get ticks(): number {
     return this.#ticks
   }
@@ -286,15 +286,15 @@ export class Replica implements ReplicaHost {
   get isLearner(): boolean {
     return this.conf.learners.includes(this.identity.id)
   }
-  /** Committed and not applied entries. */
+  /** The number of committed entries that have not been applied. */
   get applyLag(): number {
     return this.applier.waiting
   }
-  /** Name of the member that leads, as far as this one knows. */
+  /** The name of the leader as seen by this member. */
   get leaderName(): string {
     return this.nameOf(this.likelyLeader)
   }
-  /** Empty if it is no member. */
+  /** Returns a member's name, or the empty string if the ID is not in the cluster. */
   nameOf(id: MemberId): string {
     return this.roster.get(id)?.name ?? ''
   }
@@ -302,12 +302,12 @@ export class Replica implements ReplicaHost {
     return this.roster.get(this.identity.id)
   }
 
-  /** This member's place among the voters by id, from 0; −1: it is no voter. */
+  /** This member's position among the voters sorted by ID, or -1 if it is not a voter. */
   get voterIndex(): number {
     return this.conf.voters.toSorted((a, b) => (a < b ? -1 : 1)).indexOf(this.identity.id)
   }
 
-  /** How many changes of members are committed and not in force here yet. */
+  /** The number of membership changes that are committed but not yet applied. */
   get changesHeld(): number {
     return this.applier.confChanges
   }
@@ -317,29 +317,30 @@ export class Replica implements ReplicaHost {
   }
 
   /**
-   * This member shows all that an earlier life may have shown. At its start there may be entries in
-   * its log of which it does not know that they were committed, while some caller does.
+   * Whether this member has applied everything that an earlier incarnation may have served. After a
+   * restart, its log can contain entries that a client has seen but that are not yet known to be
+   * committed.
    */
   get isCurrent(): boolean {
     const { index, term } = this.#logAtStart
     if (this.#isCurrent || this.store.restoring) return this.#isCurrent
     const { appliedIndex } = this.store
     const appliedTerm = this.log.term(appliedIndex)
-    // Who leads in a later term has all that was committed before.
+    // The leader of a later term has every entry that was committed before it.
     this.#isCurrent =
       appliedIndex >= index || (typeof appliedTerm === 'number' && appliedTerm > term)
     return this.#isCurrent
   }
 
-  /** A cluster was made: its creator leads, so that the first write needs no election. */
+  /** Starts an election in a new cluster, so that the first write does not have to wait for one. */
   campaign(): void {
-    // It would wake a replica that has stopped, and for ever.
+    // Otherwise a stopped replica would wake and never sleep again.
     if (this.#stopped) return
     this.sleeper.wake('created')
     this.raft.campaign()
   }
 
-  /** The platform's alarm, in a turn. */
+  /** Handles the platform's alarm within a turn. */
   alarm(): void {
     if (this.asleep) this.leases.onWake()
     const now = this.#ports.clock.now()
@@ -347,27 +348,24 @@ export class Replica implements ReplicaHost {
     this.deadlines.fire(now)
   }
 
-  /**
-   * The cluster's format if this code does not know it, and so can have no part in anything; else
-   * null.
-   */
+  /** The cluster's format if this version does not support it, and otherwise null. */
   get unknownFormat(): number | null {
     return this.format.unsupportedFormat
   }
 
-  // ---- what runs over all parts ----
+  // ---- operations on all parts ----
 
-  /** What waits here and needs the other members; null: nothing. */
+  /** Returns the pending work that needs the other members, or null. */
   wakeReason(): WakeReason | null {
     return this.#parts.wakeReason()
   }
 
-  /** What else keeps this member awake; null: nothing. */
+  /** Returns the local work that keeps this member awake, or null. */
   busyReason(): BusyReason | null {
     return this.#parts.busyReason()
   }
 
-  /** One tick of time, in a turn. */
+  /** Advances time by one tick, within a turn. */
   tick(): void {
     this.#ticks++
     this.#tickTimer.tick(this)
@@ -389,7 +387,7 @@ export class Replica implements ReplicaHost {
     this.#parts.stop(reason)
   }
 
-  /** Runs `fn` as a turn of this life, unless the life has ended. */
+  /** Runs `fn` as a turn, unless the replica has stopped. */
   turn(fn: () => void): void {
     if (!this.#stopped) this.#owner.turn(fn)
   }
@@ -404,7 +402,9 @@ export class Replica implements ReplicaHost {
     onMembershipChange(this, before)
   }
 
-  /** What shows a removed member, of this cluster or of a former one, that it is removed. */
+  /**
+   * Returns the proof of removal for a member of this cluster or of one that it was recovered from.
+   */
   removalProof(cluster: ClusterId): quorate.member.IRemoval {
     return this.roster.removal(cluster, this.log, this.commit)
   }
@@ -416,14 +416,14 @@ export class Replica implements ReplicaHost {
   }
 
   /**
-   * Pings founders that this member has not heard of. They may still be blank: an answer that says
-   * so gets them introduced.
+   * Pings the initial members that have not been seen yet. Any that report being uninitialized are
+   * then initialized.
    */
   #meetInitialMembers(): void {
     for (const { id } of this.roster.unseen) this.peers.ping(id)
   }
 
-  /** Has another turn begin after the events that have come already: work is left. */
+  /** Schedules another turn for remaining work, after the events that are already queued. */
   runTurnSoon(): void {
     if (this.#continuation) return
     this.#continuation = true

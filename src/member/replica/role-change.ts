@@ -1,4 +1,4 @@
-/** What another leader, or another role of this member, means to the parts of a replica. */
+/** Propagates a change of leader, or of this member's role, to the components of a replica. */
 import { Role, type SoftState } from '../../raft/index.ts'
 import { NO_MEMBER } from '../../types.ts'
 import type { ReplicaHost } from './host.ts'
@@ -34,7 +34,7 @@ export function onRoleChange(
   })
 }
 
-/** The role's name in the log. */
+/** Returns the role's name for log output. */
 function roleName(role: Role): string {
   switch (role) {
     case Role.Leader:

@@ -4,8 +4,8 @@ import { Role } from '../../raft/index.ts'
 import type { ReplicaHost } from './host.ts'
 
 /**
- * Guards when the last tick was. A leader whose ticks come too late sends its heartbeats too late
- * (etcd: later than twice the interval).
+ * Detects late ticks on a leader, which delay its heartbeats. As in etcd, late means more than
+ * twice the heartbeat interval.
  */
 export class TickTimer {
   readonly #clock: Pick<Clock, 'now'>
@@ -17,7 +17,7 @@ export class TickTimer {
     this.#tickMs = tickMs
   }
 
-  /** The first tick of a wake is never late: no tick was due before it. */
+  /** Records a tick. The first tick after a wake never counts as late. */
   tick({
     role,
     counters,

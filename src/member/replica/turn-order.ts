@@ -1,13 +1,13 @@
 /**
- * The order in which one turn moves the parts of a member (replica.ts). All of it is inside the
- * turn's transaction, after what the turn was made for.
+ * The steps that end every turn, in order. They run inside the turn's transaction, after the event
+ * that started it has been handled.
  */
 import { NO_MEMBER } from '../../types.ts'
 import type { Applied } from '../apply/applied.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from './replica.ts'
 
-/** A write that waited here, and its result. */
+/** A pending write and the result of applying it. */
 export interface Answered {
   readonly write: PendingWrite
   readonly applied: Applied
@@ -16,8 +16,8 @@ export interface Answered {
 const NOBODY: readonly Answered[] = []
 
 /**
- * Puts what was received and asked for into the core, and applies what is committed. Returns the
- * writes that waited here and whose outcome is known now, in the order of the log.
+ * Passes pending work to the Raft core and applies committed entries. Returns the local writes that
+ * have completed, in log order.
  */
 export function proposeAndApply(replica: Replica): readonly Answered[] {
   const { writes, reads, transfers, sleeper, leases, applier, store, log } = replica
@@ -31,7 +31,7 @@ export function proposeAndApply(replica: Replica): readonly Answered[] {
   const applied = applier.run()
   if (log.holdsMuch) store.flush()
   const answered = noteApplied(replica, applied)
-  // A change of membership, or the end of a long entry, may have given the core something to say.
+  // A membership change or a completed long entry may have produced another Ready.
   drain(replica)
   return answered
 }
@@ -50,7 +50,10 @@ export function resume(replica: Replica): void {
   replica.watches.wake()
 }
 
-/** The rest of a turn, once its writes are answered: does all that can be done now. */
+/**
+ * The rest of a turn, after its writes have responses: serves reads and watches, and schedules
+ * background work.
+ */
 export function serveAndSchedule(replica: Replica, now: number): void {
   const { reads, applier, store, leases, transfers, jobs, watches, deadlines } = replica
   if (!store.restoring) reads.serve(applier.readable, store.revision)
@@ -67,10 +70,7 @@ export function serveAndSchedule(replica: Replica, now: number): void {
   scheduleNextTurn(replica, watchesGoOn)
 }
 
-/**
- * Puts what waits into the core, and carries out what the core has to say, until it has nothing
- * more.
- */
+/** Submits pending proposals and reads, and processes Readys until the core has no more. */
 function drain({ proposals, reads, raft, consensus, ticks }: Replica): void {
   for (;;) {
     proposals.propose()
@@ -80,7 +80,9 @@ function drain({ proposals, reads, raft, consensus, ticks }: Replica): void {
   }
 }
 
-/** Tells leases and meters what was applied; takes the writes that waited for it here. */
+/**
+ * Reports applied entries to leases and metrics, and returns the local writes that they complete.
+ */
 function noteApplied(
   { leases, writes, applyMeter }: Replica,
   applied: readonly Applied[],
@@ -88,8 +90,8 @@ function noteApplied(
   const answered: Answered[] = []
   for (const one of applied) {
     if (one.kind === 'write') leases.onApplied(one.id, one.request, one.outcome, one.index)
-    // Not proposed again at once: more writes than the request window holds would keep each other
-    // too late for ever.
+    // Leave it for the retry timer. If more writes are pending than the request window holds,
+    // proposing them again immediately would keep them all too late forever.
     if (one.kind === 'tooLate' && writes.get(one.id)?.isTracked) continue
     const write = writes.take(one.id)
     applyMeter.onApplied(one, write?.waits)
@@ -98,7 +100,7 @@ function noteApplied(
   return answered
 }
 
-/** Work that is left goes on in a turn of its own, after the events that have come already. */
+/** Schedules another turn if work remains. It runs after the events that are already queued. */
 function scheduleNextTurn(replica: Replica, watchesGoOn: boolean): void {
   const { catchUp, applier, store, jobs, physical, sleeper } = replica
   const catchingUp = catchUp.clearSlice()

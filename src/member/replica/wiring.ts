@@ -1,4 +1,4 @@
-/** Parts of a replica (replica.ts) that say in their own words what they need of it. */
+/** Constructs the components of a replica that declare their own host interfaces. */
 
 import type { Ports } from '../../ports.ts'
 import { MessageType } from '../../raft/index.ts'
@@ -13,7 +13,7 @@ import type { Inbox } from './inbox.ts'
 import type { ReplicaOptions } from './options.ts'
 import { onRoleChange } from './role-change.ts'
 
-/** The core, its log and its hard state, and where each thing goes that the core decides. */
+/** Creates the Raft driver and connects its callbacks to the replica. */
 export function openConsensus(
   replica: ReplicaHost,
   ports: Ports,

@@ -13,7 +13,7 @@ interface Holder {
   readonly heldBytes: number
 }
 
-/** The account of the member itself, apart from its users. */
+/** The principal that is charged for the member's own memory, as opposed to its users'. */
 export const MEMBER_PRINCIPAL = '\nmember'
 
 /** Sizes are rounded up to this, so that most turns change no reservation. */

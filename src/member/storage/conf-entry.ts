@@ -1,6 +1,6 @@
 /**
- * Changes of membership as entries of the log. Raft reads which members come and go; the context
- * holds the rest.
+ * Encodes membership changes as log entries. Raft reads only the change type and the member ID.
+ * Everything else is in the entry's context.
  */
 
 import { bytesOfHex } from '../../base/hex.ts'
@@ -15,7 +15,7 @@ import { type MemberId, memberId, NO_MEMBER, type RequestId } from '../../types.
 
 const Context = quorate.member.ConfChangeContext
 
-/** The entry that asks for a change. */
+/** Encodes a membership change as a Raft ConfChange. */
 export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
   const context = (fields: quorate.member.IConfChangeContext): Uint8Array =>
     Context.encode({ requestId: bytesOfHex(id), ...fields }).finish()
@@ -25,8 +25,8 @@ export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
   })
   switch (change.kind) {
     case 'add':
-      // To Raft the member is a learner until it is on record: no quorum may need a member without
-      // a state.
+      // A new member is a learner until it has joined, so no quorum depends on a member without
+      // data.
       return singleChange(
         ConfChangeType.AddLearner,
         change.id,
@@ -72,7 +72,7 @@ export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
   }
 }
 
-/** What an entry asks for. */
+/** Decodes a membership change and its request ID. */
 export function changeFromEntry(cc: ConfChange): {
   readonly id: RequestId
   readonly change: MemberChange
@@ -80,7 +80,7 @@ export function changeFromEntry(cc: ConfChange): {
   const [single] = cc.changes
   invariant(
     single !== undefined && cc.changes.length === 1,
-    'a change of membership is of one member',
+    'a membership change must affect exactly one member',
   )
   const wire = Context.decode(cc.context)
   return { id: requestIdOf(wire.requestId), change: read(single.type, single.id, wire) }
@@ -106,19 +106,19 @@ function read(
       return { kind: 'update', id, peerURLs: member.peerURLs }
     default:
       if (wire.promote) return { kind: 'promote', id }
-      invariant(member.id === id, 'an addition names the member that Raft is told of')
+      invariant(member.id === id, 'an added member must have the ID in the ConfChange')
       return { kind: 'add', id, member }
   }
 }
 
-/** The same change, voided: Raft is told that it was applied and changes nothing. */
+/** Returns a no-op version of the change, which lets Raft mark it as applied. */
 export function voided(cc: ConfChange): ConfChange {
   return singleChange(cc.changes[0]?.type ?? ConfChangeType.UpdateNode, NO_MEMBER, cc.context)
 }
 
 /**
- * The id of a member that a request adds. It is the same on every try, so that an answer built
- * again names the right member.
+ * Derives the ID of a new member from the request ID. It is the same for every attempt, so the
+ * response to a retry names the right member.
  */
 export function idOfRequest(id: RequestId): MemberId {
   const view = new DataView(bytesOfHex(id).buffer)

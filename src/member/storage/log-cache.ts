@@ -1,15 +1,15 @@
-/** Decoded entries of the Raft log in memory. */
+/** An in-memory cache of decoded Raft log entries. */
 import { invariant } from '../../base/invariant.ts'
 import type { Entry } from '../../raft/index.ts'
 import type { LogIndex } from '../../types.ts'
 
-/** The newest entries are kept for peers that are not far behind: so many bytes and entries. */
+/** Limits on the cached tail of the log, which serves peers that are not far behind. */
 const MAX_BYTES = 4 * 1024 * 1024
 const MAX_ENTRIES = 8192
-/** The memory of an entry without its data. */
+/** The memory overhead of an entry, excluding its data. */
 const ENTRY_BYTES = 200
 
-/** Guards the newest entries of the log, and the row that was read last. */
+/** Caches the newest entries of the log and the most recently read row. */
 export class LogCache {
   #newest: Entry[] = []
   #bytes = 0
@@ -20,12 +20,12 @@ export class LogCache {
     return this.#bytes + this.#rowBytes + (this.#newest.length + this.#row.length) * ENTRY_BYTES
   }
 
-  /** Undefined: the entry is not in memory. */
+  /** Returns the entry, or undefined on a cache miss. */
   get(index: LogIndex): Entry | undefined {
     return entryAt(this.#newest, index) ?? entryAt(this.#row, index)
   }
 
-  /** Entries were written behind the newest. */
+  /** Adds newly appended entries, and evicts the oldest if the cache is full. */
   add(entries: readonly Entry[]): void {
     for (const entry of entries) {
       this.#newest.push(entry)
@@ -41,7 +41,7 @@ export class LogCache {
     if (drop > 0) this.#newest = this.#newest.slice(drop)
   }
 
-  /** A row was read: its neighbours are asked for next. */
+  /** Caches a row that was just read, since its other entries are likely to be read next. */
   keepRow(entries: readonly Entry[]): void {
     this.#row = entries
     this.#rowBytes = entries.reduce((sum, { data }) => sum + data.length, 0)
@@ -54,11 +54,13 @@ export class LogCache {
   }
 }
 
-/** The entry at `index` in a part of the log; undefined: the part does not reach there. */
+/**
+ * Returns the entry at `index` in a contiguous run of entries, or undefined if it is out of range.
+ */
 function entryAt(entries: readonly Entry[], index: LogIndex): Entry | undefined {
   const first = entries[0]
   if (first === undefined || index < first.index) return undefined
   const entry = entries[index - first.index]
-  invariant(entry === undefined || entry.index === index, 'a part of the log has no gap')
+  invariant(entry === undefined || entry.index === index, 'cached log entries must be contiguous')
   return entry
 }

@@ -1,6 +1,5 @@
 /**
- * Entries of the log: a request and its request id. They hold what apply needs to know, and nothing
- * else.
+ * Encodes requests as log entries. An entry holds the request, its ID, and only what apply needs.
  */
 
 import { ANONYMOUS_PRINCIPAL, type Principal } from '../../auth/index.ts'
@@ -33,7 +32,7 @@ import { authRevision, type LogIndex, logIndex, type RequestId } from '../../typ
 const Method = quorate.member.Method
 type Method = quorate.member.Method
 
-/** Raises the cluster's format: see ClusterFormat. */
+/** Raises the cluster's format. See ClusterFormat. */
 export interface FormatRequest {
   readonly kind: 'raiseFormat'
   readonly format: number
@@ -41,16 +40,16 @@ export interface FormatRequest {
 
 export type FlagsRequest = AlarmRequest | DowngradeRequest | FormatRequest
 
-/** An entry that changes the list of clusters. */
+/** A change to the cluster list. */
 export interface ListRequest {
   readonly kind: 'clusters'
   readonly change: ListChange
 }
 
-/** What an entry can ask for that does not concern the store. */
+/** A request that changes replicated state outside the store. */
 export type StateRequest = FlagsRequest | ListRequest
 
-/** What an entry can ask for: of the store, of the cluster's flags, of the list of clusters. */
+/** Any request in the log. It changes the store, the cluster's flags or the cluster list. */
 export type EntryRequest = WriteRequest | StateRequest
 
 export function isStateRequest(request: EntryRequest): request is StateRequest {
@@ -58,23 +57,23 @@ export function isStateRequest(request: EntryRequest): request is StateRequest {
   return kind === 'alarm' || kind === 'downgrade' || kind === 'raiseFormat' || kind === 'clusters'
 }
 
-/** A request on its way into the log. */
+/** A request to be proposed. */
 export interface Proposal {
   readonly id: RequestId
   readonly method: Method
-  /** The etcd request, encoded. */
+  /** The encoded etcd request. */
   readonly body: Uint8Array
-  /** The same request, decoded, with what the encoded one has no room for. */
+  /** The decoded request, including the fields that etcd's encoding lacks. */
   readonly request?: EntryRequest
-  /** The user who asked; null: the call names none, or auth was off. */
+  /** The caller, or null if the call is anonymous or auth is disabled. */
   readonly principal: Principal | null
 }
 
-/** What an entry says of earlier tries of its request. */
+/** Describes the earlier attempts of an entry's request. */
 export interface Tries {
-  /** There may be some. */
+  /** Whether there may be earlier attempts. */
   readonly retry: boolean
-  /** None of them is at this index or before it; 0: not known. */
+  /** All earlier attempts are after this index. 0 means unknown. */
   readonly since: LogIndex
 }
 
@@ -82,11 +81,11 @@ export interface LoggedRequest {
   readonly id: RequestId
   readonly who: Principal
   readonly request: EntryRequest
-  /** See Tries. */
+  /** See {@link RetryInfo.since}. */
   readonly since: LogIndex
 }
 
-/** `format`: the cluster's, as the proposer has applied it. */
+/** Encodes a log entry. `format` is the cluster's format as applied by the proposer. */
 export function encodeEntry(p: Proposal, { retry, since }: Tries, format: number): Uint8Array {
   const wire: quorate.member.ILogEntry = { version: format, requestId: bytesOfHex(p.id), retry }
   if (since > 0) wire.since = since
@@ -130,19 +129,19 @@ export function encodeEntry(p: Proposal, { retry, since }: Tries, format: number
       wire.clusters = p.body
       break
     default:
-      invariant(decodeAuthOp(p.method, p.body) !== null, 'only writes are proposed')
+      invariant(decodeAuthOp(p.method, p.body) !== null, 'only writes can be proposed')
       wire.auth = { method: p.method, body: p.body }
   }
   return quorate.member.LogEntry.encode(wire).finish()
 }
 
 /**
- * Decodes what all members apply: none of it comes from what waits at one member. `format`: the
- * cluster's.
+ * Decodes a log entry. The result depends only on the entry, so all members apply the same request.
+ * `format` is the cluster's format.
  */
 export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
   const wire = quorate.member.LogEntry.decode(data)
-  invariant(wire.version <= format, 'an entry is of no later format than the cluster is')
+  invariant(wire.version <= format, "an entry's format must not exceed the cluster's")
   return {
     id: requestIdOf(wire.requestId),
     who:
@@ -154,7 +153,7 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
   }
 }
 
-/** The lease that a leader's own revoke ends because it is over; null: the entry is another. */
+/** Returns the lease that the entry expires, or null if it is not a leader's expiry revoke. */
 export function expiredLeaseOf(data: Uint8Array): ExpiredLease | null {
   const { leaseRevoke, granted } = quorate.member.LogEntry.decode(data)
   const index = logIndex(toNumber(granted))
@@ -189,17 +188,17 @@ function requestOf(e: quorate.member.LogEntry): EntryRequest {
     case 'clusters':
       return { kind: 'clusters', change: decodeListChange(e.clusters ?? NOTHING) }
     default:
-      invariant(false, 'an entry holds a request this code knows')
+      invariant(false, 'unknown request type in log entry')
   }
 }
 
 export function decodeWrite(method: Method, body: Uint8Array): EntryRequest {
   const request = decodeIfWrite(method, body)
-  invariant(request !== null, 'only writes are decoded as writes')
+  invariant(request !== null, 'expected a write method')
   return request
 }
 
-/** What goes into the log for a call; null: its method does not write, or not to the log. */
+/** Decodes a call's request, or returns null if its method does not write to the log. */
 export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | null {
   switch (method) {
     case Method.PUT:

@@ -1,39 +1,40 @@
 /**
- * The rows of the Raft log. A row holds a batch of entries, and lies in a slot that is overwritten
- * later, never deleted: a Durable Object is billed for rows.
+ * Stores the Raft log as a ring buffer of rows. Each row holds a batch of entries in a numbered
+ * slot. Slots are overwritten rather than deleted, because a Durable Object is billed per row
+ * written.
  *
- * Slots are filled in laps: 0, 1, 2 … until the lap holds enough rows or bytes, then from 0 again
- * with the next lap number. So slots 0..head hold the current lap, and slots head+1..end hold what
- * is left of the lap before it. Lap numbers never rise with the slot: so the ends of both laps are
- * found by bisection, and start-up reads nothing that grows with the log.
+ * Slots are filled in laps: 0, 1, 2 and so on until the lap has enough rows or bytes, then from 0
+ * again with the next lap number. Slots 0..head hold the current lap, and slots head+1..end hold
+ * the remainder of the previous one. Lap numbers never increase with the slot number, so startup
+ * finds the ends of both laps by binary search instead of scanning the log.
  *
- * Slot -1 is the base: the log restarts after (index, term), and rows of laps below the base's are
- * void.
+ * Slot -1 is the base: the log starts after its (index, term), and rows from earlier laps than the
+ * base's are invalid.
  */
 
 import { invariant } from '../../base/invariant.ts'
 import { blob, firstRow, type Sql } from '../../ports.ts'
 import { following, type LogIndex, logIndex, type Term, term } from '../../types.ts'
 
-/** The last indexes of the slots ahead are read this many at a time. */
+/** The number of upcoming slots whose last index is prefetched in one query. */
 const LOOK_AHEAD = 64
-/** The size of a lap is estimated from so many of its rows. */
+/** The number of rows sampled to estimate the size of a lap. */
 const SAMPLED_ROWS = 65
 
-/** A lap is full with so many rows, or with so many bytes. */
+/** A lap is full when it reaches either of these limits. */
 export interface LapLimits {
   readonly tailRows: number
   readonly tailBytes: number
 }
 
-/** A row without its entries: the lap that wrote it, and its first and last index. */
+/** A row's metadata: the lap that wrote it, and its first and last index. */
 interface Slot {
   readonly lap: number
   readonly first: LogIndex
   readonly last: LogIndex
 }
 
-/** An empty log, which begins behind (index, term). */
+/** Creates an empty log that starts after (index, term). */
 export function createLog(sql: Sql, index: LogIndex = logIndex(0), at: Term = term(0)): void {
   sql.run(
     'CREATE TABLE log(slot INTEGER PRIMARY KEY, lap INTEGER NOT NULL, first INTEGER NOT NULL, last INTEGER NOT NULL, data BLOB)',
@@ -41,29 +42,29 @@ export function createLog(sql: Sql, index: LogIndex = logIndex(0), at: Term = te
   sql.run('INSERT INTO log VALUES(-1, 1, ?, ?, NULL)', index, at)
 }
 
-/** Guards the table `log`, which nothing else writes. */
+/** The only writer of the `log` table. */
 export class LogSlots {
   readonly #sql: Sql
   readonly #limits: LapLimits
   #base: { readonly index: LogIndex; readonly term: Term; readonly lap: number }
   #lap: number
-  /** Slot of the newest row, -1 in an empty log. */
+  /** The slot of the newest row, or -1 if the log is empty. */
   #head = -1
-  /** Last slot of the lap before; ≤ head when nothing of that lap is left. */
+  /** The last slot of the previous lap. At most `#head` once that lap is fully overwritten. */
   #end = -1
-  /** Index of the first entry of the current lap. */
+  /** The index of the first entry of the current lap. */
   #lapFirst: LogIndex
   #lapBytes = 0
   #last: LogIndex
   #dummy: LogIndex
-  /** A slot, and the last indexes of it and of the slots that follow. */
+  /** The prefetched last indexes of `slot` and the slots after it. */
   #ahead: { slot: number; readonly last: LogIndex[] } | null = null
 
   constructor(sql: Sql, limits: LapLimits) {
     this.#sql = sql
     this.#limits = limits
     const row = firstRow(sql.query('SELECT lap, first, last FROM log WHERE slot = +?', -1))
-    invariant(row !== null, 'the log has a base')
+    invariant(row !== null, 'the log must have a base row')
     const index = logIndex(Number(row[1]))
     this.#base = { index, term: term(Number(row[2])), lap: Number(row[0]) }
     this.#lap = this.#base.lap
@@ -89,8 +90,7 @@ export class LogSlots {
         this.#dummy = older.first
       } else this.#dummy = zero.first
     }
-    // The fill of a lap is not stored: after start-up it is estimated from the size of the lap's
-    // first rows.
+    // The size of a lap is not stored, so estimate it from the lap's first rows.
     const size = 'SELECT total(length(data)) FROM log WHERE slot BETWEEN 0 AND ?'
     this.#lapBytes = Number(
       firstRow(this.#sql.query(size, Math.min(this.#head, SAMPLED_ROWS - 1)))?.[0] ?? 0,
@@ -119,29 +119,26 @@ export class LogSlots {
 
   #slotInUse(slot: number): Slot {
     const row = this.#slot(slot)
-    invariant(row !== null, 'a log slot in use has a row')
+    invariant(row !== null, 'a log slot in use must have a row')
     return row
   }
 
-  /** The log restarts after this entry. */
+  /** The log starts after this entry. */
   get base(): { readonly index: LogIndex; readonly term: Term } {
     return this.#base
   }
 
-  /** Index of the last entry; the base's in an empty log. */
+  /** The index of the last entry, or of the base if the log is empty. */
   get last(): LogIndex {
     return this.#last
   }
 
-  /**
-   * The entry whose term is still known though the entry is no longer handed out: the one before
-   * the first.
-   */
+  /** The index before the first entry. Only its term is available, as with etcd's dummy entry. */
   get dummy(): LogIndex {
     return this.#dummy
   }
 
-  /** Starts the log anew after (index, term): all rows are void. */
+  /** Invalidates all rows and restarts the log after (index, term). */
   restart(index: LogIndex, at: Term): void {
     this.#base = { index, term: at, lap: this.#lap + 1 }
     this.#lap = this.#base.lap
@@ -155,7 +152,7 @@ export class LogSlots {
     this.#sql.run('INSERT OR REPLACE INTO log VALUES(-1, ?, ?, ?, NULL)', this.#lap, index, at)
   }
 
-  /** Whether the next row would overwrite entries that the store still needs. */
+  /** Reports whether the next row would overwrite entries that the store still needs. */
   isNextNeeded(written: LogIndex): boolean {
     const { slot } = this.#next(written)
     return slot <= this.#end && this.#lastOf(slot) >= written
@@ -163,7 +160,7 @@ export class LogSlots {
 
   #next(written: LogIndex): { slot: number; wraps: boolean } {
     const full = this.#head + 1 >= this.#limits.tailRows || this.#lapBytes >= this.#limits.tailBytes
-    // A new lap starts only if its first row does not overwrite what the store still needs.
+    // Start a new lap only if the store no longer needs the entries in slot 0.
     const wraps = full && this.#head > 0 && this.#lastOf(0) < written
     return wraps ? { slot: 0, wraps } : { slot: this.#head + 1, wraps }
   }
@@ -191,11 +188,11 @@ export class LogSlots {
       this.#lapFirst = first
     }
     if (overwritten !== null) {
-      // The first entry that is left is no longer handed out, so that the term before the first
-      // index stays known.
+      // The first remaining entry becomes the dummy, which keeps the term before the first index
+      // available.
       invariant(
         overwritten < written,
-        'a log slot is overwritten only when the store has written it',
+        'a log slot must be flushed to the store before it is overwritten',
       )
       this.#dummy = following(overwritten)
       if (this.#ahead !== null) {
@@ -217,7 +214,7 @@ export class LogSlots {
     this.#lapBytes += data.length
   }
 
-  /** The data of the row that holds the entry at `index`, which the log must have. */
+  /** Returns the data of the row that contains `index`, which must be in the log. */
   dataWith(index: LogIndex): Uint8Array {
     const current = index >= this.#lapFirst
     let lo = current ? 0 : this.#head + 1
@@ -228,7 +225,7 @@ export class LogSlots {
       else lo = mid + 1
     }
     const row = firstRow(this.#sql.query('SELECT data FROM log WHERE slot = +?', lo))
-    invariant(row !== null, 'a log slot in use has a row')
+    invariant(row !== null, 'a log slot in use must have a row')
     return blob(row[0])
   }
 }

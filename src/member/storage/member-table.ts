@@ -1,7 +1,7 @@
 /**
- * What a member keeps of itself beside log and data: its identity, its term and vote, the cluster's
- * members. Each is one row in the table `member`. An object without that table is blank: it has
- * promised nothing yet.
+ * A member's metadata, such as its identity, its term and vote, and the membership. Each item is
+ * one row of the `member` table. An object without that table is uninitialized and has never voted
+ * or acknowledged an entry.
  */
 import {
   type MemberInfo,
@@ -30,57 +30,57 @@ import {
 } from '../../types.ts'
 import { confFromWire, confToWire } from './peer-codec.ts'
 
-/** Version of everything this member writes. Newer data is refused, never guessed at. */
+/** The version of all data that a member writes. Data with a newer version is rejected. */
 export const STORAGE_FORMAT = 1
 
 export interface Identity {
   readonly clusterName: string
   readonly cluster: ClusterId
-  /** The id with which the cluster was made; it has another now if it has begun anew since. */
+  /** The cluster's original ID. It differs from `cluster` after a recovery. */
   readonly origin: ClusterId
-  /** New for each cluster that is made under a name; 0: the default one. */
+  /** Distinguishes clusters that reuse a name. 0 for the default cluster. */
   readonly generation: number
   readonly id: MemberId
-  /** This member made the cluster, and introduces the others. */
+  /** Whether this member created the cluster. The creator initializes the other members. */
   readonly creator: boolean
-  /** The cluster began with a state, which only its creator had. */
+  /** Whether the cluster was restored from a snapshot, which at first only its creator had. */
   readonly restored: boolean
-  /**
-   * The cluster's format when it was made: its log begins in this format, whichever member replays
-   * it and whenever.
-   */
+  /** The cluster's format at creation. Every replay of the log starts in this format. */
   readonly format: number
-  /** In a member that was added: which of its object's lives was introduced; 0: a founder's. */
+  /**
+   * For an added member, the incarnation of its object that was initialized. 0 for an initial
+   * member.
+   */
   readonly incarnation: bigint
-  /** Clusters that this one was before it began anew from this member. */
+  /** The clusters that this one was recovered from. */
   readonly formerClusters: readonly Former[]
   /**
-   * In the member that made a cluster with a state: SHA-256 of the database that the state comes
-   * from; absent: not known.
+   * The SHA-256 of the snapshot that the cluster was restored from, if known. Set only on the
+   * creator.
    */
   readonly sum?: Uint8Array
 }
 
 export interface Former {
   readonly cluster: ClusterId
-  /** Members that have not heard yet that they are removed. */
+  /** The members that have not been notified of their removal yet. */
   readonly unnotified: readonly MemberInfo[]
 }
 
-/** Raft's hard state as the table holds it, and the last leader. */
+/** Raft's persisted hard state, plus the last leader. */
 export interface StoredHardState {
   readonly term: Term
   readonly vote: MemberId
-  /** The log is committed at least up to here: noted with every change of membership. */
+  /** A lower bound on the commit index, saved with every membership change. */
   readonly commit: LogIndex
-  /** The leader when this member last fell asleep, as a hint; NO_MEMBER: none was known. */
+  /** A hint: the leader when this member last went to sleep, or NO_MEMBER. */
   readonly lastLeader: MemberId
 }
 
 export class NewerDataError extends Error {
   constructor(format: number, knows = STORAGE_FORMAT) {
     super(
-      `quorate: this member's data is of format ${format}, this code knows ${knows}: deploy newer code`,
+      `quorate: this member's data has format ${format}, but this version supports only up to ${knows}: deploy a newer version`,
     )
     this.name = 'NewerDataError'
   }
@@ -90,13 +90,13 @@ export function isUninitialized(sql: Sql): boolean {
   return !hasTable(sql, 'member')
 }
 
-/** The id that a blank founder has given its storage; 0: none. */
+/** Returns the ID that an uninitialized initial member has assigned to its storage, or 0. */
 export function loadStorageId(sql: Sql): bigint {
   if (!hasTable(sql, 'storage_id')) return 0n
   return BigInt(String(firstRow(sql.query('SELECT id FROM storage_id'))?.[0]))
 }
 
-/** In a table of its own, so that the object stays blank. */
+/** Uses a separate table, so that the object still counts as uninitialized. */
 export function saveStorageId(sql: Sql, id: bigint): void {
   sql.run('CREATE TABLE storage_id(id TEXT PRIMARY KEY) WITHOUT ROWID')
   sql.run('INSERT INTO storage_id VALUES(?)', String(id))
@@ -155,7 +155,7 @@ function read(sql: Sql, name: string): Uint8Array | null {
 
 function need(sql: Sql, name: string): Uint8Array {
   const value = read(sql, name)
-  if (value === null) throw new Error(`quorate: row '${name}' of the table 'member' is missing`)
+  if (value === null) throw new Error(`quorate: row '${name}' is missing from the 'member' table`)
   return value
 }
 
@@ -211,7 +211,7 @@ export function saveMembership(sql: Sql, membership: Membership, conf: ConfState
   write(sql, 'membership', quorate.member.Membership.encode(wire).finish())
 }
 
-/** The cluster's flags, or null: nobody has set any. */
+/** Returns the cluster's flags, or null if none have ever been set. */
 export function loadFlags(sql: Sql): quorate.member.IFlags | null {
   const bytes = read(sql, 'flags')
   if (bytes === null) return null
@@ -224,7 +224,7 @@ export function saveFlags(sql: Sql, flags: quorate.member.IFlags): void {
   write(sql, 'flags', quorate.member.Flags.encode(flags).finish())
 }
 
-/** The list of clusters, or null: there never was a cluster beside the default one. */
+/** Returns the cluster list, or null if no named cluster has ever been created. */
 export function loadClusters(sql: Sql): quorate.member.IClusters | null {
   const bytes = read(sql, 'clusters')
   if (bytes === null) return null
@@ -238,8 +238,8 @@ export function saveClusters(sql: Sql, clusters: quorate.member.IClusters): void
 }
 
 /**
- * Members that have been heard of as themselves. If one of them says that it is blank, it has lost
- * what it promised to remember: it is never introduced again under its old id.
+ * Returns the members that have been seen initialized. If one of them reports being uninitialized,
+ * it has lost its votes and entries, and must never be initialized again with the same ID.
  */
 export function loadKnown(sql: Sql): Set<MemberId> {
   const bytes = read(sql, 'known')
@@ -255,7 +255,10 @@ export function saveKnown(sql: Sql, known: ReadonlySet<MemberId>): void {
   )
 }
 
-/** In a cluster's creator: the id of each other founder's storage. @throws NewerDataError */
+/**
+ * Returns the storage IDs of the other initial members. Set only on the creator. @throws
+ * NewerDataError
+ */
 export function loadInitialMemberStorages(sql: Sql): Map<MemberId, bigint> {
   const wire = quorate.member.InitialMemberStorages.decode(
     read(sql, 'storages') ?? new Uint8Array(0),
@@ -271,7 +274,7 @@ export function saveInitialMemberStorages(sql: Sql, all: ReadonlyMap<MemberId, b
   write(sql, 'storages', quorate.member.InitialMemberStorages.encode(wire).finish())
 }
 
-/** What is left of a member that was removed; null: the member was not removed. */
+/** Returns the member's removal record, or null if it has not been removed. */
 export function loadRemovedMember(sql: Sql): quorate.member.IRemovedMember | null {
   const bytes = read(sql, 'departed')
   if (bytes === null) return null
@@ -280,7 +283,7 @@ export function loadRemovedMember(sql: Sql): quorate.member.IRemovedMember | nul
   return wire
 }
 
-/** Replaces all that this member kept of itself, if it was one. */
+/** Replaces all of the member's metadata with a removal record. */
 export function saveRemovedMember(sql: Sql, removedMember: quorate.member.IRemovedMember): void {
   if (isUninitialized(sql)) createTable(sql)
   write(
@@ -292,20 +295,23 @@ export function saveRemovedMember(sql: Sql, removedMember: quorate.member.IRemov
 }
 
 /**
- * What a leader wrote down when it went to sleep. The deadlines in its lease rows are right if the
- * log still ends in its term.
+ * The lease state that a leader saves when it goes to sleep. The deadlines in its lease rows are
+ * valid as long as the log still ends in this term.
  */
 export interface LeaseSleepMarker {
   readonly term: Term
-  /** When the leader began to lead, on the lease clock, milliseconds since the epoch. */
+  /** When the leader's term started, in epoch milliseconds on the lease clock. */
   readonly start: number
-  /** How far the lease clock was behind the wall clock, milliseconds. */
+  /** How far the lease clock was behind the wall clock, in milliseconds. */
   readonly behind: number
-  /** The wall clock when the leader went to sleep, milliseconds since the epoch. */
+  /** When the leader went to sleep, in epoch milliseconds on the wall clock. */
   readonly at: number
 }
 
-/** Null: the last leader's sleep was not planned, or another member led. @throws NewerDataError */
+/**
+ * Returns null if the last sleep was unplanned or another member was the leader. @throws
+ * NewerDataError
+ */
 export function loadLeaseSleepMarker(sql: Sql): LeaseSleepMarker | null {
   const bytes = read(sql, 'lease rest')
   if (bytes === null) return null
@@ -331,24 +337,23 @@ export function removeLeaseSleepMarker(sql: Sql): void {
   sql.run("DELETE FROM member WHERE name = 'lease rest'")
 }
 
-/**
- * The state of compaction by time or revision, so that a sleep or a crash of the leader loses
- * nothing.
- */
+/** The state of auto compaction, persisted so that it survives sleep and leader restarts. */
 export interface CompactionState {
-  /** The newest revision at each time, milliseconds since the epoch; oldest first. */
+  /** The latest revision at each sample time (epoch milliseconds), oldest first. */
   samples: { readonly time: number; readonly revision: Revision }[]
-  /** The last compaction, and when it was made; at first: 0, and when this member began. */
+  /** The revision and time of the last compaction. Initially 0 and the member's start time. */
   revision: Revision
   at: number
   /**
-   * When the alarm is to go off; 0: nothing is left to compact. A sleep between two looks must not
-   * put the next look off.
+   * When the next check is due, or 0 if there is nothing to compact. Stored so that sleep cannot
+   * postpone it.
    */
   due: number
 }
 
-/** Null: this member has never led with compaction on. @throws NewerDataError */
+/**
+ * Returns null if this member has never led with auto compaction enabled. @throws NewerDataError
+ */
 export function loadCompactionState(sql: Sql): CompactionState | null {
   const bytes = read(sql, 'compaction')
   if (bytes === null) return null
@@ -382,7 +387,7 @@ export interface PastCommit {
   readonly commit: LogIndex
 }
 
-/** Oldest first. @throws NewerDataError */
+/** Returns the commit index samples, oldest first. @throws NewerDataError */
 export function loadPastCommits(sql: Sql): readonly PastCommit[] {
   const bytes = read(sql, 'past commits')
   if (bytes === null) return []
@@ -415,11 +420,11 @@ export function saveEvents(sql: Sql, events: quorate.member.IEvents): void {
   )
 }
 
-/** When a leader that sleeps looks for members that it could not reach. */
+/** When a sleeping leader next probes the members that it could not reach. */
 export interface AbsenceState {
-  /** Milliseconds since the epoch; 0: nobody was absent. */
+  /** In epoch milliseconds, or 0 if all members were reachable. */
   readonly due: number
-  /** Milliseconds from its sleep to then. */
+  /** The delay from going to sleep until `due`, in milliseconds. */
   readonly wait: number
 }
 
@@ -437,13 +442,13 @@ export function saveAbsence(sql: Sql, state: AbsenceState): void {
   write(sql, 'absence', quorate.member.AbsenceState.encode(wire).finish())
 }
 
-/** The leader's state of comparing hashes, so that a sleep without memory loses nothing. */
+/** The state of the leader's corruption check, persisted so that it survives eviction. */
 export interface CorruptionState {
-  /** The revision that was compared last; 0: none was. */
+  /** The last revision that was compared, or 0. */
   readonly checked: Revision
   /**
-   * When the next comparison is due, milliseconds since the epoch; 0: nothing was written since the
-   * last.
+   * When the next check is due, in epoch milliseconds, or 0 if there were no writes since the last
+   * one.
    */
   readonly due: number
 }
