@@ -32,7 +32,7 @@ import { handlePeerRequest, type PeerRequestHost } from './peer-requests.ts'
 import { withDefaults } from './replica/options.ts'
 import { Replica } from './replica/replica.ts'
 import { proposeAndApply, resume, serveAndSchedule } from './replica/turn-order.ts'
-import type { Living, MemberConfig, State } from './state.ts'
+import type { ActiveState, MemberConfig, MemberState } from './state.ts'
 import { isUninitialized, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
 import { PeerResponse, peerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
@@ -46,7 +46,7 @@ const Method = quorate.member.Method
 type Call = quorate.member.ICall
 const EMPTY = new Uint8Array(0)
 
-const INITIAL_STATE: State = { kind: 'uninitialized' }
+const INITIAL_STATE: MemberState = { kind: 'uninitialized' }
 
 /**
  * The alarm interval of a retired member, in milliseconds. The alarm is kept set so that it wakes
@@ -62,7 +62,7 @@ export class Member {
   readonly #maxFormat: number
   readonly #bootstrap: Bootstrap
   readonly #turn: Turn
-  #state: State = INITIAL_STATE
+  #state: MemberState = INITIAL_STATE
   /** Set after a turn has thrown. The in-memory state is then invalid. */
   #ended = false
   readonly #openCalls: OpenCalls
@@ -101,7 +101,7 @@ export class Member {
       }
     } catch (e) {
       if (!(e instanceof NewerDataError || e instanceof StoreFormatError)) throw e
-      this.#state = { kind: 'retired', why: e.message }
+      this.#state = { kind: 'retired', reason: e.message }
     }
     const { replica } = this
     if (replica !== null) this.#run(() => resume(replica))
@@ -123,7 +123,7 @@ export class Member {
     return this.#ports.memory
   }
 
-  get #active(): Living | null {
+  get #active(): ActiveState | null {
     return this.#state.kind === 'active' ? this.#state : null
   }
 
@@ -183,7 +183,7 @@ export class Member {
         ...replica.identity,
         formerClusters: replica.removalNotices.formerClusters,
       }
-      writeRemoval(this.#ports, identity, replica.membership, end.why)
+      writeRemoval(this.#ports, identity, replica.membership, end.reason)
     } else if (end?.kind === 'recover')
       end.reply({ body: recoveredToWire(recover(replica, this.#ports, this.#config.object)) })
   }
@@ -207,7 +207,7 @@ export class Member {
   #onRemoved(reason: RemovalReason): void {
     const active = this.#active
     if (active === null || active.ending?.kind === 'removed') return
-    active.ending = { kind: 'removed', why: reason }
+    active.ending = { kind: 'removed', reason }
     const event = reason === 'deleted' ? 'deleted' : 'removed'
     const id = String(active.replica.identity.id)
     this.#ports.host.log('info', event, { object: this.#config.object, id })
@@ -258,7 +258,7 @@ export class Member {
       reason,
     })
     this.replica?.stop('retired')
-    this.#state = { kind: 'retired', why: reason }
+    this.#state = { kind: 'retired', reason }
     closeAllWithError(this.#ports.sockets, this.#unavailable())
     this.#openCalls.failAll(this.#unavailable())
   }
@@ -306,7 +306,7 @@ export class Member {
   #unavailable(): EtcdError {
     const hint = 'it does not belong to a cluster yet. Create one with POST /clusters/<name>'
     return this.#state.kind === 'retired'
-      ? new EtcdError(Code.Unavailable, this.#state.why)
+      ? new EtcdError(Code.Unavailable, this.#state.reason)
       : Errors.uninitialized(hint)
   }
 
@@ -418,7 +418,7 @@ export class Member {
   // ---- recovery from quorum loss ----
 
   #requestRecovery(
-    { replica, calls }: Living,
+    { replica, calls }: ActiveState,
     call: Call,
     reply: (response: CallResponse) => void,
   ): void {

@@ -7,14 +7,14 @@ import type { Sql } from '../ports.ts'
 import type { quorate } from '../proto/generated/member.js'
 import { fromU64, toU64 } from '../proto/int64.ts'
 import type { Bootstrap } from './bootstrap/bootstrap.ts'
-import type { State } from './state.ts'
+import type { MemberState } from './state.ts'
 import { loadRemovedMember, removeStorageId } from './storage/member-table.ts'
 import { type PeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
 
 /** The parts of `Member` that peer requests need. */
 export interface PeerRequestHost {
-  readonly state: State
+  readonly state: MemberState
   readonly bootstrap: Bootstrap
   /** The highest format that this version supports. */
   readonly maxFormat: number
@@ -32,7 +32,7 @@ function respondWith(fields: PeerResponse): () => Uint8Array {
 /** Handles a request within a turn. Returns a function that builds the response after the turn. */
 export function handlePeerRequest(host: PeerRequestHost, batch: PeerBatch): () => Uint8Array {
   const { state, bootstrap, maxFormat } = host
-  if (state.kind === 'retired') return respondWith({ rejection: state.why })
+  if (state.kind === 'retired') return respondWith({ rejection: state.reason })
   if (batch.uninitialized)
     return respondWith({ uninitialized: state.kind !== 'active' && !bootstrap.creating, maxFormat })
   if (state.kind === 'active' && state.ending?.kind === 'removed')

@@ -6,20 +6,20 @@ import type { RemovalReason } from './storage/removal.ts'
 import type { CallResponse } from './turn/answer.ts'
 
 /** The lifecycle state of a member's object. */
-export type State =
+export type MemberState =
   /** The object has not joined a cluster. */
   | { readonly kind: 'uninitialized' }
-  | Living
+  | ActiveState
   /** The member was removed or its cluster was deleted. Only a record of that remains. */
   | { readonly kind: 'removed'; readonly removed: RemovedMember }
   /**
    * The object has found stored data or received a message in a newer format than this version
    * supports. It rejects all requests with `reason`.
    */
-  | { readonly kind: 'retired'; readonly why: string }
+  | { readonly kind: 'retired'; readonly reason: string }
 
 /** An active member of a cluster. */
-export interface Living {
+export interface ActiveState {
   readonly kind: 'active'
   readonly replica: Replica
   readonly calls: CallDispatcher
@@ -32,7 +32,7 @@ export interface Living {
 
 export type Ending =
   /** The member was removed or its cluster was deleted. */
-  | { readonly kind: 'removed'; readonly why: RemovalReason }
+  | { readonly kind: 'removed'; readonly reason: RemovalReason }
   /** The cluster is being recovered from this member. `reply` responds to the recovery call. */
   | { readonly kind: 'recover'; readonly reply: (response: CallResponse) => void }
 

@@ -15,7 +15,7 @@ import { clusterId } from '../../types.ts'
 import { clusterListError } from '../apply/cluster-list.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
-import { idOfRequest } from '../storage/conf-entry.ts'
+import { deriveMemberId } from '../storage/conf-entry.ts'
 import type { ListRequest } from '../storage/log-entry.ts'
 import { type Reply, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
@@ -58,7 +58,7 @@ export class ClusterCalls {
       default: {
         const change = decodeListChange(body)
         // Deriving the cluster ID from the request ID makes it unique, and stable across retries.
-        const id = clusterId(idOfRequest(idOfWrite(call)))
+        const id = clusterId(deriveMemberId(idOfWrite(call)))
         const logged = encodeListChange(change.kind === 'make' ? { ...change, id } : change)
         this.#context.write(call, Method.CLUSTER_CHANGE, logged, reply)
       }

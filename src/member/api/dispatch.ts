@@ -13,7 +13,7 @@ import { logIndex, type RequestId, type Revision, revision } from '../../types.t
 import { permitsWrite } from '../access/permissions.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
-import type { Answered } from '../replica/turn-order.ts'
+import type { CompletedWrite } from '../replica/turn-order.ts'
 import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-entry.ts'
 import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
@@ -92,7 +92,7 @@ export class CallDispatcher {
   }
 
   /** Responds to the writes that the current turn has applied. */
-  respond(answered: readonly Answered[]): void {
+  respond(answered: readonly CompletedWrite[]): void {
     for (const write of answered) this.#writeResponses.respond(write)
   }
 

@@ -15,7 +15,7 @@ import { quorate } from '../../proto/generated/member.js'
 import type { MemberId, RequestId } from '../../types.ts'
 import type { PendingChange } from '../membership/conf-changes.ts'
 import type { Replica } from '../replica/replica.ts'
-import { idOfRequest } from '../storage/conf-entry.ts'
+import { deriveMemberId } from '../storage/conf-entry.ts'
 import { type Reply, rejection } from '../turn/answer.ts'
 import { idOfWrite } from '../turn/ids.ts'
 
@@ -76,7 +76,7 @@ function parseMemberChange(
 ): MemberChange {
   if (method === Method.MEMBER_ADD) {
     const { peerURLs: urls, learner } = decodeMemberAdd(body)
-    const id = idOfRequest(request)
+    const id = deriveMemberId(request)
     // A self-hosted member is added by its URLs alone, and publishes its name after it joins.
     const { name, region, peerURLs } = replica.ownMachine.enabled
       ? { name: hex(id), region: '', peerURLs: parsePeerURLs(urls) }

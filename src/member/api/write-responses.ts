@@ -14,7 +14,7 @@ import {
 import { type Revision, revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
-import type { Answered } from '../replica/turn-order.ts'
+import type { CompletedWrite } from '../replica/turn-order.ts'
 import { type EntryRequest, isStateRequest, type StateRequest } from '../storage/log-entry.ts'
 import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
 import type { ClusterCalls } from './clusters.ts'
@@ -39,7 +39,7 @@ export class WriteResponses {
     this.#header = header
   }
 
-  respond({ write, applied }: Answered): void {
+  respond({ write, applied }: CompletedWrite): void {
     switch (applied.kind) {
       case 'write':
         this.#respondApplied(write, applied.outcome, applied.request)

@@ -32,7 +32,7 @@ import { permitsWrite } from '../access/permissions.ts'
 import { changeFromEntry } from '../storage/conf-entry.ts'
 import {
   decodeEntry,
-  expiredLeaseOf,
+  decodeExpiredLease,
   isStateRequest,
   type LoggedRequest,
 } from '../storage/log-entry.ts'
@@ -143,7 +143,7 @@ export class Applier {
   pendingExpiries(): Map<LeaseId, LogIndex> {
     const expiries = new Map<LeaseId, LogIndex>()
     for (const entry of this.#backlog.entries()) {
-      const expired = isRequest(entry) ? expiredLeaseOf(entry.data) : null
+      const expired = isRequest(entry) ? decodeExpiredLease(entry.data) : null
       if (expired !== null && this.#store.lease(expired.id)?.index === expired.index)
         expiries.set(expired.id, entry.index)
     }
@@ -229,7 +229,7 @@ export class Applier {
     const { flags, clusters } = this.#state
     const current = this.#current?.index === index ? this.#current : null
     const logged = current ?? decodeEntry(data, flags.format)
-    const { id, who: principal, request, since } = logged
+    const { id, principal, request, since } = logged
     const isContinuation = current !== null || this.#store.pendingJob?.index === index
     const recent = isContinuation ? null : this.#store.recent(id)
     if (recent !== null) {

@@ -17,7 +17,7 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
 import type { ConfChange, ConfState, Raft } from '../../raft/index.ts'
 import type { ClusterId, LogIndex, MemberId } from '../../types.ts'
-import { changeFromEntry, voided } from '../storage/conf-entry.ts'
+import { changeFromEntry, toNoOp } from '../storage/conf-entry.ts'
 import {
   type Identity,
   loadKnown,
@@ -104,7 +104,7 @@ export class Roster {
     const { change } = changeFromEntry(entry)
     const error = before === null ? checkChange(this.#membership, change, index) : null
     if (before !== null || error !== null) {
-      raft.applyConfChange(voided(entry))
+      raft.applyConfChange(toNoOp(entry))
       return {
         reason:
           before === null ? changeErrorCode(error) : Math.max(0, before.result - Result.Foreign),

@@ -11,7 +11,7 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toU64 } from '../../proto/int64.ts'
 import { Role } from '../../raft/index.ts'
 import type { BootId, ClusterId, MemberId } from '../../types.ts'
-import { type Former, type Identity, saveIdentity } from '../storage/member-table.ts'
+import { type FormerCluster, type Identity, saveIdentity } from '../storage/member-table.ts'
 import { idToWire, PeerBatch, WIRE_VERSION } from '../storage/peer-codec.ts'
 
 /**
@@ -35,7 +35,7 @@ export interface RemovalNoticesHost {
 export function withUnnotified(
   { formerClusters: former, cluster }: Pick<Identity, 'formerClusters' | 'cluster'>,
   members: readonly MemberInfo[],
-): readonly Former[] {
+): readonly FormerCluster[] {
   const known = former.find((f) => f.cluster === cluster)
   const unnotified = [...(known?.unnotified ?? []), ...members]
     .slice(-MAX_UNNOTIFIED)
@@ -55,7 +55,7 @@ function contactInfo(member: MemberInfo): MemberInfo {
 export class RemovalNotices {
   readonly #host: RemovalNoticesHost
   readonly #ports: Ports
-  #former: readonly Former[]
+  #former: readonly FormerCluster[]
   #inFlight = false
   /**
    * The next member to notify, counting back from the most recently removed. An incarnation may end
@@ -73,7 +73,7 @@ export class RemovalNotices {
   }
 
   /** The current list of former clusters. */
-  get formerClusters(): readonly Former[] {
+  get formerClusters(): readonly FormerCluster[] {
     return this.#former
   }
 
@@ -139,7 +139,7 @@ export class RemovalNotices {
     )
   }
 
-  #save(former: readonly Former[]): void {
+  #save(former: readonly FormerCluster[]): void {
     this.#former = former
     saveIdentity(this.#ports.sql, { ...this.#host.identity, formerClusters: former })
   }

@@ -47,7 +47,7 @@ export interface ReplicaOwner {
   /** Called when a peer reports that it is uninitialized. */
   uninitializedPeer(peer: MemberInfo, known: boolean): void
   /** Called within a turn when this member is removed or its cluster is deleted. */
-  onRemoved(why: RemovalReason): void
+  onRemoved(reason: RemovalReason): void
 }
 
 /** Fills in missing options with the defaults from limits.ts. */

@@ -128,7 +128,7 @@ export class Replica implements ReplicaHost {
   readonly campaignTimer: CampaignTimer
   readonly #parts: Parts
   #ticks = 0
-  #continuation = false
+  #isTurnScheduled = false
   readonly #tickTimer: TickTimer
   #stopped = false
   #isCurrent = false
@@ -369,7 +369,7 @@ export class Replica implements ReplicaHost {
   tick(): void {
     this.#ticks++
     this.#tickTimer.tick(this)
-    if (this.identity.creator && this.#ticks % ELECTION_TICKS === 0) this.#meetInitialMembers()
+    if (this.identity.creator && this.#ticks % ELECTION_TICKS === 0) this.#pingUnseenMembers()
     const now = this.#ports.clock.now()
     if (this.#ticks % FLUSH_TICKS === 0) this.store.flush()
     this.#expireWrites(now)
@@ -419,16 +419,16 @@ export class Replica implements ReplicaHost {
    * Pings the initial members that have not been seen yet. Any that report being uninitialized are
    * then initialized.
    */
-  #meetInitialMembers(): void {
+  #pingUnseenMembers(): void {
     for (const { id } of this.roster.unseen) this.peers.ping(id)
   }
 
   /** Schedules another turn for remaining work, after the events that are already queued. */
   runTurnSoon(): void {
-    if (this.#continuation) return
-    this.#continuation = true
+    if (this.#isTurnScheduled) return
+    this.#isTurnScheduled = true
     this.#ports.clock.setTimer(0, () => {
-      this.#continuation = false
+      this.#isTurnScheduled = false
       this.turn(() => {})
     })
   }

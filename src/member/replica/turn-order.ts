@@ -8,18 +8,18 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from './replica.ts'
 
 /** A pending write and the result of applying it. */
-export interface Answered {
+export interface CompletedWrite {
   readonly write: PendingWrite
   readonly applied: Applied
 }
 
-const NOBODY: readonly Answered[] = []
+const NO_WRITES: readonly CompletedWrite[] = []
 
 /**
  * Passes pending work to the Raft core and applies committed entries. Returns the local writes that
  * have completed, in log order.
  */
-export function proposeAndApply(replica: Replica): readonly Answered[] {
+export function proposeAndApply(replica: Replica): readonly CompletedWrite[] {
   const { writes, reads, transfers, sleeper, leases, applier, store, log } = replica
   if (writes.unproposed || reads.size > 0 || transfers.busy) sleeper.resetIdle()
   sleeper.wakeIfNeeded()
@@ -27,13 +27,13 @@ export function proposeAndApply(replica: Replica): readonly Answered[] {
   transfers.settle()
   drain(replica)
   if (sleeper.findLeader()) drain(replica)
-  if (applier.waiting === 0) return NOBODY
+  if (applier.waiting === 0) return NO_WRITES
   const applied = applier.run()
   if (log.holdsMuch) store.flush()
-  const answered = noteApplied(replica, applied)
+  const completed = completeWrites(replica, applied)
   // A membership change or a completed long entry may have produced another Ready.
   drain(replica)
-  return answered
+  return completed
 }
 
 /**
@@ -60,14 +60,14 @@ export function serveAndSchedule(replica: Replica, now: number): void {
   leases.serve()
   transfers.settle()
   jobs.run()
-  const watchesGoOn = watches.settle()
+  const hasWatchWork = watches.settle()
   replica.pastCommits.sample(replica.commit)
   replica.autoCompact.settle()
   replica.corruption.settle()
   replica.clusterDeletion.settle()
   deadlines.armAlarm(now)
   if (!store.restoring) replica.log.setWritten(store.writtenIndex)
-  scheduleNextTurn(replica, watchesGoOn)
+  scheduleNextTurn(replica, hasWatchWork)
 }
 
 /** Submits pending proposals and reads, and processes Readys until the core has no more. */
@@ -83,28 +83,29 @@ function drain({ proposals, reads, raft, consensus, ticks }: Replica): void {
 /**
  * Reports applied entries to leases and metrics, and returns the local writes that they complete.
  */
-function noteApplied(
+function completeWrites(
   { leases, writes, applyMeter }: Replica,
   applied: readonly Applied[],
-): readonly Answered[] {
-  const answered: Answered[] = []
-  for (const one of applied) {
-    if (one.kind === 'write') leases.onApplied(one.id, one.request, one.outcome, one.index)
+): readonly CompletedWrite[] {
+  const completed: CompletedWrite[] = []
+  for (const result of applied) {
+    if (result.kind === 'write')
+      leases.onApplied(result.id, result.request, result.outcome, result.index)
     // Leave it for the retry timer. If more writes are pending than the request window holds,
     // proposing them again immediately would keep them all too late forever.
-    if (one.kind === 'tooLate' && writes.get(one.id)?.isTracked) continue
-    const write = writes.take(one.id)
-    applyMeter.onApplied(one, write?.waits)
-    if (write !== undefined) answered.push({ write, applied: one })
+    if (result.kind === 'tooLate' && writes.get(result.id)?.isTracked) continue
+    const write = writes.take(result.id)
+    applyMeter.onApplied(result, write?.waits)
+    if (write !== undefined) completed.push({ write, applied: result })
   }
-  return answered
+  return completed
 }
 
 /** Schedules another turn if work remains. It runs after the events that are already queued. */
-function scheduleNextTurn(replica: Replica, watchesGoOn: boolean): void {
+function scheduleNextTurn(replica: Replica, hasWatchWork: boolean): void {
   const { catchUp, applier, store, jobs, physical, sleeper } = replica
   const catchingUp = catchUp.clearSlice()
-  const applies = applier.waiting > 0 && applier.awaitingFinish === null && store.isWritable
-  if (catchingUp || watchesGoOn || applies || jobs.ready) replica.runTurnSoon()
+  const canApply = applier.waiting > 0 && applier.awaitingFinish === null && store.isWritable
+  if (catchingUp || hasWatchWork || canApply || jobs.ready) replica.runTurnSoon()
   physical.settle(sleeper.asleep)
 }

@@ -19,7 +19,7 @@ const Context = quorate.member.ConfChangeContext
 export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
   const context = (fields: quorate.member.IConfChangeContext): Uint8Array =>
     Context.encode({ requestId: bytesOfHex(id), ...fields }).finish()
-  const about = (m: quorate.member.IMember): quorate.member.IMember => ({
+  const withId = (m: quorate.member.IMember): quorate.member.IMember => ({
     ...m,
     id: fromU64(change.id),
   })
@@ -40,14 +40,14 @@ export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
       return singleChange(
         ConfChangeType.UpdateNode,
         change.id,
-        context({ member: about({ peerUrls: [...change.peerURLs] }) }),
+        context({ member: withId({ peerUrls: [...change.peerURLs] }) }),
       )
     case 'publish':
       return singleChange(
         change.voter ? ConfChangeType.AddNode : ConfChangeType.UpdateNode,
         change.id,
         context({
-          member: about({
+          member: withId({
             incarnation: fromU64(change.incarnation),
             clientUrls: [...change.clientURLs],
           }),
@@ -59,7 +59,7 @@ export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
         ConfChangeType.UpdateNode,
         change.id,
         context({
-          member: about({ label: change.label, clientUrls: [...change.clientURLs] }),
+          member: withId({ label: change.label, clientUrls: [...change.clientURLs] }),
           describe: true,
         }),
       )
@@ -83,10 +83,10 @@ export function changeFromEntry(cc: ConfChange): {
     'a membership change must affect exactly one member',
   )
   const wire = Context.decode(cc.context)
-  return { id: requestIdOf(wire.requestId), change: read(single.type, single.id, wire) }
+  return { id: requestIdOf(wire.requestId), change: decodeChange(single.type, single.id, wire) }
 }
 
-function read(
+function decodeChange(
   type: ConfChangeType,
   id: MemberId,
   wire: quorate.member.ConfChangeContext,
@@ -112,7 +112,7 @@ function read(
 }
 
 /** Returns a no-op version of the change, which lets Raft mark it as applied. */
-export function voided(cc: ConfChange): ConfChange {
+export function toNoOp(cc: ConfChange): ConfChange {
   return singleChange(cc.changes[0]?.type ?? ConfChangeType.UpdateNode, NO_MEMBER, cc.context)
 }
 
@@ -120,7 +120,7 @@ export function voided(cc: ConfChange): ConfChange {
  * Derives the ID of a new member from the request ID. It is the same for every attempt, so the
  * response to a retry names the right member.
  */
-export function idOfRequest(id: RequestId): MemberId {
+export function deriveMemberId(id: RequestId): MemberId {
   const view = new DataView(bytesOfHex(id).buffer)
   const mixed =
     BigInt.asUintN(64, view.getBigUint64(0) * 0x9e37_79b9_7f4a_7c15n) ^ view.getBigUint64(8)

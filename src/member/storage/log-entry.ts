@@ -70,7 +70,7 @@ export interface Proposal {
 }
 
 /** Describes the earlier attempts of an entry's request. */
-export interface Tries {
+export interface RetryInfo {
   /** Whether there may be earlier attempts. */
   readonly retry: boolean
   /** All earlier attempts are after this index. 0 means unknown. */
@@ -79,14 +79,14 @@ export interface Tries {
 
 export interface LoggedRequest {
   readonly id: RequestId
-  readonly who: Principal
+  readonly principal: Principal
   readonly request: EntryRequest
   /** See {@link RetryInfo.since}. */
   readonly since: LogIndex
 }
 
 /** Encodes a log entry. `format` is the cluster's format as applied by the proposer. */
-export function encodeEntry(p: Proposal, { retry, since }: Tries, format: number): Uint8Array {
+export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: number): Uint8Array {
   const wire: quorate.member.ILogEntry = { version: format, requestId: bytesOfHex(p.id), retry }
   if (since > 0) wire.since = since
   if (p.principal !== null) {
@@ -144,49 +144,49 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
   invariant(wire.version <= format, "an entry's format must not exceed the cluster's")
   return {
     id: requestIdOf(wire.requestId),
-    who:
+    principal:
       wire.user === ''
         ? ANONYMOUS_PRINCIPAL
         : { user: wire.user, revision: authRevision(toNumber(wire.authRevision)) },
-    request: requestOf(wire),
+    request: decodeRequest(wire),
     since: logIndex(toNumber(wire.since)),
   }
 }
 
 /** Returns the lease that the entry expires, or null if it is not a leader's expiry revoke. */
-export function expiredLeaseOf(data: Uint8Array): ExpiredLease | null {
+export function decodeExpiredLease(data: Uint8Array): ExpiredLease | null {
   const { leaseRevoke, granted } = quorate.member.LogEntry.decode(data)
   const index = logIndex(toNumber(granted))
   return leaseRevoke && index > 0 ? { id: decodeLeaseRevoke(leaseRevoke).id, index } : null
 }
 
-function requestOf(e: quorate.member.LogEntry): EntryRequest {
+function decodeRequest(e: quorate.member.LogEntry): EntryRequest {
   switch (e.request) {
     case 'put':
-      return decodePut(e.put ?? NOTHING)
+      return decodePut(e.put ?? EMPTY)
     case 'deleteRange':
-      return decodeDeleteRange(e.deleteRange ?? NOTHING)
+      return decodeDeleteRange(e.deleteRange ?? EMPTY)
     case 'txn':
-      return decodeTxn(e.txn ?? NOTHING)
+      return decodeTxn(e.txn ?? EMPTY)
     case 'compaction':
-      return decodeCompaction(e.compaction ?? NOTHING)
+      return decodeCompaction(e.compaction ?? EMPTY)
     case 'leaseGrant':
-      return { ...decodeLeaseGrant(e.leaseGrant ?? NOTHING), time: toNumber(e.time) }
+      return { ...decodeLeaseGrant(e.leaseGrant ?? EMPTY), time: toNumber(e.time) }
     case 'leaseRevoke': {
-      const request = decodeLeaseRevoke(e.leaseRevoke ?? NOTHING)
+      const request = decodeLeaseRevoke(e.leaseRevoke ?? EMPTY)
       const granted = toNumber(e.granted)
       return granted === 0 ? request : { ...request, granted: logIndex(granted) }
     }
     case 'auth':
-      return decodeWrite(e.auth?.method ?? Method.METHOD_UNSPECIFIED, e.auth?.body ?? NOTHING)
+      return decodeWrite(e.auth?.method ?? Method.METHOD_UNSPECIFIED, e.auth?.body ?? EMPTY)
     case 'alarm':
-      return decodeAlarm(e.alarm ?? NOTHING)
+      return decodeAlarm(e.alarm ?? EMPTY)
     case 'downgrade':
-      return decodeDowngrade(e.downgrade ?? NOTHING)
+      return decodeDowngrade(e.downgrade ?? EMPTY)
     case 'raiseFormat':
       return { kind: 'raiseFormat', format: e.raiseFormat ?? 0 }
     case 'clusters':
-      return { kind: 'clusters', change: decodeListChange(e.clusters ?? NOTHING) }
+      return { kind: 'clusters', change: decodeListChange(e.clusters ?? EMPTY) }
     default:
       invariant(false, 'unknown request type in log entry')
   }
@@ -226,4 +226,4 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
   }
 }
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)

@@ -80,13 +80,13 @@ export class LogSlots {
     const max = Number(firstRow(this.#sql.query('SELECT max(slot) FROM log'))?.[0] ?? 0)
     this.#lap = zero.lap
     this.#lapFirst = zero.first
-    this.#head = this.#lastSlotOf(zero.lap, 0, max)
+    this.#head = this.#findLapEnd(zero.lap, 0, max)
     this.#last = this.#slotInUse(this.#head).last
     this.#end = this.#head
     if (this.#lap > this.#base.lap) {
       const older = this.#slot(this.#head + 1)
       if (older !== null && older.lap === this.#lap - 1) {
-        this.#end = this.#lastSlotOf(this.#lap - 1, this.#head + 1, max)
+        this.#end = this.#findLapEnd(this.#lap - 1, this.#head + 1, max)
         this.#dummy = older.first
       } else this.#dummy = zero.first
     }
@@ -99,7 +99,7 @@ export class LogSlots {
       this.#lapBytes = (this.#lapBytes / SAMPLED_ROWS) * (this.#head + 1)
   }
 
-  #lastSlotOf(lap: number, from: number, to: number): number {
+  #findLapEnd(lap: number, from: number, to: number): number {
     let lo = from
     let hi = to
     while (lo < hi) {
@@ -215,7 +215,7 @@ export class LogSlots {
   }
 
   /** Returns the data of the row that contains `index`, which must be in the log. */
-  dataWith(index: LogIndex): Uint8Array {
+  readRow(index: LogIndex): Uint8Array {
     const current = index >= this.#lapFirst
     let lo = current ? 0 : this.#head + 1
     let hi = current ? this.#head : this.#end

@@ -53,7 +53,7 @@ export interface Identity {
    */
   readonly incarnation: bigint
   /** The clusters that this one was recovered from. */
-  readonly formerClusters: readonly Former[]
+  readonly formerClusters: readonly FormerCluster[]
   /**
    * The SHA-256 of the snapshot that the cluster was restored from, if known. Set only on the
    * creator.
@@ -61,7 +61,7 @@ export interface Identity {
   readonly sum?: Uint8Array
 }
 
-export interface Former {
+export interface FormerCluster {
   readonly cluster: ClusterId
   /** The members that have not been notified of their removal yet. */
   readonly unnotified: readonly MemberInfo[]
@@ -78,9 +78,9 @@ export interface StoredHardState {
 }
 
 export class NewerDataError extends Error {
-  constructor(format: number, knows = STORAGE_FORMAT) {
+  constructor(format: number, maxFormat = STORAGE_FORMAT) {
     super(
-      `quorate: this member's data has format ${format}, but this version supports only up to ${knows}: deploy a newer version`,
+      `quorate: this member's data has format ${format}, but this version supports only up to ${maxFormat}: deploy a newer version`,
     )
     this.name = 'NewerDataError'
   }
@@ -153,7 +153,7 @@ function read(sql: Sql, name: string): Uint8Array | null {
   return row === null ? null : blob(row[0])
 }
 
-function need(sql: Sql, name: string): Uint8Array {
+function readRequired(sql: Sql, name: string): Uint8Array {
   const value = read(sql, name)
   if (value === null) throw new Error(`quorate: row '${name}' is missing from the 'member' table`)
   return value
@@ -161,7 +161,7 @@ function need(sql: Sql, name: string): Uint8Array {
 
 /** @throws NewerDataError */
 export function loadIdentity(sql: Sql): Identity {
-  const wire = quorate.member.Identity.decode(need(sql, 'identity'))
+  const wire = quorate.member.Identity.decode(readRequired(sql, 'identity'))
   if (wire.version > STORAGE_FORMAT) throw new NewerDataError(wire.version)
   return {
     clusterName: wire.clusterName,
@@ -182,7 +182,7 @@ export function loadIdentity(sql: Sql): Identity {
 }
 
 export function loadHardState(sql: Sql): StoredHardState {
-  const wire = quorate.member.HardState.decode(need(sql, 'vote'))
+  const wire = quorate.member.HardState.decode(readRequired(sql, 'vote'))
   return {
     term: term(toNumber(wire.term)),
     vote: memberId(toU64(wire.vote)),
@@ -202,7 +202,7 @@ export function saveHardState(sql: Sql, v: StoredHardState): void {
 }
 
 export function loadMembership(sql: Sql): { membership: Membership; conf: ConfState } {
-  const wire = quorate.member.Membership.decode(need(sql, 'membership'))
+  const wire = quorate.member.Membership.decode(readRequired(sql, 'membership'))
   return { membership: membershipFromWire(wire), conf: confFromWire(wire.conf) }
 }
 
@@ -267,9 +267,12 @@ export function loadInitialMemberStorages(sql: Sql): Map<MemberId, bigint> {
   return new Map(wire.members.map((id, i) => [memberId(toU64(id)), toU64(wire.storages[i])]))
 }
 
-export function saveInitialMemberStorages(sql: Sql, all: ReadonlyMap<MemberId, bigint>): void {
-  const members = [...all.keys()].map((id) => fromU64(id))
-  const storages = [...all.values()].map((id) => fromU64(id))
+export function saveInitialMemberStorages(
+  sql: Sql,
+  storageIds: ReadonlyMap<MemberId, bigint>,
+): void {
+  const members = [...storageIds.keys()].map((id) => fromU64(id))
+  const storages = [...storageIds.values()].map((id) => fromU64(id))
   const wire = { version: STORAGE_FORMAT, members, storages }
   write(sql, 'storages', quorate.member.InitialMemberStorages.encode(wire).finish())
 }

@@ -59,7 +59,7 @@ export class SqlLog implements LogStorage {
       this.#written <= last && this.#written >= dummy,
       'the written index lies within the log',
     )
-    this.committed = last > this.#written ? commitOf(this.#slots.dataWith(last), last) : logIndex(0)
+    this.committed = last > this.#written ? commitOf(this.#slots.readRow(last), last) : logIndex(0)
   }
 
   /**
@@ -120,7 +120,7 @@ export class SqlLog implements LogStorage {
   entry(i: LogIndex): Entry {
     const known = this.#cache.get(i)
     if (known !== undefined) return known
-    this.#cache.keepRow(decodeRow(this.#slots.dataWith(i)))
+    this.#cache.keepRow(decodeRow(this.#slots.readRow(i)))
     const entry = this.#cache.get(i)
     invariant(entry !== undefined, 'a log row holds the entries it names')
     return entry

@@ -486,12 +486,12 @@ describe('a log entry', () => {
       put: put.body,
     }).finish()
     expect(encodeEntry({ ...put, principal: null }, FIRST, 1)).toEqual(before)
-    const { who } = decodeEntry(
+    const { principal: who } = decodeEntry(
       encodeEntry({ ...put, principal: { user: 'ann', revision: authRevisionOf(7) } }, FIRST, 1),
       1,
     )
     expect(who).toEqual({ user: 'ann', revision: 7 })
-    expect(decodeEntry(before, 1).who).toEqual(ANONYMOUS_PRINCIPAL)
+    expect(decodeEntry(before, 1).principal).toEqual(ANONYMOUS_PRINCIPAL)
   })
 })
 

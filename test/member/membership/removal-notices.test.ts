@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { MemberInfo } from '../../../src/cluster/membership.ts'
 import { withUnnotified } from '../../../src/member/membership/removal-notices.ts'
-import type { Former } from '../../../src/member/storage/member-table.ts'
+import type { FormerCluster } from '../../../src/member/storage/member-table.ts'
 import { clusterId, memberId } from '../../../src/types.ts'
 import { callOutcome, requireOk } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -45,7 +45,7 @@ test('a removed member takes little room at those that remember it, however long
 
 test('of very many removed members the last are remembered', () => {
   const [member] = new Cluster().m1.liveReplica.membership.members
-  let former: readonly Former[] = []
+  let former: readonly FormerCluster[] = []
   for (let n = 1; n <= 1000; n++)
     former = withUnnotified({ cluster: clusterId(1n), formerClusters: former }, [
       { ...(member as MemberInfo), id: memberId(BigInt(n)) },
