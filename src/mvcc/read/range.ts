@@ -1,5 +1,5 @@
 /**
- * Ranges, answered exactly as etcd does (etcd server/etcdserver/txn/range.go,
+ * Range requests, with exactly etcd's semantics (etcd server/etcdserver/txn/range.go,
  * server/storage/mvcc/kvstore_txn.go).
  */
 
@@ -22,11 +22,11 @@ import { type Budget, Scan } from '../tables/scan.ts'
 import type { At } from '../tables/versions.ts'
 
 const NOTHING = new Uint8Array(0)
-/** Memory that one pair takes beside its bytes. */
+/** The memory overhead of one key-value pair. */
 const PAIR_BYTES = 200
 
 /**
- * Whether a range is in key order without sorting, and so can be cut at its limit (etcd's
+ * Reports whether a range is in key order, so the scan can stop at the limit (etcd's
  * IsDefaultOrdering).
  */
 function inKeyOrder(r: RangeRequest): boolean {
@@ -54,15 +54,16 @@ function passes(r: RangeRequest, kv: KeyValue): boolean {
 }
 
 /**
- * etcd answers keys_only from its index, which has no leases, unless it needs the values to sort.
+ * etcd serves keys_only from its index, which has no leases, unless it needs the values for
+ * sorting.
  */
 function fromIndex(r: RangeRequest): boolean {
   return r.keysOnly && r.sortTarget !== SortTarget.Value
 }
 
 /**
- * The order of the pairs; null: as they come. Without a sort order, every target but the key sorts
- * ascending, after the cut.
+ * Returns the sort function, or null for key order. Without a sort order, any target other than the
+ * key sorts ascending, after the limit is applied.
  */
 function comparator(r: RangeRequest): ((a: KeyValue, b: KeyValue) => number) | null {
   const order =
@@ -85,13 +86,15 @@ function compareBy(target: SortTarget): (a: KeyValue, b: KeyValue) => number {
       return (a, b) => a.modRevision - b.modRevision
     case SortTarget.Value:
       return (a, b) => compareBytes(a.value, b.value)
-    // Also for a target that only newer code knows: the edge has refused targets that nobody knows.
+    // Also covers targets added by a newer version. The edge has already rejected invalid ones.
     default:
       return (a, b) => compareBytes(a.key, b.key)
   }
 }
 
-/** Counts a pair of a response. The job's runner limits the total. */
+/**
+ * Charges a pair to the response size and the budget. The job's runner enforces the total limit.
+ */
 export function gather(gathered: Gathered, budget: Budget, kv: KeyValue): number {
   const bytes = kv.key.length + kv.value.length + PAIR_BYTES
   gathered.bytes += bytes
@@ -99,7 +102,7 @@ export function gather(gathered: Gathered, budget: Budget, kv: KeyValue): number
   return bytes
 }
 
-/** The answer in one piece. */
+/** Executes a range without pagination. */
 export function* rangeWhole(
   store: StoreState,
   r: RangeRequest,
@@ -122,7 +125,7 @@ export function* rangeWhole(
   return yield* rangeOfAll(store, r, span, at, budget, gathered)
 }
 
-/** In key order, cut at the limit: reads no further than the limit, and counts the rest. */
+/** Reads in key order up to the limit, and only counts the remaining keys. */
 function* rangeInOrder(
   store: StoreState,
   r: RangeRequest,
@@ -133,7 +136,7 @@ function* rangeInOrder(
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
-  // As in etcd, it is sorted after the cut to limit + 1, so these need not be the smallest of all.
+  // etcd truncates to limit + 1 before sorting, so these may not be the smallest overall.
   const wanted = sort === null ? limit : limit + 1
   const kvs: KeyValue[] = []
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value')
@@ -144,7 +147,7 @@ function* rangeInOrder(
   return { kind: 'range', kvs: finish(r, kvs.slice(0, limit)), more, count }
 }
 
-/** The last keys first: reads no more of them than the limit. */
+/** Reads in descending key order, up to the limit. */
 function* rangeFromTheEnd(
   store: StoreState,
   r: RangeRequest,
@@ -171,7 +174,7 @@ function* rangeFromTheEnd(
   return { kind: 'range', kvs: finish(r, kvs), more: count > r.limit, count }
 }
 
-/** Sorted or filtered: looks at every key, but keeps no more than the limit. */
+/** Executes a sorted or filtered range. It visits every key, but keeps only up to the limit. */
 function* rangeOfAll(
   store: StoreState,
   r: RangeRequest,
@@ -182,13 +185,13 @@ function* rangeOfAll(
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
-  // Only the values of pairs that stay are read, unless values decide which pairs stay.
+  // Load values only for the pairs that are kept, unless the sort depends on the values.
   const late = sort !== null && r.limit > 0 && r.sortTarget !== SortTarget.Value && !r.keysOnly
   const scan = new Scan(store, span, at, fromIndex(r) || late ? 'meta' : 'value')
   let kept: Kept[] = []
   let matches = 0
   let seen = 0
-  // In key order, a known count saves reading on beyond the limit.
+  // In key order, a cached count lets the scan stop at the limit.
   const known = sort === null ? store.knownCount(span, at) : null
   for (;;) {
     const ended = scan.run(budget, Number.MAX_SAFE_INTEGER, (version) => {
@@ -232,19 +235,19 @@ interface Kept extends KeyValue {
   readonly sub: number
 }
 
-/** The version was there, and nothing that could remove it has run. */
+/** Unreachable: the version was just read, and nothing can have removed it since. */
 function lost(): never {
-  failInvariant('a version that was read before is gone')
+  failInvariant('a version that was just read is missing')
 }
 
-/** Whether a range can be answered in pages: it is answered in key order, all that there is. */
+/** Reports whether a range can be paginated, which requires an unfiltered read in key order. */
 export function hasPages(r: RangeRequest): boolean {
   return !r.countOnly && !hasFilters(r) && inKeyOrder(r) && comparator(r) === null
 }
 
 /**
- * One page of a range; the whole answer where it can't be cut. The first page ends before a value
- * that is larger than a page, so it may have no pairs.
+ * Reads one page of a range, or the whole result if it cannot be paginated. The first page stops
+ * before any value larger than a page, so it may be empty.
  */
 export function* rangePage(
   store: StoreState,
@@ -278,8 +281,8 @@ export function* rangePage(
 }
 
 /**
- * Collects up to `wanted` pairs and about `pageBytes`, in key order. Returns the key to go on from;
- * null: the end was reached.
+ * Collects up to `limit` pairs and about `pageBytes` bytes, in key order. Returns the key to resume
+ * from, or null at the end.
  */
 function* collect(
   store: StoreState,
@@ -304,7 +307,10 @@ function* collect(
   }
 }
 
-/** The whole count; `taken` of it were collected before `rest`. Remembers both counts. */
+/**
+ * Returns the total count, given that `collected` keys precede `rest`. Caches both the total and
+ * the count of the remainder.
+ */
 function* countRest(
   store: StoreState,
   span: Span,

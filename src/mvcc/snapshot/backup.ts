@@ -1,8 +1,10 @@
 /**
- * The state as etcd keeps it, piece by piece, for a backup: all versions in the order of their
- * revisions, leases, auth. The state stays as it was while further entries are applied. A pin holds
- * its history. Memory holds the leases that are revoked meanwhile, and all of auth, which is small.
- * A reader goes through it twice, first for the sizes alone: the same cursor gives the same piece.
+ * Reads the state for a backup in chunks, in etcd's order: all versions by revision, then leases,
+ * then auth.
+ *
+ * The backup stays consistent while more entries are applied. A pin retains its history, and the
+ * backup keeps the auth data (which is small) and any leases revoked since in memory. The reader
+ * makes two passes, the first for sizes only, so the same cursor always yields the same chunk.
  */
 import { type AuthRow, isPermanentRow, readAuthRows } from '../../auth/index.ts'
 import { compareBytes } from '../../base/bytes.ts'
@@ -32,24 +34,24 @@ import type { ExportHold, StoreState } from '../state/store-state.ts'
 import { type HistoryRow, nextRows, rowFrom } from '../tables/history-table.ts'
 import { RecordReader } from '../tables/record.ts'
 
-/** Of BackupChunk (storage.proto). */
+/** The format version of BackupChunk (storage.proto). */
 export const BACKUP_FORMAT = 2
 
 const wire = quorate.storage
 const NOTHING = new Uint8Array(0)
 
-/** The state of which this is a backup. */
+/** Identifies the state that a backup captures. */
 export interface BackupHeader {
   readonly index: LogIndex
   readonly revision: Revision
-  /** −1: nothing was ever compacted. */
+  /** −1 if the store has never been compacted. */
   readonly compacted: Revision
 }
 
-/** `Compacted`: finds out what is compacted and still on the disk. */
+/** The `Compacted` stage finds the versions that are compacted but not yet purged. */
 const Stage = { Keys: 0, Leases: 1, Auth: 2, Compacted: 3 } as const
 
-/** Where a piece begins. */
+/** The position at which a chunk starts. */
 export interface BackupPosition {
   readonly stage: number
   readonly main: Revision
@@ -59,8 +61,8 @@ export interface BackupPosition {
 }
 
 /**
- * A position in a backup, as it travels. It names the backup's state, so that a backup that was
- * lost with the memory can begin again if nothing has changed.
+ * The cursor sent to the reader. It includes the header, so a backup lost in a restart can be
+ * reopened if the state has not changed.
  */
 export interface BackupCursor extends BackupHeader {
   readonly id: Uint8Array
@@ -101,28 +103,28 @@ const KEYS_START = { stage: Stage.Keys, main: revision(0), sub: -1 }
 export interface BackupChunk {
   /** An encoded BackupChunk. */
   readonly data: Uint8Array
-  /** Null after the last piece. */
+  /** Null after the last chunk. */
   readonly next: BackupPosition | null
 }
 
 interface Chunk {
   rows: number
   bytes: number
-  /** Stretches of the history's rows. */
+  /** Contiguous runs of versions from history rows. */
   readonly versions: Uint8Array[]
   readonly sizes: number[]
   readonly leases: quorate.storage.SnapshotLease.$Properties[]
   readonly auth: AuthRow[]
 }
 
-/** Guards one backup's state, in memory. */
+/** The in-memory state of one backup. */
 export class Backup implements ExportHold {
   readonly header: BackupHeader
   readonly #store: StoreState
   readonly #pin: { readonly revision: Revision; expiresAt: number }
   readonly #revoked: GrantedLease[] = []
   readonly #auth: readonly AuthRow[]
-  /** Compacted versions that are still on the disk. */
+  /** Versions that are compacted but not yet purged. */
   readonly #compacted: Superseded
 
   constructor(store: StoreState, expiresAt: number) {
@@ -152,12 +154,15 @@ export class Backup implements ExportHold {
     this.#store.pins.delete(this.#pin)
   }
 
-  /** The backup's reader is still there. */
+  /** Extends the backup's lifetime while its reader is active. */
   renew(expiresAt: number): void {
     this.#pin.expiresAt = expiresAt
   }
 
-  /** Throws EtcdError `compacted` where the backup expired and its history is gone: begin again. */
+  /**
+   * Returns the chunk at `from`. Throws the EtcdError `compacted` if the backup has expired and its
+   * history is gone, in which case the reader must start over.
+   */
   chunk(from: BackupPosition, sizes: boolean, rowBudget: number, byteBudget: number): BackupChunk {
     if (!this.#store.exports.has(this)) throw Errors.compacted()
     this.#store.checkReadable(this.#pin.revision)
@@ -173,7 +178,7 @@ export class Backup implements ExportHold {
     while (at !== null && chunk.rows > 0 && chunk.bytes > 0) {
       if (at.stage === Stage.Compacted) {
         at = this.#lookForCompacted(at)
-        // A piece without keys: so a piece is the same whether or not there was anything to find.
+        // Return an empty chunk, so that chunk contents do not depend on what this stage finds.
         if (at.stage === Stage.Compacted) break
       } else if (at.stage === Stage.Keys) at = this.#keys(chunk, at, sizes)
       else at = at.stage === Stage.Leases ? this.#leases(chunk, at) : this.#authRows(chunk, at)
@@ -195,7 +200,7 @@ export class Backup implements ExportHold {
   #lookForCompacted(from: BackupPosition): BackupPosition {
     const to = revision(from.main + BACKUP_SCAN_REVISIONS)
     this.#compacted.buildUpTo(to)
-    // A restore may have left a gap of a billion revisions: it is passed in one step.
+    // A restore may leave a gap of a billion revisions. Skip it in one step.
     const main = higher(to, this.#compacted.reached)
     return main < this.header.compacted ? { ...from, main } : { ...from, ...KEYS_START }
   }
@@ -203,7 +208,7 @@ export class Backup implements ExportHold {
   #keys(chunk: Chunk, from: BackupPosition, sizes: boolean): BackupPosition {
     const { sql } = this.#store
     const to = this.header.revision
-    // After a loss of memory it is made anew.
+    // The set has to be rebuilt after a restart.
     this.#compacted.buildUpTo(this.header.compacted)
     this.#store.flush()
     let at = from
@@ -215,7 +220,7 @@ export class Backup implements ExportHold {
       if (chunk.rows <= 0 || chunk.bytes <= 0) return at
       if (row.key.rev > to) break
       if (ahead.length === 0) {
-        // Large ones come one by one: no more are read than a piece has room for.
+        // Read ahead only as many rows as fit in the chunk, so large rows are read one at a time.
         const room = Math.ceil(chunk.bytes / (versions.length + 1))
         ahead = nextRows(sql, row.key, Math.min(room, BACKUP_ROWS_PER_QUERY))
       }
@@ -224,21 +229,21 @@ export class Backup implements ExportHold {
     return { ...from, stage: Stage.Leases }
   }
 
-  /** What is kept of a row, behind a position. Returns that of the last version that was taken. */
+  /** Adds the row's retained versions after `from`. Returns the position of the last one added. */
   #row(chunk: Chunk, row: Uint8Array, from: BackupPosition, sizes: boolean): BackupPosition {
     const record = new RecordReader(row)
     let { main, sub } = from
-    // Versions that follow each other leave in one stretch.
+    // Consecutive versions are sent as one run.
     let [begin, end] = [0, 0]
     const add = (): void => {
       if (!sizes && end > begin) chunk.versions.push(row.subarray(begin, end))
     }
-    // The budget is checked after a change, never before the first one: so the next piece begins
-    // further on, whatever the budget.
+    // The budget can only run out after a version is added, so every chunk makes progress.
     while (chunk.rows > 0 && chunk.bytes > 0 && record.next()) {
       const { rev } = record
       if (rev > this.header.revision) break
-      // Only what is kept counts: the next piece begins where it would without the rest.
+      // Only retained versions count, so chunk boundaries do not depend on how much has been
+      // purged.
       if (rev < main || (rev === main && record.sub <= sub) || !this.#kept(record)) continue
       main = rev
       sub = record.sub
@@ -258,7 +263,7 @@ export class Backup implements ExportHold {
     return { ...from, main, sub }
   }
 
-  /** Whether etcd would still have the version after the whole compaction (compact.ts). */
+  /** Reports whether etcd would still have the version after compaction finishes (compact.ts). */
   #kept(record: VersionRef): boolean {
     const { compacted } = this.header
     if (record.rev > compacted) return true
@@ -266,8 +271,8 @@ export class Backup implements ExportHold {
   }
 
   /**
-   * A page of leases: those granted up to the backup, even if they were revoked since. It is the
-   * same page each time.
+   * Adds a page of the leases that existed when the backup started, including any revoked since.
+   * The same position always yields the same page.
    */
   #leases(chunk: Chunk, from: BackupPosition): BackupPosition {
     const last = from.lease.length === 0 ? null : leaseIdFromBytes(from.lease)

@@ -38,30 +38,30 @@ const LEASE_PAGE = 1000
 const LEASE_BYTES = 24
 
 /**
- * One snapshot that is being sent. It lives in memory: after a restart it is gone, and the receiver
- * starts a new one.
+ * An outgoing snapshot. It exists only in memory, so after a restart the receiver has to start a
+ * new one.
  */
 export interface Export {
   readonly header: SnapshotHeader
   /**
-   * The chunk that begins at `cursor` (empty: the first). The same cursor gives the same rows
-   * again. Throws EtcdError `compacted` where the export expired or was closed, or its history is
-   * gone: begin again.
+   * Returns the chunk at `cursor`, or the first chunk if it is empty. The same cursor yields the
+   * same rows. Throws the EtcdError `compacted` if the export has expired, was closed or has lost
+   * its history, in which case the receiver must start over.
    */
   chunk(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk
-  /** The receiver still asks for it. */
+  /** Extends the export's lifetime while the receiver is still fetching chunks. */
   renew(expiresAt: number): void
-  /** Releases what it holds back. */
+  /** Releases the export's pin. */
   close(): void
 }
 
 export interface ExportedChunk {
   readonly data: Uint8Array
-  /** Cursor of the next chunk; null after the last. */
+  /** The cursor of the next chunk, or null after the last. */
   readonly next: Uint8Array | null
 }
 
-/** A chunk, and what was asked for: of which state, from where, how much. */
+/** A chunk, cached under a key made of the snapshot header, the cursor and the budgets. */
 interface Answered {
   readonly asked: string
   readonly chunk: ExportedChunk
@@ -79,11 +79,12 @@ interface Chunk {
 }
 
 /**
- * Guards the state of one snapshot while further entries are applied. A pin keeps its history.
- * What was compacted before is known from the first chunk on, and never sent, however far physical
- * compaction has come: a receiver that got a version, and not the tombstone behind it, would have
- * the key back. Leases revoked meanwhile are remembered here, and so
- * is all of auth, which is small.
+ * Keeps a snapshot consistent while more entries are applied. A pin retains its history.
+ *
+ * Versions that were already compacted are identified up front and never sent, whether or not they
+ * have been purged. Otherwise the receiver could get a version without its tombstone, which would
+ * resurrect the key. The auth data (which is small) and any leases revoked since the start are kept
+ * in memory.
  */
 export class Exporter implements Export, ExportHold {
   readonly header: SnapshotHeader
@@ -91,9 +92,9 @@ export class Exporter implements Export, ExportHold {
   readonly #pin: Pin
   readonly #revoked: GrantedLease[] = []
   readonly #authRows: readonly AuthRow[]
-  /** Compacted versions that are still on the disk. */
+  /** Versions that are compacted but not yet purged. */
   readonly #compacted: Superseded
-  /** How many keys the state has; null: not known. */
+  /** The number of keys in the snapshot, or null if unknown. */
   readonly #keys: number | null
   #last: Answered | null = null
 
@@ -128,7 +129,7 @@ export class Exporter implements Export, ExportHold {
     return this.#pin.expiresAt
   }
 
-  /** An export that expired and was released stays so. */
+  /** Has no effect on an export that has already expired and been released. */
   renew(expiresAt: number): void {
     this.#pin.expiresAt = expiresAt
   }
@@ -150,15 +151,19 @@ export class Exporter implements Export, ExportHold {
     const of = [encodeSnapshotHeader(this.header), cursor].map(hexOf)
     const asked = [...of, rowBudget, byteBudget].join()
     const chunk = this.#answered(asked) ?? this.#make(cursor, rowBudget, byteBudget)
-    // What was in memory alone is written on the way, and may have ended this.
+    // Building the chunk flushes the store, which may have closed this export.
     if (!this.#store.exports.has(this)) throw Errors.compacted()
-    // One that leads nowhere was work on what is compacted: who asks again has it go on.
+    // A chunk that does not advance the cursor only worked on the superseded set. Do not cache it,
+    // so that the next request continues that work.
     const leads = chunk.next === null || !equalBytes(chunk.next, cursor)
     this.#last = leads ? { asked, chunk } : null
     return chunk
   }
 
-  /** The members of a new cluster are behind together, and ask for the same in turns. */
+  /**
+   * Looks for the chunk in all exports. The members of a new cluster catch up at the same time and
+   * request the same chunks.
+   */
   #answered(asked: string): ExportedChunk | null {
     for (const hold of this.#store.exports)
       if (hold instanceof Exporter && hold.#last?.asked === asked) return hold.#last.chunk
@@ -204,13 +209,13 @@ export class Exporter implements Export, ExportHold {
     }
   }
 
-  /** Adds one row: of its versions and entries those that the receiver lacks. */
+  /** Adds the versions and entries of the next row that the receiver lacks. */
   #row(chunk: Chunk, position: ExportPosition): ExportPosition {
     const { index, revision } = this.header
     if (!this.#compacted.build(chunk)) return position
     const row = nextRow(this.#store.sql, position.row)
     const all = row === null || row.versions === null ? [] : recordsOf(blob(row.versions))
-    // A row may have come to hold what was written after the snapshot began, too.
+    // After a merge, a row may also contain changes made after the snapshot started.
     if (row === null || (all[0]?.rev ?? row.key.rev) > revision)
       return { ...position, stage: this.header.withKeys ? ExportStage.Keys : ExportStage.Leases }
     const records = all.filter(
@@ -249,23 +254,25 @@ export class Exporter implements Export, ExportHold {
     }
   }
 
-  /** Whether the version is there after the whole compaction (compact.ts). */
+  /** Reports whether the version survives compaction (compact.ts). */
   #kept(record: StoredVersion): boolean {
     const { compactRevision } = this.header
     if (record.rev > compactRevision) return true
     return !this.#compacted.has(record) && (!record.deleted || record.rev === compactRevision)
   }
 
-  /** A page of keys, as they were at the snapshot's revision. */
+  /** Adds a page of keys as of the snapshot's revision. */
   #page(chunk: Chunk, position: ExportPosition): ExportPosition {
     const { keys, last } = keysBehind(this.#store, this.header, position.key, chunk)
     chunk.message.keys = keys
-    // One page a chunk.
+    // A chunk holds at most one page of keys.
     chunk.bytes = 0
     return last === null ? { ...position, stage: ExportStage.Leases } : { ...position, key: last }
   }
 
-  /** A page of leases: those granted up to the snapshot, even if they were revoked since. */
+  /**
+   * Adds a page of the leases that existed when the snapshot started, including any revoked since.
+   */
   #leases(chunk: Chunk, position: ExportPosition): ExportPosition {
     const last = position.lease.length === 0 ? null : leaseIdFromBytes(position.lease)
     const page = listLeases(this.#store.sql, last, LEASE_PAGE)

@@ -1,7 +1,6 @@
 /**
- * Writes what a full snapshot brings into tables that were empty. Most of its keys come once, and
- * nobody has to look for an older version of those; the sender's rows of history are taken as they
- * are.
+ * Loads a full snapshot into initially empty tables. Most keys occur only once and need no lookup
+ * of an older version. The sender's history rows are stored unchanged.
  */
 
 import { compareBytes } from '../../base/bytes.ts'
@@ -15,7 +14,7 @@ import type { RowContent } from '../tables/history-table.ts'
 import { type Newest, readKeys, writeNewest } from '../tables/key-table.ts'
 import { RecordWriter, recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
 
-/** A row of the sender's history. Who sends no keys does not say its `sub`. */
+/** A row of the sender's history. `sub` is set only if the snapshot includes keys. */
 export interface SentRow extends RowContent {
   readonly rev: Revision
   readonly entries: Uint8Array | null
@@ -24,7 +23,7 @@ export interface SentRow extends RowContent {
 function hashOf(key: Uint8Array): number {
   let hash = 0x811c9dc5
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ (key[i] as number), 0x01000193)
-  // Else the last bytes of a key would hardly move the upper bits.
+  // Without this mixing step, a key's last bytes would barely affect the high bits.
   hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)
   return hash ^ (hash >>> 13)
 }
@@ -35,10 +34,10 @@ interface Sent {
   readonly hash: number
 }
 
-/** `came`: the keys of the rows before; null: any key may have come. */
+/** `seenKeys` holds the keys of earlier rows. If it is null, any key may have occurred. */
 export function fill(store: StoreState, rows: readonly SentRow[], came: KeyFilter | null): void {
   const { sql } = store
-  /** Hashes of keys that may have come before, in these rows or in others. */
+  /** Hashes of keys that may occur more than once, in these rows or earlier ones. */
   const again = new Set<number>()
   const sent = rows.map(({ versions }) =>
     recordsOf(versions ?? new Uint8Array(0)).map((record): Sent => {
@@ -61,7 +60,7 @@ export function fill(store: StoreState, rows: readonly SentRow[], came: KeyFilte
       const name = byteString(newest.key)
       const before = others.get(name) ?? null
       const next = before === null ? newest : { ...newest, older: olderOf(store, before) }
-      // A restored file knows nothing of links.
+      // Versions restored from an etcd file have no links.
       unlinked ||= before !== null && record.prev === null
       others.set(name, next)
       hold(store, newest, before)
@@ -70,7 +69,7 @@ export function fill(store: StoreState, rows: readonly SentRow[], came: KeyFilte
     const last = here.at(-1)
     if (last === undefined && row.entries === null) continue
     store.history.add(row.rev, {
-      // The number of a version of another revision would say that the row has some of this one.
+      // A sub revision from another revision would imply that the row has versions of this one.
       sub: last?.rev === row.rev ? last.sub : 0,
       idx: row.idx,
       entries: row.entries,
@@ -83,7 +82,7 @@ export function fill(store: StoreState, rows: readonly SentRow[], came: KeyFilte
   )
 }
 
-/** What the tables say of keys that may have come before. */
+/** Reads the current rows of the keys that may have occurred before. */
 function lookUp(
   { sql }: StoreState,
   sent: readonly Sent[],
@@ -99,7 +98,7 @@ function olderOf({ floor }: StoreState, { rev, sub, version, older }: Newest): N
   return pushVersion({ rev, sub, deleted: version === 0 }, older, floor)
 }
 
-/** Changes which lease holds the key. */
+/** Moves the key from its previous lease to its new one. */
 function hold({ sql }: StoreState, { key, lease }: Newest, before: Newest | null): void {
   const held = before?.lease ?? NO_LEASE
   if (held === lease) return
@@ -107,7 +106,7 @@ function hold({ sql }: StoreState, { key, lease }: Newest, before: Newest | null
   if (lease !== NO_LEASE) attach(sql, lease, key)
 }
 
-/** The row anew, with the way to older versions. */
+/** Re-encodes a row with links to the older versions. */
 function linked(versions: readonly Newest[]): Uint8Array {
   const writer = new RecordWriter()
   for (const version of versions) writer.add(version, linksOf(version.older))

@@ -1,4 +1,4 @@
-/** What the sender and the receiver of a snapshot share. */
+/** The snapshot format, shared by the sender and the receiver. */
 import { Code, EtcdError } from '../../errors.ts'
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -9,19 +9,22 @@ import type { SnapshotHeaderState } from '../tables/meta.ts'
 
 const wire = quorate.storage
 
-/** The format of headers and chunks that this code sends and takes. */
+/** The format of the headers and chunks that this version sends and accepts. */
 export const SNAPSHOT_FORMAT = 2
 
-/** The state that a snapshot holds, and the state from which it starts (0 and 0: from nothing). */
+/**
+ * Describes a snapshot's state and the state that it builds on. `fromRevision` and `fromIndex` are
+ * 0 for a full snapshot.
+ */
 export interface SnapshotHeader {
   readonly index: LogIndex
   readonly revision: Revision
   readonly compactRevision: Revision
   readonly fromRevision: Revision
   readonly fromIndex: LogIndex
-  /** The snapshot may still have versions that were compacted. */
+  /** Whether the snapshot may still contain compacted versions. */
   readonly unpurged: boolean
-  /** The keys come behind the history: the receiver need not make them of it. */
+  /** Whether the keys follow the history, so that the receiver need not derive them from it. */
   readonly withKeys: boolean
 }
 
@@ -53,19 +56,19 @@ export function encodeSnapshotHeader(h: SnapshotHeader): Uint8Array {
   return wire.SnapshotHeader.encode({ format: SNAPSHOT_FORMAT, ...headerState(h) }).finish()
 }
 
-/** While a deployment goes round: the sender's code writes snapshots in another format. */
+/** Thrown during a rolling deployment if the sender uses a different snapshot format. */
 export class SnapshotFormatError extends EtcdError {
   constructor() {
     super(
       Code.Unavailable,
-      'quorate: the snapshot is of another version: it can be taken after the deployment',
+      'quorate: the snapshot is from a different version; retry after the deployment finishes',
     )
     this.name = 'SnapshotFormatError'
   }
 }
 
 /**
- * A header or a chunk.
+ * Decodes a snapshot header or chunk.
  * @throws SnapshotFormatError
  */
 export function decodeSent<T extends { readonly format: number }>(
@@ -91,20 +94,22 @@ export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotHeader {
   }
 }
 
-/** Where the next chunk begins. */
+/** The position at which the next chunk starts. */
 export interface ExportPosition {
   readonly stage: ExportStage
-  /** The last row of history that was looked at. Rows behind it may come to hold what it held. */
+  /**
+   * The last history row visited. Compaction may since have merged its contents into later rows.
+   */
   readonly row: RowKey
-  /** The last version that was looked at, and the last log entry. */
+  /** The last version visited. `index` is the last log entry visited. */
   readonly rev: Revision
   readonly sub: number
   readonly index: LogIndex
-  /** The last key that was looked at. */
+  /** The last key visited. */
   readonly key: Uint8Array
-  /** The last lease that was sent. */
+  /** The last lease sent. */
   readonly lease: Uint8Array
-  /** How many rows of auth were sent. */
+  /** The number of auth rows sent. */
   readonly auth: number
 }
 

@@ -1,6 +1,6 @@
 /**
- * Receives a snapshot. First the rows in its way are removed, then chunks come in, invisible until
- * the last one.
+ * Imports a snapshot. Conflicting rows are removed first. Chunks are then written, and stay
+ * invisible until the last one arrives.
  */
 import { commitStagedAuth, dropStagedAuth, stageAuth } from '../../auth/index.ts'
 import { equalBytes } from '../../base/bytes.ts'
@@ -38,16 +38,16 @@ import { takeKeys } from './sent-keys.ts'
 const wire = quorate.storage
 const NOTHING = new Uint8Array(0)
 
-/** A snapshot that is being received; it survives a restart. */
+/** The state of an incoming snapshot. It survives a restart. */
 export interface ImportState {
   readonly header: SnapshotHeader
-  /** The caller's name for the snapshot and its sender, given to beginImport. */
+  /** The caller's ID for the snapshot and its sender, as passed to `beginImport`. */
   readonly id: Uint8Array
-  /** Old rows are being removed: call importSlice until it answers true, then ask for chunks. */
+  /** Old rows are being removed. Call `importSlice` until it returns true, then request chunks. */
   readonly clearing: boolean
-  /** The import is being given up: call abortImport until it answers true. */
+  /** The import is being aborted. Call `abortImport` until it returns true. */
   readonly aborting: boolean
-  /** The chunk to ask for. */
+  /** The cursor of the next chunk to request. */
   readonly cursor: Uint8Array
 }
 
@@ -61,7 +61,7 @@ export function importState(store: StoreState): ImportState | null {
 export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotHeader): void {
   const full = header.fromRevision === 0
   if (!full && store.restoring)
-    throw new Error('only a full snapshot can follow a full one that was not finished')
+    throw new Error('an unfinished full snapshot can only be followed by another full snapshot')
   if (
     !full &&
     (header.fromRevision !== store.revision || header.fromIndex !== store.appliedIndex)
@@ -72,7 +72,7 @@ export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotH
     )
   }
   store.flush()
-  // All that readers hold here goes.
+  // A full import removes all the data that open exports depend on.
   if (full) for (const hold of store.exports) hold.close()
   store.importing = {
     id,
@@ -80,7 +80,7 @@ export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotH
     clearing: true,
     cursor: NOTHING,
     aborting: false,
-    ...(full && !header.withKeys ? { came: new KeyFilter() } : {}),
+    ...(full && !header.withKeys ? { seenKeys: new KeyFilter() } : {}),
   }
   store.job = null
   removeJob(store.sql)
@@ -88,10 +88,10 @@ export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotH
   store.reload()
 }
 
-/** Does one slice of clearing. True: ready for chunks. */
+/** Runs one slice of clearing. Returns true when the store is ready for chunks. */
 export function importSlice(store: StoreState, rowBudget: number): boolean {
   const state = current(store)
-  if (state.aborting) throw new Error('the import is being given up')
+  if (state.aborting) throw new Error('the import is being aborted')
   if (!state.clearing) return true
   if (!clear(store, state, rowBudget)) return false
   state.clearing = false
@@ -100,8 +100,8 @@ export function importSlice(store: StoreState, rowBudget: number): boolean {
 }
 
 /**
- * Gives up an import. True: the store is as it was; after a full import, which removed all that was
- * there, it is empty.
+ * Runs one slice of aborting an import. Returns true when the store is back in its previous state,
+ * or is empty if a full import had already cleared it.
  */
 export function abortImport(store: StoreState, rowBudget: number): boolean {
   const state = current(store)
@@ -121,22 +121,22 @@ function current(store: StoreState): ImportRow {
   return store.importing
 }
 
-/** The chunk's cursor and the next chunk's, in hex. */
+/** Returns the cursors of a chunk and of its successor, in hex. */
 export function chunkCursors(data: Uint8Array): { readonly cursor: string; readonly next: string } {
   const { cursor, next } = wire.SnapshotChunk.decode(data)
   return { cursor: hexOf(cursor), next: hexOf(next) }
 }
 
-/** Takes the next chunk. True: it was the last, and the state shows. */
+/** Imports the next chunk. Returns true if it was the last one and the new state is visible. */
 export function importChunk(store: StoreState, data: Uint8Array): boolean {
   const state = current(store)
   const chunk = decodeSent(wire.SnapshotChunk, data)
   if (state.clearing || state.aborting) throw new Error('the store is not ready for chunks')
   if (!equalBytes(chunk.cursor, state.cursor))
-    throw new Error('this is not the chunk that was asked for')
+    throw new Error('the chunk does not match the requested cursor')
   const rows = chunk.rows.map(sentRow)
   if (state.header.withKeys) for (const row of rows) store.history.add(row.rev, row)
-  else if (state.header.fromRevision === 0) fill(store, rows, state.came ?? null)
+  else if (state.header.fromRevision === 0) fill(store, rows, state.seenKeys ?? null)
   else follow(store, rows)
   if (chunk.keys) takeKeys(store.sql, chunk.keys)
   for (const lease of chunk.leases) {
@@ -166,7 +166,7 @@ function sentRow(row: quorate.storage.SnapshotRow.$Properties): SentRow {
   }
 }
 
-/** Takes rows of the sender's history whose versions follow those that are here. */
+/** Appends the history rows of an incremental snapshot. */
 function follow({ versions, writer }: StoreState, rows: readonly SentRow[]): void {
   const sent = rows.map((row) =>
     recordsOf(row.versions ?? NOTHING).map((record) => versionOfRecord(record)),
@@ -174,16 +174,16 @@ function follow({ versions, writer }: StoreState, rows: readonly SentRow[]): voi
   versions.learn(sent.flat().map(({ key }) => key))
   for (const [i, { rev, idx, entries }] of rows.entries()) {
     for (const version of sent[i] ?? []) writer.write(version, versions.newest(version.key))
-    // Its revision stays, though its last versions may have been compacted: rows stay in order.
+    // Keep the row's revision even if its last versions were compacted, so that rows stay in order.
     versions.flushHistory(rev, idx, entries, rev)
   }
   versions.flushKeys()
 }
 
-/** The last rows are in: they become visible, in the same transaction. */
+/** Makes the imported state visible, in the same transaction as the last chunk. */
 function finish(store: StoreState, state: ImportRow): void {
   const { sql, compact, exports } = store
-  // The entries that revoked them come with the snapshot, and are never applied here.
+  // The entries that revoked these leases are covered by the snapshot and are never applied here.
   if (exports.size > 0)
     for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
   installStagedLeases(sql)
@@ -194,13 +194,13 @@ function finish(store: StoreState, state: ImportRow): void {
       compacted,
       purged: unpurged ? revision(0) : higher(revision(0), compacted),
       target: revision(0),
-      // Nobody has read this state before, so what it has left to remove need not wait.
+      // This state has never been read, so compaction needs no grace period.
       waiting: higher(revision(0), compacted),
       waitingUntil: 0,
     }
   } else compact.compacted = higher(compact.compacted, compacted)
   writeCompact(sql, store.compact)
-  // The newest row says where the state stands.
+  // The newest row must record the revision and the applied index.
   const newest = newestRow(sql, current)
   if (newest === null || newest.key.rev < current || newest.idx < index)
     store.history.add(current, { sub: 0, idx: index, entries: null, versions: null })
@@ -209,7 +209,7 @@ function finish(store: StoreState, state: ImportRow): void {
   store.reload()
 }
 
-/** Removes the rows in the way of the chunks. True: nothing is left. */
+/** Removes rows that would conflict with the snapshot. Returns true when none remain. */
 function clear(store: StoreState, state: ImportRow, rowBudget: number): boolean {
   const done =
     state.header.fromRevision === 0 ? wipe(store, rowBudget) : undo(store, state, rowBudget)
@@ -221,8 +221,8 @@ function clear(store: StoreState, state: ImportRow, rowBudget: number): boolean 
 }
 
 /**
- * Takes back the rows of an import, or of an unfinished entry, that are newer than the state from
- * which the import starts: the newest first.
+ * Rolls back the rows that an import or an unfinished entry wrote after the import's base state,
+ * newest first.
  */
 function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
   const { sql } = store
@@ -241,7 +241,7 @@ function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
   return false
 }
 
-/** Makes the version before it the newest of its key again. */
+/** Rolls back a version, so that its predecessor is the key's newest version again. */
 function undoVersion(store: StoreState, record: StoredVersion): void {
   const { sql, versions } = store
   const { key, lease } = versionOfRecord(record)
@@ -250,7 +250,7 @@ function undoVersion(store: StoreState, record: StoredVersion): void {
   if (before === null) removeKey(sql, key, record.rev, record.sub)
   else {
     const version = versionOfRecord(before)
-    // The roots that lead further back in few steps are gone; the history's own links are left.
+    // The skew-list roots are lost, so lookups have to follow the links in the history.
     const older = before.prev === null ? NO_OLDER : [{ ...before.prev, weight: 1 }]
     writeNewest(sql, [{ ...version, size: version.value.length, older }])
     if (version.lease !== NO_LEASE) attach(sql, version.lease, key)
@@ -260,9 +260,9 @@ function undoVersion(store: StoreState, record: StoredVersion): void {
 }
 
 interface Wipe {
-  /** Finds the row that is so many rows further on. */
+  /** Finds the row at a given offset. */
   readonly find: string
-  /** Deletes the rows before that row. */
+  /** Deletes the rows up to and including that row. */
   readonly before: string
   readonly bind: (row: SqlValue[]) => SqlValue[]
   readonly all: string
@@ -289,7 +289,7 @@ const WIPES: readonly Wipe[] = [
   },
 ]
 
-/** Removes everything, one table after the other. */
+/** Deletes all data, one table at a time. */
 function wipe(store: StoreState, rowBudget: number): boolean {
   const { sql } = store
   if (!removeRows(sql, Math.max(1, rowBudget))) return false

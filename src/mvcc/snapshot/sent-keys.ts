@@ -1,6 +1,6 @@
 /**
- * The keys of a full snapshot. They come in their order, so that the receiver writes its table from
- * one end to the other: in the order of the history each would touch a page of its own.
+ * The keys of a full snapshot. They are sent in key order so that the receiver writes its table
+ * sequentially. In history order, each key would touch a different page.
  */
 import { attach } from '../../lease/index.ts'
 import { blob, readKeyRows, rowsBehind, SHORT_KEY, type Sql } from '../../ports.ts'
@@ -21,17 +21,17 @@ type SentKeys = quorate.storage.SnapshotKeys.$Properties
 const NOTHING = new Uint8Array(0)
 const BEHIND = `SELECT ${SHORT_KEY}, rev, sub, create_rev, version, lease, size, value, older FROM key
   WHERE key > +? ORDER BY key LIMIT +?`
-/** So many keys cost as much as a row of history. */
+/** This many keys cost as much as one history row. */
 const KEYS_PER_ROW = 4
 
 export interface KeysPage {
   readonly keys: SentKeys
   readonly bytes: number
-  /** The last key that was looked at; null: there are no more. */
+  /** The last key visited, or null at the end. */
   readonly last: Uint8Array | null
 }
 
-/** The keys behind `from`, as the snapshot has them: as many as there is budget for. */
+/** Reads the keys after `from` as of the snapshot, as far as the budget allows. */
 export function keysBehind(
   store: StoreState,
   { revision, compactRevision }: SnapshotHeader,
@@ -51,7 +51,7 @@ export function keysBehind(
     looked++
     const newest = then(there)
     read += there.key.length + (newest?.value.length ?? 0)
-    // Compaction removes a tombstone, and the key with it, but for those of its own revision.
+    // Compaction removes tombstones and their keys, except at the compaction revision itself.
     const isGone = newest?.version === 0 && newest.rev < compactRevision
     if (newest === null || isGone) continue
     writer.add(isInline(newest) ? newest : { ...newest, value: NOTHING }, NO_LINKS)
@@ -79,8 +79,8 @@ function readKeysBehind(
 }
 
 /**
- * What the state had of these keys, to be asked one by one, since a value that is gone may be
- * large; null: nothing.
+ * Returns a function that maps each key to its version at `at`, or to null if it had none. Versions
+ * are loaded one at a time, because an overwritten value may be large.
  */
 function asOf(
   store: StoreState,
@@ -97,13 +97,13 @@ function asOf(
     const record = place === null ? null : storedVersion(store.sql, place.rev, place.sub)
     if (record === null) return null
     const version = versionOfRecord(record)
-    // From the one before, the history's own links lead on.
+    // Earlier versions are reachable through the links in the history.
     const older = record.prev === null ? NO_OLDER : [{ ...record.prev, weight: 1 }]
     return { ...version, size: version.value.length, older }
   }
 }
 
-/** Writes the rows of keys that came in their order. */
+/** Writes a page of received keys, which are in key order. */
 export function takeKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
   const keys = recordsOf(versions ?? NOTHING).map((record, i): Newest => {
     const places = older?.[i]?.positions ?? []

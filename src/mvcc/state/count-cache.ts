@@ -6,26 +6,26 @@ import { COUNTS_LIVE, COUNTS_PINNED } from '../model/limits.ts'
 interface LiveCount {
   readonly span: Span
   /**
-   * Null while the count is still being made, at the revision at which it began; `delta` is the
-   * change since.
+   * Null while the count is in progress. It is as of the revision at which counting started, and
+   * `delta` is the change since then.
    */
   count: number | null
   delta: number
 }
 
-/** A count that is being made, at the revision that was current when it began. */
+/** A count in progress, as of the revision that was current when it started. */
 export type CountInProgress = LiveCount
 
 /**
- * Guards the counts of intervals that were counted once, so that paging through a large range
- * counts it once. Counts of the current revision are kept up to date by every created and deleted
- * key; there are counts of past revisions, too. It is a cache: bounded, and lost with the memory.
+ * Caches the key counts of ranges, so that paginating a large range counts it only once. Counts for
+ * the current revision are updated whenever a key is created or deleted. Counts for past revisions
+ * are cached too. The cache is bounded and is lost on restart.
  */
 export class Counts {
-  #live: LiveCount[] = [] // the last used at the end
+  #live: LiveCount[] = [] // most recently used last
   readonly #pinned = new Map<string, number>()
 
-  /** The count of a span at the current revision; null: not known. */
+  /** Returns the cached count of a span at the current revision, or null. */
   current(span: Span): number | null {
     const i = this.#live.findIndex((c) => c.count !== null && sameSpan(c.span, span))
     if (i < 0) return null
@@ -58,16 +58,14 @@ export class Counts {
     }
   }
 
-  /**
-   * Begins a count at the current revision. Changes from now on are counted apart until it ends.
-   */
+  /** Starts a count at the current revision. Later changes are tracked separately in `delta`. */
   begin(span: Span): CountInProgress {
     const counting: LiveCount = { span: copyOf(span), count: null, delta: 0 }
     this.#pushLive(counting)
     return counting
   }
 
-  /** Ends a count: it was `count`, at the revision at which it began. */
+  /** Finishes a count. `count` is as of the revision at which it started. */
   end(counting: CountInProgress, count: number): void {
     counting.count = count
     this.#live = this.#live.filter(
@@ -75,12 +73,12 @@ export class Counts {
     )
   }
 
-  /** A key appeared (+1) or went (−1) at the current revision. */
+  /** Records that a key was created (+1) or deleted (−1) at the current revision. */
   adjust(key: Uint8Array, by: 1 | -1): void {
     for (const c of this.#live) if (inSpan(key, c.span)) c.delta += by
   }
 
-  /** Forgets the counts of the current revision, because too much changed at once. */
+  /** Drops the counts for the current revision, after a change that was too large to track. */
   clearCurrent(): void {
     this.#live = []
   }
@@ -96,7 +94,7 @@ export class Counts {
   }
 }
 
-/** What a caller gave is a part of all that came with it, which may be large. */
+/** Copies a span, because its keys are views that would keep a large request buffer alive. */
 function copyOf({ start, end, single }: Span): Span {
   return { start: start.slice(), end: end?.slice() ?? null, single }
 }
@@ -107,7 +105,7 @@ function sameSpan(a: Span, b: Span): boolean {
   return equalBytes(a.end, b.end)
 }
 
-/** Names the count of a span at a revision. */
+/** Returns the cache key for the count of a span at a revision. */
 export function countName(span: Span, revision: Revision): string {
   const end = span.end === null ? '' : `e${byteString(span.end)}`
   return `${revision}:${span.start.length}:${byteString(span.start)}${end}`

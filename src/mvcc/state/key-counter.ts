@@ -9,19 +9,19 @@ const PAGE = `SELECT count(*), total(seen AND version > 0), total(NOT seen), max
 const COUNT_BOUNDED = `${PAGE} AND key < +? ORDER BY key LIMIT +?)`
 const COUNT_UNBOUNDED = `${PAGE} ORDER BY key LIMIT +?)`
 
-/** A row that SQLite counts by itself costs about a quarter of a row that it hands out. */
+/** Counting a row inside SQLite costs about a quarter as much as returning it. */
 const ROWS_PER_ROW = 4
 const FEWEST_ROWS = 512
 const MOST_ROWS = 16_384
 
 /**
- * Guards one count of the live keys of a span in one state. SQLite counts the keys that have not
- * changed since; where some have, those around them are looked at one by one.
+ * Counts the live keys of a span at a read point. SQLite counts a page of keys directly if none of
+ * them has changed since. Otherwise the page's keys are resolved individually.
  */
 export class Counter {
   total = 0
   #from: Uint8Array | null
-  /** What is left of a page in which keys have changed. */
+  /** The remainder of a page that contains changed keys. */
   #changed: NewestScan | null = null
   #pageRows = FEWEST_ROWS
   readonly #store: Scanned
@@ -35,7 +35,7 @@ export class Counter {
     this.#from = span.start
   }
 
-  /** True: `total` is the count. */
+  /** Runs one slice. Returns true when `total` is final. */
   run(budget: Budget): boolean {
     while ((this.#from !== null || this.#changed !== null) && budget.rows > 0) {
       if (this.#changed !== null) this.#runChanged(this.#changed, budget)
@@ -74,7 +74,7 @@ export class Counter {
     this.#pageRows = FEWEST_ROWS
   }
 
-  /** Where a key's version is says whether it is a tombstone: the version itself is not read. */
+  /** A version reference includes the tombstone flag, so the version itself need not be read. */
   #runChanged(scan: NewestScan, budget: Budget): void {
     const keys = scan.next(Math.min(FEWEST_ROWS, budget.rows))
     for (const { key } of keys) budget.rows -= rowsOf(key)

@@ -6,9 +6,9 @@ import type { HistoryEnd } from '../tables/history-end.ts'
 import { takeEntryRows } from '../tables/history-table.ts'
 
 /**
- * Writes the entries behind the newest versions into few rows again. Where much is logged and no
- * key is written (logins, leases, transactions whose compares fail), that revision would else run
- * out of room for rows. Entries up to index `expired` are dropped.
+ * Repacks the entry-only rows after the newest versions into fewer rows. Without this, a long run
+ * of entries that change no keys (logins, leases, failed compares) would use up the revision's row
+ * IDs. Entries up to index `expired` are dropped.
  */
 export function packEntries(
   sql: Sql,

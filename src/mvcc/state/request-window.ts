@@ -6,21 +6,20 @@ import type { RecentEntry } from '../model/types.ts'
 import { decodeEntries, type EntryRecord } from '../tables/entries.ts'
 
 /**
- * Guards what second tries need of the last entries: those with an index above applied − `size`,
- * whichever batches they were in. The rows of `history` are the truth; they are read when the first
- * request asks.
+ * The deduplication window: the results of entries with an index above applied − `size`, regardless
+ * of batch boundaries. The `history` table is the source of truth, and is read on the first lookup.
  */
 export class RequestWindow {
   readonly size: number
   readonly #sql: Sql
   /**
-   * Two generations: the younger fills until it holds the whole window, then it becomes the older.
-   * No item is ever removed singly: a Map whose first entries are removed one by one is slow to
-   * find the next.
+   * The cache has two generations. When the current one holds a full window, it becomes the older
+   * one. Items are never deleted individually, because a Map becomes slow at finding its first
+   * entry after many deletions from the front.
    */
   #known: Map<RequestId, RecentEntry> | null = null
   #older = new Map<RequestId, RecentEntry>()
-  /** Entries of the open batch, not in rows yet. Used only until `#known` is there. */
+  /** Entries that have not been flushed yet. Used only until `#current` is loaded. */
   #open: [RequestId, RecentEntry][] = []
 
   constructor(sql: Sql, size: number) {
@@ -28,12 +27,12 @@ export class RequestWindow {
     this.size = size
   }
 
-  /** The approximate memory of the remembered entries. */
+  /** The approximate memory use of the cached entries. */
   get bytes(): number {
     return ((this.#known?.size ?? 0) + this.#older.size) * REQUEST_ENTRY_BYTES
   }
 
-  /** `applied`: the index of the last entry applied. */
+  /** Looks up a request ID. `applied` is the index of the last applied entry. */
   find(id: RequestId, applied: LogIndex): RecentEntry | null {
     this.#known ??= this.#load(applied)
     const entry = this.#known.get(id) ?? this.#older.get(id)
@@ -52,12 +51,12 @@ export class RequestWindow {
     this.#known = new Map()
   }
 
-  /** The open batch is now in rows. */
+  /** Called after the pending entries have been written to the table. */
   written(): void {
     this.#open = []
   }
 
-  /** The rows have changed without this object. */
+  /** Drops the cache after other code has changed the rows. */
   forget(): void {
     this.#known = null
     this.#older = new Map()

@@ -52,7 +52,7 @@ export interface ImportRow {
   cursor: Uint8Array
   aborting: boolean
   /** In memory alone: the keys that have come, where this life has seen all of them. */
-  readonly came?: KeyFilter
+  readonly seenKeys?: KeyFilter
 }
 
 function read(sql: Sql, name: string): Uint8Array | null {
