@@ -9,7 +9,7 @@ export { rangeRequest } from './model/range-defaults.ts'
 export { Result, resultToError } from './model/results.ts'
 export * from './model/types.ts'
 export { bounds, isReadOnly } from './model/validate.ts'
-export { hasPages } from './read/range.ts'
+export { isPageable } from './read/range.ts'
 export {
   BACKUP_FORMAT,
   BACKUP_START,

@@ -5,7 +5,7 @@ import { MIN_REVISION_WAIT_MS, PAGE_BYTES, SHORT_PAGE_BYTES } from '../../limits
 import {
   decodeCursor,
   encodeCursor,
-  hasPages,
+  isPageable,
   type RangeCursor,
   type RangePage,
   type RangeRequest,
@@ -123,7 +123,7 @@ export class ReadCalls {
       working: reply.working,
       queued: reply.queued,
       user: access.principalOf(call),
-      long: request.rangeEnd.length > 0 && !request.countOnly && !hasPages(request),
+      long: request.rangeEnd.length > 0 && !request.countOnly && !isPageable(request),
     })
   }
 

@@ -21,7 +21,7 @@ import type { Gathered, Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import type { At } from '../tables/versions.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The memory overhead of one key-value pair. */
 const PAIR_BYTES = 200
 
@@ -45,7 +45,7 @@ function hasFilters(r: RangeRequest): boolean {
   )
 }
 
-function passes(r: RangeRequest, kv: KeyValue): boolean {
+function matchesFilters(r: RangeRequest, kv: KeyValue): boolean {
   if (r.maxModRevision !== 0 && kv.modRevision > r.maxModRevision) return false
   if (r.minModRevision !== 0 && kv.modRevision < r.minModRevision) return false
   if (r.maxCreateRevision !== 0 && kv.createRevision > r.maxCreateRevision) return false
@@ -95,34 +95,34 @@ function compareBy(target: SortTarget): (a: KeyValue, b: KeyValue) => number {
 /**
  * Charges a pair to the response size and the budget. The job's runner enforces the total limit.
  */
-export function gather(gathered: Gathered, budget: Budget, kv: KeyValue): number {
+export function chargeKeyValue(collectedSize: Gathered, budget: Budget, kv: KeyValue): number {
   const bytes = kv.key.length + kv.value.length + PAIR_BYTES
-  gathered.bytes += bytes
+  collectedSize.bytes += bytes
   budget.bytes -= bytes
   return bytes
 }
 
 /** Executes a range without pagination. */
-export function* rangeWhole(
+export function* readWholeRange(
   store: StoreState,
   r: RangeRequest,
   at: At,
   budget: Budget,
-  gathered: Gathered,
+  collectedSize: Gathered,
 ): Work<RangeResponse> {
   const span = spanOf(r.key, r.rangeEnd)
   if (r.countOnly) {
     return { kind: 'range', kvs: [], more: false, count: yield* store.count(span, at, budget) }
   }
   if (inKeyOrder(r) && !hasFilters(r))
-    return yield* rangeInOrder(store, r, span, at, budget, gathered)
-  const fromTheEnd =
+    return yield* rangeInOrder(store, r, span, at, budget, collectedSize)
+  const isDescending =
     r.sortTarget === SortTarget.Key &&
     r.sortOrder === SortOrder.Descend &&
     r.limit > 0 &&
     !hasFilters(r)
-  if (fromTheEnd) return yield* rangeFromTheEnd(store, r, span, at, budget, gathered)
-  return yield* rangeOfAll(store, r, span, at, budget, gathered)
+  if (isDescending) return yield* rangeDescending(store, r, span, at, budget, collectedSize)
+  return yield* rangeFullScan(store, r, span, at, budget, collectedSize)
 }
 
 /** Reads in key order up to the limit, and only counts the remaining keys. */
@@ -132,15 +132,23 @@ function* rangeInOrder(
   span: Span,
   at: At,
   budget: Budget,
-  gathered: Gathered,
+  collectedSize: Gathered,
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
   // etcd truncates to limit + 1 before sorting, so these may not be the smallest overall.
-  const wanted = sort === null ? limit : limit + 1
+  const maxPairs = sort === null ? limit : limit + 1
   const kvs: KeyValue[] = []
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value')
-  const rest = yield* collect(store, scan, wanted, Number.MAX_SAFE_INTEGER, budget, gathered, kvs)
+  const rest = yield* collect(
+    store,
+    scan,
+    maxPairs,
+    Number.MAX_SAFE_INTEGER,
+    budget,
+    collectedSize,
+    kvs,
+  )
   const count = yield* countRest(store, span, at, kvs.length, rest, budget)
   const more = count > limit
   if (sort !== null) kvs.sort(sort)
@@ -148,13 +156,13 @@ function* rangeInOrder(
 }
 
 /** Reads in descending key order, up to the limit. */
-function* rangeFromTheEnd(
+function* rangeDescending(
   store: StoreState,
   r: RangeRequest,
   span: Span,
   at: At,
   budget: Budget,
-  gathered: Gathered,
+  collectedSize: Gathered,
 ): Work<RangeResponse> {
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', {
     backward: true,
@@ -163,7 +171,7 @@ function* rangeFromTheEnd(
   for (;;) {
     const ended = scan.run(budget, r.limit - kvs.length, (version) => {
       const kv = keyValueOf(version)
-      gather(gathered, budget, kv)
+      chargeKeyValue(collectedSize, budget, kv)
       kvs.push(kv)
       return budget.bytes > 0 && kvs.length < r.limit
     })
@@ -175,73 +183,74 @@ function* rangeFromTheEnd(
 }
 
 /** Executes a sorted or filtered range. It visits every key, but keeps only up to the limit. */
-function* rangeOfAll(
+function* rangeFullScan(
   store: StoreState,
   r: RangeRequest,
   span: Span,
   at: At,
   budget: Budget,
-  gathered: Gathered,
+  collectedSize: Gathered,
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
   // Load values only for the pairs that are kept, unless the sort depends on the values.
-  const late = sort !== null && r.limit > 0 && r.sortTarget !== SortTarget.Value && !r.keysOnly
-  const scan = new Scan(store, span, at, fromIndex(r) || late ? 'meta' : 'value')
-  let kept: Kept[] = []
+  const deferValues =
+    sort !== null && r.limit > 0 && r.sortTarget !== SortTarget.Value && !r.keysOnly
+  const scan = new Scan(store, span, at, fromIndex(r) || deferValues ? 'meta' : 'value')
+  let kept: Candidate[] = []
   let matches = 0
   let seen = 0
   // In key order, a cached count lets the scan stop at the limit.
-  const known = sort === null ? store.knownCount(span, at) : null
+  const cached = sort === null ? store.knownCount(span, at) : null
   for (;;) {
     const ended = scan.run(budget, Number.MAX_SAFE_INTEGER, (version) => {
       seen++
       const kv = { ...keyValueOf(version), sub: version.sub }
       budget.bytes -= kv.value.length
-      if (passes(r, kv)) {
+      if (matchesFilters(r, kv)) {
         matches++
         if (sort !== null || kept.length < limit) {
-          gather(gathered, budget, kv)
+          chargeKeyValue(collectedSize, budget, kv)
           kept.push(kv)
         }
       }
-      return budget.bytes > 0 && !(known !== null && matches > limit)
+      return budget.bytes > 0 && !(cached !== null && matches > limit)
     })
     if (sort !== null && kept.length > 2 * limit) {
       for (const kv of kept.sort(sort).splice(limit))
-        gathered.bytes -= kv.key.length + kv.value.length + PAIR_BYTES
+        collectedSize.bytes -= kv.key.length + kv.value.length + PAIR_BYTES
     }
-    if (ended || (known !== null && matches > limit)) break
+    if (ended || (cached !== null && matches > limit)) break
     yield* store.pause(budget)
   }
-  if (known === null) store.keepCount(span, at, seen)
+  if (cached === null) store.keepCount(span, at, seen)
   if (sort !== null) kept = kept.sort(sort).slice(0, limit)
   const kvs: KeyValue[] = []
   for (const { sub, ...kv } of kept) {
-    if (!late) {
+    if (!deferValues) {
       kvs.push(kv)
       continue
     }
-    const { value } = store.versions.of(kv.modRevision, sub) ?? lost()
+    const { value } = store.versions.of(kv.modRevision, sub) ?? missingVersion()
     budget.rows--
     kvs.push({ ...kv, value })
-    gather(gathered, budget, { ...kv, key: NOTHING, value })
+    chargeKeyValue(collectedSize, budget, { ...kv, key: EMPTY, value })
     yield* store.pause(budget)
   }
-  return { kind: 'range', kvs: finish(r, kvs), more: matches > limit, count: known ?? seen }
+  return { kind: 'range', kvs: finish(r, kvs), more: matches > limit, count: cached ?? seen }
 }
 
-interface Kept extends KeyValue {
+interface Candidate extends KeyValue {
   readonly sub: number
 }
 
 /** Unreachable: the version was just read, and nothing can have removed it since. */
-function lost(): never {
+function missingVersion(): never {
   failInvariant('a version that was just read is missing')
 }
 
 /** Reports whether a range can be paginated, which requires an unfiltered read in key order. */
-export function hasPages(r: RangeRequest): boolean {
+export function isPageable(r: RangeRequest): boolean {
   return !r.countOnly && !hasFilters(r) && inKeyOrder(r) && comparator(r) === null
 }
 
@@ -257,26 +266,30 @@ export function* rangePage(
   cursor: RangeCursor | null,
   pageBytes: number,
   budget: Budget,
-  gathered: Gathered,
+  collectedSize: Gathered,
 ): Work<RangePage> {
-  if (!hasPages(r) || pageBytes === Number.MAX_SAFE_INTEGER) {
-    return { ...(yield* rangeWhole(store, r, at, budget, gathered)), headerRevision, next: null }
+  if (!isPageable(r) || pageBytes === Number.MAX_SAFE_INTEGER) {
+    return {
+      ...(yield* readWholeRange(store, r, at, budget, collectedSize)),
+      headerRevision,
+      next: null,
+    }
   }
-  const whole = spanOf(r.key, r.rangeEnd)
-  const span = cursor === null ? whole : { ...whole, start: cursor.from }
+  const fullSpan = spanOf(r.key, r.rangeEnd)
+  const span = cursor === null ? fullSpan : { ...fullSpan, start: cursor.from }
   const limit = (r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER) - (cursor?.returned ?? 0)
   const kvs: KeyValue[] = []
   const largest = cursor === null ? pageBytes : Number.POSITIVE_INFINITY
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', { largest })
-  const rest = yield* collect(store, scan, limit, pageBytes, budget, gathered, kvs)
-  const taken = (cursor?.returned ?? 0) + kvs.length
+  const rest = yield* collect(store, scan, limit, pageBytes, budget, collectedSize, kvs)
+  const returned = (cursor?.returned ?? 0) + kvs.length
   const count = cursor?.count ?? (yield* countRest(store, span, at, kvs.length, rest, budget))
   const more = r.limit > 0 && count > r.limit
-  const wanted = r.limit > 0 ? Math.min(r.limit, count) : count
+  const expected = r.limit > 0 ? Math.min(r.limit, count) : count
   const next =
-    rest === null || taken >= wanted
+    rest === null || returned >= expected
       ? null
-      : { from: rest, revision: at.main, headerRevision, returned: taken, count, more }
+      : { from: rest, revision: at.main, headerRevision, returned, count, more }
   return { kind: 'range', kvs: finish(r, kvs), more, count, headerRevision, next }
 }
 
@@ -287,22 +300,22 @@ export function* rangePage(
 function* collect(
   store: StoreState,
   scan: Scan,
-  wanted: number,
+  limit: number,
   pageBytes: number,
   budget: Budget,
-  gathered: Gathered,
+  collectedSize: Gathered,
   kvs: KeyValue[],
 ): Work<Uint8Array | null> {
   let page = 0
   for (;;) {
-    const ended = scan.run(budget, wanted - kvs.length, (version) => {
+    const ended = scan.run(budget, limit - kvs.length, (version) => {
       const kv = keyValueOf(version)
-      page += gather(gathered, budget, kv)
+      page += chargeKeyValue(collectedSize, budget, kv)
       kvs.push(kv)
-      return budget.bytes > 0 && kvs.length < wanted && page < pageBytes
+      return budget.bytes > 0 && kvs.length < limit && page < pageBytes
     })
     if (ended || scan.from === null) return null
-    if (kvs.length >= wanted || page >= pageBytes || scan.metLarge) return scan.from
+    if (kvs.length >= limit || page >= pageBytes || scan.metLarge) return scan.from
     yield* store.pause(budget)
   }
 }
@@ -315,24 +328,24 @@ function* countRest(
   store: StoreState,
   span: Span,
   at: At,
-  taken: number,
+  collected: number,
   rest: Uint8Array | null,
   budget: Budget,
 ): Work<number> {
-  const known = store.knownCount(span, at)
-  if (known !== null && rest === null) return known
+  const cached = store.knownCount(span, at)
+  if (cached !== null && rest === null) return cached
   if (rest === null) {
-    store.keepCount(span, at, taken)
-    return taken
+    store.keepCount(span, at, collected)
+    return collected
   }
   const restSpan = { start: rest, end: span.end, single: false }
-  const count = known ?? taken + (yield* store.count(restSpan, at, budget))
+  const count = cached ?? collected + (yield* store.count(restSpan, at, budget))
   store.keepCount(span, at, count)
-  store.keepCount(restSpan, at, count - taken)
+  store.keepCount(restSpan, at, count - collected)
   return count
 }
 
 function finish(r: RangeRequest, kvs: KeyValue[]): KeyValue[] {
   if (!r.keysOnly) return kvs
-  return kvs.map((kv) => ({ ...kv, value: NOTHING, lease: fromIndex(r) ? NO_LEASE : kv.lease }))
+  return kvs.map((kv) => ({ ...kv, value: EMPTY, lease: fromIndex(r) ? NO_LEASE : kv.lease }))
 }

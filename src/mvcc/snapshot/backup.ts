@@ -38,7 +38,7 @@ import { RecordReader } from '../tables/record.ts'
 export const BACKUP_FORMAT = 2
 
 const wire = quorate.storage
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Identifies the state that a backup captures. */
 export interface BackupHeader {
@@ -73,7 +73,7 @@ export const BACKUP_START: BackupPosition = {
   stage: Stage.Compacted,
   main: revision(0),
   sub: -1,
-  lease: NOTHING,
+  lease: EMPTY,
   auth: 0,
 }
 
@@ -177,11 +177,12 @@ export class Backup implements ExportHold {
     let at: BackupPosition | null = from
     while (at !== null && chunk.rows > 0 && chunk.bytes > 0) {
       if (at.stage === Stage.Compacted) {
-        at = this.#lookForCompacted(at)
+        at = this.#scanCompacted(at)
         // Return an empty chunk, so that chunk contents do not depend on what this stage finds.
         if (at.stage === Stage.Compacted) break
-      } else if (at.stage === Stage.Keys) at = this.#keys(chunk, at, sizes)
-      else at = at.stage === Stage.Leases ? this.#leases(chunk, at) : this.#authRows(chunk, at)
+      } else if (at.stage === Stage.Keys) at = this.#addKeys(chunk, at, sizes)
+      else
+        at = at.stage === Stage.Leases ? this.#addLeases(chunk, at) : this.#addAuthRows(chunk, at)
     }
     const { versions, leases, auth } = chunk
     const rows = auth.map((row) => ({ ...row }))
@@ -197,7 +198,7 @@ export class Backup implements ExportHold {
     }
   }
 
-  #lookForCompacted(from: BackupPosition): BackupPosition {
+  #scanCompacted(from: BackupPosition): BackupPosition {
     const to = revision(from.main + BACKUP_SCAN_REVISIONS)
     this.#compacted.buildUpTo(to)
     // A restore may leave a gap of a billion revisions. Skip it in one step.
@@ -205,7 +206,7 @@ export class Backup implements ExportHold {
     return main < this.header.compacted ? { ...from, main } : { ...from, ...KEYS_START }
   }
 
-  #keys(chunk: Chunk, from: BackupPosition, sizes: boolean): BackupPosition {
+  #addKeys(chunk: Chunk, from: BackupPosition, sizes: boolean): BackupPosition {
     const { sql } = this.#store
     const to = this.header.revision
     // The set has to be rebuilt after a restart.
@@ -215,14 +216,14 @@ export class Backup implements ExportHold {
     let row = rowFrom(sql, at.main, at.sub + 1)
     let ahead: HistoryRow[] = []
     while (row !== null) {
-      const versions = row.versions === null ? NOTHING : blob(row.versions)
-      at = this.#row(chunk, versions, at, sizes)
+      const versions = row.versions === null ? EMPTY : blob(row.versions)
+      at = this.#addRow(chunk, versions, at, sizes)
       if (chunk.rows <= 0 || chunk.bytes <= 0) return at
       if (row.key.rev > to) break
       if (ahead.length === 0) {
         // Read ahead only as many rows as fit in the chunk, so large rows are read one at a time.
-        const room = Math.ceil(chunk.bytes / (versions.length + 1))
-        ahead = nextRows(sql, row.key, Math.min(room, BACKUP_ROWS_PER_QUERY))
+        const rowsThatFit = Math.ceil(chunk.bytes / (versions.length + 1))
+        ahead = nextRows(sql, row.key, Math.min(rowsThatFit, BACKUP_ROWS_PER_QUERY))
       }
       row = ahead.shift() ?? null
     }
@@ -230,7 +231,7 @@ export class Backup implements ExportHold {
   }
 
   /** Adds the row's retained versions after `from`. Returns the position of the last one added. */
-  #row(chunk: Chunk, row: Uint8Array, from: BackupPosition, sizes: boolean): BackupPosition {
+  #addRow(chunk: Chunk, row: Uint8Array, from: BackupPosition, sizes: boolean): BackupPosition {
     const record = new RecordReader(row)
     let { main, sub } = from
     // Consecutive versions are sent as one run.
@@ -244,7 +245,7 @@ export class Backup implements ExportHold {
       if (rev > this.header.revision) break
       // Only retained versions count, so chunk boundaries do not depend on how much has been
       // purged.
-      if (rev < main || (rev === main && record.sub <= sub) || !this.#kept(record)) continue
+      if (rev < main || (rev === main && record.sub <= sub) || !this.#isRetained(record)) continue
       main = rev
       sub = record.sub
       chunk.rows -= 1 / BACKUP_VERSIONS_PER_ROW
@@ -264,7 +265,7 @@ export class Backup implements ExportHold {
   }
 
   /** Reports whether etcd would still have the version after compaction finishes (compact.ts). */
-  #kept(record: VersionRef): boolean {
+  #isRetained(record: VersionRef): boolean {
     const { compacted } = this.header
     if (record.rev > compacted) return true
     return !this.#compacted.has(record) && (!record.deleted || record.rev === compacted)
@@ -274,10 +275,10 @@ export class Backup implements ExportHold {
    * Adds a page of the leases that existed when the backup started, including any revoked since.
    * The same position always yields the same page.
    */
-  #leases(chunk: Chunk, from: BackupPosition): BackupPosition {
+  #addLeases(chunk: Chunk, from: BackupPosition): BackupPosition {
     const last = from.lease.length === 0 ? null : leaseIdFromBytes(from.lease)
-    const there = listGranted(this.#store.sql, last, this.header.index, BACKUP_PAGE_LEASES)
-    const page = [...there, ...this.#revoked]
+    const stored = listGranted(this.#store.sql, last, this.header.index, BACKUP_PAGE_LEASES)
+    const page = [...stored, ...this.#revoked]
       .map(({ id, ttl }) => ({ id: leaseBytes(id), ttl }))
       .filter(({ id }) => compareBytes(id, from.lease) > 0)
       .sort((a, b) => compareBytes(a.id, b.id))
@@ -290,7 +291,7 @@ export class Backup implements ExportHold {
     return { ...from, lease: newest.id }
   }
 
-  #authRows(chunk: Chunk, from: BackupPosition): BackupPosition | null {
+  #addAuthRows(chunk: Chunk, from: BackupPosition): BackupPosition | null {
     let { auth } = from
     for (; auth < this.#auth.length && chunk.rows > 0 && chunk.bytes > 0; auth++) {
       const row = this.#auth[auth] as AuthRow

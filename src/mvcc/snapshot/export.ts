@@ -30,10 +30,10 @@ import {
   SNAPSHOT_FORMAT,
   type SnapshotHeader,
 } from './format.ts'
-import { keysBehind } from './sent-keys.ts'
+import { readKeysPage } from './sent-keys.ts'
 
 const wire = quorate.storage
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const LEASE_PAGE = 1000
 const LEASE_BYTES = 24
 
@@ -62,8 +62,8 @@ export interface ExportedChunk {
 }
 
 /** A chunk, cached under a key made of the snapshot header, the cursor and the budgets. */
-interface Answered {
-  readonly asked: string
+interface CachedChunk {
+  readonly cacheKey: string
   readonly chunk: ExportedChunk
 }
 
@@ -96,7 +96,7 @@ export class Exporter implements Export, ExportHold {
   readonly #compacted: Superseded
   /** The number of keys in the snapshot, or null if unknown. */
   readonly #keys: number | null
-  #last: Answered | null = null
+  #last: CachedChunk | null = null
 
   constructor(
     store: StoreState,
@@ -148,15 +148,15 @@ export class Exporter implements Export, ExportHold {
   chunk(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk {
     if (!this.#store.exports.has(this)) throw Errors.compacted()
     this.#store.checkReadable(this.#pin.revision)
-    const of = [encodeSnapshotHeader(this.header), cursor].map(hexOf)
-    const asked = [...of, rowBudget, byteBudget].join()
-    const chunk = this.#answered(asked) ?? this.#make(cursor, rowBudget, byteBudget)
+    const ids = [encodeSnapshotHeader(this.header), cursor].map(hexOf)
+    const cacheKey = [...ids, rowBudget, byteBudget].join()
+    const chunk = this.#findCached(cacheKey) ?? this.#buildChunk(cursor, rowBudget, byteBudget)
     // Building the chunk flushes the store, which may have closed this export.
     if (!this.#store.exports.has(this)) throw Errors.compacted()
     // A chunk that does not advance the cursor only worked on the superseded set. Do not cache it,
     // so that the next request continues that work.
-    const leads = chunk.next === null || !equalBytes(chunk.next, cursor)
-    this.#last = leads ? { asked, chunk } : null
+    const advances = chunk.next === null || !equalBytes(chunk.next, cursor)
+    this.#last = advances ? { cacheKey, chunk } : null
     return chunk
   }
 
@@ -164,13 +164,13 @@ export class Exporter implements Export, ExportHold {
    * Looks for the chunk in all exports. The members of a new cluster catch up at the same time and
    * request the same chunks.
    */
-  #answered(asked: string): ExportedChunk | null {
+  #findCached(cacheKey: string): ExportedChunk | null {
     for (const hold of this.#store.exports)
-      if (hold instanceof Exporter && hold.#last?.asked === asked) return hold.#last.chunk
+      if (hold instanceof Exporter && hold.#last?.cacheKey === cacheKey) return hold.#last.chunk
     return null
   }
 
-  #make(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk {
+  #buildChunk(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk {
     const chunk: Chunk = {
       rows: Math.max(1, rowBudget),
       bytes: Math.max(1, byteBudget),
@@ -179,16 +179,16 @@ export class Exporter implements Export, ExportHold {
     let position: ExportPosition | null =
       cursor.length === 0 ? this.#start() : decodePosition(cursor)
     while (position !== null && chunk.rows > 0 && chunk.bytes > 0) {
-      if (position.stage === ExportStage.Auth) position = this.#auth(chunk, position)
-      else if (position.stage === ExportStage.Leases) position = this.#leases(chunk, position)
-      else if (position.stage === ExportStage.Keys) position = this.#page(chunk, position)
-      else position = this.#row(chunk, position)
+      if (position.stage === ExportStage.Auth) position = this.#addAuthRows(chunk, position)
+      else if (position.stage === ExportStage.Leases) position = this.#addLeases(chunk, position)
+      else if (position.stage === ExportStage.Keys) position = this.#addKeys(chunk, position)
+      else position = this.#addRow(chunk, position)
     }
     const next = position === null ? null : encodePosition(position)
     const data = wire.SnapshotChunk.encode({
       format: SNAPSHOT_FORMAT,
       cursor,
-      next: next ?? NOTHING,
+      next: next ?? EMPTY,
       ...chunk.message,
     }).finish()
     return { data, next }
@@ -203,26 +203,26 @@ export class Exporter implements Export, ExportHold {
       rev: fromRevision,
       sub: Number.MAX_SAFE_INTEGER,
       index: fromIndex,
-      key: NOTHING,
-      lease: NOTHING,
+      key: EMPTY,
+      lease: EMPTY,
       auth: 0,
     }
   }
 
   /** Adds the versions and entries of the next row that the receiver lacks. */
-  #row(chunk: Chunk, position: ExportPosition): ExportPosition {
+  #addRow(chunk: Chunk, position: ExportPosition): ExportPosition {
     const { index, revision } = this.header
     if (!this.#compacted.build(chunk)) return position
     const row = nextRow(this.#store.sql, position.row)
-    const all = row === null || row.versions === null ? [] : recordsOf(blob(row.versions))
+    const stored = row === null || row.versions === null ? [] : recordsOf(blob(row.versions))
     // After a merge, a row may also contain changes made after the snapshot started.
-    if (row === null || (all[0]?.rev ?? row.key.rev) > revision)
+    if (row === null || (stored[0]?.rev ?? row.key.rev) > revision)
       return { ...position, stage: this.header.withKeys ? ExportStage.Keys : ExportStage.Leases }
-    const records = all.filter(
+    const records = stored.filter(
       ({ rev, sub }) =>
         rev <= revision && (rev > position.rev || (rev === position.rev && sub > position.sub)),
     )
-    const sent = records.filter((record) => this.#kept(record))
+    const sent = records.filter((record) => this.#isRetained(record))
     const entries = decodeEntries(row.entries).filter(
       (e) => e.index > position.index && e.index <= index,
     )
@@ -231,7 +231,7 @@ export class Exporter implements Export, ExportHold {
       const versions = concat(sent.map(({ whole }) => whole))
       const keys = entries.at(-1)?.index === index ? this.#keys : null
       const encoded =
-        first === undefined ? NOTHING : encodeEntries(revisionBefore(first), entries, keys)
+        first === undefined ? EMPTY : encodeEntries(revisionBefore(first), entries, keys)
       const rev = lower(row.key.rev, revision)
       const last = sent.at(-1)
       chunk.message.rows.push({
@@ -255,15 +255,15 @@ export class Exporter implements Export, ExportHold {
   }
 
   /** Reports whether the version survives compaction (compact.ts). */
-  #kept(record: StoredVersion): boolean {
+  #isRetained(record: StoredVersion): boolean {
     const { compactRevision } = this.header
     if (record.rev > compactRevision) return true
     return !this.#compacted.has(record) && (!record.deleted || record.rev === compactRevision)
   }
 
   /** Adds a page of keys as of the snapshot's revision. */
-  #page(chunk: Chunk, position: ExportPosition): ExportPosition {
-    const { keys, last } = keysBehind(this.#store, this.header, position.key, chunk)
+  #addKeys(chunk: Chunk, position: ExportPosition): ExportPosition {
+    const { keys, last } = readKeysPage(this.#store, this.header, position.key, chunk)
     chunk.message.keys = keys
     // A chunk holds at most one page of keys.
     chunk.bytes = 0
@@ -273,16 +273,16 @@ export class Exporter implements Export, ExportHold {
   /**
    * Adds a page of the leases that existed when the snapshot started, including any revoked since.
    */
-  #leases(chunk: Chunk, position: ExportPosition): ExportPosition {
+  #addLeases(chunk: Chunk, position: ExportPosition): ExportPosition {
     const last = position.lease.length === 0 ? null : leaseIdFromBytes(position.lease)
     const page = listLeases(this.#store.sql, last, LEASE_PAGE)
     const end =
       page.length < LEASE_PAGE ? null : leaseBytes((page[page.length - 1] as GrantedLease).id)
-    const here = this.#revoked.filter((lease) => {
+    const revoked = this.#revoked.filter((lease) => {
       const id = leaseBytes(lease.id)
       return compareBytes(id, position.lease) > 0 && (end === null || compareBytes(id, end) <= 0)
     })
-    for (const lease of [...page.filter((l) => l.index <= this.header.index), ...here]) {
+    for (const lease of [...page.filter((l) => l.index <= this.header.index), ...revoked]) {
       chunk.message.leases.push({
         id: leaseBytes(lease.id),
         ttl: lease.ttl,
@@ -295,7 +295,7 @@ export class Exporter implements Export, ExportHold {
     return end === null ? { ...position, stage: ExportStage.Auth } : { ...position, lease: end }
   }
 
-  #auth(chunk: Chunk, position: ExportPosition): ExportPosition | null {
+  #addAuthRows(chunk: Chunk, position: ExportPosition): ExportPosition | null {
     let i = position.auth
     for (; i < this.#authRows.length && chunk.rows > 0 && chunk.bytes > 0; i++) {
       const row = this.#authRows[i] as AuthRow

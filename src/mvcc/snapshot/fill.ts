@@ -20,7 +20,7 @@ export interface SentRow extends RowContent {
   readonly entries: Uint8Array | null
 }
 
-function hashOf(key: Uint8Array): number {
+function hashKey(key: Uint8Array): number {
   let hash = 0x811c9dc5
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ (key[i] as number), 0x01000193)
   // Without this mixing step, a key's last bytes would barely affect the high bits.
@@ -28,86 +28,91 @@ function hashOf(key: Uint8Array): number {
   return hash ^ (hash >>> 13)
 }
 
-interface Sent {
+interface ReceivedVersion {
   readonly record: StoredVersion
   readonly newest: Newest
   readonly hash: number
 }
 
 /** `seenKeys` holds the keys of earlier rows. If it is null, any key may have occurred. */
-export function fill(store: StoreState, rows: readonly SentRow[], came: KeyFilter | null): void {
+export function fillTables(
+  store: StoreState,
+  rows: readonly SentRow[],
+  seenKeys: KeyFilter | null,
+): void {
   const { sql } = store
   /** Hashes of keys that may occur more than once, in these rows or earlier ones. */
-  const again = new Set<number>()
+  const repeated = new Set<number>()
   const sent = rows.map(({ versions }) =>
-    recordsOf(versions ?? new Uint8Array(0)).map((record): Sent => {
+    recordsOf(versions ?? new Uint8Array(0)).map((record): ReceivedVersion => {
       const version = versionOfRecord(record)
-      const hash = hashOf(version.key)
-      if (came?.add(hash) !== false) again.add(hash)
+      const hash = hashKey(version.key)
+      if (seenKeys?.add(hash) !== false) repeated.add(hash)
       return { record, newest: { ...version, size: version.value.length, older: NO_OLDER }, hash }
     }),
   )
   const first: Newest[] = []
-  const others = again.size === 0 ? new Map<string, Newest>() : lookUp(store, sent.flat(), again)
+  const repeatedKeys =
+    repeated.size === 0 ? new Map<string, Newest>() : readRepeatedKeys(store, sent.flat(), repeated)
   for (const [i, row] of rows.entries()) {
     let unlinked = false
-    const here = (sent[i] ?? []).map(({ record, newest, hash }) => {
-      if (!again.has(hash)) {
+    const rowVersions = (sent[i] ?? []).map(({ record, newest, hash }) => {
+      if (!repeated.has(hash)) {
         first.push(newest)
-        hold(store, newest, null)
+        updateLease(store, newest, null)
         return newest
       }
       const name = byteString(newest.key)
-      const before = others.get(name) ?? null
-      const next = before === null ? newest : { ...newest, older: olderOf(store, before) }
+      const before = repeatedKeys.get(name) ?? null
+      const next = before === null ? newest : { ...newest, older: olderAfter(store, before) }
       // Versions restored from an etcd file have no links.
       unlinked ||= before !== null && record.prev === null
-      others.set(name, next)
-      hold(store, newest, before)
+      repeatedKeys.set(name, next)
+      updateLease(store, newest, before)
       return next
     })
-    const last = here.at(-1)
+    const last = rowVersions.at(-1)
     if (last === undefined && row.entries === null) continue
     store.history.add(row.rev, {
       // A sub revision from another revision would imply that the row has versions of this one.
       sub: last?.rev === row.rev ? last.sub : 0,
       idx: row.idx,
       entries: row.entries,
-      versions: last === undefined ? null : unlinked ? linked(here) : row.versions,
+      versions: last === undefined ? null : unlinked ? encodeLinked(rowVersions) : row.versions,
     })
   }
   writeNewest(
     sql,
-    [...first, ...others.values()].sort((a, b) => compareBytes(a.key, b.key)),
+    [...first, ...repeatedKeys.values()].sort((a, b) => compareBytes(a.key, b.key)),
   )
 }
 
 /** Reads the current rows of the keys that may have occurred before. */
-function lookUp(
+function readRepeatedKeys(
   { sql }: StoreState,
-  sent: readonly Sent[],
-  again: ReadonlySet<number>,
+  sent: readonly ReceivedVersion[],
+  repeated: ReadonlySet<number>,
 ): Map<string, Newest> {
   const keys = new Map<string, Uint8Array>()
   for (const { newest, hash } of sent)
-    if (again.has(hash)) keys.set(byteString(newest.key), newest.key)
+    if (repeated.has(hash)) keys.set(byteString(newest.key), newest.key)
   return new Map(readKeys(sql, [...keys.values()]).map((found) => [byteString(found.key), found]))
 }
 
-function olderOf({ floor }: StoreState, { rev, sub, version, older }: Newest): Newest['older'] {
+function olderAfter({ floor }: StoreState, { rev, sub, version, older }: Newest): Newest['older'] {
   return pushVersion({ rev, sub, deleted: version === 0 }, older, floor)
 }
 
 /** Moves the key from its previous lease to its new one. */
-function hold({ sql }: StoreState, { key, lease }: Newest, before: Newest | null): void {
-  const held = before?.lease ?? NO_LEASE
-  if (held === lease) return
-  if (held !== NO_LEASE) detach(sql, held, key)
+function updateLease({ sql }: StoreState, { key, lease }: Newest, before: Newest | null): void {
+  const oldLease = before?.lease ?? NO_LEASE
+  if (oldLease === lease) return
+  if (oldLease !== NO_LEASE) detach(sql, oldLease, key)
   if (lease !== NO_LEASE) attach(sql, lease, key)
 }
 
 /** Re-encodes a row with links to the older versions. */
-function linked(versions: readonly Newest[]): Uint8Array {
+function encodeLinked(versions: readonly Newest[]): Uint8Array {
   const writer = new RecordWriter()
   for (const version of versions) writer.add(version, linksOf(version.older))
   return writer.take()

@@ -28,7 +28,7 @@ export interface SnapshotHeader {
   readonly withKeys: boolean
 }
 
-export function headerState(h: SnapshotHeader): SnapshotHeaderState {
+export function headerToState(h: SnapshotHeader): SnapshotHeaderState {
   return {
     index: h.index,
     revision: h.revision,
@@ -40,7 +40,7 @@ export function headerState(h: SnapshotHeader): SnapshotHeaderState {
   }
 }
 
-export function headerOf(h: SnapshotHeaderState): SnapshotHeader {
+export function headerFromState(h: SnapshotHeaderState): SnapshotHeader {
   return {
     index: h.index,
     revision: h.revision,
@@ -53,7 +53,7 @@ export function headerOf(h: SnapshotHeaderState): SnapshotHeader {
 }
 
 export function encodeSnapshotHeader(h: SnapshotHeader): Uint8Array {
-  return wire.SnapshotHeader.encode({ format: SNAPSHOT_FORMAT, ...headerState(h) }).finish()
+  return wire.SnapshotHeader.encode({ format: SNAPSHOT_FORMAT, ...headerToState(h) }).finish()
 }
 
 /** Thrown during a rolling deployment if the sender uses a different snapshot format. */
@@ -71,7 +71,7 @@ export class SnapshotFormatError extends EtcdError {
  * Decodes a snapshot header or chunk.
  * @throws SnapshotFormatError
  */
-export function decodeSent<T extends { readonly format: number }>(
+export function decodeSnapshotMessage<T extends { readonly format: number }>(
   type: { readonly decode: (bytes: Uint8Array) => T },
   bytes: Uint8Array,
 ): T {
@@ -82,7 +82,7 @@ export function decodeSent<T extends { readonly format: number }>(
 
 /** @throws SnapshotFormatError */
 export function decodeSnapshotHeader(bytes: Uint8Array): SnapshotHeader {
-  const h = decodeSent(wire.SnapshotHeader, bytes)
+  const h = decodeSnapshotMessage(wire.SnapshotHeader, bytes)
   return {
     index: logIndex(toNumber(h.index)),
     revision: revision(toNumber(h.revision)),

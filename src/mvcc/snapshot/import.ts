@@ -31,12 +31,17 @@ import {
   writeImport,
 } from '../tables/meta.ts'
 import { recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
-import { fill, type SentRow } from './fill.ts'
-import { decodeSent, headerOf, headerState, type SnapshotHeader } from './format.ts'
-import { takeKeys } from './sent-keys.ts'
+import { fillTables, type SentRow } from './fill.ts'
+import {
+  decodeSnapshotMessage,
+  headerFromState,
+  headerToState,
+  type SnapshotHeader,
+} from './format.ts'
+import { importKeys } from './sent-keys.ts'
 
 const wire = quorate.storage
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** The state of an incoming snapshot. It survives a restart. */
 export interface ImportState {
@@ -55,7 +60,7 @@ export function importState(store: StoreState): ImportState | null {
   const { importing } = store
   if (importing === null) return null
   const { id, header, clearing, aborting, cursor } = importing
-  return { header: headerOf(header), id, clearing, aborting, cursor }
+  return { header: headerFromState(header), id, clearing, aborting, cursor }
 }
 
 export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotHeader): void {
@@ -76,9 +81,9 @@ export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotH
   if (full) for (const hold of store.exports) hold.close()
   store.importing = {
     id,
-    header: headerState(header),
+    header: headerToState(header),
     clearing: true,
-    cursor: NOTHING,
+    cursor: EMPTY,
     aborting: false,
     ...(full && !header.withKeys ? { seenKeys: new KeyFilter() } : {}),
   }
@@ -90,7 +95,7 @@ export function beginImport(store: StoreState, id: Uint8Array, header: SnapshotH
 
 /** Runs one slice of clearing. Returns true when the store is ready for chunks. */
 export function importSlice(store: StoreState, rowBudget: number): boolean {
-  const state = current(store)
+  const state = currentImport(store)
   if (state.aborting) throw new Error('the import is being aborted')
   if (!state.clearing) return true
   if (!clear(store, state, rowBudget)) return false
@@ -104,7 +109,7 @@ export function importSlice(store: StoreState, rowBudget: number): boolean {
  * or is empty if a full import had already cleared it.
  */
 export function abortImport(store: StoreState, rowBudget: number): boolean {
-  const state = current(store)
+  const state = currentImport(store)
   if (!state.aborting) {
     state.aborting = true
     writeImport(store.sql, state)
@@ -116,7 +121,7 @@ export function abortImport(store: StoreState, rowBudget: number): boolean {
   return true
 }
 
-function current(store: StoreState): ImportRow {
+function currentImport(store: StoreState): ImportRow {
   if (store.importing === null) throw new Error('no snapshot is being received')
   return store.importing
 }
@@ -129,23 +134,23 @@ export function chunkCursors(data: Uint8Array): { readonly cursor: string; reado
 
 /** Imports the next chunk. Returns true if it was the last one and the new state is visible. */
 export function importChunk(store: StoreState, data: Uint8Array): boolean {
-  const state = current(store)
-  const chunk = decodeSent(wire.SnapshotChunk, data)
+  const state = currentImport(store)
+  const chunk = decodeSnapshotMessage(wire.SnapshotChunk, data)
   if (state.clearing || state.aborting) throw new Error('the store is not ready for chunks')
   if (!equalBytes(chunk.cursor, state.cursor))
     throw new Error('the chunk does not match the requested cursor')
-  const rows = chunk.rows.map(sentRow)
+  const rows = chunk.rows.map(decodeRow)
   if (state.header.withKeys) for (const row of rows) store.history.add(row.rev, row)
-  else if (state.header.fromRevision === 0) fill(store, rows, state.seenKeys ?? null)
-  else follow(store, rows)
-  if (chunk.keys) takeKeys(store.sql, chunk.keys)
+  else if (state.header.fromRevision === 0) fillTables(store, rows, state.seenKeys ?? null)
+  else appendRows(store, rows)
+  if (chunk.keys) importKeys(store.sql, chunk.keys)
   for (const lease of chunk.leases) {
     const index = logIndex(toNumber(lease.index))
-    const id = leaseIdFromBytes(lease.id ?? NOTHING)
+    const id = leaseIdFromBytes(lease.id ?? EMPTY)
     stageLease(store.sql, { id, ttl: toNumber(lease.ttl), index, due: toNumber(lease.due) })
   }
   for (const { kind, key, data } of chunk.auth)
-    stageAuth(store.sql, { kind: kind ?? 0, key: key ?? NOTHING, data: data ?? NOTHING })
+    stageAuth(store.sql, { kind: kind ?? 0, key: key ?? EMPTY, data: data ?? EMPTY })
   if (chunk.next.length > 0) {
     state.cursor = chunk.next
     writeImport(store.sql, state)
@@ -155,8 +160,8 @@ export function importChunk(store: StoreState, data: Uint8Array): boolean {
   return true
 }
 
-function sentRow(row: quorate.storage.SnapshotRow.$Properties): SentRow {
-  const entries = row.entries ?? NOTHING
+function decodeRow(row: quorate.storage.SnapshotRow.$Properties): SentRow {
+  const entries = row.entries ?? EMPTY
   return {
     rev: revision(toNumber(row.rev)),
     idx: logIndex(toNumber(row.idx)),
@@ -167,9 +172,9 @@ function sentRow(row: quorate.storage.SnapshotRow.$Properties): SentRow {
 }
 
 /** Appends the history rows of an incremental snapshot. */
-function follow({ versions, writer }: StoreState, rows: readonly SentRow[]): void {
+function appendRows({ versions, writer }: StoreState, rows: readonly SentRow[]): void {
   const sent = rows.map((row) =>
-    recordsOf(row.versions ?? NOTHING).map((record) => versionOfRecord(record)),
+    recordsOf(row.versions ?? EMPTY).map((record) => versionOfRecord(record)),
   )
   versions.learn(sent.flat().map(({ key }) => key))
   for (const [i, { rev, idx, entries }] of rows.entries()) {
@@ -188,7 +193,7 @@ function finish(store: StoreState, state: ImportRow): void {
     for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
   installStagedLeases(sql)
   commitStagedAuth(sql)
-  const { compacted, fromRevision, unpurged, revision: current, index } = state.header
+  const { compacted, fromRevision, unpurged, revision: currentImport, index } = state.header
   if (fromRevision === 0) {
     store.compact = {
       compacted,
@@ -201,9 +206,9 @@ function finish(store: StoreState, state: ImportRow): void {
   } else compact.compacted = higher(compact.compacted, compacted)
   writeCompact(sql, store.compact)
   // The newest row must record the revision and the applied index.
-  const newest = newestRow(sql, current)
-  if (newest === null || newest.key.rev < current || newest.idx < index)
-    store.history.add(current, { sub: 0, idx: index, entries: null, versions: null })
+  const newest = newestRow(sql, currentImport)
+  if (newest === null || newest.key.rev < currentImport || newest.idx < index)
+    store.history.add(currentImport, { sub: 0, idx: index, entries: null, versions: null })
   removeImport(sql)
   store.importing = null
   store.reload()

@@ -18,8 +18,8 @@ import type { SnapshotHeader } from './format.ts'
 
 type SentKeys = quorate.storage.SnapshotKeys.$Properties
 
-const NOTHING = new Uint8Array(0)
-const BEHIND = `SELECT ${SHORT_KEY}, rev, sub, create_rev, version, lease, size, value, older FROM key
+const EMPTY = new Uint8Array(0)
+const KEYS_AFTER = `SELECT ${SHORT_KEY}, rev, sub, create_rev, version, lease, size, value, older FROM key
   WHERE key > +? ORDER BY key LIMIT +?`
 /** This many keys cost as much as one history row. */
 const KEYS_PER_ROW = 4
@@ -32,49 +32,49 @@ export interface KeysPage {
 }
 
 /** Reads the keys after `from` as of the snapshot, as far as the budget allows. */
-export function keysBehind(
+export function readKeysPage(
   store: StoreState,
   { revision, compactRevision }: SnapshotHeader,
   from: Uint8Array,
   budget: { readonly rows: number; readonly bytes: number },
 ): KeysPage {
   const limit = rowsBehind(from, Math.min(MOST_WHOLE, Math.ceil(budget.rows * KEYS_PER_ROW)))
-  const { page, ended } = readKeysBehind(store.sql, from, limit)
-  const then = asOf(store, page, after(revision))
+  const { page, ended } = readKeysAfter(store.sql, from, limit)
+  const resolve = asOf(store, page, after(revision))
   const writer = new RecordWriter()
   const sizes: number[] = []
   const older: quorate.storage.OlderVersions.$Properties[] = []
-  let looked = 0
+  let visited = 0
   let read = 0
-  for (const there of page) {
+  for (const current of page) {
     if (Math.max(writer.length, read) >= budget.bytes) break
-    looked++
-    const newest = then(there)
-    read += there.key.length + (newest?.value.length ?? 0)
+    visited++
+    const newest = resolve(current)
+    read += current.key.length + (newest?.value.length ?? 0)
     // Compaction removes tombstones and their keys, except at the compaction revision itself.
-    const isGone = newest?.version === 0 && newest.rev < compactRevision
-    if (newest === null || isGone) continue
-    writer.add(isInline(newest) ? newest : { ...newest, value: NOTHING }, NO_LINKS)
+    const isCompacted = newest?.version === 0 && newest.rev < compactRevision
+    if (newest === null || isCompacted) continue
+    writer.add(isInline(newest) ? newest : { ...newest, value: EMPTY }, NO_LINKS)
     sizes.push(newest.size)
     older.push({ positions: flattenOlder(newest.older) })
   }
-  const isEnd = looked === page.length && ended
+  const isEnd = visited === page.length && ended
   const bytes = writer.length
   return {
     keys: { versions: writer.take(), sizes, older },
     bytes,
-    last: isEnd ? null : (page[looked - 1]?.key ?? from),
+    last: isEnd ? null : (page[visited - 1]?.key ?? from),
   }
 }
 
-function readKeysBehind(
+function readKeysAfter(
   sql: Sql,
   from: Uint8Array,
   limit: number,
 ): { readonly page: readonly Newest[]; readonly ended: boolean } {
   const page = readWholePage(sql, from, limit)
   if (page !== null) return { page, ended: page.length < limit }
-  const { rows, ended } = readKeyRows(sql, limit, BEHIND, from)
+  const { rows, ended } = readKeyRows(sql, limit, KEYS_AFTER, from)
   return { page: rows.map((row) => newestOf(blob(row[0]), row, 1)), ended }
 }
 
@@ -89,12 +89,12 @@ function asOf(
 ): (newest: Newest) => Newest | null {
   const changed = page.filter(({ rev, sub }) => !visible(rev, sub, at))
   if (changed.length === 0) return (newest) => newest
-  const places = store.versions.placesSeen(changed, at)
-  const before = new Map(changed.map((newest, i) => [newest, places[i] ?? null]))
+  const refs = store.versions.placesSeen(changed, at)
+  const before = new Map(changed.map((newest, i) => [newest, refs[i] ?? null]))
   return (newest) => {
-    const place = before.get(newest)
-    if (place === undefined) return newest
-    const record = place === null ? null : storedVersion(store.sql, place.rev, place.sub)
+    const ref = before.get(newest)
+    if (ref === undefined) return newest
+    const record = ref === null ? null : storedVersion(store.sql, ref.rev, ref.sub)
     if (record === null) return null
     const version = versionOfRecord(record)
     // Earlier versions are reachable through the links in the history.
@@ -104,13 +104,13 @@ function asOf(
 }
 
 /** Writes a page of received keys, which are in key order. */
-export function takeKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
-  const keys = recordsOf(versions ?? NOTHING).map((record, i): Newest => {
-    const places = older?.[i]?.positions ?? []
+export function importKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
+  const keys = recordsOf(versions ?? EMPTY).map((record, i): Newest => {
+    const refs = older?.[i]?.positions ?? []
     return {
       ...versionOfRecord(record),
       size: sizes?.[i] ?? 0,
-      older: places.length === 0 ? NO_OLDER : unflattenOlder(places.map(toNumber)),
+      older: refs.length === 0 ? NO_OLDER : unflattenOlder(refs.map(toNumber)),
     }
   })
   writeNewest(sql, keys)

@@ -21,7 +21,7 @@ export type CountInProgress = LiveCount
  * the current revision are updated whenever a key is created or deleted. Counts for past revisions
  * are cached too. The cache is bounded and is lost on restart.
  */
-export class Counts {
+export class CountCache {
   #live: LiveCount[] = [] // most recently used last
   readonly #pinned = new Map<string, number>()
 
@@ -36,7 +36,7 @@ export class Counts {
   }
 
   at(span: Span, revision: Revision): number | null {
-    const name = countName(span, revision)
+    const name = countCacheKey(span, revision)
     const count = this.#pinned.get(name)
     if (count === undefined) return null
     this.#pinned.delete(name)
@@ -46,11 +46,11 @@ export class Counts {
 
   setCurrent(span: Span, count: number): void {
     this.#live = this.#live.filter((c) => c.count === null || !sameSpan(c.span, span))
-    this.#pushLive({ span: copyOf(span), count, delta: 0 })
+    this.#pushLive({ span: copySpan(span), count, delta: 0 })
   }
 
   setAt(span: Span, revision: Revision, count: number): void {
-    this.#pinned.set(countName(span, revision), count)
+    this.#pinned.set(countCacheKey(span, revision), count)
     if (this.#pinned.size <= COUNTS_PINNED) return
     for (const oldest of this.#pinned.keys()) {
       this.#pinned.delete(oldest)
@@ -60,7 +60,7 @@ export class Counts {
 
   /** Starts a count at the current revision. Later changes are tracked separately in `delta`. */
   begin(span: Span): CountInProgress {
-    const counting: LiveCount = { span: copyOf(span), count: null, delta: 0 }
+    const counting: LiveCount = { span: copySpan(span), count: null, delta: 0 }
     this.#pushLive(counting)
     return counting
   }
@@ -74,8 +74,8 @@ export class Counts {
   }
 
   /** Records that a key was created (+1) or deleted (−1) at the current revision. */
-  adjust(key: Uint8Array, by: 1 | -1): void {
-    for (const c of this.#live) if (inSpan(key, c.span)) c.delta += by
+  adjust(key: Uint8Array, delta: 1 | -1): void {
+    for (const c of this.#live) if (inSpan(key, c.span)) c.delta += delta
   }
 
   /** Drops the counts for the current revision, after a change that was too large to track. */
@@ -95,7 +95,7 @@ export class Counts {
 }
 
 /** Copies a span, because its keys are views that would keep a large request buffer alive. */
-function copyOf({ start, end, single }: Span): Span {
+function copySpan({ start, end, single }: Span): Span {
   return { start: start.slice(), end: end?.slice() ?? null, single }
 }
 
@@ -106,7 +106,7 @@ function sameSpan(a: Span, b: Span): boolean {
 }
 
 /** Returns the cache key for the count of a span at a revision. */
-export function countName(span: Span, revision: Revision): string {
+export function countCacheKey(span: Span, revision: Revision): string {
   const end = span.end === null ? '' : `e${byteString(span.end)}`
   return `${revision}:${span.start.length}:${byteString(span.start)}${end}`
 }

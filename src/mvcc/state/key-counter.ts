@@ -10,20 +10,20 @@ const COUNT_BOUNDED = `${PAGE} AND key < +? ORDER BY key LIMIT +?)`
 const COUNT_UNBOUNDED = `${PAGE} ORDER BY key LIMIT +?)`
 
 /** Counting a row inside SQLite costs about a quarter as much as returning it. */
-const ROWS_PER_ROW = 4
-const FEWEST_ROWS = 512
-const MOST_ROWS = 16_384
+const COUNTED_PER_ROW = 4
+const MIN_PAGE_ROWS = 512
+const MAX_PAGE_ROWS = 16_384
 
 /**
  * Counts the live keys of a span at a read point. SQLite counts a page of keys directly if none of
  * them has changed since. Otherwise the page's keys are resolved individually.
  */
-export class Counter {
+export class KeyCounter {
   total = 0
   #from: Uint8Array | null
   /** The remainder of a page that contains changed keys. */
   #changed: NewestScan | null = null
-  #pageRows = FEWEST_ROWS
+  #pageRows = MIN_PAGE_ROWS
   readonly #store: Scanned
   readonly #span: Span
   readonly #at: At
@@ -47,8 +47,8 @@ export class Counter {
   #runPage(from: Uint8Array, budget: Budget): void {
     const at = this.#at
     const { end, single } = this.#span
-    const most = Math.min(this.#pageRows, Math.max(64, budget.rows * ROWS_PER_ROW))
-    const limit = rowsBehind(from, most)
+    const maxRows = Math.min(this.#pageRows, Math.max(64, budget.rows * COUNTED_PER_ROW))
+    const limit = rowsBehind(from, maxRows)
     this.#store.flush()
     const { sql } = this.#store
     const rows =
@@ -63,23 +63,23 @@ export class Counter {
       return
     }
     const next = successor(blob(last))
-    budget.rows -= Math.ceil((count * rowsOf(next)) / ROWS_PER_ROW)
+    budget.rows -= Math.ceil((count * rowsOf(next)) / COUNTED_PER_ROW)
     this.#from = count < limit || single ? null : next
     if (Number(changed) === 0) {
       this.total += Number(live)
-      this.#pageRows = Math.min(MOST_ROWS, this.#pageRows * 2)
+      this.#pageRows = Math.min(MAX_PAGE_ROWS, this.#pageRows * 2)
       return
     }
     this.#changed = new NewestScan(this.#store, { start: from, end: next, single: false })
-    this.#pageRows = FEWEST_ROWS
+    this.#pageRows = MIN_PAGE_ROWS
   }
 
   /** A version reference includes the tombstone flag, so the version itself need not be read. */
   #runChanged(scan: NewestScan, budget: Budget): void {
-    const keys = scan.next(Math.min(FEWEST_ROWS, budget.rows))
+    const keys = scan.next(Math.min(MIN_PAGE_ROWS, budget.rows))
     for (const { key } of keys) budget.rows -= rowsOf(key)
-    for (const place of this.#store.versions.placesSeen(keys, this.#at))
-      if (place?.deleted === false) this.total++
+    for (const ref of this.#store.versions.placesSeen(keys, this.#at))
+      if (ref?.deleted === false) this.total++
     if (scan.ended) this.#changed = null
   }
 }

@@ -22,14 +22,14 @@ export function packEntries(
   if (last === undefined) return
   const entries = rows.flatMap((row) => decodeEntries(row.entries))
   do {
-    const some = entries.splice(0, ENTRIES_PER_ROW)
-    const [first] = some
+    const group = entries.splice(0, ENTRIES_PER_ROW)
+    const [first] = group
     const isLast = entries.length === 0
     const keys = isLast ? keysAfter(last.entries) : null
     history.add(revision, {
       sub: 0,
-      idx: isLast ? last.idx : (some.at(-1)?.index ?? last.idx),
-      entries: first === undefined ? null : encodeEntries(revisionBefore(first), some, keys),
+      idx: isLast ? last.idx : (group.at(-1)?.index ?? last.idx),
+      entries: first === undefined ? null : encodeEntries(revisionBefore(first), group, keys),
       versions: null,
     })
   } while (entries.length > 0)

@@ -17,10 +17,10 @@ export class RequestWindow {
    * one. Items are never deleted individually, because a Map becomes slow at finding its first
    * entry after many deletions from the front.
    */
-  #known: Map<RequestId, RecentEntry> | null = null
+  #current: Map<RequestId, RecentEntry> | null = null
   #older = new Map<RequestId, RecentEntry>()
   /** Entries that have not been flushed yet. Used only until `#current` is loaded. */
-  #open: [RequestId, RecentEntry][] = []
+  #pending: [RequestId, RecentEntry][] = []
 
   constructor(sql: Sql, size: number) {
     this.#sql = sql
@@ -29,38 +29,38 @@ export class RequestWindow {
 
   /** The approximate memory use of the cached entries. */
   get bytes(): number {
-    return ((this.#known?.size ?? 0) + this.#older.size) * REQUEST_ENTRY_BYTES
+    return ((this.#current?.size ?? 0) + this.#older.size) * REQUEST_ENTRY_BYTES
   }
 
   /** Looks up a request ID. `applied` is the index of the last applied entry. */
   find(id: RequestId, applied: LogIndex): RecentEntry | null {
-    this.#known ??= this.#load(applied)
-    const entry = this.#known.get(id) ?? this.#older.get(id)
+    this.#current ??= this.#load(applied)
+    const entry = this.#current.get(id) ?? this.#older.get(id)
     return entry === undefined || entry.index <= applied - this.size ? null : entry
   }
 
   add(id: RequestId, entry: RecentEntry): void {
-    const known = this.#known
-    if (known === null) {
-      this.#open.push([id, entry])
+    const current = this.#current
+    if (current === null) {
+      this.#pending.push([id, entry])
       return
     }
-    known.set(id, entry)
-    if (known.size < this.size) return
-    this.#older = known
-    this.#known = new Map()
+    current.set(id, entry)
+    if (current.size < this.size) return
+    this.#older = current
+    this.#current = new Map()
   }
 
   /** Called after the pending entries have been written to the table. */
-  written(): void {
-    this.#open = []
+  markFlushed(): void {
+    this.#pending = []
   }
 
   /** Drops the cache after other code has changed the rows. */
-  forget(): void {
-    this.#known = null
+  invalidate(): void {
+    this.#current = null
     this.#older = new Map()
-    this.#open = []
+    this.#pending = []
   }
 
   #load(applied: LogIndex): Map<RequestId, RecentEntry> {
@@ -73,19 +73,19 @@ export class RequestWindow {
       if (index <= applied - this.size) break
       if (index <= applied) rows.push(decodeEntries(blob(row[1])))
     }
-    const known = new Map<RequestId, RecentEntry>()
+    const current = new Map<RequestId, RecentEntry>()
     for (const entries of rows.reverse()) {
       for (const e of entries) {
         if (e.requestId.length === 0 || e.index <= applied - this.size) continue
-        known.set(requestIdOf(e.requestId), recentOf(e))
+        current.set(requestIdOf(e.requestId), toRecentEntry(e))
       }
     }
-    for (const [id, entry] of this.#open) known.set(id, entry)
-    this.#open = []
-    return known
+    for (const [id, entry] of this.#pending) current.set(id, entry)
+    this.#pending = []
+    return current
   }
 }
 
-function recentOf(e: EntryRecord): RecentEntry {
+function toRecentEntry(e: EntryRecord): RecentEntry {
   return { index: e.index, revision: e.revision, wrote: e.wrote, result: e.result }
 }

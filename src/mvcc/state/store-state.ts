@@ -35,8 +35,8 @@ import {
 import type { Budget, Scanned } from '../tables/scan.ts'
 import { openTables } from '../tables/schema.ts'
 import { type At, after, Versions } from '../tables/versions.ts'
-import { type CountInProgress, Counts, countName } from './count-cache.ts'
-import { Counter } from './key-counter.ts'
+import { CountCache, type CountInProgress, countCacheKey } from './count-cache.ts'
+import { KeyCounter } from './key-counter.ts'
 import { packEntries } from './pack-entries.ts'
 import { RequestWindow } from './request-window.ts'
 import { used, type Work } from './work.ts'
@@ -54,7 +54,7 @@ function isAll({ start, end }: Span): boolean {
 
 /** A count under way. All who want it go on with it, each in its own slices. */
 interface Counting {
-  readonly counter: Counter
+  readonly counter: KeyCounter
   live: CountInProgress | null
   ended: boolean
 }
@@ -98,7 +98,7 @@ export class StoreState implements Scanned {
   /** Entries that are applied and not in the tables yet. */
   readonly entries = new AppliedEntries()
   readonly auth: Auth
-  readonly counts = new Counts()
+  readonly counts = new CountCache()
   /** Counts that take several slices, by {@link countName}. */
   readonly #counting = new Map<string, Counting>()
   readonly window: RequestWindow
@@ -186,7 +186,7 @@ export class StoreState implements Scanned {
       this.wroteRows = true
     }
     versions.flushKeys()
-    this.window.written()
+    this.window.markFlushed()
     this.writtenIndex = appliedIndex
     this.unwrittenRows = 0
   }
@@ -250,9 +250,9 @@ export class StoreState implements Scanned {
   *count(span: Span, at: At, budget: Budget): Work<number> {
     const known = this.knownCount(span, at)
     if (known !== null) return known
-    const name = mayRemember(span, at) ? countName(span, at.main) : null
+    const name = mayRemember(span, at) ? countCacheKey(span, at.main) : null
     const counting: Counting = (name === null ? undefined : this.#counting.get(name)) ?? {
-      counter: new Counter(this, span, at),
+      counter: new KeyCounter(this, span, at),
       live: null,
       ended: false,
     }
@@ -319,7 +319,7 @@ export class StoreState implements Scanned {
     this.versions.forget()
     this.history.forget()
     this.purge = null
-    this.window.forget()
+    this.window.invalidate()
     this.auth.reload()
     this.readPosition()
   }

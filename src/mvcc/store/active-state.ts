@@ -9,7 +9,7 @@
  */
 import type { Sql } from '../../ports.ts'
 import { logIndex, revision } from '../../types.ts'
-import { headerState, type SnapshotHeader } from '../snapshot/format.ts'
+import { headerToState, type SnapshotHeader } from '../snapshot/format.ts'
 import {
   abortImport,
   beginImport,
@@ -157,7 +157,7 @@ export class States {
     this.count++
     writeImport(this.#spareSql, {
       id: NOBODY,
-      header: headerState(NO_STATE),
+      header: headerToState(NO_STATE),
       clearing: true,
       cursor: new Uint8Array(0),
       aborting: true,

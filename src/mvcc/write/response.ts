@@ -23,7 +23,7 @@ import type {
   WriteResponse,
 } from '../model/types.ts'
 import { keyValueOf } from '../model/version.ts'
-import { gather, rangeWhole } from '../read/range.ts'
+import { chargeKeyValue, readWholeRange } from '../read/range.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { type Gathered, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
@@ -67,7 +67,7 @@ function* answerPut(
   if (!request.prevKv) return { kind: 'put', prevKv: null }
   const version = s.store.versions.at(request.key, seenBy(s.outcome, op), true)
   const prevKv = version === null || version.version === 0 ? null : keyValueOf(version)
-  if (prevKv !== null) gather(s.gathered, s.budget, prevKv)
+  if (prevKv !== null) chargeKeyValue(s.gathered, s.budget, prevKv)
   yield* s.store.pause(s.budget)
   return { kind: 'put', prevKv }
 }
@@ -79,7 +79,7 @@ function* answerDelete(
 ): Work<{ kind: 'deleteRange'; deleted: number; prevKvs: readonly KeyValue[] }> {
   if (!request.prevKv || op.changed === 0)
     return { kind: 'deleteRange', deleted: op.changed, prevKvs: [] }
-  const prev = yield* rangeWhole(
+  const prev = yield* readWholeRange(
     s.store,
     rangeRequest({ key: request.key, rangeEnd: request.rangeEnd }),
     seenBy(s.outcome, op),
@@ -118,7 +118,7 @@ function* answerTxn(
 
 function* answerNestedRange(s: Source, op: RangeRequest, did: OpOutcome) {
   const at = op.revision > 0 ? after(revision(op.revision)) : seenBy(s.outcome, did)
-  return yield* rangeWhole(s.store, op, at, s.budget, s.gathered)
+  return yield* readWholeRange(s.store, op, at, s.budget, s.gathered)
 }
 
 function* answerOf(s: Source, request: WriteRequest): Work<WriteResponse> {
