@@ -30,7 +30,7 @@ import {
   SNAPSHOT_FORMAT,
   type SnapshotHeader,
 } from './format.ts'
-import { readKeysPage } from './sent-keys.ts'
+import { readKeysPage } from './snapshot-keys.ts'
 
 const wire = quorate.storage
 const EMPTY = new Uint8Array(0)

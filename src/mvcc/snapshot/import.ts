@@ -38,7 +38,7 @@ import {
   headerToState,
   type SnapshotHeader,
 } from './format.ts'
-import { importKeys } from './sent-keys.ts'
+import { importKeys } from './snapshot-keys.ts'
 
 const wire = quorate.storage
 const EMPTY = new Uint8Array(0)
