@@ -1,14 +1,15 @@
 /**
- * What the platform gives a member: everything below `src/durable/` sees the world through these
- * interfaces only. In a Durable Object they are thin wrappers; in the simulator they run on virtual
- * time and fail on purpose. Callbacks instead of promises: an event is one synchronous turn.
+ * The interfaces through which a member uses the platform. All code below `src/durable/` depends
+ * only on these. In a Durable Object they are thin wrappers, and in the simulator they run on
+ * virtual time and inject faults. They use callbacks instead of promises because each event is one
+ * synchronous turn.
  */
 
 import { LONG_KEY_BYTES, SLICE_BYTES } from './limits.ts'
 
 /**
- * A bound value or a column. Blobs are bound as Uint8Array and come back as either; see {@link
- * blob}.
+ * A bound parameter or a column value. Blobs are bound as Uint8Array but may be returned as
+ * ArrayBuffer. See {@link blob}.
  */
 export type SqlValue = Uint8Array | ArrayBuffer | string | number | null
 
@@ -18,25 +19,30 @@ export interface RowCount {
 }
 
 /**
- * One SQLite database, synchronous. Statements are cached by their text: never build one from data.
+ * A synchronous SQLite database. Statements are cached by their text, so never build one from data.
  */
 export interface Sql {
-  /** Rows as arrays of columns, lazily. Iterate to the end, or drop it, before the next write. */
+  /**
+   * Returns rows lazily, as arrays of columns. Finish or abandon the iteration before the next
+   * write.
+   */
   query(sql: string, ...bindings: SqlValue[]): Iterable<SqlValue[]>
-  /** Runs one statement for its effect. */
+  /** Runs a statement that returns no rows. */
   run(sql: string, ...bindings: SqlValue[]): void
   /**
-   * Runs `fn` in one transaction, not nested. A throw is passed on: whoever hears it has to end
-   * this life at once (`Host.abort`), and with that the rows are gone.
+   * Runs `fn` in a transaction. Transactions cannot be nested. If `fn` throws, the error propagates
+   * and the caller must immediately call `Host.abort`, which rolls back the writes.
    */
   transaction<T>(fn: () => T): T
-  /** Bytes the database takes. */
+  /** The size of the database in bytes. */
   readonly size: number
-  /** Rows touched since this life began, as the platform bills them. */
+  /** The rows read and written by this incarnation, as the platform bills them. */
   readonly rows: RowCount
 }
 
-/** A blob column as bytes: a Durable Object returns ArrayBuffer, node:sqlite Uint8Array. */
+/**
+ * Converts a blob column to bytes. Durable Objects return ArrayBuffer, and node:sqlite Uint8Array.
+ */
 export function blob(value: SqlValue | undefined): Uint8Array {
   if (value instanceof Uint8Array) return value
   if (value instanceof ArrayBuffer) return new Uint8Array(value)
@@ -44,8 +50,8 @@ export function blob(value: SqlValue | undefined): Uint8Array {
 }
 
 /**
- * First row of a result that has no more than a few, or null. Goes on to the end: a cursor that is
- * left open stays so until it is garbage, and every open one makes SQLite's next steps slower.
+ * Returns the first row of a small result, or null. It consumes the whole result, because an
+ * unfinished cursor stays open until it is garbage collected, and open cursors slow SQLite down.
  */
 export function firstRow(rows: Iterable<SqlValue[]>): SqlValue[] | null {
   let first: SqlValue[] | null = null
@@ -54,28 +60,28 @@ export function firstRow(rows: Iterable<SqlValue[]>): SqlValue[] | null {
 }
 
 /**
- * `name` is a constant of the code, never a caller's. It stands in the statement and is not bound,
- * since mvcc/store/spare-tables.ts renames tables in the text of statements.
+ * Reports whether a table exists. `name` must be a constant, never user input. It is interpolated
+ * rather than bound because mvcc/store/spare-tables.ts renames tables by rewriting statements.
  */
 export function hasTable(sql: Sql, name: string): boolean {
   const query = `SELECT 1 FROM sqlite_master WHERE type = 'table' AND name = '${name}'`
   return firstRow(sql.query(query)) !== null
 }
 
-/** A key as the first column for {@link readKeyRows}: of a long one its length alone. */
+/** The first column for {@link readKeyRows}: the key, or only its length if it is long. */
 export const SHORT_KEY = `iif(length(key) > ${LONG_KEY_BYTES}, length(key), key)`
 
-/** Rows that begin with a key, as {@link blob}. */
+/** Rows whose first column is a key. Read it with {@link blob}. */
 export interface KeyRows {
   readonly rows: readonly SqlValue[][]
-  /** There are no more of them. */
+  /** Whether these are the last rows. */
   readonly ended: boolean
 }
 
 /**
- * Up to `limit` rows of a statement that selects SHORT_KEY first; its last value is the limit. A
- * thousand keys may be larger than the memory: of those that have more than SLICE_BYTES fewer come,
- * one at least.
+ * Reads up to `limit` rows from a statement whose first column is SHORT_KEY and whose last
+ * parameter is the limit. A thousand long keys may not fit in memory, so if the keys exceed
+ * SLICE_BYTES, fewer rows are returned, but always at least one.
  */
 export function readKeyRows(
   sql: Sql,
@@ -98,49 +104,49 @@ export function readKeyRows(
 }
 
 /**
- * How many rows to ask for behind a key, at most `limit`: the keys that follow a long one are
- * likely as long, and SQLite reads all of a key to find what its row says.
+ * Returns how many rows to read after `key`, at most `limit`. A long key is likely to be followed
+ * by more long keys, and SQLite must read each one in full to reach the rest of its row.
  */
 export function rowsBehind(key: Uint8Array, limit: number): number {
   if (key.length <= LONG_KEY_BYTES) return limit
   return Math.max(1, Math.min(limit, Math.floor(SLICE_BYTES / key.length)))
 }
 
-/** So much of a key costs as much as a short row: SQLite reads it page by page. */
+/** The key length that costs as much to read as a short row, because SQLite reads page by page. */
 const KEY_BYTES_PER_ROW = 4096
 
-/** How many short rows the row of this key costs. */
+/** Returns the cost of reading this key's row, as a number of short rows. */
 export function rowsOf(key: Uint8Array): number {
   return 1 + Math.floor(key.length / KEY_BYTES_PER_ROW)
 }
 
 export type Timer = { readonly timer: unique symbol } | number | object
 
-/** Time. Safety must not depend on it: it may stand still or jump. */
+/** The clock and timers. Safety must not depend on them, because time can stall or jump. */
 export interface Clock {
   /** Milliseconds since the epoch. */
   now(): number
-  /** Calls `fn` once as an event of its own, after at least `ms` milliseconds. */
+  /** Calls `fn` once, as a separate event, after at least `ms` milliseconds. */
   setTimer(ms: number, fn: () => void): Timer
   clearTimer(timer: Timer): void
 }
 
 export interface Random {
-  /** `n` random bytes, cryptographically strong in production. */
+  /** Returns `n` random bytes, which are cryptographically secure in production. */
   bytes(n: number): Uint8Array
-  /** An integer in [0, n). */
+  /** Returns a random integer in [0, n). */
   int(n: number): number
 }
 
 /**
- * Messages between members. A message that a turn sends leaves only once the turn's writes are
- * durable (by the output gate of a Durable Object, by the simulator's own queue).
+ * Carries messages between members. A message is delivered only after the writes of the turn that
+ * sent it are durable. The Durable Object output gate guarantees this, as does the simulator.
  */
 export interface Transport {
   /**
-   * Sends one request to a peer and gets its answer: the pipeline. `done` is called exactly once,
-   * as an event of its own, with the answer's bytes or with the reason why there is none (refused,
-   * cut, timed out after `timeoutMs`). Even then the peer may have received the request.
+   * Sends one pipeline request to a peer. `done` is called exactly once, as a separate event, with
+   * the response or with a failure reason (rejected, disconnected, or timed out after `timeoutMs`).
+   * The peer may have received the request even if it failed.
    */
   request(
     to: PeerAddress,
@@ -149,20 +155,20 @@ export interface Transport {
     done: (result: TransportResult) => void,
   ): void
   /**
-   * Opens a stream to a peer. Messages arrive in order and once, until it closes; messages sent
-   * before the end may be lost. Returns at once; `events.open` says when the stream may be used.
+   * Opens a stream to a peer and returns immediately. The stream is usable once `events.open` is
+   * called. Messages arrive in order and at most once. The last ones before a close may be lost.
    */
   stream(to: PeerAddress, events: StreamEvents): PeerStream
 }
 
-/** The reason of a missing answer to a request that may still be on its way. */
+/** The failure reason of a request that timed out and may still be delivered. */
 export const TIMED_OUT = 'timed out'
 
 export type TransportResult =
   | { readonly ok: true; readonly body: Uint8Array }
   | { readonly ok: false; readonly reason: string }
 
-/** Where a peer lives: the name of its object and the region it was first placed in. */
+/** The name of a peer's object, and the region that it was first placed in. */
 export interface PeerAddress {
   readonly object: string
   readonly region: string
@@ -171,15 +177,12 @@ export interface PeerAddress {
 export interface PeerStream {
   /** Queues one message. Never blocks. */
   send(body: Uint8Array): void
-  /**
-   * Bytes queued and not yet handed to the network, as far as the platform tells; 0 where it
-   * doesn't.
-   */
+  /** The bytes queued but not yet sent, or 0 if the platform does not report this. */
   readonly buffered: number
   close(reason: string): void
 }
 
-/** Each call is an event of its own. After `close` nothing follows. */
+/** Each callback is a separate event. None follows `close`. */
 export interface StreamEvents {
   open(stream: PeerStream): void
   message(stream: PeerStream, body: Uint8Array): void
@@ -187,51 +190,51 @@ export interface StreamEvents {
 }
 
 /**
- * A client's WebSocket that ends in the member: one object for as long as a life of the member
- * lasts. A message to a closed socket is silently lost. The socket and its attachment outlive the
- * loss of memory at an idle moment; when the member dies or is reset, the socket is cut.
+ * A client's WebSocket to this member. Its object identity is stable within an incarnation.
+ * Messages to a closed socket are silently dropped. The socket and its attachment survive
+ * hibernation, but the socket is disconnected if the member crashes or is reset.
  */
 export interface ClientSocket {
   /** Queues one message. Never blocks. */
   send(data: string | Uint8Array): void
-  /** Bytes sent that the client's side has not taken yet, as far as the platform tells. */
+  /** The bytes sent that the client has not read yet, as far as the platform reports them. */
   readonly buffered: number
   close(code: number, reason: string): void
-  /** The bytes attached last; null: none were. */
+  /** The most recently attached bytes, or null. */
   readonly attachment: Uint8Array | null
-  /** At most MAX_ATTACHMENT_BYTES. */
+  /** Stores up to MAX_ATTACHMENT_BYTES with the socket. */
   attach(bytes: Uint8Array): void
 }
 
 export interface Sockets {
-  /** The sockets that an earlier life accepted and that are still open. */
+  /** Returns the sockets that an earlier incarnation accepted and that are still open. */
   open(): Iterable<ClientSocket>
 }
 
-/** Where this object really runs. */
+/** Discovers where this object is running. */
 export interface Place {
   /**
-   * Asks for the three letters of the data centre. `done` is called at most once, at once or later;
-   * null: unknown.
+   * Looks up the three-letter data center code. `done` is called at most once, possibly
+   * synchronously, and receives null if the code is unknown.
    */
   colo(done: (colo: string | null) => void): void
 }
 
-/** The one alarm of an object. It fires at least once, and survives the loss of memory. */
+/** An object's single alarm. It fires at least once and survives eviction. */
 export interface Alarm {
-  /** Milliseconds since the epoch, or null where none is set. */
+  /** Returns the alarm time in epoch milliseconds, or null if it is not set. */
   get(): number | null
   set(at: number): void
   clear(): void
 }
 
 /**
- * Ends this life of the member: its memory and its uncommitted rows are lost. Callers in flight
- * hear "unknown".
+ * Process control and logging. `abort` ends this incarnation and discards its memory and
+ * uncommitted writes. Calls in flight fail with an unknown outcome.
  */
 export interface Host {
   abort(reason: string): void
-  /** Logs one structured line. It must hold no secret. */
+  /** Writes one structured log line. It must not contain secrets. */
   log(
     level: 'debug' | 'info' | 'warn' | 'error',
     event: string,
@@ -239,9 +242,12 @@ export interface Host {
   ): void
 }
 
-/** Who is charged for a reservation. */
+/** The account that a reservation is charged to. */
 export interface Owner {
-  /** Empty if the caller has not yet proved access to a cluster: anyone can invent names. */
+  /**
+   * Empty until the caller has proved access to a cluster, because clients can invent cluster
+   * names.
+   */
   readonly cluster: string
   /** A user or a network. Compared only within the cluster. */
   readonly principal: string
@@ -264,7 +270,7 @@ export interface Reservation {
   release(): void
 }
 
-/** The isolate's memory budget (base/memory-budget.ts), as the code that allocates sees it. */
+/** The interface for reserving memory from the isolate's budget (base/memory-budget.ts). */
 export interface Memory {
   /** The size of the whole budget in bytes. */
   readonly limit: number

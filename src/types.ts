@@ -1,45 +1,44 @@
 /**
- * The numbers that a cluster counts with. Each is a type of its own, so mixing two of them does not
- * compile.
+ * Branded types for indexes, revisions and IDs, so that mixing them up is a compile error.
  *
- * A number gets its brand where it enters: where a row or a message is decoded, where a client's
- * number has been checked, where counting begins. There it goes through a constructor of this file
- * (`revision(n)`). From there on `following`, `preceding`, `lower` and `higher` keep the brand. No
- * other file casts to a brand: `npm run layers` refuses it. All of these functions return the
- * number that they were given or make one addition, so they cost nothing at run time.
+ * A number is branded where it enters the system: when a row or message is decoded, when client
+ * input has been validated, or when a counter is initialized. Use the constructors in this file,
+ * such as `revision(n)`. `following`, `preceding`, `lower` and `higher` preserve the brand. `npm
+ * run layers` rejects casts to a brand in any other file. These functions are trivial and have no
+ * run-time cost.
  *
- * Revisions, log indexes and terms stay below 2^53 and are plain numbers at run time. Ids have the
- * full 64 bits and are bigints, because SQLite in a Durable Object loses the bits that a double
- * can't hold.
+ * Revisions, log indexes and terms stay below 2^53 and are plain numbers at run time. IDs need all
+ * 64 bits and are bigints. Note that SQLite in a Durable Object loses any bits that do not fit in a
+ * double.
  */
 declare const brand: unique symbol
 export type Brand<T, B extends string> = T & { readonly [brand]: B }
 
-/** Raft term, ≥ 0. */
+/** A Raft term. */
 export type Term = Brand<number, 'Term'>
-/** Position in the Raft log, ≥ 0; 0 is "before the first entry". */
+/** A position in the Raft log. 0 is the position before the first entry. */
 export type LogIndex = Brand<number, 'LogIndex'>
-/** A member's id, unsigned 64 bits, random, minted once, never 0 (0 is "none"). */
+/** A member ID: a random unsigned 64-bit integer that never changes. 0 means no member. */
 export type MemberId = Brand<bigint, 'MemberId'>
-/** A cluster's id, unsigned 64 bits. */
+/** A cluster ID, an unsigned 64-bit integer. */
 export type ClusterId = Brand<bigint, 'ClusterId'>
 /**
- * A main revision of the MVCC store: 1 in an empty store, the first write makes 2. The compacted
- * revision is −1 until something is compacted, as in etcd.
+ * A main revision of the MVCC store. An empty store is at 1, and the first write creates 2. As in
+ * etcd, the compacted revision is -1 until the first compaction.
  */
 export type Revision = Brand<number, 'Revision'>
 /**
- * Counts the changes of users, roles and permissions, from 1; 0 is "not said". It is no revision of
- * keys.
+ * The revision of users, roles and permissions, which is independent of key revisions. It starts at
+ * 1, and 0 means unspecified.
  */
 export type AuthRevision = Brand<number, 'AuthRevision'>
-/** A lease's id, signed 64 bits; 0 is "no lease". */
+/** A lease ID, a signed 64-bit integer. 0 means no lease. */
 export type LeaseId = Brand<bigint, 'LeaseId'>
-/** Random number of one life of a member in memory, unsigned 64 bits. */
+/** A random unsigned 64-bit integer that identifies one incarnation of a member. */
 export type BootId = Brand<bigint, 'BootId'>
-/** 16 random bytes as 32 hex digits; the same on every try of one write. */
+/** 16 random bytes as 32 hex digits. Every attempt of a write has the same request ID. */
 export type RequestId = Brand<string, 'RequestId'>
-/** Of a request id, before it is written in hex. */
+/** The length of a request ID before hex encoding. */
 export const REQUEST_ID_BYTES = 16
 
 export function term(n: number): Term {
@@ -70,7 +69,7 @@ export function requestId(hex: string): RequestId {
   return hex as RequestId
 }
 
-/** The types that count in ones. */
+/** The branded types that are sequential counters. */
 type Counted = Term | LogIndex | Revision | AuthRevision
 
 export function following<N extends Counted>(n: N): N {
@@ -86,7 +85,7 @@ export function higher<N extends Counted>(a: N, b: N): N {
   return b > a ? b : a
 }
 
-/** The highest revision: as an upper bound it is "no bound". */
+/** The highest revision. As an upper bound, it means unbounded. */
 export const MAX_REVISION = revision(Number.MAX_SAFE_INTEGER)
 
 export const NO_MEMBER = memberId(0n)

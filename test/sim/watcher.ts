@@ -86,7 +86,7 @@ const ERRORS: readonly (readonly [words: string, fault: Fault | null])[] = [
   ['etcdserver: no leader', 'watch cut without a leader'],
   ['the client stopped reading events', 'watch cut as stalled'],
   ['being restored from a snapshot', 'watch refused during a restore'],
-  ['it belongs to no cluster yet', null],
+  ['it does not belong to a cluster yet', null],
   ['this member is still catching up with the leader', null],
   ['server stopped', 'watch refused by a removed member'],
 ]

@@ -1,4 +1,4 @@
-/** Raft messages, and the batches around them, on the wire between members (member.proto). */
+/** Encodes and decodes the Raft messages and batches that members exchange (member.proto). */
 import type Long from 'long'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
@@ -17,19 +17,19 @@ export const PeerResponse = quorate.member.PeerResponse
 export type PeerBatch = quorate.member.IPeerBatch
 export type PeerResponse = quorate.member.IPeerResponse
 /**
- * The format of messages sent before there is a cluster: the first, which all code knows. Later
- * messages have the cluster's own (member/background/cluster-format.ts).
+ * The format of messages sent before a cluster exists, which every version supports. Later messages
+ * use the cluster's format (see background/cluster-format.ts).
  */
 export const WIRE_VERSION = 1
 
 const NOTHING = new Uint8Array(0)
 
-/** Decodes a peer's answer; null: the bytes are no answer, of another version or torn. */
+/** Decodes a peer's response, or returns null if it is malformed. */
 export function peerResponse(body: Uint8Array): PeerResponse | null {
   return orNull(() => PeerResponse.decode(body))
 }
 
-/** Decodes a peer's batch; null: the bytes are no batch. */
+/** Decodes a peer's batch, or returns null if it is malformed. */
 export function peerBatch(body: Uint8Array): PeerBatch | null {
   return orNull(() => PeerBatch.decode(body))
 }
@@ -44,7 +44,7 @@ function orNull<T>(decode: () => T): T | null {
 
 const longs = new Map<bigint, Long>()
 
-/** An id in the encoder's form, made once for each of the few ids of a cluster. */
+/** Converts an ID to the encoder's Long type. Cached, because a cluster has only a few IDs. */
 export function idToWire(id: bigint): Long {
   const known = longs.get(id)
   if (known !== undefined) return known
@@ -140,7 +140,7 @@ function ids(list: readonly (Long | number)[] | null | undefined): MemberId[] {
   return (list ?? []).map((id) => memberId(toU64(id)))
 }
 
-/** A message with every field; a field that is not given is zero. */
+/** Creates a Raft message with zero values for the omitted fields. */
 export function message(fields: Partial<Message> & Pick<Message, 'type' | 'to' | 'from'>): Message {
   return {
     term: term(0),

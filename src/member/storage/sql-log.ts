@@ -1,9 +1,9 @@
 /**
- * The Raft log in SQLite, as the core reads it. A batch of entries is one row
- * (member/storage/log-slots.ts).
+ * The Raft core's log storage, backed by SQLite. Each batch of entries is one row (see
+ * log-slots.ts).
  *
- * A conflict is rare: the log is then started anew behind what the store has written, and the
- * entries that stay are written again. So a snapshot and a conflict take the same path.
+ * Conflicts are rare, so they reuse the snapshot path: the log restarts after the last entry that
+ * the store has flushed, and the surviving entries are appended again.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -30,8 +30,8 @@ const DEFAULT_LIMITS: LogLimits = {
 }
 
 /**
- * Guards how far the log is of use: entries whose effects are in the store's tables may be given
- * up. The owner supplies the state that `initialState` and `snapshot` answer with.
+ * Implements `LogStorage`. Entries may be discarded once the store has flushed their effects. The
+ * `state` callback supplies the values that `initialState` and `snapshot` return.
  */
 export class SqlLog implements LogStorage {
   readonly #slots: LogSlots
@@ -39,9 +39,11 @@ export class SqlLog implements LogStorage {
   readonly #limits: LogLimits
   readonly #state: () => { hardState: HardState; conf: ConfState }
   #written: LogIndex
-  /** About how many bytes are in the log behind `#written`. */
+  /** The approximate size of the entries after `#written`. */
   #waitingBytes = 0
-  /** The commit index that the newest row knew at the start of this life; 0: it does not matter. */
+  /**
+   * The commit index stored in the newest row at startup, or 0 if all entries are already flushed.
+   */
   readonly committed: LogIndex
 
   constructor(
@@ -57,14 +59,14 @@ export class SqlLog implements LogStorage {
     this.#written = written ?? dummy
     invariant(
       this.#written <= last && this.#written >= dummy,
-      'the written index lies within the log',
+      'the written index must be within the log',
     )
     this.committed = last > this.#written ? commitOf(this.#slots.readRow(last), last) : logIndex(0)
   }
 
   /**
-   * The store's tables hold what entries up to here did; while the store is being restored, what
-   * they held before, or nothing up to the log's beginning.
+   * The last index that the store has flushed to its tables. During a restore, this is the previous
+   * value or the start of the log.
    */
   get written(): LogIndex {
     return this.#written
@@ -116,13 +118,13 @@ export class SqlLog implements LogStorage {
     return { index: this.#written, term, conf: this.#state().conf }
   }
 
-  /** The entry at `i`, which the log must have. */
+  /** Returns the entry at index `i`, which must be in the log. */
   entry(i: LogIndex): Entry {
     const known = this.#cache.get(i)
     if (known !== undefined) return known
     this.#cache.keepRow(decodeRow(this.#slots.readRow(i)))
     const entry = this.#cache.get(i)
-    invariant(entry !== undefined, 'a log row holds the entries it names')
+    invariant(entry !== undefined, 'a log row must contain the entries in its index range')
     return entry
   }
 
@@ -136,19 +138,19 @@ export class SqlLog implements LogStorage {
 
   // ---- writing ----
 
-  /** So much is held for the store alone that it should write what it has applied. */
+  /** Whether so much of the log is unflushed that the store should flush now. */
   get holdsMuch(): boolean {
     return !this.#isBacklogWithin(1 / 2)
   }
 
   /**
-   * The store's tables hold what entries up to `written` did: these may be given up once their
-   * slot is to be overwritten. The applied index may be ahead: its effects are in memory.
+   * Records that the store has flushed all entries up to `written`, so their slots may be reused.
+   * The applied index can be higher, because applied changes start out in memory.
    */
   setWritten(written: LogIndex): void {
     const { last } = this.#slots
     const waiting = last - this.#written
-    // Sizes of single entries are not kept: the entries that are left are taken to be of average
+    // Individual entry sizes are not tracked, so assume that the remaining ones are of average
     // size.
     this.#waitingBytes =
       waiting > 0 ? this.#waitingBytes * Math.max(0, (last - written) / waiting) : 0
@@ -156,16 +158,16 @@ export class SqlLog implements LogStorage {
   }
 
   /**
-   * Whether a leader may propose more. It may not while far more waits for the store than the log
-   * should hold.
+   * Whether a leader may propose more entries. False while the unflushed backlog is far above the
+   * log's normal size.
    */
   get mayPropose(): boolean {
     return this.#isBacklogWithin(8)
   }
 
   /**
-   * Whether a follower may take more. It takes twice what a leader proposes, so that an entry that
-   * apply waits for (the finish of a long entry) always gets in.
+   * Whether a follower may append more entries. Its limit is twice the leader's, so that a finish
+   * marker that apply is waiting for always fits.
    */
   get mayTake(): boolean {
     return this.#isBacklogWithin(16)
@@ -179,14 +181,14 @@ export class SqlLog implements LogStorage {
   }
 
   /**
-   * Appends in the caller's transaction. Stored entries from entries[0].index on are replaced.
-   * `commit`: what is committed once that transaction is durable.
+   * Appends entries in the caller's transaction, replacing any stored entries from
+   * `entries[0].index` on. `commit` is the commit index that holds once the transaction is durable.
    */
   append(entries: readonly Entry[], commit = this.#state().hardState.commit): void {
     const first = entries[0]
     if (first === undefined) return
     if (first.index <= this.#slots.last) this.#rewrite(first.index, commit)
-    invariant(first.index === following(this.#slots.last), 'the log has no gap')
+    invariant(first.index === following(this.#slots.last), 'the log must be contiguous')
     let row: Entry[] = []
     let bytes = 0
     for (const entry of entries) {
@@ -205,7 +207,7 @@ export class SqlLog implements LogStorage {
     if (this.#slots.isNextNeeded(this.#written)) this.#rewrite(following(this.#slots.last), commit)
     const first = row[0]
     const last = row[row.length - 1]
-    invariant(first !== undefined && last !== undefined, 'a log row holds entries')
+    invariant(first !== undefined && last !== undefined, 'a log row must not be empty')
     const data = encodeRow(row, commit)
     this.#slots.write(first.index, last.index, data, this.#written)
     this.#waitingBytes += data.length
@@ -213,23 +215,22 @@ export class SqlLog implements LogStorage {
   }
 
   /**
-   * Starts the log anew behind the written index, and writes the entries from there up to `before`
-   * again.
+   * Restarts the log after the written index, and rewrites the entries from there up to `before`.
    */
   #rewrite(before: LogIndex, commit: LogIndex): void {
     const from = following(this.#written)
-    invariant(before >= from, 'an entry that is in the store is never replaced')
+    invariant(before >= from, 'a flushed entry must never be replaced')
     const kept = before > from ? this.entries(from, before, Number.POSITIVE_INFINITY) : []
     const term = this.term(this.#written)
     invariant(
       typeof kept !== 'string' && typeof term !== 'string',
-      'the log holds the written index and what follows',
+      'the log must contain the written index and all later entries',
     )
     this.reset(this.#written, term)
     if (kept.length > 0) this.append(kept, commit)
   }
 
-  /** Starts the log anew after (index, term): a snapshot took the place of all before. */
+  /** Empties the log and restarts it after (index, term), as when a snapshot is installed. */
   reset(index: LogIndex, term: Term): void {
     this.#slots.restart(index, term)
     this.#waitingBytes = 0
@@ -242,13 +243,13 @@ function encodeRow(entries: readonly Entry[], commit: LogIndex): Uint8Array {
   return quorate.member.LogRow.encode(row).finish()
 }
 
-/** The commit index that a row knew; `last` where it is lower. */
+/** Returns the commit index stored in a row, capped at `last`. */
 function commitOf(data: Uint8Array, last: LogIndex): LogIndex {
   return lower(logIndex(toNumber(quorate.member.LogRow.decode(data).commit)), last)
 }
 
 function decodeRow(data: Uint8Array): readonly Entry[] {
   const row = quorate.member.LogRow.decode(data)
-  invariant(row.version === FORMAT, 'a log row is of a format this code knows')
+  invariant(row.version === FORMAT, 'unsupported log row format')
   return row.entries.map(entryFromWire)
 }

@@ -1,24 +1,24 @@
-/** The answers that callers get, and how they get them. */
+/** Types and helpers for responding to calls. */
 import { EtcdError } from '../../errors.ts'
 import type { quorate } from '../../proto/generated/member.js'
 
 export type CallResponse = quorate.member.ICallResponse
 export interface Reply {
-  /** Called once. */
+  /** Sends the response. Called once. */
   (response: CallResponse): void
   /**
-   * Says that the request is under way and takes long: from then on its time does not count. May be
-   * called again and again.
+   * Reports that the call is running but slow, which suspends its timeout. May be called
+   * repeatedly.
    */
   working?: () => void
   /**
-   * Says that the request waits for others' large answers. Its time counts, but nobody who asked
-   * beside it should wait with it.
+   * Reports that the call is queued behind large responses. Its timeout still applies, but the
+   * other calls in its batch should not wait for it.
    */
   queued?: () => void
 }
 
-/** The bytes of a response that depend on the data. */
+/** Returns the size of a response's variable-length fields. */
 export function sizeOf({ body, next }: CallResponse): number {
   return (body?.length ?? 0) + (next?.length ?? 0)
 }
@@ -27,7 +27,7 @@ export function rejection(error: EtcdError): CallResponse {
   return error.fields
 }
 
-/** Runs `fn`; if it throws an EtcdError, that refusal is the answer. */
+/** Runs `fn`. If it throws an EtcdError, sends that error as the response. */
 export function refusing(reply: Reply, fn: () => void): void {
   try {
     fn()

@@ -1,9 +1,9 @@
 /**
- * Why a member is awake. The names are the code's. The texts beside them are what people read, in
- * metrics and in the log.
+ * The reasons for which a member wakes, stays awake or sleeps, and their labels in metrics and
+ * logs.
  */
 
-/** What waits here and needs the other members, or what came from them. */
+/** Pending work that needs the other members, or a message from one of them. */
 export type WakeReason =
   | 'created'
   | 'peer'
@@ -22,7 +22,7 @@ export type WakeReason =
   | 'compactionDue'
   | 'ownMachine'
 
-/** What else keeps a member awake, though it wakes nobody. */
+/** Local work that keeps a member awake without waking the others. */
 export type BusyReason =
   | 'apply'
   | 'longRead'
@@ -31,12 +31,12 @@ export type BusyReason =
   | 'snapshotSend'
   | 'formerState'
 
-/** Why a member falls asleep. */
+/** Why a member goes to sleep. */
 export type SleepReason = 'idle' | 'leaderless'
 
 /**
- * Label `why` of `quorate_wakes_total`, and text in the log. Dashboards know these texts: they must
- * stay as they are.
+ * The values of the `why` label of `quorate_wakes_total`, also used in logs. Dashboards depend on
+ * them, so do not change them.
  */
 export const WAKE_LABELS: Readonly<Record<WakeReason, string>> = {
   created: 'birth',
@@ -57,8 +57,8 @@ export const WAKE_LABELS: Readonly<Record<WakeReason, string>> = {
   ownMachine: 'a machine of its own',
 }
 
-/** Text in the log. */
+/** The text logged for each sleep reason. */
 export const SLEEP_TEXTS: Readonly<Record<SleepReason, string>> = {
   idle: 'the cluster is idle',
-  leaderless: 'no leader, and nobody waits for one',
+  leaderless: 'no leader and no pending requests',
 }

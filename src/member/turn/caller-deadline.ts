@@ -1,10 +1,12 @@
 import { MAX_CALL_TIMEOUT_MS } from '../../limits.ts'
 
 /**
- * Whether the time of who waits until `deadline` is up. Both times are the member's clock's, in
- * milliseconds. Nobody waits longer than `MAX_CALL_TIMEOUT_MS`, but for ever: a deadline that is
- * much further away means that the clock was set back since. Twice as far, so that a clock that is
- * merely corrected refuses nobody.
+ * Reports whether a call's deadline has passed. Both times are in milliseconds on the member's
+ * clock.
+ *
+ * No finite timeout exceeds `MAX_CALL_TIMEOUT_MS`, so a deadline much further away means that the
+ * clock was set back, and also counts as expired. The threshold is twice the maximum, so that small
+ * clock corrections do not fail calls.
  */
 export function isOver(deadline: number, now: number): boolean {
   const left = deadline - now

@@ -1,7 +1,4 @@
-/**
- * What one life of a member counts for its metrics. Every count begins at zero with the life, and
- * costs no row.
- */
+/** A member's metric counters. They are kept in memory and reset on every restart. */
 import { exponential, Histogram } from '../../base/exposition.ts'
 import {
   type ApplyOutcome,
@@ -15,28 +12,26 @@ import type { MemberId } from '../../types.ts'
 
 type Method = quorate.member.Method
 
-/** etcd's buckets. */
+/** The same buckets as in etcd. */
 const APPLY_SECONDS = exponential(0.0001, 2, 20)
 const REQUEST_SECONDS = exponential(0.001, 2, 14)
 const TTL_SECONDS = exponential(1, 2, 24)
 const COMPACTION_MS = exponential(100, 2, 14)
-/** For waits: from a message to the next room, to one twice around the world. */
+/** Covers latencies from within one data center to twice around the world. */
 const WAIT_SECONDS = exponential(0.001, 2, 14)
 
-/** What a call may have waited for. */
+/** The stages that a call can wait for. */
 export type Wait = 'commit' | 'read_index' | 'apply' | 'min_revision'
 
-/**
- * The most pairs of path and status that are counted; requests with further pairs are not counted.
- */
+/** The maximum number of distinct path and status pairs. Further pairs are not counted. */
 const MAX_EDGE_KEYS = 1000
 
-/** Guards the counts of one kind of call. */
+/** The metrics of one method. */
 export class CallCounts {
   calls = 0
-  /** Answers by code of gRPC. */
+  /** Response counts by gRPC code. */
   readonly codes = new Map<number, number>()
-  /** From a call to its answer: calls that were done, and calls that were refused. */
+  /** The latency of successful calls and of failed calls. */
   readonly done = new Histogram(REQUEST_SECONDS)
   readonly refused = new Histogram(REQUEST_SECONDS)
 
@@ -47,9 +42,8 @@ export class CallCounts {
   }
 }
 
-/** Guards nothing: numbers that only grow. */
 export class Counters {
-  /** Calls that the edge sent, by method. */
+  /** Calls from the edge, by method. */
   readonly calls = new Map<Method, CallCounts>()
   readonly waitSeconds: Readonly<Record<Wait, Histogram>> = {
     commit: new Histogram(WAIT_SECONDS),
@@ -57,31 +51,28 @@ export class Counters {
     apply: new Histogram(WAIT_SECONDS),
     min_revision: new Histogram(WAIT_SECONDS),
   }
-  /** From when an entry's commit is known until it is applied, by what the entry asks for. */
+  /** The latency from commit to apply, by operation. */
   readonly applySeconds = new Map<string, readonly [done: Histogram, refused: Histogram]>()
   slowApplies = 0
-  /** Bytes of calls' bodies and of their answers' bodies. */
+  /** The total size of request and response bodies. */
   receivedBytes = 0
   sentBytes = 0
-  /** Calls refused for a limit, by its name. */
+  /** Calls rejected by a limit, keyed by the limit's name. */
   readonly limited = new Map<string, number>()
-  /** Requests that the edge answered, by path and status with a space between. */
+  /** Requests handled by the edge, keyed by "<path> <status>". */
   readonly edge = new Map<string, number>()
   edgeLimited = 0
-  /**
-   * Members that were there once and came back blank, as far as this one has heard. They have to be
-   * replaced.
-   */
+  /** The members that are known to have lost their data and must be replaced. */
   readonly lost = new Set<MemberId>()
   leaderChanges = 0
   elections = 0
-  /** Ticks of a leader that came too late for its heartbeats. */
+  /** Leader ticks that came too late to send heartbeats on time. */
   lateTicks = 0
   learnersPromoted = 0
   leasesGranted = 0
   leasesRevoked = 0
   leasesRenewed = 0
-  /** Leases that this member, as leader, found to be over. */
+  /** Leases that this member expired as the leader. */
   leasesExpired = 0
   readonly leaseTTL = new Histogram(TTL_SECONDS)
   ranges = 0
@@ -90,7 +81,7 @@ export class Counters {
   txns = 0
   putBytes = 0
   readonly compactionMs = new Histogram(COMPACTION_MS)
-  /** When the last compaction's rows were gone, milliseconds since the epoch; 0: none yet. */
+  /** When the last physical compaction finished, in epoch milliseconds, or 0. */
   compactedAt = 0
 
   countCall(method: Method, bytes: number): CallCounts {
@@ -117,7 +108,7 @@ export class Counters {
     this.limited.set(limit, (this.limited.get(limit) ?? 0) + 1)
   }
 
-  /** Takes what the edge has counted. */
+  /** Adds the counters that the edge has reported. */
   countAtEdge(counts: readonly quorate.member.IEdgeCount[], limited: number): void {
     this.edgeLimited += limited
     for (const { path, status, count } of counts) {
@@ -129,8 +120,8 @@ export class Counters {
   }
 
   /**
-   * Counts what a write did to keys, as etcd counts it: by operation, whatever the operation hit,
-   * but a lease's end by key.
+   * Counts a write the way etcd does: once per operation regardless of how many keys it affects,
+   * except that a lease revoke counts once per key.
    */
   countWrite(request: WriteRequest, outcome: ApplyOutcome): void {
     if (outcome.error !== null) return
@@ -162,7 +153,7 @@ export class Counters {
     }
   }
 
-  /** Counts what a transaction that only reads has read. */
+  /** Counts the ranges of a read-only transaction. */
   countRead(response: WriteResponse): void {
     const count = (a: OpResponse | WriteResponse): number =>
       a.kind === 'txn'

@@ -1,17 +1,19 @@
 /**
- * What this member must do at some time even if nobody calls. Each kind has one deadline, and all
- * of them share the platform's one alarm. The alarm outlives memory, and is kept with the rows of
- * its turn.
+ * Scheduled work that must run even if no calls arrive. Each kind of work has one deadline, and all
+ * share the object's single alarm. The alarm survives eviction and is committed with the turn that
+ * sets it.
  */
 import type { Alarm } from '../../ports.ts'
 
 const LOST_MS = 60_000
-/** An alarm that is too early by no more than this is not worth a row. */
+/** An alarm that would fire at most this early is not worth a row write to correct. */
 const EARLY_MS = 1000
-/** The platform counts nanoseconds of 63 bits, which end in 2262; a lease may be longer. */
+/**
+ * The platform stores time as 63-bit nanoseconds, which overflow in 2262. A lease can last longer.
+ */
 const FURTHEST_MS = 10 * 365 * 86_400_000
 
-/** What a deadline is for. */
+/** The kinds of scheduled work. */
 export type DeadlineKind =
   | 'lease'
   | 'progress'
@@ -21,21 +23,20 @@ export type DeadlineKind =
   | 'absence'
 
 /**
- * Called in the alarm's turn when its deadline has come. It sets the next deadline itself, if it
- * needs one.
+ * Called in the alarm's turn once its deadline has passed. It must set its next deadline, if any.
  */
 export type DeadlineOwner = (now: number) => void
 
 /**
- * Guards the table of deadlines. Owners set theirs when a life begins, and find the alarm as an
- * earlier life armed it. The alarm is set only if it must go off earlier than it would: each
- * setting costs a row.
+ * Multiplexes deadlines onto the alarm. Components set their deadlines again after a restart, while
+ * the alarm is still set from before. Setting the alarm costs a row write, so it is only moved when
+ * it has to fire earlier.
  */
 export class Deadlines {
   readonly #alarm: Alarm
   readonly #owners = new Map<DeadlineKind, DeadlineOwner>()
   readonly #at = new Map<DeadlineKind, number>()
-  /** When the alarm goes off; null: not at all, or it has to be set anew. */
+  /** When the alarm will fire, or null if it is unset or has to be set again. */
   #armed: number | null
 
   constructor(alarm: Alarm) {
@@ -43,17 +44,20 @@ export class Deadlines {
     this.#armed = alarm.get()
   }
 
-  /** When the alarm goes off, milliseconds since the epoch; null: not as far as this life knows. */
+  /** When the alarm will fire, in epoch milliseconds, or null if it is not known to be set. */
   get armed(): number | null {
     return this.#armed
   }
 
-  /** Each kind has one owner. */
+  /** Sets the handler for one kind of deadline. */
   register(kind: DeadlineKind, owner: DeadlineOwner): void {
     this.#owners.set(kind, owner)
   }
 
-  /** `at`: milliseconds since the epoch; null: no deadline. Takes effect at the end of the turn. */
+  /**
+   * Sets a deadline in epoch milliseconds, or clears it if `at` is null. Takes effect at the end of
+   * the turn.
+   */
   set(kind: DeadlineKind, at: number | null): void {
     if (at === null) this.#at.delete(kind)
     else this.#at.set(kind, Math.ceil(at))
@@ -63,7 +67,7 @@ export class Deadlines {
     return this.#at.get(kind) ?? null
   }
 
-  /** The earliest deadline; null: there is none. */
+  /** The earliest deadline, or null if there is none. */
   get earliest(): number | null {
     let first: number | null = null
     for (const at of this.#at.values()) if (first === null || at < first) first = at
@@ -71,8 +75,7 @@ export class Deadlines {
   }
 
   /**
-   * The alarm went off: calls the owner of each deadline that has come. It may have come early,
-   * late or twice.
+   * Runs the handler of every deadline that has passed. The alarm may fire early, late or twice.
    */
   fire(now: number): void {
     this.#armed = null
@@ -84,8 +87,8 @@ export class Deadlines {
   }
 
   /**
-   * Called before memory may go: an alarm that would go off too early, when no memory would know
-   * why, is set anew in this turn.
+   * Called before the member sleeps. Postpones an alarm that is set too early, since it would wake
+   * an evicted member for nothing.
    */
   rest(): void {
     if (this.#armed !== null && this.earliest !== null && this.#armed < this.earliest - EARLY_MS)
@@ -93,8 +96,8 @@ export class Deadlines {
   }
 
   /**
-   * At the end of a turn, in its transaction: sets the alarm, if it has to. An alarm that is a
-   * minute late is taken for lost.
+   * Sets the alarm if necessary. Runs at the end of a turn, within its transaction. An alarm that
+   * is a minute overdue is assumed to be lost.
    */
   armAlarm(now: number): void {
     if (this.earliest === null) return

@@ -1,4 +1,4 @@
-/** Ids that a member makes, and ids that requests bring. */
+/** Generates random IDs and validates request IDs. */
 
 import { hexOf } from '../../base/hex.ts'
 import { Code, EtcdError } from '../../errors.ts'
@@ -7,7 +7,7 @@ import type { Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { REQUEST_ID_BYTES, type RequestId, requestId } from '../../types.ts'
 
-/** 64 random bits, unsigned and never 0, which is nobody's id. */
+/** Returns a random unsigned 64-bit ID. It is never 0, which means "none". */
 export function mintId(random: Random): bigint {
   for (;;) {
     const id = new DataView(random.bytes(8).buffer).getBigUint64(0)
@@ -20,14 +20,14 @@ export function mintRequestId(random: Random): RequestId {
 }
 
 /**
- * The id of a call that changes something: the same on every try. Throws an EtcdError if the call
- * has none.
+ * Returns the request ID of a write, which is the same for every attempt. Throws an EtcdError if it
+ * is missing or has the wrong length.
  */
 export function idOfWrite({ requestId: id }: quorate.member.ICall): RequestId {
   if (id?.length !== REQUEST_ID_BYTES) {
     throw new EtcdError(
       Code.InvalidArgument,
-      `quorate: a write needs a request id of ${REQUEST_ID_BYTES} bytes`,
+      `quorate: a write requires a ${REQUEST_ID_BYTES}-byte request ID`,
     )
   }
   return requestIdOf(id)

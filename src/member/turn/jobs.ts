@@ -27,7 +27,7 @@ import { type Revision, revision } from '../../types.ts'
 import type { BusyReason } from './awake-reason.ts'
 import { isOver } from './caller-deadline.ts'
 
-/** Milliseconds between two attempts of blocked jobs to reserve their memory. */
+/** How often blocked jobs retry their memory reservation, in milliseconds. */
 const POLL_MS = 25
 
 /** A job and the receiver of its result. `done` or `fail` is called once. */
@@ -39,7 +39,7 @@ export interface Asked<T> {
   readonly make: (short: boolean) => Job<T>
   readonly done: (result: T) => void
   readonly fail: (error: EtcdError) => void
-  /** The caller's deadline on the member's clock. The job waits for ROOM_WAIT_SHARE of it. */
+  /** The caller's deadline on the member's clock. The job waits for MEMORY_WAIT_SHARE of it. */
   readonly deadline: number
   /** Reports that the job is running. From then on, the deadline does not apply. */
   readonly working?: (() => void) | undefined
@@ -83,8 +83,11 @@ class Task<T> {
     return this.#job === null ? null : revision(this.#job.pinRevision)
   }
 
-  /** Runs one slice of `bytes`; 0 only creates the job. `failed`: the caller has the error. */
-  step(bytes: number, maxBytes: number, short = false): 'more' | 'made' | 'failed' {
+  /**
+   * Runs one slice of up to `bytes`, or only creates the job if `bytes` is 0. On `failed`, the
+   * error has already been passed to the caller.
+   */
+  step(bytes: number, maxBytes: number, short = false): 'more' | 'done' | 'failed' {
     try {
       this.#job ??= this.asked.make(short)
       if (bytes > 0) {
@@ -97,7 +100,7 @@ class Task<T> {
       this.fail(e)
       return 'failed'
     }
-    return this.#result === null ? 'more' : 'made'
+    return this.#result === null ? 'more' : 'done'
   }
 
   /** Reserves memory for the result so far. */
@@ -178,7 +181,7 @@ export class Jobs {
     return this.#running.length > 0 || this.#queues.size > 0 ? 'longRead' : null
   }
 
-  /** Whether `run` has something to do. */
+  /** Whether `run` has work to do. */
   get ready(): boolean {
     return this.#running.length > 0 || this.#mayDequeue
   }
@@ -227,19 +230,19 @@ export class Jobs {
   }
 
   /** Delivers, continues or queues a task. */
-  #afterSlice(task: AnyTask, state: 'more' | 'made'): void {
+  #afterSlice(task: AnyTask, state: 'more' | 'done'): void {
     const isLarge = task.bytes > SMALL_RESPONSE_BYTES
     const hasTurn =
       !isLarge ||
       task === this.#large ||
-      (this.#queues.size === 0 && (state === 'made' || this.#large === null))
+      (this.#queues.size === 0 && (state === 'done' || this.#large === null))
     if (task === this.#large) this.#large = null
-    if (!hasTurn || !task.reserve()) this.#enqueue(task, state === 'made')
-    else if (state === 'made') {
+    if (!hasTurn || !task.reserve()) this.#enqueue(task, state === 'done')
+    else if (state === 'done') {
       this.#unpin(task)
       task.deliver()
     } else {
-      // A dequeued task keeps its turn even while it is small, or it could be queued for ever.
+      // A dequeued task keeps its slot even while it is small, or it could be requeued forever.
       if (isLarge || task.needs > 0) this.#large ??= task
       this.#continueLater(task)
     }
@@ -251,7 +254,9 @@ export class Jobs {
     this.#running.push(task)
   }
 
-  /** Drops the task's result and queues it. `isComplete`: that result had its final size. */
+  /**
+   * Drops the task's result and queues it. `isComplete` means that the result had its final size.
+   */
   #enqueue(task: AnyTask, isComplete = false): void {
     // Doubling limits the work that is wasted on restarts.
     const expected = isComplete ? task.bytes : Math.max(2 * task.bytes, SLICE_BYTES)
@@ -269,7 +274,7 @@ export class Jobs {
     this.#queues.set(user, queue)
   }
 
-  /** The caller must still be there to receive the response. */
+  /** Limits the wait, so that the task fails before its caller times out. */
   #limitWait(task: AnyTask): void {
     const now = this.#clock.now()
     if (task.reportedWorking) task.until = now + PROPOSAL_TIMEOUT_MS
@@ -277,8 +282,8 @@ export class Jobs {
   }
 
   /**
-   * Pins the revision that the task reads, or read before it was dropped. The response to a write
-   * must be of the write's own revision.
+   * Pins the revision that the task reads, or read before it was dropped. A write's response must
+   * be built at the write's own revision.
    */
   #pin(task: AnyTask): void {
     const until = this.#clock.now() + PIN_MS

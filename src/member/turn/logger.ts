@@ -1,25 +1,22 @@
-/**
- * Lines of the log. Each says where the member stands, and an event that happens again and again is
- * logged seldom.
- */
+/** Structured logging helpers that add a member's Raft position and throttle recurring events. */
 import { LOG_LINE_MS, MAX_LOG_KINDS } from '../../limits.ts'
 import type { Clock, Host } from '../../ports.ts'
 
 type Level = Parameters<Host['log']>[0]
 type Fields = Record<string, unknown>
 
-/** Writes a line of the log, for any part. */
+/** Writes one structured log line. */
 export type LogLine = (
   level: 'info' | 'warn' | 'error',
   event: string,
   fields: Record<string, unknown>,
 ) => void
 
-/** Guards how often each kind of line was written lately. */
+/** Throttles recurring log lines. */
 export class Logger {
   readonly #host: Host
   readonly #clock: Pick<Clock, 'now'>
-  /** By kind of line: when one was written last, and how many were left out since. */
+  /** For each kind of line, when it was last written and how many have been suppressed since. */
   readonly #told = new Map<string, { at: number; leftOut: number }>()
 
   constructor(host: Host, clock: Pick<Clock, 'now'>) {
@@ -28,7 +25,8 @@ export class Logger {
   }
 
   /**
-   * Writes at most one line of a kind in LOG_LINE_MS; the next line says how many were left out.
+   * Writes at most one line of each kind per LOG_LINE_MS. The next line reports the number of
+   * suppressed lines in `left_out`.
    */
   seldom(level: Level, event: string, fields: Fields, kind = event): void {
     const now = this.#clock.now()
@@ -47,9 +45,7 @@ export class Logger {
   }
 }
 
-/**
- * A host whose lines say where the member stands; `where` answers null while there is no member.
- */
+/** Wraps `host` to add the fields from `context` to every log line. `context` may return null. */
 export function standing(host: Host, where: () => Fields | null): Host {
   return {
     abort: (reason) => host.abort(reason),

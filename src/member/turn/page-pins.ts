@@ -1,12 +1,9 @@
-/** Pins that keep, between two pages, the history from which answers in pages are read. */
+/** Pins the history that paged responses read from, so that it is not deleted between pages. */
 import { MAX_PAGE_PINS, PIN_MS } from '../../limits.ts'
 import type { Pin, Store } from '../../mvcc/index.ts'
 import type { Revision } from '../../types.ts'
 
-/**
- * Guards one pin for each revision, however many callers read there: callers can't fill the memory,
- * whatever they ask for.
- */
+/** Holds one pin per revision, shared by all readers, so that callers cannot exhaust memory. */
 export class PagePins {
   readonly #store: Store
   readonly #now: () => number
@@ -21,7 +18,7 @@ export class PagePins {
     return this.#pins.size
   }
 
-  /** Keeps on the disk all that a read at `revision` needs, for another PIN_MS. */
+  /** Keeps the data that a read at `revision` needs on disk for another PIN_MS. */
   hold(revision: Revision): void {
     const until = this.#now() + PIN_MS
     const pin = this.#pins.get(revision) ?? this.#add(revision, until)
@@ -31,7 +28,7 @@ export class PagePins {
   #add(revision: Revision, until: number): Pin {
     if (this.#pins.size >= MAX_PAGE_PINS) this.#drop(({ expiresAt }) => expiresAt <= until - PIN_MS)
     if (this.#pins.size >= MAX_PAGE_PINS) {
-      // A pin of an older revision holds all newer ones.
+      // A pin also protects all newer revisions.
       const older = [...this.#pins.values()].filter((pin) => pin.revision <= revision)
       const nearest = older.reduce<Pin | null>(
         (a, b) => (a === null || b.revision > a.revision ? b : a),

@@ -1,33 +1,32 @@
 import type { BusyReason, WakeReason } from './awake-reason.ts'
 
 /**
- * A part of a living member. Calls that concern every part go over all of them (`Parts`), inside a
- * turn unless said otherwise. Calls whose order has a meaning are written out in
- * member/replica/turn-order.ts.
+ * A component of a replica. `Parts` calls these hooks on every component, within a turn unless
+ * noted otherwise. Steps whose order matters are spelled out in replica/turn-order.ts instead.
  */
 export interface Part {
   /**
-   * Time passes while the member is awake. `now`: on the member's clock, milliseconds; `tick`: the
-   * ticks of this life.
+   * Called on every tick while the member is awake. `now` is in milliseconds on the member's clock,
+   * and `tick` counts the ticks of this incarnation.
    */
   tick?(now: number, tick: number): void
   /**
-   * What waits here and needs the other members: it wakes this member, and keeps it awake. Null:
-   * nothing.
+   * Returns pending work that needs the other members, or null. It wakes this member and keeps it
+   * awake.
    */
   wakeReason?(): WakeReason | null
-  /** What is being done here, and keeps the member awake. Null: nothing. */
+  /** Returns local work that keeps the member awake, or null. */
   busyReason?(): BusyReason | null
   /**
    * Sends what the turn has queued, after its transaction. `Peers` sends Raft messages, and
    * `Watches` sends watch responses.
    */
   flush?(): void
-  /** This life ends. `reason`: for everything that is connected. */
+  /** Called when the replica stops. `reason` is passed on to open connections. */
   stop?(reason: string): void
 }
 
-/** Guards the order of a member's parts: ticks reach them in it. */
+/** Calls each hook on all parts, in order. */
 export class Parts {
   readonly #parts: readonly Part[]
 
@@ -35,7 +34,7 @@ export class Parts {
     this.#parts = parts
   }
 
-  /** The reason of the first part that has one; null: none has. */
+  /** Returns the first part's non-null wake reason, or null. */
   wakeReason(): WakeReason | null {
     for (const part of this.#parts) {
       const reason = part.wakeReason?.() ?? null
@@ -44,7 +43,7 @@ export class Parts {
     return null
   }
 
-  /** The reason of the first part that has one; null: none has. */
+  /** Returns the first part's non-null busy reason, or null. */
   busyReason(): BusyReason | null {
     for (const part of this.#parts) {
       const reason = part.busyReason?.() ?? null

@@ -1,28 +1,27 @@
 /**
- * A turn is the handling of one event: one synchronous transaction, and then what it sends. A throw
- * in a turn rolls the rows back and ends the life of the member, so that memory and disk are given
- * up together.
+ * A turn handles one event: it runs one synchronous transaction and then sends its output. If a
+ * turn throws, its writes are rolled back and the member aborts, so that memory never gets ahead of
+ * storage.
  */
 import type { Sql } from '../../ports.ts'
 
-/** What runs in every turn, and after it. */
+/** The hooks that run during and after every turn. */
 export interface TurnHost {
-  /** Called last in the transaction: does what the event has made possible. */
+  /** Called at the end of the transaction to do the work that the event has unblocked. */
   finishTurn(): void
-  /** The turn has thrown: none of its rows is written. */
+  /** Called if the turn throws. None of its writes are committed. */
   onFailed(error: unknown): void
-  /** The turn is committed, and nothing has left yet. */
+  /** Called after the transaction, before anything is sent. */
   onTransactionDone(): void
-  /** The turn's replies have left: the rest of what it sends follows. */
+  /** Called after the turn's replies have been sent, to send the rest of its output. */
   onFlushed(): void
 }
 
-/** Guards that one turn is under way at a time, and its replies until they leave. */
+/** Runs one turn at a time, and buffers replies until its transaction is done. */
 export class Turn {
   readonly #sql: Pick<Sql, 'transaction'>
   readonly #host: TurnHost
   #running = false
-  /** Replies leave after the transaction, like all that a turn sends. */
   #replies: (() => void)[] = []
 
   constructor(sql: Pick<Sql, 'transaction'>, host: TurnHost) {
@@ -30,7 +29,7 @@ export class Turn {
     this.#host = host
   }
 
-  /** Runs one turn, and sends what it leaves. */
+  /** Runs one turn and sends its output. */
   run<T>(fn: () => T): T {
     const nested = this.#running
     const result = this.commit(fn)
@@ -39,8 +38,8 @@ export class Turn {
   }
 
   /**
-   * Runs one turn; what it sends stays until `flush`. A call within a turn (the platform called
-   * back at once) is part of that turn.
+   * Runs one turn, but holds its output until `flush`. A nested call, such as a synchronous
+   * callback from the platform, joins the current turn.
    */
   commit<T>(fn: () => T): T {
     if (this.#running) return fn()
@@ -62,7 +61,7 @@ export class Turn {
     return result
   }
 
-  /** `send` is called after the transaction. */
+  /** Queues `send` to be called after the transaction. */
   reply(send: () => void): void {
     this.#replies.push(send)
   }

@@ -1,16 +1,18 @@
 /**
- * What a call waits for at the member that was asked. Clocks stand still within a turn, so only
- * waits for something from outside the turn are seen.
+ * Measures how long a call waits at each stage on a member. The clock does not advance within a
+ * turn, so only waits for external events are visible.
  */
 
 import type { CallResponse } from './answer.ts'
 import type { CallCounts, Counters } from './counters.ts'
 
-/** Guards one call's waits, in milliseconds; negative: the call did not wait for that. */
+/**
+ * The wait times of one call in milliseconds. A negative value means that it skipped that stage.
+ */
 export class Waits {
-  /** When the call came, milliseconds since the epoch. */
+  /** When the call arrived, in epoch milliseconds. */
   readonly at: number
-  /** The counts of the call's kind. */
+  /** The metrics of the call's method. */
   readonly counts: CallCounts
   #commit = -1
   #readIndex = -1
@@ -23,25 +25,25 @@ export class Waits {
     this.counts = counts
   }
 
-  /** The call's entry was known to be committed at `committedAt`, and is applied at `now`. */
+  /** Records that the call's entry was seen as committed at `committedAt` and applied at `now`. */
   onApplied(committedAt: number, now: number): void {
     const committed = Math.max(committedAt, this.at)
     this.#commit = committed - this.at
     this.#apply = Math.max(0, now - committed)
   }
 
-  /** The quorum round came back. */
+  /** Records that the ReadIndex round was confirmed. */
   onConfirmed(now: number): void {
     this.#confirmedAt = now
   }
 
-  /** The index that the round named is applied. */
+  /** Records that the read index has been applied. */
   onReadable(now: number): void {
     this.#readIndex = this.#confirmedAt - this.at
     this.#apply = now - this.#confirmedAt
   }
 
-  /** The revision that the call asked for is applied. */
+  /** Records that the call's minimum revision has been applied. */
   onReached(now: number): void {
     this.#minRevision = now - this.at
   }
@@ -53,7 +55,7 @@ export class Waits {
     if (this.#minRevision >= 0) waitSeconds.min_revision.observe(this.#minRevision / 1000)
   }
 
-  /** Writes the waits into the answer: in place, since each call has an answer of its own. */
+  /** Adds the wait times to `response`. Mutating it is safe because responses are not shared. */
   tell(response: CallResponse): void {
     if (this.#commit > 0) response.commitMs = this.#commit
     if (this.#readIndex > 0) response.readIndexMs = this.#readIndex
@@ -61,7 +63,7 @@ export class Waits {
     if (this.#minRevision > 0) response.minRevisionMs = this.#minRevision
   }
 
-  /** The waits as fields of a line in the log. */
+  /** The wait times as log fields. */
   get fields(): Readonly<Record<string, number>> {
     const all = {
       commit: this.#commit,

@@ -103,12 +103,12 @@ async function recordOf({
   return quorate.member.AuthRecord.decode(response.body ?? new Uint8Array(0))
 }
 
-/** How an attempt is charged at the edge: the method of `Guesses` that settles it. */
-type Charge = 'right' | 'wrong' | 'giveBack' | 'undo'
+/** How an attempt is charged at the edge: the method of `LoginRateLimiter` that settles it. */
+type Charge = 'recordSuccess' | 'recordFailure' | 'refundUser' | 'cancel'
 
 /** Runs an attempt that was taken from the rate limiter, and settles it exactly once. */
 async function settledAttempt(a: Attempt, env: AuthEnv): Promise<CallResponse> {
-  let charge = 'wrong' as Charge
+  let charge = 'recordFailure' as Charge
   try {
     return await attempt(a, env, (known) => {
       charge = known
@@ -132,7 +132,7 @@ async function attempt(
     const record = await recordOf(a).catch((error: unknown) => {
       // Who tries until a cluster has a leader again guesses at nothing. A time that the caller has
       // set, and that is over, counts: it may be too short for any answer.
-      if (error instanceof EtcdError && error.code === Code.Unavailable) charge('undo')
+      if (error instanceof EtcdError && error.code === Code.Unavailable) charge('cancel')
       throw error
     })
     const { revision, password, decoy, noPassword, response, cluster } = record
@@ -143,7 +143,7 @@ async function attempt(
     const digest = await digestOf(a.counted, a.password, record)
     // Where the deployment is closed it would show, by its time, what others have tried.
     if (!a.options.authRequired && wasWrong(digest)) {
-      charge('giveBack')
+      charge('refundUser')
       // Without the network, which would be remembered as the user's.
       await report(Method.AUTH_RIGHT, { ...a, network: null })
       throw Errors.authFailed()
@@ -157,7 +157,7 @@ async function attempt(
       throw Errors.authFailed()
     }
     // Also if no member can make the token.
-    charge('right')
+    charge('recordSuccess')
     if (usesJwt(env)) {
       const token = await signJwt(
         { user: a.name, revision: authRevision(toNumber(revision)), cluster },

@@ -57,7 +57,7 @@ describe('a named cluster', () => {
     const cluster = new Cluster()
     const [a1] = membersOf(cluster, addCluster(cluster, 'a')) as Three
     const result = callOutcome(() => a1.call({ method: Method.CLUSTER_LIST }))
-    expect(result).toBe('9 quorate: the default cluster keeps the list of clusters')
+    expect(result).toBe('9 quorate: only the default cluster stores the cluster list')
   })
 
   test('accepts a watch verified for this cluster, even after a sleep, and rejects those for others', () => {

@@ -118,7 +118,9 @@ describe('two users who log in with the same request ID on one member', () => {
       [cluster.m1, authenticate(cluster, 'root', { requestId })],
     ])
     const ann = cluster.m1.as({ token: tokenOf(one) })
-    expect(two?.message).toBe('quorate: another request waits under this request id')
+    expect(two?.message).toBe(
+      'quorate: a different request with the same request ID is in progress: retry later',
+    )
     ann.put('a')
     expect(rejectionMessage(() => ann.call(addUser('evil')))).toBe('etcdserver: permission denied')
     cluster.m1.as(root).put('a')

@@ -100,7 +100,7 @@ describe('adding', () => {
     c.m1.put('a')
     for (const learner of [false, true])
       expect(callOutcome(() => c.add('more', { learner }))).toBe(
-        '9 quorate: a cluster has at most 9 members: remove one first',
+        '9 quorate: a cluster can have at most 9 members: remove one first',
       )
     c.remove(c.follower.id)
     expect(callOutcome(() => c.add('more'))).toBe('ok')

@@ -20,7 +20,7 @@ const newCluster = () => {
   rememberLocation(recordOf(cluster))
   return { cluster, member: null }
 }
-const uninitialized = Errors.uninitialized('it belongs to no cluster yet').fields
+const uninitialized = Errors.uninitialized('it does not belong to a cluster yet').fields
 const noLeader = Errors.noLeader().fields
 const unknown = { ...Errors.timeout().fields, unknown: true }
 

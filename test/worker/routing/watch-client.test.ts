@@ -10,7 +10,7 @@ useJumpingClock()
 type Kind = 'takes' | 'lost' | 'uninitialized' | 'restoring' | 'leaderless' | 'full'
 
 const REJECTIONS = {
-  uninitialized: Errors.uninitialized('it belongs to no cluster yet').fields,
+  uninitialized: Errors.uninitialized('it does not belong to a cluster yet').fields,
   restoring: { code: 14, message: 'later' },
   leaderless: Errors.noLeader().fields,
   full: { code: 8, message: 'full' },

@@ -94,5 +94,7 @@ test('the process, and the calls and watch of a bystander, survive', async () =>
     expect([path, events.map(({ kv }) => Number(kv?.version))]).toEqual([path, [i + 1]])
   }
   expect(started.child.exitCode).toBeNull()
-  expect(started.output()).not.toMatch(/internal error|is gone/)
+  expect(started.output()).not.toMatch(
+    /internal error|can no longer serve the next page|snapshot has expired/,
+  )
 })
