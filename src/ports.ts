@@ -92,11 +92,11 @@ export function readKeyRows(
   const rows = [...sql.query(text, ...bindings, limit)]
   if (!rows.some(([key]) => typeof key === 'number')) return { rows, ended: rows.length < limit }
   let bytes = 0
-  const beyond = rows.findIndex(([key]) => {
+  const overflow = rows.findIndex(([key]) => {
     bytes += typeof key === 'number' ? key : blob(key).length
     return bytes > SLICE_BYTES
   })
-  const fitting = beyond < 0 ? rows.length : Math.max(1, beyond)
+  const fitting = overflow < 0 ? rows.length : Math.max(1, overflow)
   return {
     rows: [...sql.query(text.replace(SHORT_KEY, 'key'), ...bindings, fitting)],
     ended: false,
@@ -107,7 +107,7 @@ export function readKeyRows(
  * Returns how many rows to read after `key`, at most `limit`. A long key is likely to be followed
  * by more long keys, and SQLite must read each one in full to reach the rest of its row.
  */
-export function rowsBehind(key: Uint8Array, limit: number): number {
+export function rowLimitAfter(key: Uint8Array, limit: number): number {
   if (key.length <= LONG_KEY_BYTES) return limit
   return Math.max(1, Math.min(limit, Math.floor(SLICE_BYTES / key.length)))
 }
@@ -116,7 +116,7 @@ export function rowsBehind(key: Uint8Array, limit: number): number {
 const KEY_BYTES_PER_ROW = 4096
 
 /** Returns the cost of reading this key's row, as a number of short rows. */
-export function rowsOf(key: Uint8Array): number {
+export function rowCost(key: Uint8Array): number {
   return 1 + Math.floor(key.length / KEY_BYTES_PER_ROW)
 }
 
@@ -212,7 +212,7 @@ export interface Sockets {
 }
 
 /** Discovers where this object is running. */
-export interface Place {
+export interface Locator {
   /**
    * Looks up the three-letter data center code. `done` is called at most once, possibly
    * synchronously, and receives null if the code is unknown.
@@ -303,7 +303,7 @@ export interface Ports {
   readonly transport: Transport
   readonly alarm: Alarm
   readonly sockets: Sockets
-  readonly place: Place
+  readonly locator: Locator
   readonly host: Host
   readonly memory: MemberMemory
 }

@@ -15,7 +15,7 @@ import {
   UNCLAIMED_RESPONSE_MS,
   WORKING_POLL_MS,
 } from '../limits.ts'
-import { type Member, sizeOf } from '../member/index.ts'
+import { type Member, responseSize } from '../member/index.ts'
 import type { Clock, Memory, Owner, Reservation } from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
@@ -75,7 +75,7 @@ export class CallServer {
     let largestBytes = 0
     const responses = slots.map((slot) => {
       const { response } = slot
-      const size = response === null ? 0 : sizeOf(response)
+      const size = response === null ? 0 : responseSize(response)
       if (response === null || size > Math.max(left, TINY_BYTES)) return this.#defer(slot, size)
       if (size > TINY_BYTES) left -= size
       if (size > largestBytes) [largest, largestBytes] = [slot, size]
@@ -135,7 +135,7 @@ export class CallServer {
   #onResponse(slot: Slot, response: CallResponse, owner: Owner): void {
     slot.response = response
     slot.owner = owner
-    if (slot.ticket !== 0n || sizeOf(response) > TINY_BYTES) this.#charge(slot)
+    if (slot.ticket !== 0n || responseSize(response) > TINY_BYTES) this.#charge(slot)
     if (slot.wake !== null) slot.wake()
     else if (slot.ticket !== 0n) this.#expireLater(slot)
   }
@@ -147,7 +147,7 @@ export class CallServer {
     slot.reservation = this.#memory.open(slot.owner, () => {
       slot.response = LOST
     })
-    slot.reservation.resize(CALL_OVERHEAD_BYTES + sizeOf(slot.response))
+    slot.reservation.resize(CALL_OVERHEAD_BYTES + responseSize(slot.response))
   }
 
   /** Returns the placeholder for a response that is not ready (`size` 0) or does not fit. */

@@ -92,7 +92,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       transport: durableTransport(this.env.MEMBERS, limiter),
       alarm: this.#alarm,
       sockets: this.#sockets,
-      place: durableLocator(this.env.QUORATE_TRACE_URL ?? TRACE_URL, limiter),
+      locator: durableLocator(this.env.QUORATE_TRACE_URL ?? TRACE_URL, limiter),
       host: durableHost(this.ctx, () => object),
       memory: isolateMemory(this.env).forMember(object),
     }

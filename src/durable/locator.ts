@@ -6,7 +6,7 @@
  * We have not verified it in production.
  */
 import { COLO_TIMEOUT_MS } from '../limits.ts'
-import type { Place } from '../ports.ts'
+import type { Locator } from '../ports.ts'
 import type { ConnectionLimiter } from './connection-limiter.ts'
 
 export const TRACE_URL = 'https://www.cloudflare.com/cdn-cgi/trace'
@@ -24,7 +24,7 @@ async function fetchColo(url: string): Promise<string | null> {
 }
 
 /** Returns a `Locator` that fetches `url`. If `url` is empty, the location is always unknown. */
-export function durableLocator(url: string, limiter: ConnectionLimiter): Place {
+export function durableLocator(url: string, limiter: ConnectionLimiter): Locator {
   return {
     colo(done: (colo: string | null) => void): void {
       if (url === '') {

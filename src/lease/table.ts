@@ -6,7 +6,7 @@ import {
   blob,
   firstRow,
   readKeyRows,
-  rowsBehind,
+  rowLimitAfter,
   SHORT_KEY,
   type Sql,
   type SqlValue,
@@ -169,7 +169,7 @@ export function listKeys(
   const from = after ?? new Uint8Array(0)
   const { rows, ended } = readKeyRows(
     sql,
-    rowsBehind(from, limit),
+    rowLimitAfter(from, limit),
     KEYS_AFTER,
     leaseBytes(id),
     from,

@@ -34,10 +34,10 @@ import { Replica } from './replica/replica.ts'
 import { proposeAndApply, resume, serveAndSchedule } from './replica/turn-order.ts'
 import type { ActiveState, MemberConfig, MemberState } from './state.ts'
 import { isUninitialized, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
-import { PeerResponse, peerBatch, WIRE_VERSION } from './storage/peer-codec.ts'
+import { decodePeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
-import { type CallResponse, type Reply, refusing, rejection } from './turn/answer.ts'
-import { standing } from './turn/logger.ts'
+import { type CallResponse, errorResponse, type Reply, replyOnError } from './turn/answer.ts'
+import { withLogContext } from './turn/logger.ts'
 import { Turn } from './turn/turn.ts'
 import { closeAllWithError, closeWithError } from './watch/closing.ts'
 import type { WatchOptions } from './watch/streams.ts'
@@ -77,7 +77,7 @@ export class Member {
       onFlushed: () => this.#onFlushed(),
     })
     this.#openCalls = new OpenCalls(this.#turn, ports.memory)
-    this.#ports = { ...ports, host: standing(ports.host, () => this.#logContext()) }
+    this.#ports = { ...ports, host: withLogContext(ports.host, () => this.#logContext()) }
     const self = this
     this.#bootstrap = new Bootstrap(this.#ports, config, this.#maxFormat, {
       get replica() {
@@ -292,13 +292,13 @@ export class Member {
     const state = this.#state
     const { method } = call
     const body = call.body ?? EMPTY
-    if (state.kind === 'retired') reply(rejection(this.#unavailable()))
+    if (state.kind === 'retired') reply(errorResponse(this.#unavailable()))
     else if (state.kind === 'removed') reply(state.removed.call(call))
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)
     else if (method === Method.RESTORE) reply(this.#bootstrap.restore(body))
-    else if (state.kind === 'uninitialized') reply(rejection(this.#unavailable()))
+    else if (state.kind === 'uninitialized') reply(errorResponse(this.#unavailable()))
     else if (method === Method.RECOVER)
-      refusing(reply, () => this.#requestRecovery(state, call, reply))
+      replyOnError(reply, () => this.#requestRecovery(state, call, reply))
     else state.calls.handle(call, reply)
   }
 
@@ -355,7 +355,7 @@ export class Member {
 
   /** Handles one pipeline request from a peer and returns the encoded response. */
   peer(body: Uint8Array): Uint8Array {
-    const batch = peerBatch(body)
+    const batch = decodePeerBatch(body)
     if (batch === null)
       return PeerResponse.encode({
         version: WIRE_VERSION,
@@ -431,7 +431,7 @@ export class Member {
           const active = this.#active
           const isStale = active?.replica !== replica || active.ending !== null
           const error = isStale ? Errors.stopped() : checkRecovery()
-          if (error !== null) reply(rejection(error))
+          if (error !== null) reply(errorResponse(error))
           else if (!isStale)
             active.ending = { kind: 'recover', reply: replica.events.recordingReply(call, reply) }
         }),

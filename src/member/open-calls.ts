@@ -2,7 +2,7 @@ import { Errors, type EtcdError } from '../errors.ts'
 import { callOwner } from '../etcd/call-owner.ts'
 import type { MemberMemory, Owner } from '../ports.ts'
 import type { IncomingCall } from './api/call-meter.ts'
-import { type CallResponse, type Reply, rejection, sizeOf } from './turn/answer.ts'
+import { type CallResponse, errorResponse, type Reply, responseSize } from './turn/answer.ts'
 import type { Turn } from './turn/turn.ts'
 
 interface PendingCall {
@@ -38,8 +38,10 @@ export class OpenCalls {
     const isWrite = (call.requestId?.length ?? 0) > 0
     const reply: Reply = (result) => {
       if (!this.#open.delete(open)) return
-      const fits = reservation.tryResize(sizeOf(result))
-      const response = fits ? result : { ...rejection(Errors.tooManyRequests()), unknown: isWrite }
+      const fits = reservation.tryResize(responseSize(result))
+      const response = fits
+        ? result
+        : { ...errorResponse(Errors.tooManyRequests()), unknown: isWrite }
       this.#turn.reply(() => {
         reservation.release()
         send(response, owner)
@@ -54,6 +56,6 @@ export class OpenCalls {
   /** Fails all open calls. The outcome of a write is reported as unknown. */
   failAll(error: EtcdError): void {
     for (const { isWrite, reply } of [...this.#open])
-      reply({ ...rejection(error), unknown: isWrite })
+      reply({ ...errorResponse(error), unknown: isWrite })
   }
 }

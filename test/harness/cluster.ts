@@ -157,11 +157,11 @@ export class Cluster {
 
   /** Wraps the node's ports to use fake sockets, capture logs and count billable operations. */
   #instrumentPorts(memberObject: MemberObject, ports: Ports): Ports {
-    const { alarm, transport, place, host } = ports
+    const { alarm, transport, locator: place, host } = ports
     return {
       ...ports,
       sockets: memberObject.sockets,
-      place: {
+      locator: {
         colo: (done) => {
           if (memberObject.node.colo !== null) this.locationLookups++
           place.colo(done)

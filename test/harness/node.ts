@@ -356,7 +356,7 @@ export class SimNode {
       sockets: {
         open: () => [...this.sockets].filter((s) => s.isOpen).map((s) => s.end(incarnation)),
       },
-      place: { colo: (done) => this.lookUpColo(incarnation, done) },
+      locator: { colo: (done) => this.lookUpColo(incarnation, done) },
       host: this.host,
     }
   }

@@ -68,7 +68,7 @@ export class CallMeter {
     waits.count(this.#counters)
     const method = call.method ?? Method.METHOD_UNSPECIFIED
     if (ms >= SLOW_CALL_MS && !SLOW_LOG_EXEMPT.includes(method)) {
-      this.#logger.seldom('warn', 'slow call', {
+      this.#logger.throttled('warn', 'slow call', {
         method: Method[method]?.toLowerCase(),
         ms,
         code,
@@ -76,7 +76,7 @@ export class CallMeter {
         ...correlationFields(call),
       })
     }
-    waits.tell(response)
+    waits.annotate(response)
   }
 }
 

@@ -17,8 +17,8 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { deriveMemberId } from '../storage/conf-entry.ts'
 import type { ListRequest } from '../storage/log-entry.ts'
-import { type Reply, rejection } from '../turn/answer.ts'
-import { idOfWrite } from '../turn/ids.ts'
+import { errorResponse, type Reply } from '../turn/answer.ts'
+import { requireRequestId } from '../turn/ids.ts'
 import type { CallContext } from './context.ts'
 
 const Method = quorate.member.Method
@@ -58,7 +58,7 @@ export class ClusterCalls {
       default: {
         const change = decodeListChange(body)
         // Deriving the cluster ID from the request ID makes it unique, and stable across retries.
-        const id = clusterId(deriveMemberId(idOfWrite(call)))
+        const id = clusterId(deriveMemberId(requireRequestId(call)))
         const logged = encodeListChange(change.kind === 'make' ? { ...change, id } : change)
         this.#context.write(call, Method.CLUSTER_CHANGE, logged, reply)
       }
@@ -83,7 +83,7 @@ export class ClusterCalls {
     const error = clusterListError(result, request)
     const respondWith = (name: string): void => {
       const respond =
-        error === null ? { body: encodeList(this.#recordsFor(name)) } : rejection(error)
+        error === null ? { body: encodeList(this.#recordsFor(name)) } : errorResponse(error)
       for (const reply of replies) reply(respond)
     }
     if (error !== null || change.kind === 'deletionRound') respondWith('')

@@ -15,8 +15,8 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { CompletedWrite } from '../replica/turn-order.ts'
 import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-entry.ts'
-import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
-import { idOfWrite } from '../turn/ids.ts'
+import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/answer.ts'
+import { requireRequestId } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
 import { reserveOperations, reserveRequest } from './admission.ts'
 import { AuthCalls } from './auth.ts'
@@ -113,9 +113,9 @@ export class CallDispatcher {
     }
     if (send.working !== undefined) reply.working = send.working
     if (send.queued !== undefined) reply.queued = send.queued
-    refusing(reply, () => {
+    replyOnError(reply, () => {
       if (!reserveRequest(call, this.#memory)) {
-        reply({ ...rejection(Errors.tooManyRequests()), unknown: this.#isPending(call) })
+        reply({ ...errorResponse(Errors.tooManyRequests()), unknown: this.#isPending(call) })
         return
       }
       if (this.#handleContinuation(call, reply)) return
@@ -133,7 +133,7 @@ export class CallDispatcher {
   /** Whether an earlier attempt of this write is waiting here. */
   #isPending(call: Call): boolean {
     if (!call.retry || !call.requestId?.length || this.#replica.store.restoring) return false
-    return this.#replica.writes.get(idOfWrite(this.#scoped(call))) !== undefined
+    return this.#replica.writes.get(requireRequestId(this.#scoped(call))) !== undefined
   }
 
   /** Returns the call with its request ID scoped to the caller, if the client chose the ID. */
@@ -210,7 +210,10 @@ export class CallDispatcher {
         this.#startBackup(call, body, reply)
         return
       case 'members': {
-        const { since } = this.#attemptBounds(call, this.#replica.store.recent(idOfWrite(call)))
+        const { since } = this.#attemptBounds(
+          call,
+          this.#replica.store.recent(requireRequestId(call)),
+        )
         const bounds = { since, deadline: this.#deadline(call) }
         changeMembers(this.#replica, call, body, bounds, this.#header(revision(0)), reply)
         return
@@ -303,7 +306,7 @@ export class CallDispatcher {
     if (replica.applyLag > MAX_APPLY_LAG) throw Errors.etcdTooManyRequests()
     // A caller that is logging in has no identity yet.
     const principal = method === Method.AUTHENTICATE ? null : replica.access.identify(call)
-    const id = idOfWrite(call)
+    const id = requireRequestId(call)
     const request = this.#withTime(decodeWrite(method, body))
     const recent = replica.store.recent(id)
     // A retry of an applied request does not count against the quota.
@@ -401,8 +404,8 @@ export class CallDispatcher {
       const built = build()
       if (built !== null) reply(built)
     }
-    this.#replica.jobs.whenRoom(respond, {
-      fail: (error) => reply(rejection(error)),
+    this.#replica.jobs.whenMemoryAvailable(respond, {
+      fail: (error) => reply(errorResponse(error)),
       deadline: this.#deadline(call),
       queued: reply.queued,
       user: this.#replica.access.principalOf(call),

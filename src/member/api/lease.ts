@@ -10,7 +10,7 @@ import { decodeMessage } from '../../proto/wire.ts'
 import { type LeaseId, leaseId, revision } from '../../types.ts'
 import type { LeaseResponse } from '../lease/requests.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
+import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/answer.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { CallContext } from './context.ts'
 
@@ -122,7 +122,7 @@ export class LeaseCalls {
         counts.onResponse(response.code ?? 0, this.#clock.now() - startedAt)
         onResponse(i, response)
       }
-      refusing(onRenewed, () => this.#renew(id, call, onRenewed))
+      replyOnError(onRenewed, () => this.#renew(id, call, onRenewed))
     }
     if (ids.length === 0) reply({})
   }
@@ -157,7 +157,7 @@ export class LeaseCalls {
   ): void {
     this.#context.requireState()
     if (this.#replica.isLearner) throw Errors.learnerNotSupported()
-    const fail = (e: EtcdError): void => reply(rejection(e))
+    const fail = (e: EtcdError): void => reply(errorResponse(e))
     this.#replica.leases.submit({ id, renew, done, fail, deadline: this.#context.deadline(call) })
   }
 
@@ -205,7 +205,7 @@ export class LeaseCalls {
     }
     this.#requestFromLeader(id, false, call, reply, (lease) => {
       if (request.keys) this.#context.whenMemoryAvailable(call, reply, () => withKeys(lease))
-      else refusing(reply, () => reply(response(lease)))
+      else replyOnError(reply, () => reply(response(lease)))
     })
   }
 }

@@ -26,8 +26,8 @@ import { FlagsResult } from '../apply/flags.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
-import { type CallResponse, type Reply, rejection } from '../turn/answer.ts'
-import { idOfWrite } from '../turn/ids.ts'
+import { type CallResponse, errorResponse, type Reply } from '../turn/answer.ts'
+import { requireRequestId } from '../turn/ids.ts'
 import type { CallContext } from './context.ts'
 
 const Method = quorate.member.Method
@@ -63,7 +63,7 @@ export class Maintenance {
         this.#replica.transfers.add({
           to: decodeMoveLeader(body),
           done: () => reply({}),
-          fail: (e) => reply(rejection(e)),
+          fail: (e) => reply(errorResponse(e)),
           deadline: this.#context.deadline(call),
         })
         return
@@ -121,7 +121,7 @@ export class Maintenance {
     const write = (): void => this.#context.write(call, Method.DOWNGRADE, logged, reply)
     this.#context.read(call, true, reply, () => {
       // An earlier attempt may already have made the change, which would fail the checks below.
-      if (this.#replica.store.recent(idOfWrite(call)) !== null) {
+      if (this.#replica.store.recent(requireRequestId(call)) !== null) {
         write()
         return
       }
@@ -164,7 +164,7 @@ export class Maintenance {
         reply({
           body: encodeHashResponse({ ...this.#context.header(), revision: headerRevision }, hash),
         }),
-      fail: (error) => reply(rejection(error)),
+      fail: (error) => reply(errorResponse(error)),
       working: reply.working,
     })
   }

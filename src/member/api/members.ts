@@ -16,8 +16,8 @@ import type { MemberId, RequestId } from '../../types.ts'
 import type { PendingChange } from '../membership/conf-changes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { deriveMemberId } from '../storage/conf-entry.ts'
-import { type Reply, rejection } from '../turn/answer.ts'
-import { idOfWrite } from '../turn/ids.ts'
+import { errorResponse, type Reply } from '../turn/answer.ts'
+import { requireRequestId } from '../turn/ids.ts'
 
 const Method = quorate.member.Method
 
@@ -48,10 +48,10 @@ export function changeMembers(
   if (replica.isLearner) throw Errors.learnerNotSupported()
   if (body.length > MEMBER_CHANGE_BYTES) throw Errors.requestTooLarge()
   if (!replica.store.remembers(since)) {
-    reply({ ...rejection(Errors.writeTooOld()), unknown: true })
+    reply({ ...errorResponse(Errors.writeTooOld()), unknown: true })
     return
   }
-  const id = idOfWrite(call)
+  const id = requireRequestId(call)
   const change = parseMemberChange(replica, call.method ?? Method.METHOD_UNSPECIFIED, body, id)
   const respond = (): void => {
     const members = replica.membership.members.map(toEtcdMember)
@@ -63,7 +63,7 @@ export function changeMembers(
   }
   const done = (error: EtcdError | null, unknown: boolean): void => {
     if (error === null) respond()
-    else reply(unknown ? { ...rejection(error), unknown } : rejection(error))
+    else reply(unknown ? { ...errorResponse(error), unknown } : errorResponse(error))
   }
   replica.changes.add({ id, change, since, deadline, done }, call.retry ?? false)
 }

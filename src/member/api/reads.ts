@@ -19,7 +19,7 @@ import { decodeMessage } from '../../proto/wire.ts'
 import { type Revision, revision } from '../../types.ts'
 import { permitsTxn } from '../access/permissions.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
+import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/answer.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { CallContext } from './context.ts'
 import { encodeResponse } from './write-responses.ts'
@@ -53,21 +53,21 @@ export class ReadCalls {
     // that its previous incarnation may have served.
     if (!this.#replica.isCurrent || (linearizable && minRevision === 0))
       this.#afterReadIndex(call, linearizable, reply, read)
-    else refusing(reply, read)
+    else replyOnError(reply, read)
   }
 
   #atRevision(minRevision: Revision, call: Call, reply: Reply, serve: () => void): void {
     const { reads, store } = this.#replica
     if (store.revision >= minRevision) {
-      refusing(reply, serve)
+      replyOnError(reply, serve)
       return
     }
     reads.addAtRevision(minRevision, {
       serve: () => {
         call.waits?.onReached(this.#clock.now())
-        refusing(reply, serve)
+        replyOnError(reply, serve)
       },
-      fail: (e) => reply(rejection(e)),
+      fail: (e) => reply(errorResponse(e)),
       deadline:
         this.#clock.now() + Math.min(call.timeoutMs || MIN_REVISION_WAIT_MS, MIN_REVISION_WAIT_MS),
     })
@@ -80,9 +80,9 @@ export class ReadCalls {
     this.#replica.reads.add({
       serve: () => {
         waits?.onReadable(this.#clock.now())
-        refusing(reply, serve)
+        replyOnError(reply, serve)
       },
-      fail: (e) => reply(rejection(e)),
+      fail: (e) => reply(errorResponse(e)),
       deadline: this.#context.deadline(call),
       ...(waits ? { waits } : {}),
     })
@@ -108,7 +108,7 @@ export class ReadCalls {
       make: (short) => store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES),
       done: (page: RangePage) => {
         const stale = checkAuthRevision()
-        if (stale !== null) reply(rejection(stale))
+        if (stale !== null) reply(errorResponse(stale))
         else
           reply(
             this.#paged(
@@ -118,7 +118,7 @@ export class ReadCalls {
             ),
           )
       },
-      fail: (error) => reply(rejection(error)),
+      fail: (error) => reply(errorResponse(error)),
       deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
@@ -136,7 +136,7 @@ export class ReadCalls {
     const { access, store, jobs } = this.#replica
     const { request, cursor } = this.#decodeContinuation(body)
     const fail = (error: EtcdError): void =>
-      reply(rejection(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
+      reply(errorResponse(error.code === Code.OutOfRange ? Errors.continuationExpired() : error))
     // A lagging member waits until it has applied that revision. No ReadIndex round is needed, even
     // after a restart, because the data at a given revision never changes.
     this.#atRevision(cursor.revision, { timeoutMs: call.timeoutMs ?? 0 }, reply, () =>
@@ -148,7 +148,7 @@ export class ReadCalls {
         queued: reply.queued,
         user: access.principalOf(call),
         long: true,
-        goesOn: true,
+        isContinuation: true,
       }),
     )
   }
@@ -200,11 +200,11 @@ export class ReadCalls {
         counters.countRead(result.response)
         reply(
           stale !== null
-            ? rejection(stale)
+            ? errorResponse(stale)
             : { body: encodeResponse(this.#context.header(result.revision), result.response) },
         )
       },
-      fail: (error) => reply(rejection(error)),
+      fail: (error) => reply(errorResponse(error)),
       deadline: this.#context.deadline(call),
       working: reply.working,
       queued: reply.queued,
@@ -217,7 +217,7 @@ export class ReadCalls {
     this.#replica.hashes.enqueue(at, {
       done: (h) =>
         reply({ body: convert.encodeHashKVResponse(this.#context.header(h.headerRevision), h) }),
-      fail: (error) => reply(rejection(error)),
+      fail: (error) => reply(errorResponse(error)),
       working: reply.working,
     })
   }

@@ -8,7 +8,7 @@ import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { REQUEST_ID_BYTES } from '../../types.ts'
 import { decodeIfWrite } from '../storage/log-entry.ts'
-import { idOfWrite } from '../turn/ids.ts'
+import { requireRequestId } from '../turn/ids.ts'
 import { contentDigest } from './content-digest.ts'
 
 const { Method } = quorate.member
@@ -24,7 +24,13 @@ export function scopedRequestId(call: quorate.member.ICall, user: string | null)
   const content = decodeContent(method, call.body ?? new Uint8Array(0))
   const { onBehalfOf, extraParams } = call
   const identity = onBehalfOf ? [onBehalfOf.cluster ?? '', onBehalfOf.user ?? ''] : user
-  const digest = contentDigest([idOfWrite(call), identity, method, content, extraParams ?? ''])
+  const digest = contentDigest([
+    requireRequestId(call),
+    identity,
+    method,
+    content,
+    extraParams ?? '',
+  ])
   return digest.subarray(0, REQUEST_ID_BYTES)
 }
 

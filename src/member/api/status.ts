@@ -11,7 +11,7 @@ import { NO_MEMBER, revision } from '../../types.ts'
 import { ETCD_STORAGE_VERSION, ETCD_VERSION } from '../../version.ts'
 import { renderMemberMetrics } from '../metrics/metrics.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type Reply, rejection } from '../turn/answer.ts'
+import { errorResponse, type Reply } from '../turn/answer.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { CallContext } from './context.ts'
 import { toEtcdMember } from './members.ts'
@@ -122,11 +122,11 @@ export class StatusCalls {
         return
       }
       case 'non_learner':
-        if (replica.isLearner) reply(rejection(Errors.learnerNotSupported()))
+        if (replica.isLearner) reply(errorResponse(Errors.learnerNotSupported()))
         else reply({})
         return
       case 'leader':
-        if (!replica.mayHaveLeader) reply(rejection(Errors.noLeader()))
+        if (!replica.mayHaveLeader) reply(errorResponse(Errors.noLeader()))
         else reply({})
         return
       case 'serializable_read':

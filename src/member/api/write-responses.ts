@@ -16,7 +16,7 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { CompletedWrite } from '../replica/turn-order.ts'
 import { type EntryRequest, isStateRequest, type StateRequest } from '../storage/log-entry.ts'
-import { type CallResponse, type Reply, refusing, rejection } from '../turn/answer.ts'
+import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/answer.ts'
 import type { ClusterCalls } from './clusters.ts'
 import type { Maintenance } from './maintenance.ts'
 
@@ -52,7 +52,7 @@ export class WriteResponses {
         return
       case 'tooLate':
         for (const reply of write.replies)
-          reply({ ...rejection(Errors.writeTooOld()), unknown: true })
+          reply({ ...errorResponse(Errors.writeTooOld()), unknown: true })
     }
   }
 
@@ -85,7 +85,7 @@ export class WriteResponses {
       respond()
       return
     }
-    refusing(reply, () =>
+    replyOnError(reply, () =>
       this.#replica.physical.wait({
         revision: revision(request.revision),
         done: respond,
@@ -130,7 +130,8 @@ export class WriteResponses {
             { revision, wrote, error: null, branches: [], ops: [] },
             request,
           )
-        } else for (const r of write.replies) r({ ...rejection(Errors.timeout()), unknown: true })
+        } else
+          for (const r of write.replies) r({ ...errorResponse(Errors.timeout()), unknown: true })
       },
       fail,
       deadline: write.deadline,
@@ -164,8 +165,8 @@ export class WriteResponses {
  */
 function rejectedWrite(error: EtcdError): CallResponse {
   return error.reason === 'authOldRevision'
-    ? { ...rejection(error), unknown: true }
-    : rejection(error)
+    ? { ...errorResponse(error), unknown: true }
+    : errorResponse(error)
 }
 
 /**
@@ -174,8 +175,8 @@ function rejectedWrite(error: EtcdError): CallResponse {
  */
 function appliedWithoutResponse(error: EtcdError): CallResponse {
   return error.code === Code.ResourceExhausted
-    ? rejection(Errors.writeResponseTooLarge())
-    : { ...rejection(error), unknown: true }
+    ? errorResponse(Errors.writeResponseTooLarge())
+    : { ...errorResponse(error), unknown: true }
 }
 
 /**

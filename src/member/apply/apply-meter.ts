@@ -53,7 +53,7 @@ export class ApplyMeter {
     waits?.onApplied(at, now)
     if (ms < SLOW_APPLY_MS) return
     this.#counters.slowApplies++
-    this.#logger.seldom('warn', 'slow apply', {
+    this.#logger.throttled('warn', 'slow apply', {
       op: operationName(request),
       ms,
       entry: index,

@@ -23,7 +23,7 @@ import {
   saveStorageId,
 } from '../storage/member-table.ts'
 import type { PeerResponse } from '../storage/peer-codec.ts'
-import { type CallResponse, refusing, rejection } from '../turn/answer.ts'
+import { type CallResponse, errorResponse, replyOnError } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
 import {
   checkInitialMembers,
@@ -103,7 +103,7 @@ export class Bootstrap {
 
   /** Handles the call that creates a cluster. Must be called in a turn. */
   create(body: Uint8Array, reply: (response: CallResponse) => void): void {
-    refusing(reply, () => {
+    replyOnError(reply, () => {
       const request = decodeMessage(quorate.member.CreateRequest, body)
       const { replica } = this.#owner
       if (replica !== null) this.#respondAlreadyCreated(replica, request, reply)
@@ -144,7 +144,7 @@ export class Bootstrap {
     probeInitialMembers(this.#ports, request, this.#maxFormat, this.#maxAbsent(request), (format) =>
       this.#owner.turn(() => {
         this.#creating = false
-        if (format instanceof EtcdError) reply(rejection(format))
+        if (format instanceof EtcdError) reply(errorResponse(format))
         else if (this.#owner.replica !== null) reply({})
         else if (request.restored) this.#createCluster(request, format, reply)
         else {
@@ -179,7 +179,7 @@ export class Bootstrap {
   ): void {
     const { removedMember } = this.#owner
     if (removedMember !== null) {
-      reply(rejection(removedMember))
+      reply(errorResponse(removedMember))
       return
     }
     const initial = generateIdentities(this.#ports, request, format, this.#config.machine?.peerURLs)
@@ -189,7 +189,7 @@ export class Bootstrap {
         this.#staging.finish(restored)
       } catch (e) {
         if (!(e instanceof EtcdError)) throw e
-        reply(rejection(e))
+        reply(errorResponse(e))
         return
       }
       initRestoredStorage(this.#ports, initial, restored.flags ?? {})
@@ -206,7 +206,7 @@ export class Bootstrap {
   restore(body: Uint8Array): CallResponse {
     const { replica } = this.#owner
     if (replica !== null) return this.#respondAlreadyRestored(replica, body)
-    if (this.#creating) return rejection(Errors.uninitialized('the cluster is being created'))
+    if (this.#creating) return errorResponse(Errors.uninitialized('the cluster is being created'))
     return this.#staging.step(body)
   }
 
@@ -216,7 +216,7 @@ export class Bootstrap {
       step = decodeMessage(quorate.member.RestoreStep, body)
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
-      return rejection(e)
+      return errorResponse(e)
     }
     const cluster = toU64(step.cluster)
     if (
@@ -228,7 +228,7 @@ export class Bootstrap {
     ) {
       const message =
         'quorate: the cluster already exists. A snapshot can only be restored into a new cluster'
-      return rejection(new EtcdError(Code.FailedPrecondition, message, 'clusterExists'))
+      return errorResponse(new EtcdError(Code.FailedPrecondition, message, 'clusterExists'))
     }
     const { revision, compactRevision } = store
     const sum = identity.sum ?? new Uint8Array(0)

@@ -27,8 +27,8 @@ import {
   saveKnown,
   saveMembership,
 } from '../storage/member-table.ts'
-import { PeerBatch, peerResponse } from '../storage/peer-codec.ts'
-import { type CallResponse, rejection } from '../turn/answer.ts'
+import { decodePeerResponse, PeerBatch } from '../storage/peer-codec.ts'
+import { type CallResponse, errorResponse } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
 
 /** The result of a recovery, as returned to the caller. */
@@ -64,7 +64,7 @@ export function prepareRecovery(
     : { force: false }
   const error = authError ?? checkRecoverable(replica)
   const before = force ? null : previousRecovery(replica)
-  if (error !== null) reply(rejection(error))
+  if (error !== null) reply(errorResponse(error))
   else if (before !== null) reply({ body: recoveredToWire(before) })
   else {
     countVoters(replica, ports, (live, total) =>
@@ -131,7 +131,7 @@ function countVoters(
       uninitialized: {},
     }).finish()
     ports.transport.request(peer, body, PIPELINE_TIMEOUT_MS, (result) => {
-      const response = result.ok ? peerResponse(result.body) : null
+      const response = result.ok ? decodePeerResponse(result.body) : null
       if (response !== null && !response.uninitialized && !response.rejection) live++
       if (--waiting === 0) done(live, conf.voters.length)
     })

@@ -22,7 +22,7 @@ import {
   saveFlags,
   saveHardState,
 } from '../storage/member-table.ts'
-import { PeerBatch, peerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
+import { decodePeerResponse, PeerBatch, WIRE_VERSION } from '../storage/peer-codec.ts'
 import { mintId } from '../turn/ids.ts'
 import { RESTORED_INDEX } from './restore-staging.ts'
 
@@ -133,7 +133,7 @@ export function probeInitialMembers(
             `quorate: initial member ${initialMember.name} is unreachable: ${result.reason}`,
           )
       } else {
-        const response = peerResponse(result.body)
+        const response = decodePeerResponse(result.body)
         format = Math.min(format, response?.maxFormat || 1)
         if (!response?.uninitialized) {
           const message = `quorate: initial member ${initialMember.name} already belongs to a cluster`

@@ -17,7 +17,7 @@ import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { type Identity, saveRemovedMember } from '../storage/member-table.ts'
 import { type PeerBatch, PeerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { RemovalReason } from '../storage/removal.ts'
-import { type CallResponse, rejection } from '../turn/answer.ts'
+import { type CallResponse, errorResponse } from '../turn/answer.ts'
 import { closeAllWithError } from '../watch/closing.ts'
 import { dropBlocks } from './restore-staging.ts'
 
@@ -116,7 +116,7 @@ export class RemovedMember {
   call(call: quorate.member.ICall): CallResponse {
     if (call.method === Method.MEMBER_ADDRESSES && !this.#row.deleted)
       return { body: MemberAddresses.encode(this.#row.addresses ?? {}).finish() }
-    return rejection(this.error)
+    return errorResponse(this.error)
   }
 
   peer(batch: PeerBatch): Uint8Array {

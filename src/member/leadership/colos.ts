@@ -6,7 +6,7 @@
  */
 
 import type { Membership } from '../../cluster/membership.ts'
-import type { Place } from '../../ports.ts'
+import type { Locator } from '../../ports.ts'
 import type { ConfState } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import type { LogLine } from '../turn/logger.ts'
@@ -26,13 +26,13 @@ export interface ColosHost {
 /** The data centers that members have reported during this incarnation. */
 export class Colos {
   readonly #host: ColosHost
-  readonly #location: Place
+  readonly #location: Locator
   readonly #colos = new Map<MemberId, string>()
   #requested = false
   /** The text of the last warning. */
   #lastWarning = ''
 
-  constructor(host: ColosHost, location: Place) {
+  constructor(host: ColosHost, location: Locator) {
     this.#host = host
     this.#location = location
   }

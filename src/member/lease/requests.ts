@@ -2,7 +2,7 @@
 import { Errors, type EtcdError } from '../../errors.ts'
 import { LEASE_RETRY_TICKS, MAX_WAITING_CALLS } from '../../limits.ts'
 import type { LeaseId, LogIndex, Revision } from '../../types.ts'
-import { isOver } from '../turn/caller-deadline.ts'
+import { isPastDeadline } from '../turn/caller-deadline.ts'
 
 /** The leader's response to a lease request. */
 export interface LeaseResponse {
@@ -126,7 +126,7 @@ export class LeaseRequests {
 
   tick(now: number, tick: number): void {
     for (const pending of this.#pending.values()) {
-      if (isOver(pending.call.deadline, now)) {
+      if (isPastDeadline(pending.call.deadline, now)) {
         this.#pending.delete(pending.sequence)
         this.#responded.delete(pending)
         pending.call.fail(Errors.timeout())

@@ -26,9 +26,9 @@ import { Role } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'
 import type { Clusters } from '../apply/cluster-list.ts'
 import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
-import { idToWire, PeerBatch, peerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
+import { decodePeerResponse, idToWire, PeerBatch, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
-import { isOver } from '../turn/caller-deadline.ts'
+import { isPastDeadline } from '../turn/caller-deadline.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
 
 /** The parts of the member that cluster deletion depends on. */
@@ -99,7 +99,7 @@ export class ClusterDeletion {
 
   tick(now: number): void {
     if (now >= this.#dueUntil) this.#dueUntil = 0
-    this.#resolveWaiters((waiter) => isOver(waiter.deadline, now))
+    this.#resolveWaiters((waiter) => isPastDeadline(waiter.deadline, now))
   }
 
   /** Runs at the end of each turn. */
@@ -183,7 +183,7 @@ export class ClusterDeletion {
       this.#host.turn(() => {
         this.#inFlight--
         if (this.#rounds.get(round.cluster.generation) !== round) return
-        const removedMember = result.ok ? peerResponse(result.body)?.removedMember : null
+        const removedMember = result.ok ? decodePeerResponse(result.body)?.removedMember : null
         if (removedMember?.deleted) {
           round.wiped.push(object)
           for (const member of removedMember.addresses?.members ?? [])

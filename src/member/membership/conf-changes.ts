@@ -46,7 +46,7 @@ import type { Peers } from '../peer/peers.ts'
 import { changeFromEntry, changeToEntry } from '../storage/conf-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
-import { isOver } from '../turn/caller-deadline.ts'
+import { isPastDeadline } from '../turn/caller-deadline.ts'
 
 /** The parts of the member that membership changes depend on. */
 export interface ChangesHost {
@@ -192,9 +192,9 @@ export class ConfChanges {
   tick(now: number): void {
     const { ticks } = this.#host
     for (const [id, list] of this.#pending) {
-      const expired = list.filter((attempt) => isOver(attempt.deadline, now))
+      const expired = list.filter((attempt) => isPastDeadline(attempt.deadline, now))
       if (expired.length > 0) {
-        const remaining = list.filter((attempt) => !isOver(attempt.deadline, now))
+        const remaining = list.filter((attempt) => !isPastDeadline(attempt.deadline, now))
         if (remaining.length > 0) this.#pending.set(id, remaining)
         else this.#pending.delete(id)
         // If the change was never proposed, this member had no leader that would accept it.

@@ -15,10 +15,10 @@ import type { Identity } from '../storage/member-table.ts'
 import {
   confFromWire,
   confToWire,
+  decodePeerResponse,
   idToWire,
   PeerBatch,
   type PeerResponse,
-  peerResponse,
   WIRE_VERSION,
 } from '../storage/peer-codec.ts'
 
@@ -69,7 +69,7 @@ export function introduce(
     introduce: introduction,
   }).finish()
   ports.transport.request(to, body, PIPELINE_TIMEOUT_MS, (result) =>
-    done(result.ok ? peerResponse(result.body) : null),
+    done(result.ok ? decodePeerResponse(result.body) : null),
   )
 }
 

@@ -169,7 +169,7 @@ function grpcFamilies({ counters, watches }: Replica): Family[] {
   const keepAlives = counters.calls.get(Method.LEASE_KEEP_ALIVE)
   const named = [...COUNTED_RPCS].map(([method, rpc]) => ({ method, labels: grpcLabels(rpc) }))
   const durations = new Map(
-    [...counters.calls].flatMap(([method, { done, refused }]) => {
+    [...counters.calls].flatMap(([method, { done, failed: refused }]) => {
       const rpc = COUNTED_RPCS.get(method)
       return rpc === undefined ? [] : [[rpc.name, [done, refused] as const] as const]
     }),

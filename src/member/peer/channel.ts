@@ -23,11 +23,11 @@ import type {
 import { type Message, MessageType } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import {
+  decodePeerBatch,
+  decodePeerResponse,
   messageToWire,
   PeerBatch,
   type PeerResponse,
-  peerBatch,
-  peerResponse,
 } from '../storage/peer-codec.ts'
 import { PeerCounts } from './peer-counts.ts'
 
@@ -220,7 +220,7 @@ export class Channel {
     const onResult = this.#countRequest(body)
     host.transport.request(this.info, body, timeoutMs, (result) => {
       onResult(result)
-      done(result.ok ? (peerResponse(result.body) ?? MALFORMED_RESPONSE) : result.reason)
+      done(result.ok ? (decodePeerResponse(result.body) ?? MALFORMED_RESPONSE) : result.reason)
     })
   }
 
@@ -248,7 +248,7 @@ export class Channel {
       this.#inFlight = false
       host.deliverLater(this)
       onResult(result)
-      const response = result.ok ? peerResponse(result.body) : null
+      const response = result.ok ? decodePeerResponse(result.body) : null
       this.#isHanging = response === null
       if (response !== null) host.onResponse(id, response)
       else host.onUnreachable(id)
@@ -285,7 +285,7 @@ export class Channel {
       },
       message: (stream, body) => {
         this.#onStreamMessage(stream, body)
-        const batch = peerBatch(body)
+        const batch = decodePeerBatch(body)
         if (batch === null) stream.close(MALFORMED_BATCH)
         else host.onBatch(batch)
       },
@@ -364,7 +364,7 @@ export class Channel {
         host.streams.add(stream)
       },
       message: (stream, body) => {
-        const batch = peerBatch(body)
+        const batch = decodePeerBatch(body)
         if (batch === null) {
           stream.close(MALFORMED_BATCH)
           return

@@ -27,7 +27,12 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import type { Message, SnapshotMeta } from '../../raft/index.ts'
 import { logIndex, type MemberId, revision } from '../../types.ts'
-import { messageFromWire, messageToWire, PeerBatch, peerResponse } from '../storage/peer-codec.ts'
+import {
+  decodePeerResponse,
+  messageFromWire,
+  messageToWire,
+  PeerBatch,
+} from '../storage/peer-codec.ts'
 import type { Peers } from './peers.ts'
 
 /** How long a receiver can be unreachable and still resume its transfer, in milliseconds. */
@@ -137,7 +142,7 @@ export class SnapshotSender {
         if (result.ok) counts?.onReceived(result.body.length)
         else counts?.onFailure()
         if (this.#transfers.get(transfer.to) !== transfer) return
-        const response = result.ok ? peerResponse(result.body) : null
+        const response = result.ok ? decodePeerResponse(result.body) : null
         if (response === null || response.rejection || !response.snapshot) {
           transfer.failures++
           if (response !== null || transfer.failures > SNAPSHOT_MAX_RETRIES)

@@ -8,7 +8,7 @@ import { READ_INDEX_RETRY_TICKS } from '../../limits.ts'
 import type { ReadState } from '../../raft/index.ts'
 import type { BootId, LogIndex, Revision } from '../../types.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
-import { isOver } from '../turn/caller-deadline.ts'
+import { isPastDeadline } from '../turn/caller-deadline.ts'
 import type { Waits } from '../turn/waits.ts'
 
 export interface PendingRead {
@@ -170,21 +170,21 @@ export class PendingReads {
     }
     if (this.#count === 0) return
     const expire = (reads: PendingRead[]): PendingRead[] => {
-      if (!reads.some((r) => isOver(r.deadline, now))) return reads
+      if (!reads.some((r) => isPastDeadline(r.deadline, now))) return reads
       for (const r of reads) {
-        if (!isOver(r.deadline, now)) continue
+        if (!isPastDeadline(r.deadline, now)) continue
         this.#count--
         this.failed++
         r.fail(Errors.timeout())
       }
-      return reads.filter((r) => !isOver(r.deadline, now))
+      return reads.filter((r) => !isPastDeadline(r.deadline, now))
     }
     this.#waiting = expire(this.#waiting)
     if (this.#round !== null) this.#round = { ...this.#round, reads: expire(this.#round.reads) }
     this.#confirmed = this.#confirmed.map((c) => ({ ...c, reads: expire(c.reads) }))
-    const late = this.#atRevision.filter((r) => isOver(r.read.deadline, now))
+    const late = this.#atRevision.filter((r) => isPastDeadline(r.read.deadline, now))
     if (late.length === 0) return
-    this.#atRevision = this.#atRevision.filter((r) => !isOver(r.read.deadline, now))
+    this.#atRevision = this.#atRevision.filter((r) => !isPastDeadline(r.read.deadline, now))
     for (const { read } of late) {
       this.#count--
       read.fail(Errors.timeoutWaitApplied())

@@ -13,7 +13,7 @@ import { type LogIndex, logIndex, type RequestId } from '../../types.ts'
 import { type EntryRequest, encodeEntry } from '../storage/log-entry.ts'
 import type { Reply } from '../turn/answer.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
-import { isOver } from '../turn/caller-deadline.ts'
+import { isPastDeadline } from '../turn/caller-deadline.ts'
 import { mintRequestId } from '../turn/ids.ts'
 import type { Waits } from '../turn/waits.ts'
 
@@ -183,7 +183,7 @@ export class PendingWrites {
       return
     }
     for (const write of this.#pending.values()) {
-      if (isOver(write.deadline, now)) this.#timeOut(write)
+      if (isPastDeadline(write.deadline, now)) this.#timeOut(write)
       else if (write.proposedAt !== null && tick - write.proposedAt >= REPROPOSE_TICKS) {
         write.proposedAt = null
         this.unproposed = true

@@ -11,7 +11,7 @@ import type { MemberId, RequestId } from '../../types.ts'
 import { estimateCost } from '../apply/cost.ts'
 import type { Flags } from '../apply/flags.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
-import { type Reply, rejection } from '../turn/answer.ts'
+import { errorResponse, type Reply } from '../turn/answer.ts'
 import type { PendingWrites } from './pending-writes.ts'
 import { raiseAlarm } from './raise-alarm.ts'
 
@@ -51,7 +51,7 @@ export class Quota {
       this.#admitted += cost
       return false
     }
-    this.#raise(() => reply(rejection(Errors.noSpace())))
+    this.#raise(() => reply(errorResponse(Errors.noSpace())))
     return true
   }
 

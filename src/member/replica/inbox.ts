@@ -63,7 +63,7 @@ export class Inbox {
   onBatch(batch: PeerBatch): void {
     const rejection = this.#validate(batch)
     if (rejection !== null) {
-      this.#logger.seldom(
+      this.#logger.throttled(
         'warn',
         'peer rejected',
         { reason: rejection, peer: toU64(batch.from).toString(16) },
@@ -190,7 +190,7 @@ export class Inbox {
       }
       this.#host.raft.reportUnreachable(from)
       const peer = this.#host.nameOf(from)
-      this.#logger.seldom(
+      this.#logger.throttled(
         'warn',
         'rejected by peer',
         { peer, reason: response.rejection },
@@ -226,7 +226,7 @@ export class Inbox {
         // because the log may start after these entries.
         if (
           m.entries.length > 0 &&
-          (!this.#host.log.mayTake || this.#host.catchUp.awaitsFirstState)
+          (!this.#host.log.mayAppend || this.#host.catchUp.awaitsFirstState)
         )
           return
         break

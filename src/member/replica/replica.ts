@@ -172,7 +172,7 @@ export class Replica implements ReplicaHost {
     this.quota = new Quota(this, ports, this.#options.quotaBytes)
     this.transfers = new Transfers(this)
     this.leaderMover = new LeaderMover(this, this.#options.leaders)
-    this.colos = new Colos(this, ports.place)
+    this.colos = new Colos(this, ports.locator)
     this.events = new Events(this, ports)
     this.applier = new Applier(this.store, this, (...change) =>
       applyConfChange(this, owner, ...change),

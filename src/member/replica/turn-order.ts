@@ -29,7 +29,7 @@ export function proposeAndApply(replica: Replica): readonly CompletedWrite[] {
   if (sleeper.findLeader()) drain(replica)
   if (applier.waiting === 0) return NO_WRITES
   const applied = applier.run()
-  if (log.holdsMuch) store.flush()
+  if (log.needsFlush) store.flush()
   const completed = completeWrites(replica, applied)
   // A membership change or a completed long entry may have produced another Ready.
   drain(replica)

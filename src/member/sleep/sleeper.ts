@@ -328,7 +328,7 @@ export class Sleeper {
     if (isNew || !consensus.isCommitSaved) consensus.saveLastLeader(this.#lastLeader)
     absent.beforeSleep()
     leases.onSleep()
-    deadlines.rest()
+    deadlines.prepareForSleep()
     this.#releasePending = true
     this.meter.onSleep(reason)
   }

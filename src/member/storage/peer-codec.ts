@@ -22,15 +22,15 @@ export type PeerResponse = quorate.member.IPeerResponse
  */
 export const WIRE_VERSION = 1
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Decodes a peer's response, or returns null if it is malformed. */
-export function peerResponse(body: Uint8Array): PeerResponse | null {
+export function decodePeerResponse(body: Uint8Array): PeerResponse | null {
   return orNull(() => PeerResponse.decode(body))
 }
 
 /** Decodes a peer's batch, or returns null if it is malformed. */
-export function peerBatch(body: Uint8Array): PeerBatch | null {
+export function decodePeerBatch(body: Uint8Array): PeerBatch | null {
   return orNull(() => PeerBatch.decode(body))
 }
 
@@ -46,12 +46,12 @@ const longs = new Map<bigint, Long>()
 
 /** Converts an ID to the encoder's Long type. Cached, because a cluster has only a few IDs. */
 export function idToWire(id: bigint): Long {
-  const known = longs.get(id)
-  if (known !== undefined) return known
+  const cached = longs.get(id)
+  if (cached !== undefined) return cached
   if (longs.size > 1000) longs.clear()
-  const made = fromU64(id)
-  longs.set(id, made)
-  return made
+  const created = fromU64(id)
+  longs.set(id, created)
+  return created
 }
 
 export function messageToWire(m: Message): quorate.member.IRaftMessage {
@@ -87,7 +87,7 @@ export function messageFromWire(wire: quorate.member.IRaftMessage): Message {
     snapshot: wire.snapshot ? snapshotMetaFromWire(wire.snapshot) : null,
     reject: wire.reject ?? false,
     rejectHint: logIndex(toNumber(wire.rejectHint)),
-    context: wire.context ?? NOTHING,
+    context: wire.context ?? EMPTY,
   }
   if (m.type === MessageType.Vote || m.type === MessageType.PreVote)
     return { ...m, incarnation: toU64(wire.incarnation) }
@@ -100,7 +100,7 @@ export function entryFromWire(e: quorate.member.IEntry): Entry {
     term: term(toNumber(e.term)),
     index: logIndex(toNumber(e.index)),
     type: (e.type ?? 0) as EntryType,
-    data: e.data?.length ? e.data : NOTHING,
+    data: e.data?.length ? e.data : EMPTY,
   }
 }
 
@@ -151,7 +151,7 @@ export function message(fields: Partial<Message> & Pick<Message, 'type' | 'to' |
     snapshot: null,
     reject: false,
     rejectHint: logIndex(0),
-    context: NOTHING,
+    context: EMPTY,
     ...fields,
   }
 }

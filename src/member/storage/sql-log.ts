@@ -61,7 +61,8 @@ export class SqlLog implements LogStorage {
       this.#written <= last && this.#written >= dummy,
       'the written index must be within the log',
     )
-    this.committed = last > this.#written ? commitOf(this.#slots.readRow(last), last) : logIndex(0)
+    this.committed =
+      last > this.#written ? readCommit(this.#slots.readRow(last), last) : logIndex(0)
   }
 
   /**
@@ -120,8 +121,8 @@ export class SqlLog implements LogStorage {
 
   /** Returns the entry at index `i`, which must be in the log. */
   entry(i: LogIndex): Entry {
-    const known = this.#cache.get(i)
-    if (known !== undefined) return known
+    const cached = this.#cache.get(i)
+    if (cached !== undefined) return cached
     this.#cache.keepRow(decodeRow(this.#slots.readRow(i)))
     const entry = this.#cache.get(i)
     invariant(entry !== undefined, 'a log row must contain the entries in its index range')
@@ -139,7 +140,7 @@ export class SqlLog implements LogStorage {
   // ---- writing ----
 
   /** Whether so much of the log is unflushed that the store should flush now. */
-  get holdsMuch(): boolean {
+  get needsFlush(): boolean {
     return !this.#isBacklogWithin(1 / 2)
   }
 
@@ -169,7 +170,7 @@ export class SqlLog implements LogStorage {
    * Whether a follower may append more entries. Its limit is twice the leader's, so that a finish
    * marker that apply is waiting for always fits.
    */
-  get mayTake(): boolean {
+  get mayAppend(): boolean {
     return this.#isBacklogWithin(16)
   }
 
@@ -244,7 +245,7 @@ function encodeRow(entries: readonly Entry[], commit: LogIndex): Uint8Array {
 }
 
 /** Returns the commit index stored in a row, capped at `last`. */
-function commitOf(data: Uint8Array, last: LogIndex): LogIndex {
+function readCommit(data: Uint8Array, last: LogIndex): LogIndex {
   return lower(logIndex(toNumber(quorate.member.LogRow.decode(data).commit)), last)
 }
 

@@ -19,20 +19,20 @@ export interface Reply {
 }
 
 /** Returns the size of a response's variable-length fields. */
-export function sizeOf({ body, next }: CallResponse): number {
+export function responseSize({ body, next }: CallResponse): number {
   return (body?.length ?? 0) + (next?.length ?? 0)
 }
 
-export function rejection(error: EtcdError): CallResponse {
+export function errorResponse(error: EtcdError): CallResponse {
   return error.fields
 }
 
 /** Runs `fn`. If it throws an EtcdError, sends that error as the response. */
-export function refusing(reply: Reply, fn: () => void): void {
+export function replyOnError(reply: Reply, fn: () => void): void {
   try {
     fn()
   } catch (e) {
     if (!(e instanceof EtcdError)) throw e
-    reply(rejection(e))
+    reply(errorResponse(e))
   }
 }

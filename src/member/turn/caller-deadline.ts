@@ -8,7 +8,7 @@ import { MAX_CALL_TIMEOUT_MS } from '../../limits.ts'
  * clock was set back, and also counts as expired. The threshold is twice the maximum, so that small
  * clock corrections do not fail calls.
  */
-export function isOver(deadline: number, now: number): boolean {
+export function isPastDeadline(deadline: number, now: number): boolean {
   const left = deadline - now
   return left <= 0 || (left > 2 * MAX_CALL_TIMEOUT_MS && Number.isFinite(left))
 }

@@ -33,11 +33,11 @@ export class CallCounts {
   readonly codes = new Map<number, number>()
   /** The latency of successful calls and of failed calls. */
   readonly done = new Histogram(REQUEST_SECONDS)
-  readonly refused = new Histogram(REQUEST_SECONDS)
+  readonly failed = new Histogram(REQUEST_SECONDS)
 
   onResponse(code: number, ms: number): void {
     this.codes.set(code, (this.codes.get(code) ?? 0) + 1)
-    const seconds = code === 0 ? this.done : this.refused
+    const seconds = code === 0 ? this.done : this.failed
     seconds.observe(ms / 1000)
   }
 }

@@ -25,7 +25,7 @@ export type DeadlineKind =
 /**
  * Called in the alarm's turn once its deadline has passed. It must set its next deadline, if any.
  */
-export type DeadlineOwner = (now: number) => void
+export type DeadlineHandler = (now: number) => void
 
 /**
  * Multiplexes deadlines onto the alarm. Components set their deadlines again after a restart, while
@@ -34,7 +34,7 @@ export type DeadlineOwner = (now: number) => void
  */
 export class Deadlines {
   readonly #alarm: Alarm
-  readonly #owners = new Map<DeadlineKind, DeadlineOwner>()
+  readonly #handlers = new Map<DeadlineKind, DeadlineHandler>()
   readonly #at = new Map<DeadlineKind, number>()
   /** When the alarm will fire, or null if it is unset or has to be set again. */
   #armed: number | null
@@ -50,8 +50,8 @@ export class Deadlines {
   }
 
   /** Sets the handler for one kind of deadline. */
-  register(kind: DeadlineKind, owner: DeadlineOwner): void {
-    this.#owners.set(kind, owner)
+  register(kind: DeadlineKind, handler: DeadlineHandler): void {
+    this.#handlers.set(kind, handler)
   }
 
   /**
@@ -82,7 +82,7 @@ export class Deadlines {
     for (const [kind, at] of [...this.#at]) {
       if (at > now) continue
       this.#at.delete(kind)
-      this.#owners.get(kind)?.(now)
+      this.#handlers.get(kind)?.(now)
     }
   }
 
@@ -90,7 +90,7 @@ export class Deadlines {
    * Called before the member sleeps. Postpones an alarm that is set too early, since it would wake
    * an evicted member for nothing.
    */
-  rest(): void {
+  prepareForSleep(): void {
     if (this.#armed !== null && this.earliest !== null && this.#armed < this.earliest - EARLY_MS)
       this.#armed = null
   }

@@ -23,7 +23,7 @@ export function mintRequestId(random: Random): RequestId {
  * Returns the request ID of a write, which is the same for every attempt. Throws an EtcdError if it
  * is missing or has the wrong length.
  */
-export function idOfWrite({ requestId: id }: quorate.member.ICall): RequestId {
+export function requireRequestId({ requestId: id }: quorate.member.ICall): RequestId {
   if (id?.length !== REQUEST_ID_BYTES) {
     throw new EtcdError(
       Code.InvalidArgument,

@@ -25,13 +25,13 @@ import type { Job, Pin, Store } from '../../mvcc/index.ts'
 import type { Clock, MemberMemory, Ports, Reservation } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { BusyReason } from './awake-reason.ts'
-import { isOver } from './caller-deadline.ts'
+import { isPastDeadline } from './caller-deadline.ts'
 
 /** How often blocked jobs retry their memory reservation, in milliseconds. */
 const POLL_MS = 25
 
 /** A job and the receiver of its result. `done` or `fail` is called once. */
-export interface Asked<T> {
+export interface JobRequest<T> {
   /**
    * Creates the job, possibly more than once. `short`: other jobs are waiting, so a paged response
    * should start with a short page.
@@ -50,17 +50,17 @@ export interface Asked<T> {
   /** The job may be long. If many such jobs arrive together, most start in later turns. */
   readonly long?: boolean
   /** The job continues a response, so it starts before the user's other jobs. */
-  readonly goesOn?: boolean
+  readonly isContinuation?: boolean
 }
 
 /** One job, its partial result and its reservation. */
 class Task<T> {
-  readonly asked: Asked<T>
+  readonly request: JobRequest<T>
   readonly reservation: Reservation
   #job: Job<T> | null = null
   #result: T | null = null
   /** The bytes that the task must reserve before it leaves the queue. */
-  needs = 0
+  requiredBytes = 0
   /** When the task first had to continue in a later turn. */
   since = 0
   /** When the task stops waiting and fails. */
@@ -69,9 +69,9 @@ class Task<T> {
   reportedWorking = false
   hasRun = false
 
-  constructor(asked: Asked<T>, memory: MemberMemory) {
-    this.asked = asked
-    this.reservation = memory.open({ cluster: memory.cluster, principal: asked.user })
+  constructor(request: JobRequest<T>, memory: MemberMemory) {
+    this.request = request
+    this.reservation = memory.open({ cluster: memory.cluster, principal: request.user })
   }
 
   /** The size of the result so far. */
@@ -89,7 +89,7 @@ class Task<T> {
    */
   step(bytes: number, maxBytes: number, short = false): 'more' | 'done' | 'failed' {
     try {
-      this.#job ??= this.asked.make(short)
+      this.#job ??= this.request.make(short)
       if (bytes > 0) {
         this.hasRun = true
         this.#result = this.#job.step(SLICE_ROWS, bytes)
@@ -114,7 +114,7 @@ class Task<T> {
   deliver(): void {
     const result = this.#result
     this.drop()
-    if (result !== null) this.asked.done(result)
+    if (result !== null) this.request.done(result)
   }
 
   /** Discards the result so far. */
@@ -126,13 +126,13 @@ class Task<T> {
 
   fail(error: EtcdError): void {
     this.drop()
-    this.asked.fail(error)
+    this.request.fail(error)
   }
 
   working(): void {
-    if (this.asked.working === undefined) return
+    if (this.request.working === undefined) return
     this.reportedWorking = true
-    this.asked.working()
+    this.request.working()
   }
 }
 
@@ -191,31 +191,31 @@ export class Jobs {
   }
 
   /** Runs the first slice in this turn, unless many large jobs have already done so. */
-  start<T>(asked: Asked<T>): void {
-    const task = new Task(asked, this.#memory) as AnyTask
-    if (asked.long === true && this.#startedLarge >= MAX_SLICES_PER_TURN) {
+  start<T>(request: JobRequest<T>): void {
+    const task = new Task(request, this.#memory) as AnyTask
+    if (request.long === true && this.#startedLarge >= MAX_SLICES_PER_TURN) {
       if (task.step(0, this.maxBytes) === 'failed') return
       this.#limitWait(task)
       this.#continueLater(task)
       return
     }
-    const calm =
+    const isIdle =
       this.#startedLarge < MAX_SLICES_PER_TURN && this.#queues.size === 0 && this.#memory.spare > 0
     // Nearly all pages are large, so a trial slice would only read them twice.
-    if (!calm && asked.goesOn === true) {
+    if (!isIdle && request.isContinuation === true) {
       this.#enqueue(task)
       return
     }
-    const state = task.step(calm ? SLICE_BYTES : SMALL_RESPONSE_BYTES, this.maxBytes, !calm)
+    const state = task.step(isIdle ? SLICE_BYTES : SMALL_RESPONSE_BYTES, this.maxBytes, !isIdle)
     if (state === 'failed') return
     if (state === 'more' || task.bytes > SMALL_RESPONSE_BYTES) this.#startedLarge++
     this.#afterSlice(task, state)
   }
 
   /** Calls `build`, which sends a possibly large response in one step, when memory is available. */
-  whenRoom(
+  whenMemoryAvailable(
     build: () => void,
-    asked: Pick<Asked<unknown>, 'fail' | 'deadline' | 'queued' | 'user'>,
+    request: Pick<JobRequest<unknown>, 'fail' | 'deadline' | 'queued' | 'user'>,
   ): void {
     const step = (): true => {
       task.reservation.release()
@@ -223,8 +223,8 @@ export class Jobs {
       return true
     }
     const make = (): Job<unknown> => ({ pinRevision: this.#store.revision, bytes: 0, step })
-    const task: AnyTask = new Task({ ...asked, make, done: () => {} }, this.#memory)
-    if (this.#queues.has(asked.user) || !task.reservation.tryResize(SLICE_BYTES))
+    const task: AnyTask = new Task({ ...request, make, done: () => {} }, this.#memory)
+    if (this.#queues.has(request.user) || !task.reservation.tryResize(SLICE_BYTES))
       this.#enqueue(task)
     else task.step(SLICE_BYTES, this.maxBytes)
   }
@@ -243,7 +243,7 @@ export class Jobs {
       task.deliver()
     } else {
       // A dequeued task keeps its slot even while it is small, or it could be requeued forever.
-      if (isLarge || task.needs > 0) this.#large ??= task
+      if (isLarge || task.requiredBytes > 0) this.#large ??= task
       this.#continueLater(task)
     }
   }
@@ -261,14 +261,17 @@ export class Jobs {
     // Doubling limits the work that is wasted on restarts.
     const expected = isComplete ? task.bytes : Math.max(2 * task.bytes, SLICE_BYTES)
     const copies = expected > SMALL_RESPONSE_BYTES ? RESPONSE_COPIES : 1
-    task.needs = copies * Math.min(expected, this.maxBytes)
+    task.requiredBytes = copies * Math.min(expected, this.maxBytes)
     this.#pin(task)
     task.drop()
     this.#limitWait(task)
-    task.asked.queued?.()
-    const { user, goesOn } = task.asked
+    task.request.queued?.()
+    const { user, isContinuation } = task.request
     const queue = this.#queues.get(user) ?? []
-    const before = goesOn === true ? queue.findIndex(({ asked }) => asked.goesOn !== true) : -1
+    const before =
+      isContinuation === true
+        ? queue.findIndex(({ request }) => request.isContinuation !== true)
+        : -1
     queue.splice(before < 0 ? queue.length : before, 0, task)
     if (queue[0] === task) this.#isBlocked = false
     this.#queues.set(user, queue)
@@ -278,7 +281,7 @@ export class Jobs {
   #limitWait(task: AnyTask): void {
     const now = this.#clock.now()
     if (task.reportedWorking) task.until = now + PROPOSAL_TIMEOUT_MS
-    else if (task.until === 0) task.until = now + (task.asked.deadline - now) * MEMORY_WAIT_SHARE
+    else if (task.until === 0) task.until = now + (task.request.deadline - now) * MEMORY_WAIT_SHARE
   }
 
   /**
@@ -307,7 +310,7 @@ export class Jobs {
     this.#isBlocked = false
     this.#reportWorking(now)
     const keepWaiting = (task: AnyTask, isWaiting: boolean): boolean => {
-      if (isWaiting && isOver(task.until, now)) {
+      if (isWaiting && isPastDeadline(task.until, now)) {
         this.#unpin(task)
         task.fail(Errors.tooManyRequests())
         return false
@@ -357,7 +360,7 @@ export class Jobs {
   #dequeue(): AnyTask | null {
     for (const [user, queue] of this.#queues) {
       const [task] = queue
-      if (task === undefined || !task.reservation.tryResize(task.needs)) continue
+      if (task === undefined || !task.reservation.tryResize(task.requiredBytes)) continue
       queue.shift()
       this.#queues.delete(user)
       if (queue.length > 0) this.#queues.set(user, queue)

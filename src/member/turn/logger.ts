@@ -17,7 +17,7 @@ export class Logger {
   readonly #host: Host
   readonly #clock: Pick<Clock, 'now'>
   /** For each kind of line, when it was last written and how many have been suppressed since. */
-  readonly #told = new Map<string, { at: number; leftOut: number }>()
+  readonly #lastLogged = new Map<string, { at: number; suppressed: number }>()
 
   constructor(host: Host, clock: Pick<Clock, 'now'>) {
     this.#host = host
@@ -28,27 +28,27 @@ export class Logger {
    * Writes at most one line of each kind per LOG_LINE_MS. The next line reports the number of
    * suppressed lines in `left_out`.
    */
-  seldom(level: Level, event: string, fields: Fields, kind = event): void {
+  throttled(level: Level, event: string, fields: Fields, kind = event): void {
     const now = this.#clock.now()
-    const last = this.#told.get(kind)
+    const last = this.#lastLogged.get(kind)
     if (last !== undefined && now >= last.at && now - last.at < LOG_LINE_MS) {
-      last.leftOut++
+      last.suppressed++
       return
     }
-    if (this.#told.size >= MAX_LOG_KINDS) this.#told.clear()
-    this.#told.set(kind, { at: now, leftOut: 0 })
+    if (this.#lastLogged.size >= MAX_LOG_KINDS) this.#lastLogged.clear()
+    this.#lastLogged.set(kind, { at: now, suppressed: 0 })
     this.#host.log(
       level,
       event,
-      last !== undefined && last.leftOut > 0 ? { ...fields, left_out: last.leftOut } : fields,
+      last !== undefined && last.suppressed > 0 ? { ...fields, left_out: last.suppressed } : fields,
     )
   }
 }
 
 /** Wraps `host` to add the fields from `context` to every log line. `context` may return null. */
-export function standing(host: Host, where: () => Fields | null): Host {
+export function withLogContext(host: Host, context: () => Fields | null): Host {
   return {
     abort: (reason) => host.abort(reason),
-    log: (level, event, fields) => host.log(level, event, { ...where(), ...fields }),
+    log: (level, event, fields) => host.log(level, event, { ...context(), ...fields }),
   }
 }

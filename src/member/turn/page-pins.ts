@@ -43,9 +43,9 @@ export class PagePins {
     return pin
   }
 
-  #drop(which: (pin: Pin) => boolean): void {
+  #drop(predicate: (pin: Pin) => boolean): void {
     for (const [revision, pin] of this.#pins) {
-      if (!which(pin)) continue
+      if (!predicate(pin)) continue
       this.#pins.delete(revision)
       this.#store.unpin(pin)
     }

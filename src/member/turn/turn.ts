@@ -47,9 +47,9 @@ export class Turn {
     let result: T
     try {
       result = this.#sql.transaction(() => {
-        const made = fn()
+        const value = fn()
         this.#host.finishTurn()
-        return made
+        return value
       })
     } catch (e) {
       this.#host.onFailed(e)

@@ -56,7 +56,7 @@ export class Waits {
   }
 
   /** Adds the wait times to `response`. Mutating it is safe because responses are not shared. */
-  tell(response: CallResponse): void {
+  annotate(response: CallResponse): void {
     if (this.#commit > 0) response.commitMs = this.#commit
     if (this.#readIndex > 0) response.readIndexMs = this.#readIndex
     if (this.#apply > 0) response.applyMs = this.#apply

@@ -3,7 +3,7 @@
  * sequentially. In history order, each key would touch a different page.
  */
 import { attach } from '../../lease/index.ts'
-import { blob, readKeyRows, rowsBehind, SHORT_KEY, type Sql } from '../../ports.ts'
+import { blob, readKeyRows, rowLimitAfter, SHORT_KEY, type Sql } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { NO_LEASE } from '../../types.ts'
@@ -38,7 +38,7 @@ export function readKeysPage(
   from: Uint8Array,
   budget: { readonly rows: number; readonly bytes: number },
 ): KeysPage {
-  const limit = rowsBehind(from, Math.min(MOST_WHOLE, Math.ceil(budget.rows * KEYS_PER_ROW)))
+  const limit = rowLimitAfter(from, Math.min(MOST_WHOLE, Math.ceil(budget.rows * KEYS_PER_ROW)))
   const { page, ended } = readKeysAfter(store.sql, from, limit)
   const resolve = asOf(store, page, after(revision))
   const writer = new RecordWriter()

@@ -1,5 +1,5 @@
 import { successor } from '../../base/bytes.ts'
-import { blob, firstRow, rowsBehind, rowsOf } from '../../ports.ts'
+import { blob, firstRow, rowCost, rowLimitAfter } from '../../ports.ts'
 import type { Span } from '../model/keys.ts'
 import { type Budget, NewestScan, type Scanned, SEEN } from '../tables/scan.ts'
 import type { At } from '../tables/versions.ts'
@@ -48,7 +48,7 @@ export class KeyCounter {
     const at = this.#at
     const { end, single } = this.#span
     const maxRows = Math.min(this.#pageRows, Math.max(64, budget.rows * COUNTED_PER_ROW))
-    const limit = rowsBehind(from, maxRows)
+    const limit = rowLimitAfter(from, maxRows)
     this.#store.flush()
     const { sql } = this.#store
     const rows =
@@ -63,7 +63,7 @@ export class KeyCounter {
       return
     }
     const next = successor(blob(last))
-    budget.rows -= Math.ceil((count * rowsOf(next)) / COUNTED_PER_ROW)
+    budget.rows -= Math.ceil((count * rowCost(next)) / COUNTED_PER_ROW)
     this.#from = count < limit || single ? null : next
     if (Number(changed) === 0) {
       this.total += Number(live)
@@ -77,7 +77,7 @@ export class KeyCounter {
   /** A version reference includes the tombstone flag, so the version itself need not be read. */
   #runChanged(scan: NewestScan, budget: Budget): void {
     const keys = scan.next(Math.min(MIN_PAGE_ROWS, budget.rows))
-    for (const { key } of keys) budget.rows -= rowsOf(key)
+    for (const { key } of keys) budget.rows -= rowCost(key)
     for (const ref of this.#store.versions.placesSeen(keys, this.#at))
       if (ref?.deleted === false) this.total++
     if (scan.ended) this.#changed = null

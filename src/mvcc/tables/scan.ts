@@ -5,8 +5,8 @@ import {
   firstRow,
   type KeyRows,
   readKeyRows,
-  rowsBehind,
-  rowsOf,
+  rowCost,
+  rowLimitAfter,
   SHORT_KEY,
   type Sql,
   type SqlValue,
@@ -183,7 +183,7 @@ export class Scan {
     const most = Math.max(1, Math.min(this.#page, budget.rows, useful))
     const room = Math.ceil((2 * Math.max(0, budget.bytes)) / (this.#size + 1))
     const from = (this.#backward ? rest.end : rest.start) ?? NOTHING
-    const limit = rowsBehind(from, Math.max(1, Math.min(most, room)))
+    const limit = rowLimitAfter(from, Math.max(1, Math.min(most, room)))
     this.#page = Math.min(SCAN_PAGE_ROWS, this.#page * 4)
     const { page, behind } =
       this.#barren >= BARREN_ROWS && from.length <= LONG_KEY_BYTES
@@ -193,7 +193,7 @@ export class Scan {
     const keys = large < 0 ? page : page.slice(0, large)
     const versions = this.#versionsOf(keys, budget)
     for (const newest of keys) {
-      budget.rows -= rowsOf(newest.key)
+      budget.rows -= rowCost(newest.key)
       this.#barren++
       const version = versions(newest)
       if (version === null) continue
@@ -326,7 +326,7 @@ export class NewestScan {
     const from = this.#from
     if (from === null) return []
     this.#store.flush()
-    const { keys, ended } = this.#read(from, end, rowsBehind(from, limit))
+    const { keys, ended } = this.#read(from, end, rowLimitAfter(from, limit))
     const last = keys.at(-1)
     this.#from = last === undefined || ended ? null : successor(last.key)
     return keys

@@ -5,7 +5,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { PIPELINE_TIMEOUT_MS } from '../../../src/limits.ts'
 import { Member } from '../../../src/member/member.ts'
-import { PeerBatch, peerBatch, WIRE_VERSION } from '../../../src/member/storage/peer-codec.ts'
+import { decodePeerBatch, PeerBatch, WIRE_VERSION } from '../../../src/member/storage/peer-codec.ts'
 import { fromU64 } from '../../../src/proto/int64.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { put } from '../../harness/requests.ts'
@@ -98,7 +98,7 @@ it('a delayed introduction does not initialize a member that was wiped since', (
   onTestFinished(() => peer.mockRestore())
   const { m3 } = startBootstrap(1000)
   const bodies = peer.mock.calls.filter((_, i) => peer.mock.contexts[i] === m3.incarnation?.member)
-  const introductions = bodies.flat().filter((body) => peerBatch(body)?.introduce)
+  const introductions = bodies.flat().filter((body) => decodePeerBatch(body)?.introduce)
   expect(introductions).not.toEqual([])
   m3.wipe()
   m3.tryCall(put('a'))

@@ -76,7 +76,7 @@ describe('the log in SQLite', () => {
         const last = (): number => model.at(-1)?.index ?? base.index
         for (const s of steps) {
           if (s.kind === 'append') {
-            if (!log.mayTake) continue
+            if (!log.mayAppend) continue
             const added = Array.from({ length: s.count }, (_, i) =>
               entry(last() + 1 + i, t, s.size),
             )
@@ -84,7 +84,7 @@ describe('the log in SQLite', () => {
             model.push(...added)
           } else if (s.kind === 'conflict') {
             const from = Math.max(applied + 1, last() - s.back)
-            if (from > last() || !log.mayTake) continue
+            if (from > last() || !log.mayAppend) continue
             t++
             const added = Array.from({ length: s.count }, (_, i) => entry(from + i, t, 10))
             log.append(added)
@@ -146,8 +146,8 @@ describe('the log in SQLite', () => {
     while (log.mayPropose && i < 1000) log.append([entry(++i, 1, 10)])
     expect(i).toBeLessThan(1000)
     // A follower goes on for a while: what apply waits for may be among it.
-    expect(log.mayTake).toBe(true)
-    while (log.mayTake && i < 1000) log.append([entry(++i, 1, 10)])
+    expect(log.mayAppend).toBe(true)
+    while (log.mayAppend && i < 1000) log.append([entry(++i, 1, 10)])
     expect(i).toBeLessThan(1000)
     expect(log.entries(logIndex(1), logIndex(i + 1), Number.POSITIVE_INFINITY)).toHaveLength(i)
     log.setWritten(logIndex(i))
