@@ -2,7 +2,7 @@ import { Errors, type EtcdError } from '../errors.ts'
 import { callOwner } from '../etcd/call-owner.ts'
 import type { MemberMemory, Owner } from '../ports.ts'
 import type { IncomingCall } from './api/call-meter.ts'
-import { type CallResponse, errorResponse, type Reply, responseSize } from './turn/answer.ts'
+import { type CallResponse, errorResponse, type Reply, responseSize } from './turn/reply.ts'
 import type { Turn } from './turn/turn.ts'
 
 interface PendingCall {

@@ -3,7 +3,7 @@ import type { RemovedMember } from './bootstrap/removed-member.ts'
 import type { ReplicaOptions } from './replica/options.ts'
 import type { Replica } from './replica/replica.ts'
 import type { RemovalReason } from './storage/removal.ts'
-import type { CallResponse } from './turn/answer.ts'
+import type { CallResponse } from './turn/reply.ts'
 
 /** The lifecycle state of a member's object. */
 export type MemberState =

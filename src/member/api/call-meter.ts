@@ -5,9 +5,9 @@ import type { Reason } from '../../errors.ts'
 import { SLOW_CALL_MS } from '../../limits.ts'
 import type { Clock, Reservation } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import type { CallResponse } from '../turn/answer.ts'
 import type { Counters } from '../turn/counters.ts'
 import type { Logger } from '../turn/logger.ts'
+import type { CallResponse } from '../turn/reply.ts'
 import { Waits } from '../turn/waits.ts'
 
 const Method = quorate.member.Method

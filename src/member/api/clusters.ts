@@ -17,8 +17,8 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { deriveMemberId } from '../storage/conf-entry.ts'
 import type { ListRequest } from '../storage/log-entry.ts'
-import { errorResponse, type Reply } from '../turn/answer.ts'
 import { requireRequestId } from '../turn/ids.ts'
+import { errorResponse, type Reply } from '../turn/reply.ts'
 import type { CallContext } from './context.ts'
 
 const Method = quorate.member.Method

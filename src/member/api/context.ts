@@ -2,7 +2,7 @@
 import type { Header } from '../../etcd/responses.ts'
 import type { Revision } from '../../types.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
-import type { CallResponse, Reply } from '../turn/answer.ts'
+import type { CallResponse, Reply } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
 
 export interface CallContext {

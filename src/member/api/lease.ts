@@ -10,7 +10,7 @@ import { decodeMessage } from '../../proto/wire.ts'
 import { type LeaseId, leaseId, revision } from '../../types.ts'
 import type { LeaseResponse } from '../lease/requests.ts'
 import type { Replica } from '../replica/replica.ts'
-import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/answer.ts'
+import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
 import type { CallContext } from './context.ts'
 

@@ -26,8 +26,8 @@ import { FlagsResult } from '../apply/flags.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
-import { type CallResponse, errorResponse, type Reply } from '../turn/answer.ts'
 import { requireRequestId } from '../turn/ids.ts'
+import { type CallResponse, errorResponse, type Reply } from '../turn/reply.ts'
 import type { CallContext } from './context.ts'
 
 const Method = quorate.member.Method

@@ -16,8 +16,8 @@ import type { MemberId, RequestId } from '../../types.ts'
 import type { PendingChange } from '../membership/conf-changes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { deriveMemberId } from '../storage/conf-entry.ts'
-import { errorResponse, type Reply } from '../turn/answer.ts'
 import { requireRequestId } from '../turn/ids.ts'
+import { errorResponse, type Reply } from '../turn/reply.ts'
 
 const Method = quorate.member.Method
 

@@ -19,7 +19,7 @@ import { type ConfState, EntryType } from '../../raft/index.ts'
 import { following, type LogIndex, logIndex } from '../../types.ts'
 import type { Replica } from '../replica/replica.ts'
 import { confToWire } from '../storage/peer-codec.ts'
-import type { CallResponse } from '../turn/answer.ts'
+import type { CallResponse } from '../turn/reply.ts'
 
 /**
  * The read limit for a probe, which can stop at the first non-empty entry since the last backup.

@@ -16,7 +16,7 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { CompletedWrite } from '../replica/turn-order.ts'
 import { type EntryRequest, isStateRequest, type StateRequest } from '../storage/log-entry.ts'
-import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/answer.ts'
+import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { ClusterCalls } from './clusters.ts'
 import type { Maintenance } from './maintenance.ts'
 

@@ -23,8 +23,8 @@ import {
   saveStorageId,
 } from '../storage/member-table.ts'
 import type { PeerResponse } from '../storage/peer-codec.ts'
-import { type CallResponse, errorResponse, replyOnError } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
+import { type CallResponse, errorResponse, replyOnError } from '../turn/reply.ts'
 import {
   checkInitialMembers,
   generateIdentities,

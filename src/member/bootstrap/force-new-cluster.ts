@@ -28,8 +28,8 @@ import {
   saveMembership,
 } from '../storage/member-table.ts'
 import { decodePeerResponse, PeerBatch } from '../storage/peer-codec.ts'
-import { type CallResponse, errorResponse } from '../turn/answer.ts'
 import { mintId } from '../turn/ids.ts'
+import { type CallResponse, errorResponse } from '../turn/reply.ts'
 
 /** The result of a recovery, as returned to the caller. */
 export interface RecoveryResult {

@@ -17,7 +17,7 @@ import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { type Identity, saveRemovedMember } from '../storage/member-table.ts'
 import { type PeerBatch, PeerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { RemovalReason } from '../storage/removal.ts'
-import { type CallResponse, errorResponse } from '../turn/answer.ts'
+import { type CallResponse, errorResponse } from '../turn/reply.ts'
 import { closeAllWithError } from '../watch/closing.ts'
 import { dropBlocks } from './restore-staging.ts'
 

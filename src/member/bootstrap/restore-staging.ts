@@ -25,7 +25,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
 import { logIndex } from '../../types.ts'
-import { type CallResponse, errorResponse } from '../turn/answer.ts'
+import { type CallResponse, errorResponse } from '../turn/reply.ts'
 
 const EMPTY = new Uint8Array(0)
 /** The number of superseded restore IDs to remember. */

@@ -9,7 +9,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { Role, type SoftState } from '../../raft/index.ts'
 import { type MemberId, NO_MEMBER, type Term, term } from '../../types.ts'
 import { loadEvents, saveEvents } from '../storage/member-table.ts'
-import type { CallResponse } from '../turn/answer.ts'
+import type { CallResponse } from '../turn/reply.ts'
 
 const { Method } = quorate.member
 const { Cause } = quorate.member.LeaderEvent

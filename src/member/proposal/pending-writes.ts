@@ -11,10 +11,10 @@ import type { Random } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { type LogIndex, logIndex, type RequestId } from '../../types.ts'
 import { type EntryRequest, encodeEntry } from '../storage/log-entry.ts'
-import type { Reply } from '../turn/answer.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
 import { isPastDeadline } from '../turn/caller-deadline.ts'
 import { mintRequestId } from '../turn/ids.ts'
+import type { Reply } from '../turn/reply.ts'
 import type { Waits } from '../turn/waits.ts'
 
 type Method = quorate.member.Method

@@ -11,7 +11,7 @@ import type { MemberId, RequestId } from '../../types.ts'
 import { estimateCost } from '../apply/cost.ts'
 import type { Flags } from '../apply/flags.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
-import { errorResponse, type Reply } from '../turn/answer.ts'
+import { errorResponse, type Reply } from '../turn/reply.ts'
 import type { PendingWrites } from './pending-writes.ts'
 import { raiseAlarm } from './raise-alarm.ts'
 

@@ -5,7 +5,7 @@ import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { MemberId, RequestId } from '../../types.ts'
-import type { Reply } from '../turn/answer.ts'
+import type { Reply } from '../turn/reply.ts'
 import { internalWrite, type PendingWrites } from './pending-writes.ts'
 
 /** Proposes an alarm. `reply` is called once the alarm has been applied or has failed. */

@@ -3,8 +3,8 @@
  * turn, so only waits for external events are visible.
  */
 
-import type { CallResponse } from './answer.ts'
 import type { CallCounts, Counters } from './counters.ts'
+import type { CallResponse } from './reply.ts'
 
 /**
  * The wait times of one call in milliseconds. A negative value means that it skipped that stage.
