@@ -42,39 +42,36 @@ import { RequestWindow } from './request-window.ts'
 import { used, type Work } from './work.ts'
 import { Writer } from './writer.ts'
 
-/** A count below this is cheaper to make again than to remember. */
+/** Smaller counts are cheaper to recompute than to cache. */
 const COUNT_WORTH_KEEPING = 256
 
 const EMPTY_STORE = revision(1)
 
-/** Whether a span has every key there may be: none is empty. */
+/** Reports whether a span covers all keys. The empty key does not exist. */
 function isAll({ start, end }: Span): boolean {
   return end === null && (start.length === 0 || (start.length === 1 && start[0] === 0))
 }
 
-/** A count under way. All who want it go on with it, each in its own slices. */
+/** A count in progress. Every reader that needs it advances it in its own slices. */
 interface Counting {
   readonly counter: KeyCounter
   live: CountInProgress | null
   ended: boolean
 }
 
-/** Holds physical compaction at a revision. */
+/** Prevents physical compaction from passing a revision. */
 export interface Pin {
   readonly revision: Revision
-  /**
-   * Milliseconds, on the clock whose now() is given to compactSlice; after that the pin holds
-   * nothing.
-   */
+  /** When the pin expires, in milliseconds on the clock passed to `compactSlice`. */
   expiresAt: number
 }
 
-/** What the store must know of a snapshot that is being sent. */
+/** The store's handle on an outgoing snapshot or a backup. */
 export interface ExportHold {
   readonly expiresAt: number
-  /** An entry after the snapshot revokes the lease. */
+  /** Called when an entry after the snapshot revokes a lease. */
   leaseRevoked(lease: GrantedLease): void
-  /** The state can't be kept any longer: its reader begins again. */
+  /** Called when the state can no longer be retained. The reader has to start over. */
   close(): void
 }
 
@@ -87,19 +84,19 @@ export interface PurgePass {
 }
 
 /**
- * Guards what the store keeps in memory: a few numbers that are read from their rows at the start,
- * caches that may be lost, and the holds. The parts of the store share it.
+ * The in-memory state shared by all parts of the store: a few counters loaded at startup, caches,
+ * and the pins and exports.
  */
 export class StoreState implements Scanned {
   readonly sql: Sql
   readonly history: HistoryEnd
   readonly versions: Versions
   readonly writer: Writer
-  /** Entries that are applied and not in the tables yet. */
+  /** Entries that have been applied but not flushed. */
   readonly entries = new AppliedEntries()
   readonly auth: Auth
   readonly counts = new CountCache()
-  /** Counts that take several slices, by {@link countName}. */
+  /** Counts that span several slices, keyed by {@link countCacheKey}. */
   readonly #counting = new Map<string, Counting>()
   readonly window: RequestWindow
   readonly pins = new Set<Pin>()
@@ -107,28 +104,28 @@ export class StoreState implements Scanned {
   readonly listeners = new Set<(batch: AppliedBatch) => void>()
   revision = EMPTY_STORE
   appliedIndex = logIndex(0)
-  /** How many keys there are at the current revision; null: nobody has counted them yet. */
+  /** The number of keys at the current revision, or null if they have not been counted. */
   keys: number | null = 0
-  /** The tables hold what entries up to this one did; later ones must stay in the log. */
+  /** The last entry whose effects are in the tables. Later entries must stay in the log. */
   writtenIndex = logIndex(0)
-  /** About how many rows the entries have visited that are not in the tables yet. */
+  /** Roughly how many rows the unflushed entries have visited. */
   unwrittenRows = 0
   /**
-   * The open batch has written rows that belong to entries which are not in the tables as a whole:
-   * its end must write these, too.
+   * Whether the open batch has written rows for entries that are not fully flushed. If so, the
+   * batch must flush when it finishes.
    */
   wroteRows = false
-  /** Versions that compaction has removed in this life. */
+  /** The number of versions that compaction has removed since the last restart. */
   removed = 0
   compact: CompactState
   job: JobState | null
   importing: ImportRow | null
-  /** The pass of physical compaction that is under way. */
+  /** The physical compaction pass in progress. */
   purge: PurgePass | null = null
   /** How many versions the next pass removes. */
   purgeVersions = PURGE_VERSIONS_FIRST
 
-  /** Another state has taken this one's place. */
+  /** Whether another state has replaced this one. */
   #ended = false
 
   constructor(sql: Sql, requestWindow: number) {
@@ -145,7 +142,7 @@ export class StoreState implements Scanned {
     this.readPosition()
   }
 
-  /** Reads revision and applied index from the newest row of `batch` that counts. */
+  /** Loads the revision and the applied index from the newest visible `history` row. */
   readPosition(): void {
     this.#readPosition()
     this.writtenIndex = this.appliedIndex
@@ -168,9 +165,7 @@ export class StoreState implements Scanned {
     this.keys = keysAfter(rowAt(this.sql, row.key).entries)
   }
 
-  /**
-   * Writes what only memory has into the tables. What belongs to an unfinished entry comes last.
-   */
+  /** Writes buffered changes to the tables. The changes of an unfinished entry are written last. */
   flush(): void {
     const { versions, entries, revision, appliedIndex } = this
     if (!versions.unwritten && entries.none) return
@@ -182,7 +177,7 @@ export class StoreState implements Scanned {
     }
     if (versions.unwritten) {
       versions.flushHistory(MAX_REVISION, following(appliedIndex), null)
-      // The rest of that entry belongs to the same transaction.
+      // The rest of that entry's state must be written in the same transaction.
       this.wroteRows = true
     }
     versions.flushKeys()
@@ -191,28 +186,28 @@ export class StoreState implements Scanned {
     this.unwrittenRows = 0
   }
 
-  /** So much is in memory alone that it is time to write it. */
+  /** Whether the buffered changes have reached a flush threshold. */
   get unwrittenMuch(): boolean {
     if (this.versions.unwrittenMuch || this.unwrittenRows >= UNWRITTEN_ROWS) return true
     return this.entries.count >= UNWRITTEN_ENTRIES
   }
 
-  /** Whether no more than so many entries and bytes are in memory alone. */
+  /** Reports whether at most this many entries and bytes are unflushed. */
   isUnwrittenWithin(entries: number, bytes: number): boolean {
     return this.entries.count <= entries && this.versions.unwrittenBytes <= bytes
   }
 
-  /** A full import is under way: there is nothing to read. */
+  /** Whether a full import is in progress, so that there is nothing to read. */
   get restoring(): boolean {
     return this.importing !== null && this.importing.header.fromRevision === 0
   }
 
-  /** Versions that revisions up to here superseded may be gone. */
+  /** Versions superseded at or before this revision may have been purged. */
   get floor(): Revision {
     return higher(this.compact.purged, this.compact.target)
   }
 
-  /** Throws where the data that a read at `revision` needs is gone, or never was there. */
+  /** Throws if the data needed for a read at `revision` is unavailable. */
   checkReadable(revision: Revision): void {
     if (this.restoring || this.#ended)
       throw new EtcdError(Code.Unavailable, 'etcdserver: the member is receiving a snapshot')
@@ -220,8 +215,8 @@ export class StoreState implements Scanned {
   }
 
   /**
-   * The revision at which a client's read is made: `asked` ≤ 0 is the current one (etcd's
-   * rangeKeys). Throws EtcdError compacted or future.
+   * Resolves the revision of a client's read. A value ≤ 0 means the current revision (etcd's
+   * rangeKeys). Throws an EtcdError for a compacted or future revision.
    */
   readRevision(asked: number): Revision {
     this.checkReadable(MAX_REVISION)
@@ -232,21 +227,21 @@ export class StoreState implements Scanned {
   }
 
   /**
-   * Like checkReadable, for an answer that has begun: an entry may have compacted its revision
-   * since, as long as the history is there. Throws EtcdError future where another member began the
-   * answer and this one has not come as far.
+   * Like `checkReadable`, for a later page of a response. The revision may have been compacted
+   * since, as long as it has not been purged. Throws a future revision error if another member
+   * served the earlier pages and this one is behind.
    */
   checkContinued(revision: Revision): void {
     this.checkReadable(revision)
     if (revision > this.revision) throw Errors.futureRevision()
   }
 
-  /** There are so many keys more; null: nobody knows by how many. */
+  /** Adjusts the key count by `delta`. If `delta` is null, the count becomes unknown. */
   addKeys(more: number | null): void {
     this.keys = this.keys === null || more === null ? null : this.keys + more
   }
 
-  /** Counts the live keys of a span in a state; uses a remembered count if there is one. */
+  /** Counts the live keys of a span at a read point, using a cached count if possible. */
   *count(span: Span, at: At, budget: Budget): Work<number> {
     const known = this.knownCount(span, at)
     if (known !== null) return known
@@ -276,7 +271,7 @@ export class StoreState implements Scanned {
     return total
   }
 
-  /** Lets other readers that want the same count go on with it. */
+  /** Lets other readers that need the same count continue it. */
   #share(name: string, counting: Counting): void {
     this.#counting.set(name, counting)
     if (this.#counting.size <= COUNTS_SHARED) return
@@ -295,7 +290,7 @@ export class StoreState implements Scanned {
     )
   }
 
-  /** Remembers a count of a state, if the count was much work. */
+  /** Caches a count if it was expensive to compute. */
   keepCount(span: Span, at: At, count: number): void {
     if (this.#isCurrent(at) && isAll(span)) this.keys = count
     if (count < COUNT_WORTH_KEEPING || !mayRemember(span, at)) return
@@ -307,12 +302,12 @@ export class StoreState implements Scanned {
     return at.main === this.revision && at.sub === Number.MAX_SAFE_INTEGER
   }
 
-  /** Lets other work in when a slice is used up. */
+  /** Yields if the slice's budget is exhausted. */
   *pause(budget: Budget): Work<void> {
     if (used(budget)) yield
   }
 
-  /** The rows were replaced, so everything in memory is read anew. */
+  /** Reloads all in-memory state after the rows have been replaced. */
   reload(): void {
     this.counts.clear()
     this.#counting.clear()
@@ -324,16 +319,16 @@ export class StoreState implements Scanned {
     this.readPosition()
   }
 
-  /** Another state takes this one's place. Who still reads this one hears of it. */
+  /** Marks this state as replaced. Any reads still in progress will fail. */
   end(): void {
     this.#ended = true
     for (const hold of this.exports) hold.close()
-    // The tables are the other's now: nothing of this must come into them.
+    // The tables now belong to the new state, so discard the buffered changes.
     this.versions.forget()
     this.entries.take(null)
   }
 
-  /** Takes the place of another state: who listens to that one, or reads at a revision, stays. */
+  /** Takes over the listeners and pins of the state that this one replaces. */
   follow(before: StoreState): void {
     for (const listener of before.listeners) this.listeners.add(listener)
     for (const pin of before.pins) this.pins.add(pin)
@@ -345,7 +340,10 @@ export class StoreState implements Scanned {
   }
 }
 
-/** Whether a count may be remembered: of a whole revision, and by a name that is not large. */
+/**
+ * Reports whether a count can be cached. It must be for a whole revision and have a small cache
+ * key.
+ */
 function mayRemember({ start, end }: Span, at: At): boolean {
   if (at.sub !== Number.MAX_SAFE_INTEGER) return false
   return start.length + (end?.length ?? 0) <= COUNTED_SPAN_BYTES

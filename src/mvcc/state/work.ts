@@ -2,15 +2,15 @@ import type { Revision } from '../../types.ts'
 import type { Job } from '../model/types.ts'
 import type { Budget } from '../tables/scan.ts'
 
-/** Bytes gathered for one answer so far. The ranges of one transaction share it. */
+/** The bytes collected for a response so far. All ranges of a transaction share one counter. */
 export interface Gathered {
   bytes: number
 }
 
-/** Work as a generator: it yields when its budget is used up. */
+/** A generator that yields whenever its budget is exhausted. */
 export type Work<T> = Generator<void, T, void>
 
-/** Guards one piece of work that is done step by step. */
+/** Runs a `Work` generator as a `Job`. */
 export class WorkJob<T> implements Job<T> {
   readonly pinRevision: Revision
   readonly #budget: Budget
@@ -18,7 +18,7 @@ export class WorkJob<T> implements Job<T> {
   readonly #check: () => void
   readonly #gathered: Gathered = { bytes: 0 }
 
-  /** `check` throws where the data that the work reads is gone. */
+  /** `check` runs before each step, and throws if the data being read has been purged. */
   constructor(
     pinRevision: Revision,
     check: () => void,
@@ -43,7 +43,7 @@ export class WorkJob<T> implements Job<T> {
   }
 }
 
-/** Whether a slice's budget is used up. */
+/** Reports whether a slice's budget is exhausted. */
 export function used(budget: Budget): boolean {
   return budget.rows <= 0 || budget.bytes <= 0
 }

@@ -8,21 +8,21 @@ import { after, type Versions } from '../tables/versions.ts'
 
 const NOTHING = new Uint8Array(0)
 
-/** Is told each change. */
+/** Receives each change. */
 export interface ChangeSink {
   change(version: Version): void
-  /** A key appeared (+1) or went (−1). */
+  /** Called when a key is created (+1) or deleted (−1). */
   live(key: Uint8Array, by: 1 | -1): void
 }
 
 interface WriterHost {
   readonly sql: Sql
   readonly versions: Versions
-  /** Rows of other tables belong to entries that are not in the tables yet. */
+  /** Set when other tables have rows for entries that have not been flushed. */
   wroteRows: boolean
 }
 
-/** Guards that keys and the leases that hold them change together. */
+/** Writes key versions and keeps the lease-to-key index consistent with them. */
 export class Writer {
   readonly #store: WriterHost
 
@@ -30,7 +30,7 @@ export class Writer {
     this.#store = store
   }
 
-  /** Writes one put as change `sub` of revision `main`. Its checks have passed. */
+  /** Writes a validated put at revision `main` and sub revision `sub`. */
   put(op: PutRequest, main: Revision, sub: number, sink: ChangeSink): Version {
     const before = this.#store.versions.newest(op.key)
     const exists = before !== null && before.version > 0
@@ -51,7 +51,7 @@ export class Writer {
     return version
   }
 
-  /** Deletes live keys, each once, as changes of revision `main` from number `sub` on. */
+  /** Deletes distinct live keys at revision `main`, starting at sub revision `sub`. */
   removeAll(keys: readonly KeyState[], main: Revision, sub: number, sink: ChangeSink): void {
     const deleted = this.#store.versions.remove(keys, main, sub)
     for (let i = 0; i < deleted.length; i++) {
@@ -62,7 +62,7 @@ export class Writer {
     }
   }
 
-  /** Writes any version that follows `before`, and changes which lease holds the key. */
+  /** Writes the version that follows `before` and updates the key's lease. */
   write(version: Version, before: KeyState | null): void {
     this.#store.versions.write(version, before)
     this.#hold(version, before)

@@ -1,11 +1,12 @@
 /**
- * The state of a member, and the one that takes its place. A full snapshot comes into the spare
- * tables. Until its last chunk is there, the state stays as it is: it is read, entries are applied
- * to it, and if the sender is lost for ever nothing else is. Then the two sets of tables exchange
- * their names in one transaction, and what was the state is removed, slice by slice.
+ * Manages a member's active state and its replacement by a snapshot.
  *
- * Where the database has no room for both, they exchange their names early: the old state goes, and
- * until the snapshot is whole there is none (`StoreState.restoring`).
+ * A full snapshot is written to the spare tables. Until the last chunk arrives, the active state
+ * keeps serving reads and applying entries, so losing the sender loses nothing else. The two sets
+ * of tables then swap names in one transaction, and the old state is deleted in slices.
+ *
+ * If the database cannot hold both states, the tables are swapped early. The old state is deleted,
+ * and the member has no state until the snapshot is complete (`StoreState.restoring`).
  */
 import type { Sql } from '../../ports.ts'
 import { logIndex, revision } from '../../types.ts'
@@ -33,20 +34,20 @@ const NO_STATE: SnapshotHeader = {
   withKeys: false,
 }
 
-/** Guards which set of tables is the state, and what is in the other. */
+/** Tracks the active set of tables and the contents of the spare set. */
 export class States {
   readonly #sql: Sql
   readonly #spareSql: SpareSql
   readonly #requestWindow: number
   readonly #roomForBoth: number
-  /** What is read, and what entries are applied to. */
+  /** The active state, which serves reads and applies entries. */
   state: StoreState
-  /** How many states there were in this life. */
+  /** The number of states that have been active since the last restart. */
   count = 1
-  /** A snapshot that comes in beside the state, or what is being removed; null: nothing. */
+  /** An incoming full snapshot or a state being deleted. Null if the spare tables are unused. */
   #spare: StoreState | null = null
 
-  /** `roomForBoth`: how large the database may become, in bytes, while it holds two states. */
+  /** `twoStatesBytes` is the maximum database size while it holds two states. */
   constructor(sql: Sql, requestWindow: number, roomForBoth: number) {
     this.#sql = sql
     this.#spareSql = new SpareSql(sql)
@@ -60,18 +61,18 @@ export class States {
     return new StoreState(this.#spareSql, this.#requestWindow)
   }
 
-  /** The database holds more than one state. */
+  /** Whether the spare tables are in use. */
   get hasTwo(): boolean {
     return this.#spare !== null
   }
 
-  /** The state that takes the chunks. */
+  /** The state that chunks are imported into. */
   get #receiver(): StoreState {
     const spare = this.#spare
     return spare === null || spare.importing?.aborting === true ? this.state : spare
   }
 
-  /** There is no state, and the rows of an older one are still in the way. */
+  /** Whether there is no active state and the old state's rows still have to be deleted. */
   get #isFull(): boolean {
     return this.state.restoring && this.#receiver === this.state && this.hasTwo
   }
@@ -91,24 +92,24 @@ export class States {
     }
   }
 
-  /** Drops the state: there is none until a full snapshot has come. */
+  /** Drops the state. The store has none until a full snapshot arrives. */
   drop(): void {
     this.#giveUpSpare()
     beginImport(this.state, NOBODY, NO_STATE)
   }
 
-  /** Removes one slice of everything, in both sets of tables. True: no row is left. */
+  /** Deletes one slice of the data in both sets of tables. Returns true when no rows remain. */
   wipeSlice(rowBudget: number): boolean {
     if (!this.state.restoring || this.state.importing?.clearing !== true) this.drop()
     return this.clearSlice(rowBudget)
   }
 
-  /** Does one slice of what has to be removed before chunks can come. True: ready for them. */
+  /** Runs one slice of the cleanup that precedes an import. Returns true when ready for chunks. */
   clearSlice(rowBudget: number): boolean {
     return (!this.#isFull || this.removeSlice(rowBudget)) && importSlice(this.#receiver, rowBudget)
   }
 
-  /** Takes the next chunk. True: it was the last, and the state is the snapshot's. */
+  /** Imports the next chunk. Returns true if it was the last one and the snapshot is now active. */
   take(chunk: Uint8Array): boolean {
     if (this.#isFull) throw new Error('the store is not ready for chunks')
     const receiver = this.#receiver
@@ -117,22 +118,22 @@ export class States {
     return isLast
   }
 
-  /** Gives the snapshot up. True: the state is as it was. */
+  /** Aborts the import. Returns true when the previous state has been restored. */
   abort(rowBudget: number): boolean {
     if (this.#receiver !== this.state) {
       this.#giveUpSpare()
       return this.state.importing === null
     }
-    if (this.state.restoring) throw new Error('there is no state to go back to')
+    if (this.state.restoring) throw new Error('there is no previous state to roll back to')
     return abortImport(this.state, rowBudget)
   }
 
   /**
-   * Removes one slice of what nobody needs: of a state that was replaced, or of a snapshot that was
-   * given up. True: nothing is left.
+   * Deletes one slice of a replaced state or an aborted snapshot. Returns true when nothing
+   * remains.
    */
   removeSlice(rowBudget: number): boolean {
-    // An incremental snapshot was half received when a full one began.
+    // A full snapshot started while an incremental one was only partly received.
     const half = this.state.importing !== null && this.#receiver !== this.state
     if (half && !abortImport(this.state, rowBudget)) return false
     if (this.#spare?.importing?.aborting !== true) return true

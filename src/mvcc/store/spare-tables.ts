@@ -1,23 +1,23 @@
 /**
- * The second set of the store's tables. All code works on either set by the same statements: the
- * names of tables in them are all that differs.
+ * The store's second set of tables. The same SQL works on either set, with only the table names
+ * rewritten.
  */
 import { hasTable, type RowCount, type Sql, type SqlValue } from '../../ports.ts'
 import { STORE_TABLES } from '../tables/schema.ts'
 
 const SPARE = '_spare'
-/** Not columns, which have the same names. `lease_due` is an index. */
+/** Matches table names, but not columns of the same name. `lease_due` is an index. */
 const NAMES = new RegExp(
   `\\b((?:FROM|JOIN|INTO|UPDATE|TABLE|EXISTS|ON|name =) '?)(${[...STORE_TABLES, 'lease_due'].join('|')})\\b`,
   'g',
 )
 
-/** The same statement, for the spare tables. */
+/** Rewrites a statement to use the spare tables. */
 function onSpare(statement: string): string {
   return statement.replace(NAMES, `$1$2${SPARE}`)
 }
 
-/** Guards what statements mean: whoever has it sees the spare tables as the store's. */
+/** An `Sql` wrapper that redirects all statements to the spare tables. */
 export class SpareSql implements Sql {
   readonly #sql: Sql
   readonly #texts = new Map<string, string>()
@@ -55,12 +55,12 @@ export class SpareSql implements Sql {
   }
 }
 
-/** Whether the spare tables were ever made. */
+/** Reports whether the spare tables exist. */
 export function hasSpare(sql: Sql): boolean {
   return hasTable(sql, `mvcc_meta${SPARE}`)
 }
 
-/** What was in the spare tables is the store's now, and the other way round; no row is touched. */
+/** Swaps the active and spare tables by renaming them. No rows are written. */
 export function exchangeTables(sql: Sql): void {
   for (const name of STORE_TABLES) {
     sql.run(`ALTER TABLE ${name} RENAME TO ${name}_exchanged`)

@@ -47,24 +47,24 @@ import { States } from './active-state.ts'
 
 export interface StoreOptions {
   /**
-   * How many entries second tries look back through; the same on all members. Default
-   * REQUEST_WINDOW_ENTRIES.
+   * The size of the deduplication window in entries. It must be the same on all members. Defaults
+   * to REQUEST_WINDOW_ENTRIES.
    */
   readonly requestWindow?: number
-  /** How large the database may become while it holds two states. Default TWO_STATES_BYTES. */
+  /** The maximum database size while it holds two states. Defaults to TWO_STATES_BYTES. */
   readonly twoStatesBytes?: number
 }
 
 /**
- * Opens the store, and makes its tables in an empty database. Its work and memory do not grow with
- * the data. Throws where newer code wrote the database.
+ * Opens the store, creating its tables if the database is empty. The time and memory needed do not
+ * depend on the amount of data. Throws if a newer version wrote the database.
  */
 export function openStore(sql: Sql, options: StoreOptions = {}): Store {
   const { requestWindow = REQUEST_WINDOW_ENTRIES, twoStatesBytes = TWO_STATES_BYTES } = options
   return new Store(new States(sql, requestWindow, twoStatesBytes))
 }
 
-/** Guards one member's keys, history, leases and applied index. Opened by openStore. */
+/** A member's keys, history, leases and applied index. Create it with `openStore`. */
 export class Store {
   readonly #states: States
   #sliced: SlicedWrite
@@ -78,42 +78,42 @@ export class Store {
     return this.#states.state
   }
 
-  /** Current main revision: the newest that reads see. */
+  /** The current main revision, which is the newest one visible to reads. */
   get revision(): Revision {
     return this.#state.revision
   }
 
-  /** Last revision compacted by an entry; −1: none yet (etcd's initial value). */
+  /** The revision of the last compaction, or −1 if there was none (etcd's initial value). */
   get compactRevision(): Revision {
     return this.#state.compact.compacted
   }
 
-  /** Versions that compaction has removed in this life. */
+  /** The number of versions that compaction has removed since the last restart. */
   get removedVersions(): number {
     return this.#state.removed
   }
 
-  /** Index of the last entry that was applied as a whole. */
+  /** The index of the last fully applied entry. */
   get appliedIndex(): LogIndex {
     return this.#state.appliedIndex
   }
 
   /**
-   * The tables hold what entries up to this one did. Later entries must stay in the log: a new life
-   * begins with this index as its applied one.
+   * The last entry whose effects are in the tables. Later entries must stay in the log, because the
+   * applied index falls back to this one after a restart.
    */
   get writtenIndex(): LogIndex {
     return this.#state.writtenIndex
   }
 
-  /** Writes what only memory has, in the caller's transaction. */
+  /** Writes buffered changes to the tables, in the caller's transaction. */
   flush(): void {
     this.#state.flush()
   }
 
   /**
-   * Whether no more than so many entries, and so many bytes of keys and values, are in memory
-   * alone.
+   * Reports whether at most this many entries, and this many bytes of keys and values, are
+   * unflushed.
    */
   isUnwrittenWithin(entries: number, bytes: number): boolean {
     return this.#state.isUnwrittenWithin(entries, bytes)
@@ -133,34 +133,36 @@ export class Store {
     return this.#state.versions.unwrittenBytes + this.#state.window.bytes
   }
 
-  /** There is no state until a full snapshot has come, so every read throws. */
+  /** Whether the store is waiting for a full snapshot. Until it arrives, every read throws. */
   get restoring(): boolean {
     return this.#state.restoring
   }
 
-  /** Entries can be applied: no snapshot is written into the state itself. */
+  /**
+   * Whether entries can be applied, which requires that no import is writing to the active state.
+   */
   get isWritable(): boolean {
     return this.#state.importing === null
   }
 
-  /** How many keys there are; null: they have to be counted. */
+  /** The number of keys, or null if they have to be counted. */
   get keyCount(): number | null {
     return this.#state.keys
   }
 
-  /** How many states there were in this life: a full snapshot brings another. */
+  /** The number of states since the last restart. Each full snapshot adds one. */
   get states(): number {
     return this.#states.count
   }
 
-  /** The database holds two states, or what is left of one. */
+  /** Whether the database holds a second state, or the remains of one. */
   get hasTwoStates(): boolean {
     return this.#states.hasTwo
   }
 
   /**
-   * The entry that must be given to Batch.write next, because some of its slices are written. Lease
-   * reads should wait until it is null: a long revoke takes its keys away slice by slice.
+   * The partly applied entry, which must be the next one passed to `Batch.write`. Lease reads
+   * should wait until this is null, because a long revoke removes the lease's keys in slices.
    */
   get pendingJob(): PendingJob | null {
     const { job } = this.#state
@@ -168,16 +170,18 @@ export class Store {
     return { index: job.index, revision: job.revision, long: job.sub > LONG_CHANGES }
   }
 
-  /** Begins to apply entries. Throws while a snapshot is received. */
+  /** Starts a batch of entries. Throws while a snapshot is being imported. */
   beginBatch(): Batch {
     return this.#sliced.begin()
   }
 
   /**
-   * A range of etcd, at its revision or the current one. Throws EtcdError compacted or future.
-   * `pageBytes`: cuts answers in key order into pages of about that size; without it the answer is
-   * one page. `cursor`: continues an answer, whatever was compacted since; it throws compacted only
-   * where its history is gone from the disk.
+   * Executes a range at its revision or at the current one. Throws an EtcdError for a compacted or
+   * future revision.
+   *
+   * `pageBytes` splits results in key order into pages of about that size. By default there is a
+   * single page. `cursor` continues a paginated range even if its revision has been compacted
+   * since, and fails only if that history has been purged.
    */
   read(
     request: RangeRequest,
@@ -195,23 +199,24 @@ export class Store {
   }
 
   /**
-   * A transaction of ranges only, at the current revision. `step` throws an error of etcd's check.
+   * Executes a read-only transaction at the current revision. `step` throws if one of etcd's checks
+   * fails.
    */
   readTxn(request: TxnRequest): Job<Answered<WriteResponse>> {
     return readTxnJob(this.#state, request)
   }
 
   /**
-   * The answer to an entry, read from the history at the entry's coordinates. `answer` is null
-   * where that history is compacted; then there is only the header. Throws the outcome's error, if
-   * it has one.
+   * Builds the response to an applied entry by reading the history at the entry's revision. If that
+   * history has been compacted, `response` is null and only the header revision is available.
+   * Throws the outcome's error, if it has one.
    */
   response(request: WriteRequest, outcome: ApplyOutcome): Job<Answered<WriteResponse | null>> {
     return answerJob(this.#state, request, outcome)
   }
 
   /**
-   * Recovers the outcome for a second try of the request; null where the history that it needs is
+   * Recovers the outcome for a retried request. It is null if the required history has been
    * compacted.
    */
   recover(
@@ -222,53 +227,56 @@ export class Store {
   }
 
   /**
-   * The entry with this request id, if it is among the window's last entries before the next index.
-   * The open batch counts, too. The first call after a start reads the window's rows.
+   * Looks up a request ID in the deduplication window, including the open batch. The first call
+   * after a restart loads the window from the table.
    */
   recent(requestId: RequestId): RecentEntry | null {
     return this.#state.window.find(requestId, this.#state.appliedIndex)
   }
 
-  /** Whether `recent` finds every request after index `since`, once `applied` has been applied. */
+  /**
+   * Reports whether the deduplication window covers every request after index `since`, once entry
+   * `applied` has been applied.
+   */
   remembers(since: LogIndex, applied = this.#state.appliedIndex): boolean {
     return since >= applied - this.#state.window.size
   }
 
   /**
-   * Does one slice of physical compaction, in the caller's transaction. True: nothing is left to do
-   * now. Pinned revisions stay. For `graceMs` all stay, because the pins of an earlier life may be
-   * lost.
+   * Runs one slice of physical compaction in the caller's transaction. Returns true if there is
+   * nothing more to do for now. Pinned revisions are kept. All revisions are kept for `graceMs`,
+   * because pins may have been lost in a restart.
    */
   compactSlice(rowBudget: number, now: number, graceMs = 0): boolean {
     return compactSlice(this.#state, rowBudget, now, graceMs)
   }
 
-  /** Until when physical compaction waits for an earlier life's pins; it may be in the past. */
+  /** When the grace period for renewing lost pins ends. This may be in the past. */
   get compactionWaitsUntil(): number {
     return this.#state.compact.waitingUntil
   }
 
-  /** Whether all that a compaction at `revision` superseded is gone from the disk. */
+  /** Reports whether physical compaction has finished up to `revision`. */
   physicalDone(revision: number): boolean {
     return this.#state.compact.purged >= revision
   }
 
   /**
-   * Of the revisions below this, compaction may have removed something. It follows compactRevision,
-   * and waits for pins.
+   * Revisions below this may be partly purged. It trails `compactRevision` and is held back by
+   * pins.
    */
   get floor(): Revision {
     return this.#state.floor
   }
 
-  /** Keeps the state at `revision` readable until unpin or expiry. */
+  /** Keeps `revision` readable until the pin is released or expires. */
   pin(revision: Revision, expiresAt: number): Pin {
     const pin = { revision, expiresAt }
     this.#state.pins.add(pin)
     return pin
   }
 
-  /** Moves the end of a pin, even if it had expired. */
+  /** Extends a pin, even if it has already expired. */
   renew(pin: Pin, expiresAt: number): void {
     pin.expiresAt = expiresAt
     this.#state.pins.add(pin)
@@ -278,31 +286,35 @@ export class Store {
     this.#state.pins.delete(pin)
   }
 
-  /** etcd's HashKV; 0: at the current revision. Throws EtcdError compacted or future. */
+  /**
+   * Computes etcd's HashKV at `revision`, or at the current revision if it is 0. Throws an
+   * EtcdError for a compacted or future revision.
+   */
   hashKV(revision: number): Job<HashResponse> {
     return hashJob(this.#state, revision)
   }
 
   /**
-   * Events of the revisions `from` … current, in order. Each step answers with the next of them,
-   * maybe none, and says which revisions are whole. The last answer has `next` above the revision
-   * that was current at the call. Throws EtcdError compacted if `from` < floor.
+   * Iterates over the events from revision `from` to the current revision. Each step returns zero
+   * or more events and reports which revisions are complete. The iteration ends when `next` exceeds
+   * the revision that was current at the call. Throws the EtcdError `compacted` if `from` is below
+   * `floor`.
    */
   history(from: Revision): History {
     return new History(this.#state, from)
   }
 
   /**
-   * The value of a key before `revision` (a watch's prev_kv); null: there was none, or it is
-   * compacted away. `place`: where it is, as an event says (Event.before).
+   * Returns a key's value before `revision` (a watch's prev_kv), or null if there was none or it
+   * has been compacted. `ref` is the event's `before`, if known.
    */
   before(key: Uint8Array, revision: Revision, place?: VersionRef | null): KeyValue | null {
     return valueBefore(this.#state, key, revision, place)
   }
 
   /**
-   * Calls `listener` at the end of each batch that made a revision; returns a function that ends
-   * that. The listener must not throw.
+   * Calls `listener` after each batch that creates a revision. The listener must not throw. Returns
+   * a function that unsubscribes.
    */
   subscribe(listener: (batch: AppliedBatch) => void): () => void {
     this.#state.listeners.add(listener)
@@ -320,43 +332,45 @@ export class Store {
     return findLease(this.#state.sql, id)
   }
 
-  /** Up to `limit` leases after `after` in their stored order; null: from the first. */
+  /**
+   * Returns up to `limit` leases after `after` in storage order. Pass null to start at the first.
+   */
   leases(after: LeaseId | null, limit: number): GrantedLease[] {
     return listLeases(this.#state.sql, after, limit)
   }
 
   /**
-   * Up to `limit` leases due by `upTo` (milliseconds since the epoch) after `after`, in the order
-   * of (due, id).
+   * Returns up to `limit` leases after `after` that are due by `upTo` (milliseconds since the
+   * epoch), ordered by due time and ID.
    */
   dueLeases(after: DueCursor | null, upTo: number, limit: number): GrantedLease[] {
     return listDue(this.#state.sql, after, upTo, limit)
   }
 
-  /** When the first lease after `after` is due; null: none is left. */
+  /** Returns the due time of the first lease after `after`, or null if there is none. */
   firstDue(after: DueCursor | null): number | null {
     return firstDue(this.#state.sql, after)
   }
 
-  /** Writes when a lease is due by this member's own opinion, in the caller's transaction. */
+  /** Stores this member's local due time for a lease, in the caller's transaction. */
   setLeaseDue(id: LeaseId, due: number): void {
     setDue(this.#state.sql, id, due)
   }
 
-  /** All keys of a lease, in byte order. They are read as they are taken. */
+  /** Iterates lazily over a lease's keys, in byte order. */
   leaseKeys(id: LeaseId): Iterable<Uint8Array> {
     return leaseKeys(this.#state.sql, id)
   }
 
-  /** The first key of a lease that is not before `from`; null: there is none. */
+  /** Returns the lease's first key at or after `from`, or null. */
   leaseKeyFrom(id: LeaseId, from: Uint8Array): Uint8Array | null {
     return firstKeyFrom(this.#state.sql, id, from)
   }
 
   /**
-   * Begins to send the present state. `from`: the receiver's revision and applied index. If that
-   * revision is not below compactRevision, only what is newer is sent, else everything; null:
-   * everything. It holds back compaction until it is closed or expires; renew puts the expiry off.
+   * Starts exporting the current state. `from` is the receiver's revision and applied index. The
+   * export is incremental if that revision is at least `compactRevision`, and full if it is lower
+   * or `from` is null. It holds back compaction until it is closed or expires. `renew` extends it.
    */
   beginExport(
     from: { readonly revision: Revision; readonly index: LogIndex } | null,
@@ -366,55 +380,61 @@ export class Store {
   }
 
   /**
-   * Begins a backup of the present state. It holds back compaction until it is closed or
+   * Starts a backup of the current state. It holds back compaction until it is closed or
    * `expiresAt` has passed.
    */
   beginBackup(expiresAt: number): Backup {
     return new Backup(this.#state, expiresAt)
   }
 
-  /** The snapshot that is being received; null: none. */
+  /** The snapshot being imported, or null. */
   get importing(): ImportState | null {
     return this.#states.importing
   }
 
   /**
-   * Begins to receive a snapshot, in the caller's transaction. A full one comes in beside the
-   * state, which stays as it is until the end. An incremental one is written into the state: an
-   * unfinished entry is given up, and entries can't be applied until the end or abortImport. Any
-   * other import under way is given up. Throws if the header does not start from this store's
-   * state.
+   * Starts importing a snapshot in the caller's transaction, and aborts any other import.
+   *
+   * A full snapshot goes into the spare tables and leaves the active state untouched until it is
+   * complete. An incremental snapshot is written to the active state: any unfinished entry is
+   * rolled back, and no entries can be applied until the import finishes or is aborted. Throws if
+   * an incremental snapshot does not start from this store's state.
    */
   beginImport(id: Uint8Array, header: SnapshotHeader): void {
     this.#states.begin(id, header)
     if (!this.isWritable) this.#sliced = new SlicedWrite(this.#state)
   }
 
-  /** Drops the state, in the caller's transaction: there is none until a full snapshot has come. */
+  /**
+   * Drops the state in the caller's transaction. The store has none until a full snapshot arrives.
+   */
   awaitSnapshot(): void {
     this.#states.drop()
     this.#sliced = new SlicedWrite(this.#state)
   }
 
-  /** Drops the state and removes a slice of all rows; true: none is left. */
+  /** Drops the state and deletes one slice of rows. Returns true when none remain. */
   wipeSlice(rowBudget: number): boolean {
     return this.#states.wipeSlice(rowBudget)
   }
 
-  /** Does one slice of clearing, in the caller's transaction; true: ready for chunks. */
+  /** Runs one slice of clearing in the caller's transaction. Returns true when ready for chunks. */
   importSlice(rowBudget: number): boolean {
     return this.#states.clearSlice(rowBudget)
   }
 
-  /** The cursor of the chunk in these bytes, and the next chunk's ('': none), in hex. */
+  /**
+   * Returns the cursors of an encoded chunk and of its successor, in hex. `next` is '' for the last
+   * chunk.
+   */
   chunkCursors(data: Uint8Array): { readonly cursor: string; readonly next: string } {
     return chunkCursors(data)
   }
 
   /**
-   * Takes the chunk at importing.cursor, in the caller's transaction; true: it was the last, and
-   * the state shows. Throws on any other chunk. Where the database becomes too large for two
-   * states, the older one goes: the store is `restoring` then.
+   * Imports the chunk at `importing.cursor` in the caller's transaction, and throws for any other
+   * chunk. Returns true if it was the last one and the new state is visible. If the database grows
+   * too large for two states, the old state is dropped and `restoring` becomes true.
    */
   importChunk(data: Uint8Array): boolean {
     const before = this.#state
@@ -424,16 +444,16 @@ export class Store {
   }
 
   /**
-   * Gives up an import, in slices; true: the store is as it was before. Throws where there is no
-   * state to go back to.
+   * Runs one slice of aborting an import. Returns true when the previous state has been restored.
+   * Throws if there is no previous state.
    */
   abortImport(rowBudget: number): boolean {
     return this.#states.abort(rowBudget)
   }
 
   /**
-   * Removes one slice of a state that was replaced, or of a snapshot that was given up, in the
-   * caller's transaction; true: nothing is left of them.
+   * Deletes one slice of a replaced state or an aborted snapshot, in the caller's transaction.
+   * Returns true when nothing remains.
    */
   removeSlice(rowBudget: number): boolean {
     return this.#states.removeSlice(rowBudget)

@@ -1,4 +1,7 @@
-/** The log entries that the rows of `history` cover: what a second try of a request must know. */
+/**
+ * Records of applied log entries. They are stored in `history` rows and used to deduplicate
+ * retries.
+ */
 import { bytesOfHex } from '../../base/hex.ts'
 import { blob, type SqlValue } from '../../ports.ts'
 import { quorate } from '../../proto/generated/storage.js'
@@ -17,24 +20,24 @@ import { checkFormat } from './meta.ts'
 const wire = quorate.storage
 const NO_ID = new Uint8Array(0)
 
-/** A log entry as a row of `history` remembers it. */
+/** The record of a log entry in a `history` row. */
 export interface EntryRecord {
   readonly index: LogIndex
   readonly requestId: Uint8Array
   readonly result: number
   readonly wrote: boolean
-  /** Current revision after it. */
+  /** The store's revision after the entry. */
   readonly revision: Revision
 }
 
-/** The current revision before an entry. */
+/** Returns the store's revision before an entry. */
 export function revisionBefore({ wrote, revision }: EntryRecord): Revision {
   return wrote ? preceding(revision) : revision
 }
 
 /**
- * `base`: the current revision before the first of them. `keys`: how many keys there are after the
- * last; null: not known.
+ * Encodes entry records. `base` is the revision before the first entry. `keys` is the key count
+ * after the last, or null if unknown.
  */
 export function encodeEntries(
   base: Revision,
@@ -45,14 +48,14 @@ export function encodeEntries(
   return wire.BatchEntries.encode({ format: 1, base, entries: [...entries], ...count }).finish()
 }
 
-/** How many keys there are after the entries of a row; null: not known. */
+/** Returns the key count after a row's entries, or null if unknown. */
 export function keysAfter(column: SqlValue | undefined): number | null {
   if (column === null || column === undefined) return null
   const { keys } = wire.BatchEntries.decode(blob(column))
   return keys === null || keys === undefined ? null : toNumber(keys)
 }
 
-/** Empty for a row without entries (NULL). */
+/** Decodes an `entries` column. NULL yields an empty list. */
 export function decodeEntries(column: SqlValue | undefined): EntryRecord[] {
   if (column === null || column === undefined) return []
   const message = wire.BatchEntries.decode(blob(column))
@@ -70,12 +73,12 @@ export function decodeEntries(column: SqlValue | undefined): EntryRecord[] {
   })
 }
 
-/** Guards the entries that were applied and are not in a row yet. */
+/** Buffers the records of applied entries until they are flushed. */
 export class AppliedEntries {
   #base = revision(0)
   #entries: Omit<EntryRecord, 'revision'>[] = []
 
-  /** `before`: the current revision before the entry. */
+  /** `before` is the store's revision before the entry. */
   add(
     index: LogIndex,
     requestId: RequestId | null,
@@ -100,7 +103,10 @@ export class AppliedEntries {
     return this.#entries.length === 0
   }
 
-  /** All of them, encoded for a row; null: there are none. `keys` as in encodeEntries. */
+  /**
+   * Removes and encodes all buffered records. Returns null if there are none. See `encodeEntries`
+   * for `keys`.
+   */
   take(keys: number | null): Uint8Array | null {
     if (this.none) return null
     const encoded = encodeEntries(this.#base, this.#entries, keys)

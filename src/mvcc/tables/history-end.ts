@@ -13,14 +13,13 @@ import {
 
 interface LastRow extends RowKey {
   readonly idx: LogIndex
-  /** Bytes of its versions; infinite where it is closed. */
+  /** The size of its versions, or infinity if the row is closed. */
   readonly bytes: number
 }
 
 /**
- * Guards the end of `history`, where rows are added. A revision has room for 65,536 of them. So a
- * write of many steps goes on in the row that the step before has begun, and one that is very long
- * gets large rows.
+ * Appends rows to `history`. A revision can have at most 65,536 rows. To stay below that, each
+ * slice of a long write extends the previous slice's row, and very long writes use larger rows.
  */
 export class HistoryEnd {
   readonly #sql: Sql
@@ -30,17 +29,21 @@ export class HistoryEnd {
     this.#sql = sql
   }
 
-  /** How many rows the revision has that was written last; 0: this life has written none. */
+  /**
+   * The number of rows of the last revision written, or 0 if none was written since the restart.
+   */
   get rows(): number {
     return this.#last === null ? 0 : this.#last.part + 1
   }
 
-  /** How many bytes of an entry's versions are to be gathered for the next `add`. */
+  /** Returns how many bytes of an entry's versions to buffer before the next `add`. */
   room(rev: Revision, idx: LogIndex): number {
     return this.#most(rev) - (this.#open(rev, idx)?.bytes ?? 0)
   }
 
-  /** Adds a row behind all rows of its revision, or its versions to the last of them. */
+  /**
+   * Appends a row to its revision, or appends its versions to the last row if that is still open.
+   */
   add(rev: Revision, row: RowContent): void {
     const { idx, sub, entries, versions } = row
     const open = entries === null ? this.#open(rev, idx) : null
@@ -50,13 +53,14 @@ export class HistoryEnd {
       return
     }
     const part = this.#nextPart(rev)
-    if (part > LAST_PART) failInvariant(`revision ${rev} has no room for another row of history`)
+    if (part > LAST_PART)
+      failInvariant(`revision ${rev} has reached the maximum number of history rows`)
     insertRow(this.#sql, { rev, part }, row)
     const isOpen = entries === null && versions !== null
     this.#last = { rev, part, idx, bytes: isOpen ? versions.length : Number.POSITIVE_INFINITY }
   }
 
-  /** Other code has changed the rows. */
+  /** Drops the cached last row after other code has changed the table. */
   forget(): void {
     this.#last = null
   }
@@ -66,7 +70,7 @@ export class HistoryEnd {
     return isLong ? LONG_REVISION_ROW_BYTES : HISTORY_ROW_BYTES
   }
 
-  /** The last row, if more versions of this entry may come into it. */
+  /** Returns the last row if it can accept more versions of this entry. */
   #open(rev: Revision, idx: LogIndex): LastRow | null {
     const last = this.#last
     return last?.rev === rev && last.idx === idx && last.bytes < this.#most(rev) ? last : null

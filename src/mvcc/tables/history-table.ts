@@ -1,6 +1,6 @@
 /**
- * The table `history`: all versions in the order of their revisions, many in a row, and the log
- * entries that made them. A row may end anywhere; each member has its own.
+ * The `history` table. It stores all versions in revision order, many per row, along with the log
+ * entries that created them. Row boundaries are arbitrary and differ between members.
  */
 import { failInvariant } from '../../base/invariant.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
@@ -10,7 +10,9 @@ import { findRecord, type StoredVersion } from './record.ts'
 
 const NOTHING = new Uint8Array(0)
 
-/** A row by its place: the revision of its last version, and its number among that one's rows. */
+/**
+ * Identifies a row by the revision of its last version and its position among that revision's rows.
+ */
 export interface RowKey {
   readonly rev: Revision
   readonly part: number
@@ -22,21 +24,21 @@ export const BEFORE_ALL: RowKey = { rev: revision(0), part: 0 }
 export interface HistoryRow {
   readonly key: RowKey
   /**
-   * Number of its last version within its revision, also where compaction has removed that; 0 where
-   * there never were versions.
+   * The sub revision of the last version, even if compaction has removed it. 0 if the row never had
+   * versions.
    */
   readonly sub: number
-  /** The log index up to which entries are in the rows so far. */
+  /** The last log index covered by this row and the rows before it. */
   readonly idx: LogIndex
-  /** Encoded BatchEntries; null: none. */
+  /** An encoded BatchEntries message, or null. */
   readonly entries: SqlValue
-  /** The versions, as RecordWriter makes them; null: none. */
+  /** The versions as encoded by `RecordWriter`, or null. */
   readonly versions: SqlValue
 }
 
-/** What a new row holds. */
+/** The contents of a new row. */
 export interface RowContent {
-  /** Number of its last version within its revision; 0 where there are no versions. */
+  /** The sub revision of the last version, or 0 if there are no versions. */
   readonly sub: number
   readonly idx: LogIndex
   readonly entries: SqlValue
@@ -44,22 +46,22 @@ export interface RowContent {
 }
 
 /*
- * The id has the revision in its upper 47 bits and the row's part in the lower 16; HistoryEnd sees
- * to it that no revision needs more. Ids never leave SQL, where they are exact: a double loses the
- * lowest bits. A table with a primary key of several columns
- * would read whole rows to compare their keys, since these are larger than a page.
+ * The ID holds the revision in its upper 47 bits and the part in its lower 16. `HistoryEnd` ensures
+ * that no revision needs more parts. IDs are computed only in SQL, because a double would lose the
+ * low bits. With a composite primary key, SQLite would read whole rows to compare keys, since the
+ * rows are larger than a page.
  */
 export const HISTORY_TABLE = `CREATE TABLE IF NOT EXISTS history(
     id INTEGER PRIMARY KEY, sub INTEGER NOT NULL, idx INTEGER NOT NULL, entries BLOB, versions BLOB)`
 const PART_BITS = 16
-/** No row of its revision comes behind this part. */
+/** The highest possible part of a revision. */
 export const LAST_PART = 2 ** PART_BITS - 1
-/** All versions of a row but its last end before this, as rows are written. */
+/** In a newly written row, every version except the last ends before this offset. */
 const LINKS_BYTES = HISTORY_ROW_BYTES + 1024
-/** The lowest id of revision ?1, and of the next. */
+/** The lowest IDs of revision ?1 and of the next revision. */
 const FIRST = `(CAST(?1 AS INTEGER) << ${PART_BITS})`
 const NEXT = `((CAST(?1 AS INTEGER) + 1) << ${PART_BITS})`
-/** The id of the row with revision ?1 and part ?2. */
+/** The ID of the row with revision ?1 and part ?2. */
 const ID = `(${FIRST} | CAST(?2 AS INTEGER))`
 const KEY = `id >> ${PART_BITS}, id & ${LAST_PART}`
 const COLUMNS = `${KEY}, sub, idx, entries, versions`
@@ -78,56 +80,59 @@ function rowOf(row: SqlValue[]): HistoryRow {
   }
 }
 
-/** The next row after a place; null: there is none. */
+/** Returns the row after `key`, or null. */
 export function nextRow(sql: Sql, place: RowKey): HistoryRow | null {
   return nextRows(sql, place, 1)[0] ?? null
 }
 
-/** Up to `count` rows after a place: a statement takes as long as a row of small versions. */
+/**
+ * Returns up to `count` rows after a key. Batching helps, because a query's overhead equals the
+ * cost of reading one row of small versions.
+ */
 export function nextRows(sql: Sql, { rev, part }: RowKey, count: number): HistoryRow[] {
   const text = `SELECT ${COLUMNS} FROM history WHERE id > ${ID} ORDER BY id LIMIT +?3`
   return Array.from(sql.query(text, rev, part, count), rowOf)
 }
 
-/** The row at this place, which must be there. */
+/** Returns the row with this key, which must exist. */
 export function rowAt(sql: Sql, { rev, part }: RowKey): HistoryRow {
   const rows = sql.query(`SELECT ${COLUMNS} FROM history WHERE id = ${ID}`, rev, part)
-  return rowOf(firstRow(rows) ?? failInvariant('a row of history is gone'))
+  return rowOf(firstRow(rows) ?? failInvariant('a history row is missing'))
 }
 
-/** Of the rows with versions, those that go as far as revision ?1 and number ?2, or further. */
+/** Selects the first row whose versions reach revision ?1 and sub revision ?2. */
 const FROM = `FROM history WHERE id >= ${FIRST} AND (id >= ${NEXT} OR sub >= +?2)
   AND versions IS NOT NULL ORDER BY id LIMIT 1`
 
-/** The first row whose versions go as far as (rev, sub) or further. */
+/** Returns the first row whose last version is at or after (rev, sub). */
 export function rowFrom(sql: Sql, rev: number, sub: number): HistoryRow | null {
   const row = firstRow(sql.query(`SELECT ${COLUMNS} ${FROM}`, rev, sub))
   return row === null ? null : rowOf(row)
 }
 
-/** The version that one change made; null: compaction has removed it. */
+/** Returns the version at (rev, sub), or null if it has been purged. */
 export function storedVersion(sql: Sql, rev: number, sub: number): StoredVersion | null {
   return new HistoryReader(sql).find(rev, sub)
 }
 
 /**
- * Guards the row of history that was read last. Who asks for versions in the order of their places
- * has each row read once.
+ * Looks up versions and caches the last row read. If lookups are in revision order, each row is
+ * read only once.
  */
 export class HistoryReader {
   readonly #sql: Sql
   readonly #query: string
   #row: Uint8Array = NOTHING
-  /** Bytes of the whole row, and its last version. */
+  /** The full length of the cached row. `#rev` and `#sub` identify its last version. */
   #length = 0
   #rev = -1
   #sub = 0
-  /** Where the version begins that was found last. */
+  /** The offset of the last version found. */
   #at = 0
 
   /**
-   * `linksAlone`: only where the versions lead to is asked. Of a row that ends in a large value the
-   * beginning is read then: who goes back many versions would else take them all into memory.
+   * Set `linksOnly` if only the links are needed. The reader then loads just the start of a row
+   * that ends in a large value, so that following many links does not load every value.
    */
   constructor(sql: Sql, linksAlone = false) {
     this.#sql = sql
@@ -135,7 +140,7 @@ export class HistoryReader {
     this.#query = `SELECT id >> ${PART_BITS}, sub, length(versions), ${versions} ${FROM}`
   }
 
-  /** The version that one change made, in the row's own bytes; null: compaction has removed it. */
+  /** Returns the version at (rev, sub) as a view of its row, or null if it has been purged. */
   find(rev: number, sub: number): StoredVersion | null {
     if (rev > this.#rev || (rev === this.#rev && sub > this.#sub)) this.#read(rev, sub)
     const record = findRecord(this.#row, rev, sub, this.#length, this.#at)
@@ -154,7 +159,7 @@ export class HistoryReader {
   }
 }
 
-/** The newest row with a revision of at most `rev`, and the log index at it. */
+/** Returns the key and log index of the newest row at or before revision `rev`. */
 export function newestRow(
   sql: Sql,
   rev: Revision,
@@ -171,7 +176,7 @@ export function newestRow(
   return row === null ? null : { key: keyOf(row), idx: logIndex(row[2] as number) }
 }
 
-/** Adds a row where none is. */
+/** Inserts a row, which must not exist yet. */
 export function insertRow(sql: Sql, { rev, part }: RowKey, row: RowContent): void {
   sql.run(
     `INSERT INTO history(id, sub, idx, entries, versions) VALUES (${ID}, ?3, ?4, ?5, ?6)`,
@@ -179,16 +184,16 @@ export function insertRow(sql: Sql, { rev, part }: RowKey, row: RowContent): voi
   )
 }
 
-/** Adds versions to those of a row. `sub`: the number of the last of them. */
+/** Appends versions to a row. `sub` is the sub revision of the last one. */
 export function extendRow(sql: Sql, key: RowKey, sub: number, versions: Uint8Array): void {
-  // What `||` makes is text, of the same bytes.
+  // `||` returns TEXT with the same bytes, so cast it back.
   sql.run(
     `UPDATE history SET sub = ?3, versions = CAST(versions || ?4 AS BLOB) WHERE id = ${ID}`,
     ...[key.rev, key.part, sub, versions],
   )
 }
 
-/** Puts a row where one was. */
+/** Overwrites a row. */
 export function replaceRow(sql: Sql, { rev, part }: RowKey, row: RowContent): void {
   sql.run(
     `INSERT OR REPLACE INTO history(id, sub, idx, entries, versions) VALUES (${ID}, ?3, ?4, ?5, ?6)`,
@@ -200,14 +205,14 @@ export function removeRow(sql: Sql, { rev, part }: RowKey): void {
   sql.run(`DELETE FROM history WHERE id = ${ID}`, rev, part)
 }
 
-/** Removes rows of the newest revision that have entries alone, up to a log index. */
+/** Deletes the newest revision's entry-only rows, up to log index `upTo`. */
 export function trimEntries(sql: Sql, rev: Revision, upTo: number): void {
   sql.run(`DELETE FROM history WHERE id >= ${FIRST} AND idx <= +?2 AND versions IS NULL`, rev, upTo)
 }
 
 /**
- * Removes the rows of a revision that are behind its last versions, and returns them in their
- * order, but for those that go no further than the log index `upTo`.
+ * Deletes the rows of a revision that follow its last versions. Returns them in order, omitting
+ * those that end at or before log index `upTo`.
  */
 export function takeEntryRows(sql: Sql, rev: Revision, upTo: number): HistoryRow[] {
   const behind = `id < ${NEXT} AND id > (SELECT coalesce(max(id), ${FIRST} - 1) FROM history
@@ -218,7 +223,7 @@ export function takeEntryRows(sql: Sql, rev: Revision, upTo: number): HistoryRow
   return rows
 }
 
-/** Removes up to `count` rows, the oldest first. True: none is left. */
+/** Deletes up to `count` rows, oldest first. Returns true if none remain. */
 export function removeRows(sql: Sql, count: number): boolean {
   sql.run('DELETE FROM history WHERE id IN (SELECT id FROM history ORDER BY id LIMIT +?)', count)
   return newestRow(sql, MAX_REVISION) === null

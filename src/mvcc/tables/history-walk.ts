@@ -5,8 +5,8 @@ import { recordsOf, type StoredVersion } from './record.ts'
 import type { Scanned } from './scan.ts'
 
 /**
- * Guards a position in the history. It hands out versions in the order of their revisions, row by
- * row, each once even if rows are put together meanwhile. Compaction may have removed some.
+ * Iterates over the history row by row, in revision order. It returns each version once, even if
+ * rows are merged in the meantime. Compaction may have removed some versions.
  */
 export class HistoryWalk {
   readonly #store: Scanned
@@ -15,7 +15,7 @@ export class HistoryWalk {
   #main: Revision
   #sub = -1
 
-  /** From revision `from` to revision `to`, both included. */
+  /** `from` and `to` are inclusive. */
   constructor(store: Scanned, from: Revision, to: Revision) {
     this.#store = store
     this.#to = to
@@ -23,7 +23,7 @@ export class HistoryWalk {
     this.#main = from <= 0 ? revision(0) : from
   }
 
-  /** The versions of the next row, maybe none; null: the end. */
+  /** Returns the versions of the next row, which may be empty, or null at the end. */
   next(): StoredVersion[] | null {
     this.#store.flush()
     const row = nextRow(this.#store.sql, this.#row)

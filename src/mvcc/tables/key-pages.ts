@@ -1,7 +1,7 @@
 /**
- * Many rows of the table `key` as one row that is read, and as two values that are written. To hand
- * out a row takes the platform some 3 µs, to bind a value 1 µs; SQLite itself reads a row in half a
- * microsecond and writes it in two.
+ * Bulk access to the `key` table. A read aggregates many rows into one result row, and a write
+ * packs them into two parameters. The platform takes about 3 µs to return a row and 1 µs to bind a
+ * value, while SQLite itself reads a row in 0.5 µs and writes one in 2 µs.
  */
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
@@ -9,22 +9,22 @@ import { NO_OLDER } from '../model/older-versions.ts'
 import { type Newest, writeNewest } from './key-table.ts'
 import { mostOlderBytes, olderOfRecord, RecordWriter } from './record.ts'
 
-/** What the next version of a key has to know of its newest one. */
+/** The fields of a key's newest version that are needed to write the next one. */
 export type KeyState = Pick<Newest, 'key' | 'rev' | 'sub' | 'version' | 'lease' | 'older'>
 
 /**
- * Longer keys are read and written row by row: the platform's values have 2 MB at most, and a page
- * is one.
+ * Longer keys are read and written row by row, because a page is a single value and the platform
+ * limits values to 2 MB.
  */
 const LONGEST_KEY = 512
-/** So many small values are less than the platform's largest one. */
+/** This many inline values fit within the platform's value size limit. */
 export const MOST_WHOLE = 2048
 const NOTHING = new Uint8Array(0)
 
 const bytesOf = (column: string) => `CAST(group_concat(${column}, '') AS BLOB)`
 const lengthsOf = (column: string) => `group_concat(coalesce(length(${column}), 0))`
 
-/** Rows come in the order of the inner statement, so their columns go together. */
+/** All aggregates see the rows in the subquery's order, so the columns line up. */
 function select(where: string, columns = '', more = ''): string {
   return `SELECT ${lengthsOf('key')}, group_concat(rev), group_concat(sub),
     group_concat(version), ${lengthsOf('older')},
@@ -49,8 +49,8 @@ function bytes(column: SqlValue | undefined): Uint8Array {
 }
 
 /**
- * The first keys from `start` on, deleted ones too, in their order; null: one of them is too long
- * for this, or held by a lease.
+ * Reads a page of keys from `start` on, including deleted keys. Returns null if any key is too long
+ * for bulk reading or has a lease.
  */
 export function readPage(
   sql: Sql,
@@ -65,7 +65,10 @@ export function readPage(
   )
 }
 
-/** The same of the first keys behind `from`, with all that their rows say: at most `MOST_WHOLE`. */
+/**
+ * Like `readPage`, but reads all columns and starts after `from`. `limit` must not exceed
+ * `MAX_FULL_PAGE_ROWS`.
+ */
 export function readWholePage(sql: Sql, from: Uint8Array, limit: number): Newest[] | null {
   const row = firstRow(sql.query(WHOLE, from, limit)) ?? []
   const created = numbers(row[8])
@@ -121,8 +124,8 @@ function pageOf(row: SqlValue[]): KeyState[] | null {
 
 const writer = new RecordWriter()
 /**
- * ?1 has a part of ?5 bytes for each row: a key, the way to its older versions, and what is left.
- * ?4 says how long these two are, in one number a row.
+ * ?1 has a slot of ?5 bytes per row: the key, its encoded older versions, and padding. ?4 has one
+ * number per row that encodes both lengths.
  */
 const LENGTHS = 2 ** 12
 const KEY_LENGTH = `(value / ${LENGTHS})`
@@ -131,7 +134,7 @@ const WRITE = `INSERT OR REPLACE INTO key(key, rev, sub, create_rev, version, le
     nullif(substr(?1, key * ?5 + ${KEY_LENGTH} + 1, value % ${LENGTHS}), x'')
   FROM json_each(?4)`
 
-/** Writes the rows of keys that were deleted by changes which follow each other. */
+/** Writes the key rows for tombstones with consecutive sub revisions. */
 export function writeDeleted(sql: Sql, deleted: readonly Newest[]): void {
   const [first] = deleted
   if (first === undefined) return

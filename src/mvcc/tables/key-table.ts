@@ -1,6 +1,6 @@
 /**
- * The table `key`: each key's newest version, and the way to the older ones. So a put overwrites
- * one small row, and a range of present values reads one row a key.
+ * The `key` table. It stores each key's newest version and the roots of its older versions, so a
+ * put overwrites one small row and a range at the current revision reads one row per key.
  */
 import { leaseBytes, leaseColumn, leaseIdFromBytes } from '../../lease/index.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
@@ -17,16 +17,19 @@ export const KEY_TABLE = `CREATE TABLE IF NOT EXISTS key(
     version INTEGER NOT NULL, lease BLOB, size INTEGER NOT NULL, value BLOB, older BLOB) WITHOUT ROWID`
 
 /**
- * A key's newest version. Its value may be missing (`value` empty though `size` is not 0): it was
- * not asked for, or it is in the history alone.
+ * A key's newest version. `value` is empty despite a nonzero `size` if it was not requested or is
+ * stored only in the history.
  */
 export interface Newest extends Version {
-  /** Bytes of the value. */
+  /** The length of the value in bytes. */
   readonly size: number
   readonly older: OlderVersions
 }
 
-/** Columns from `rev` on: rev, sub, create_rev, version, lease, size[, value]. */
+/**
+ * Decodes the columns rev, sub, create_rev, version, lease, size and optionally value, starting at
+ * index `from`.
+ */
 function decodeVersion(
   key: Uint8Array,
   row: SqlValue[],
@@ -54,7 +57,7 @@ function encodeOlder(older: OlderVersions): Uint8Array | null {
   return writer.take()
 }
 
-/** The row of a key, as columns from `rev` to `older`; null: there is none. */
+/** Returns the columns `rev` to `older` of a key's row, or null if there is none. */
 export function readKey(sql: Sql, key: Uint8Array, withValue: boolean): SqlValue[] | null {
   return firstRow(
     withValue
@@ -69,7 +72,7 @@ export function readKey(sql: Sql, key: Uint8Array, withValue: boolean): SqlValue
   )
 }
 
-/** What the row of a key says, all of it: columns from `rev` to `older`. */
+/** Decodes the columns `rev` to `older` of a key's row. */
 export function newestOf(key: Uint8Array, row: SqlValue[], from = 0): Newest {
   const older = row[from + 7]
   return {
@@ -78,20 +81,20 @@ export function newestOf(key: Uint8Array, row: SqlValue[], from = 0): Newest {
   }
 }
 
-/** Whether the value lies in the key's row. */
+/** Reports whether the value is stored in the key's row. */
 export function isInline({ version, size }: Pick<Newest, 'version' | 'size'>): boolean {
   return version > 0 && size <= INLINE_VALUE_BYTES
 }
 
-/** A value that is bound takes no further key above this; the platform's have 2 MB at most. */
+/** A bound parameter is sent once it reaches this size. The platform's limit is 2 MB. */
 const BOUND_BYTES = 256 * 1024
-/** ?1 has the keys; ?2 says where each begins and how long it is, in one number. */
+/** ?1 has the concatenated keys. ?2 has one number per key that encodes its offset and length. */
 const KEY_LENGTHS = 2 ** 21
 const READ_MANY = `SELECT present.key, rev, sub, create_rev, version, lease, size, NULL, older
-  FROM json_each(?2) AS asked CROSS JOIN key AS present
-  WHERE present.key = substr(?1, asked.value / ${KEY_LENGTHS} + 1, asked.value % ${KEY_LENGTHS})`
+  FROM json_each(?2) AS requested CROSS JOIN key AS present
+  WHERE present.key = substr(?1, requested.value / ${KEY_LENGTHS} + 1, requested.value % ${KEY_LENGTHS})`
 
-/** What the rows of these keys say, which all differ. Keys without a row are left out. */
+/** Reads the rows of distinct keys. Keys without a row are omitted. */
 export function readKeys(sql: Sql, keys: readonly Uint8Array[]): Newest[] {
   const found: Newest[] = []
   let places: number[] = []
@@ -113,19 +116,19 @@ const WRITE =
   'INSERT OR REPLACE INTO key(key, rev, sub, create_rev, version, lease, size, value, older)'
 const WRITE_ONE = `${WRITE} VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`
 
-/** Ten bits say how long a key or value is: rows with a longer one are written one by one. */
+/** Lengths are encoded in ten bits. Rows with a longer key or value are written individually. */
 const LONGEST_PART = 1023
 const LEASE_BYTES = 8
-/** Bytes in front of a row's key, and of what only some rows have in front of `older`. */
+/** The sizes of the header before a row's key, and of the optional fields before `older`. */
 const PLACE_BYTES = 2 * DECIMAL_BYTES
 const MORE_BYTES = 3 * DECIMAL_BYTES + LEASE_BYTES
 
 const bytesAt = (at: string, length: string | number) => `substr(?1, ${at} + 1, ${length})`
 const decimalAt = (at: string) => `CAST(${bytesAt(at, DECIMAL_BYTES)} AS INTEGER)`
 /**
- * Writes many rows from two values. To bind one costs the platform 1 µs, SQLite itself writes a row
- * in 1.5. ?1 has the rows, each as `addRow` makes it; ?2 has what that answers. The limits have
- * each number read once, not wherever it is used.
+ * Writes many rows using two parameters, because binding a value costs 1 µs while SQLite writes a
+ * row in 1.5 µs. ?1 has the rows as encoded by `addRow`, and ?2 has the numbers that it returns.
+ * The LIMIT clauses make SQLite evaluate each number once instead of at every use.
  */
 const WRITE_MANY = `${WRITE}
   SELECT ${bytesAt(`at + ${PLACE_BYTES}`, 'keys')}, rev, ${decimalAt(`at + ${DECIMAL_BYTES}`)},
@@ -142,8 +145,8 @@ const WRITE_MANY = `${WRITE}
 const NO_LEASE_BYTES = leaseBytes(NO_LEASE)
 
 /**
- * Adds a row to `writer`. Where it begins, and how long its parts are, in one number. A key that
- * has appeared without a lease, as most do, needs no more than its place, itself and the value.
+ * Appends a row to `writer` and returns one number that encodes its offset and lengths. The common
+ * case, a new key without a lease, needs only the revision, the key and the value.
  */
 function addRow(newest: Newest): number {
   const { key, rev, sub, createRev, version, lease, size, older } = newest
@@ -162,7 +165,7 @@ function addRow(newest: Newest): number {
   return ((at * 1024 + key.length) * 1024 + value.length) * 4096 + writer.length - rest
 }
 
-/** Writes the rows of these keys; `newest` in the order of the keys costs least. */
+/** Writes the rows of these keys. This is fastest if `newest` is sorted by key. */
 export function writeNewest(sql: Sql, newest: readonly Newest[]): void {
   let rows: number[] = []
   const write = (): void => {
