@@ -3,11 +3,11 @@ import { isDeepStrictEqual } from 'node:util'
 import { expect, it, vi } from 'vitest'
 import { compareBytes } from '../../src/base/bytes.ts'
 import { SpareSql } from '../../src/mvcc/store/spare-tables.ts'
-import { readWholePage } from '../../src/mvcc/tables/key-pages.ts'
+import { readFullPage } from '../../src/mvcc/tables/key-pages.ts'
 import {
+  decodeKeyRow,
   isInline,
-  type Newest,
-  newestOf,
+  type NewestVersion,
   readKey,
   readKeys,
   writeNewest,
@@ -50,7 +50,7 @@ const row = fc
     isNew ? { ...rest, createRev: rest.rev, version: 1, older: [] } : rest,
   )
   .map(
-    ({ older, ...rest }): Newest => ({
+    ({ older, ...rest }): NewestVersion => ({
       ...rest,
       value: rest.version === 0 ? NOTHING : rest.value,
       size: rest.version === 0 ? 0 : rest.value.length,
@@ -78,12 +78,12 @@ it('what many rows say is what was written, in either set of tables', () => {
       writeNewest(spare, all)
       expectSame(readKeys(first, keys), [])
       expectSame(readKeys(spare, keys), without)
-      const singly = keys.map((key) => newestOf(key, readKey(spare, key, true) ?? []))
+      const singly = keys.map((key) => decodeKeyRow(key, readKey(spare, key, true) ?? []))
       expectSame(singly, kept)
       // One that is too long, or held by a lease, is read by itself.
       const plain = kept.filter(({ key, lease }) => key.length <= 512 && lease === NO_LEASE)
       writeNewest(first, plain)
-      expectSame(readWholePage(first, NOTHING, 1000), plain)
+      expectSame(readFullPage(first, NOTHING, 1000), plain)
     }),
     { numRuns: rounds(20, 150) },
   )

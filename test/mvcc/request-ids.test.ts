@@ -59,7 +59,7 @@ describe('the request window', () => {
     const { store } = replica
     for (let since = 0; since < 20; since++) {
       const after = store.recent(requestIdOf(since + 1)) !== null
-      expect(store.remembers(logIndex(since))).toBe(after)
+      expect(store.canDeduplicate(logIndex(since))).toBe(after)
     }
   })
 

@@ -371,7 +371,7 @@ export class CallDispatcher {
     const { store, pastCommits } = this.#replica
     const ageMs = (call.ageMs ?? 0) + this.#transitMs(call)
     const since = ageMs > 0 ? pastCommits.before(ageMs) : store.appliedIndex
-    const isTracked = store.remembers(since)
+    const isTracked = store.canDeduplicate(since)
     return { since: logIndex(Math.max(1, isTracked ? store.appliedIndex : since)), isTracked }
   }
 

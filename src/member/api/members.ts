@@ -47,7 +47,7 @@ export function changeMembers(
 ): void {
   if (replica.isLearner) throw Errors.learnerNotSupported()
   if (body.length > MEMBER_CHANGE_BYTES) throw Errors.requestTooLarge()
-  if (!replica.store.remembers(since)) {
+  if (!replica.store.canDeduplicate(since)) {
     reply({ ...errorResponse(Errors.writeTooOld()), unknown: true })
     return
   }

@@ -239,7 +239,7 @@ export class Applier {
         : permitsWrite(this.#store, principal, request)
       return { kind: 'duplicate', index, id, request, recent, permission }
     }
-    if (!isContinuation && since > 0 && !this.#store.remembers(since)) {
+    if (!isContinuation && since > 0 && !this.#store.canDeduplicate(since)) {
       batch.note(index, null)
       return { kind: 'tooLate', index, id }
     }

@@ -54,7 +54,7 @@ export interface ChangesHost {
   readonly raft: Raft
   readonly peers: Peers
   readonly log: Pick<SqlLog, 'lastIndex'>
-  readonly store: Pick<Store, 'appliedIndex' | 'recent' | 'remembers'>
+  readonly store: Pick<Store, 'appliedIndex' | 'recent' | 'canDeduplicate'>
   /** Tracks which members have been responsive recently. */
   readonly liveness: Pick<Liveness, 'isWarmedUp' | 'isAlive' | 'steadyTicks'>
   readonly catchUp: Pick<CatchUp, 'hasState'>
@@ -142,7 +142,7 @@ export class ConfChanges {
       if (first === undefined || first.proposedAt !== null) continue
       // A change may wait a long time. This member checks every entry it applies in the meantime,
       // so `since` can advance.
-      if (first.since > 0 && store.remembers(first.since) && store.recent(first.id) === null)
+      if (first.since > 0 && store.canDeduplicate(first.since) && store.recent(first.id) === null)
         first.since = higher(first.since, store.appliedIndex)
       const entry = changeToEntry(first.id, first.change)
       if (role !== Role.Leader) {
@@ -167,7 +167,7 @@ export class ConfChanges {
     const { raft, changesHeld, store, log } = this.#host
     if (changesHeld > 0 || raft.confChangePending) return false
     // An earlier attempt might drop out of the request window before this entry is applied.
-    if (since > 0 && !store.remembers(since, log.lastIndex())) return false
+    if (since > 0 && !store.canDeduplicate(since, log.lastIndex())) return false
     const { id, change } = changeFromEntry(entry)
     const verdict = this.#checkAsLeader(change)
     if (verdict === 'later') return false

@@ -152,11 +152,11 @@ export class PendingWrites {
    * them, the write times out as in etcd, but immediately, because another member may have the
    * result.
    */
-  onSnapshot(store: Pick<Store, 'recent' | 'remembers'>): void {
+  onSnapshot(store: Pick<Store, 'recent' | 'canDeduplicate'>): void {
     for (const write of this.#pending.values()) {
       if (!write.isTracked) continue
       if (store.recent(write.id) !== null) write.isTracked = false
-      else if (!store.remembers(write.since)) this.#timeOut(write)
+      else if (!store.canDeduplicate(write.since)) this.#timeOut(write)
     }
   }
 

@@ -8,7 +8,7 @@ import { Superseded } from '../compaction/superseded.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
 import type { HashResponse, Job } from '../model/types.ts'
 import type { StoreState } from '../state/store-state.ts'
-import { used, type Work, WorkJob } from '../state/work.ts'
+import { isExhausted, type Work, WorkJob } from '../state/work.ts'
 import { HistoryWalk } from '../tables/history-walk.ts'
 import { bucketKey } from '../tables/record.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
@@ -71,7 +71,7 @@ function* hashUpTo(
       hash = crc32c(crc32c(hash, bucketKey(record)), record.message)
       budget.bytes -= record.message.length
     }
-    if (used(budget)) yield
+    if (isExhausted(budget)) yield
   }
   return hash
 }

@@ -17,7 +17,7 @@ import type {
 import { SortOrder, SortTarget } from '../model/types.ts'
 import { keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
-import type { Gathered, Work } from '../state/work.ts'
+import type { ResponseSize, Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import type { At } from '../tables/versions.ts'
 
@@ -95,9 +95,9 @@ function compareBy(target: SortTarget): (a: KeyValue, b: KeyValue) => number {
 /**
  * Charges a pair to the response size and the budget. The job's runner enforces the total limit.
  */
-export function chargeKeyValue(collectedSize: Gathered, budget: Budget, kv: KeyValue): number {
+export function chargeKeyValue(responseSize: ResponseSize, budget: Budget, kv: KeyValue): number {
   const bytes = kv.key.length + kv.value.length + PAIR_BYTES
-  collectedSize.bytes += bytes
+  responseSize.bytes += bytes
   budget.bytes -= bytes
   return bytes
 }
@@ -108,21 +108,21 @@ export function* readWholeRange(
   r: RangeRequest,
   at: At,
   budget: Budget,
-  collectedSize: Gathered,
+  responseSize: ResponseSize,
 ): Work<RangeResponse> {
   const span = spanOf(r.key, r.rangeEnd)
   if (r.countOnly) {
     return { kind: 'range', kvs: [], more: false, count: yield* store.count(span, at, budget) }
   }
   if (inKeyOrder(r) && !hasFilters(r))
-    return yield* rangeInOrder(store, r, span, at, budget, collectedSize)
+    return yield* rangeInOrder(store, r, span, at, budget, responseSize)
   const isDescending =
     r.sortTarget === SortTarget.Key &&
     r.sortOrder === SortOrder.Descend &&
     r.limit > 0 &&
     !hasFilters(r)
-  if (isDescending) return yield* rangeDescending(store, r, span, at, budget, collectedSize)
-  return yield* rangeFullScan(store, r, span, at, budget, collectedSize)
+  if (isDescending) return yield* rangeDescending(store, r, span, at, budget, responseSize)
+  return yield* rangeFullScan(store, r, span, at, budget, responseSize)
 }
 
 /** Reads in key order up to the limit, and only counts the remaining keys. */
@@ -132,7 +132,7 @@ function* rangeInOrder(
   span: Span,
   at: At,
   budget: Budget,
-  collectedSize: Gathered,
+  responseSize: ResponseSize,
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
@@ -146,7 +146,7 @@ function* rangeInOrder(
     maxPairs,
     Number.MAX_SAFE_INTEGER,
     budget,
-    collectedSize,
+    responseSize,
     kvs,
   )
   const count = yield* countRest(store, span, at, kvs.length, rest, budget)
@@ -162,7 +162,7 @@ function* rangeDescending(
   span: Span,
   at: At,
   budget: Budget,
-  collectedSize: Gathered,
+  responseSize: ResponseSize,
 ): Work<RangeResponse> {
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', {
     backward: true,
@@ -171,7 +171,7 @@ function* rangeDescending(
   for (;;) {
     const ended = scan.run(budget, r.limit - kvs.length, (version) => {
       const kv = keyValueOf(version)
-      chargeKeyValue(collectedSize, budget, kv)
+      chargeKeyValue(responseSize, budget, kv)
       kvs.push(kv)
       return budget.bytes > 0 && kvs.length < r.limit
     })
@@ -189,7 +189,7 @@ function* rangeFullScan(
   span: Span,
   at: At,
   budget: Budget,
-  collectedSize: Gathered,
+  responseSize: ResponseSize,
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
@@ -201,7 +201,7 @@ function* rangeFullScan(
   let matches = 0
   let seen = 0
   // In key order, a cached count lets the scan stop at the limit.
-  const cached = sort === null ? store.knownCount(span, at) : null
+  const cached = sort === null ? store.cachedCount(span, at) : null
   for (;;) {
     const ended = scan.run(budget, Number.MAX_SAFE_INTEGER, (version) => {
       seen++
@@ -210,7 +210,7 @@ function* rangeFullScan(
       if (matchesFilters(r, kv)) {
         matches++
         if (sort !== null || kept.length < limit) {
-          chargeKeyValue(collectedSize, budget, kv)
+          chargeKeyValue(responseSize, budget, kv)
           kept.push(kv)
         }
       }
@@ -218,12 +218,12 @@ function* rangeFullScan(
     })
     if (sort !== null && kept.length > 2 * limit) {
       for (const kv of kept.sort(sort).splice(limit))
-        collectedSize.bytes -= kv.key.length + kv.value.length + PAIR_BYTES
+        responseSize.bytes -= kv.key.length + kv.value.length + PAIR_BYTES
     }
     if (ended || (cached !== null && matches > limit)) break
     yield* store.pause(budget)
   }
-  if (cached === null) store.keepCount(span, at, seen)
+  if (cached === null) store.cacheCount(span, at, seen)
   if (sort !== null) kept = kept.sort(sort).slice(0, limit)
   const kvs: KeyValue[] = []
   for (const { sub, ...kv } of kept) {
@@ -234,7 +234,7 @@ function* rangeFullScan(
     const { value } = store.versions.of(kv.modRevision, sub) ?? missingVersion()
     budget.rows--
     kvs.push({ ...kv, value })
-    chargeKeyValue(collectedSize, budget, { ...kv, key: EMPTY, value })
+    chargeKeyValue(responseSize, budget, { ...kv, key: EMPTY, value })
     yield* store.pause(budget)
   }
   return { kind: 'range', kvs: finish(r, kvs), more: matches > limit, count: cached ?? seen }
@@ -266,11 +266,11 @@ export function* rangePage(
   cursor: RangeCursor | null,
   pageBytes: number,
   budget: Budget,
-  collectedSize: Gathered,
+  responseSize: ResponseSize,
 ): Work<RangePage> {
   if (!isPageable(r) || pageBytes === Number.MAX_SAFE_INTEGER) {
     return {
-      ...(yield* readWholeRange(store, r, at, budget, collectedSize)),
+      ...(yield* readWholeRange(store, r, at, budget, responseSize)),
       headerRevision,
       next: null,
     }
@@ -281,7 +281,7 @@ export function* rangePage(
   const kvs: KeyValue[] = []
   const largest = cursor === null ? pageBytes : Number.POSITIVE_INFINITY
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value', { largest })
-  const rest = yield* collect(store, scan, limit, pageBytes, budget, collectedSize, kvs)
+  const rest = yield* collect(store, scan, limit, pageBytes, budget, responseSize, kvs)
   const returned = (cursor?.returned ?? 0) + kvs.length
   const count = cursor?.count ?? (yield* countRest(store, span, at, kvs.length, rest, budget))
   const more = r.limit > 0 && count > r.limit
@@ -303,14 +303,14 @@ function* collect(
   limit: number,
   pageBytes: number,
   budget: Budget,
-  collectedSize: Gathered,
+  responseSize: ResponseSize,
   kvs: KeyValue[],
 ): Work<Uint8Array | null> {
   let page = 0
   for (;;) {
     const ended = scan.run(budget, limit - kvs.length, (version) => {
       const kv = keyValueOf(version)
-      page += chargeKeyValue(collectedSize, budget, kv)
+      page += chargeKeyValue(responseSize, budget, kv)
       kvs.push(kv)
       return budget.bytes > 0 && kvs.length < limit && page < pageBytes
     })
@@ -332,16 +332,16 @@ function* countRest(
   rest: Uint8Array | null,
   budget: Budget,
 ): Work<number> {
-  const cached = store.knownCount(span, at)
+  const cached = store.cachedCount(span, at)
   if (cached !== null && rest === null) return cached
   if (rest === null) {
-    store.keepCount(span, at, collected)
+    store.cacheCount(span, at, collected)
     return collected
   }
   const restSpan = { start: rest, end: span.end, single: false }
   const count = cached ?? collected + (yield* store.count(restSpan, at, budget))
-  store.keepCount(span, at, count)
-  store.keepCount(restSpan, at, count - collected)
+  store.cacheCount(span, at, count)
+  store.cacheCount(restSpan, at, count - collected)
   return count
 }
 

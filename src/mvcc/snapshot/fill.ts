@@ -11,7 +11,7 @@ import { byteString } from '../model/keys.ts'
 import { linksOf, NO_OLDER, pushVersion } from '../model/older-versions.ts'
 import type { StoreState } from '../state/store-state.ts'
 import type { RowContent } from '../tables/history-table.ts'
-import { type Newest, readKeys, writeNewest } from '../tables/key-table.ts'
+import { type NewestVersion, readKeys, writeNewest } from '../tables/key-table.ts'
 import { RecordWriter, recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
 
 /** A row of the sender's history. `sub` is set only if the snapshot includes keys. */
@@ -30,7 +30,7 @@ function hashKey(key: Uint8Array): number {
 
 interface ReceivedVersion {
   readonly record: StoredVersion
-  readonly newest: Newest
+  readonly newest: NewestVersion
   readonly hash: number
 }
 
@@ -51,9 +51,11 @@ export function fillTables(
       return { record, newest: { ...version, size: version.value.length, older: NO_OLDER }, hash }
     }),
   )
-  const first: Newest[] = []
+  const first: NewestVersion[] = []
   const repeatedKeys =
-    repeated.size === 0 ? new Map<string, Newest>() : readRepeatedKeys(store, sent.flat(), repeated)
+    repeated.size === 0
+      ? new Map<string, NewestVersion>()
+      : readRepeatedKeys(store, sent.flat(), repeated)
   for (const [i, row] of rows.entries()) {
     let unlinked = false
     const rowVersions = (sent[i] ?? []).map(({ record, newest, hash }) => {
@@ -92,19 +94,26 @@ function readRepeatedKeys(
   { sql }: StoreState,
   sent: readonly ReceivedVersion[],
   repeated: ReadonlySet<number>,
-): Map<string, Newest> {
+): Map<string, NewestVersion> {
   const keys = new Map<string, Uint8Array>()
   for (const { newest, hash } of sent)
     if (repeated.has(hash)) keys.set(byteString(newest.key), newest.key)
   return new Map(readKeys(sql, [...keys.values()]).map((found) => [byteString(found.key), found]))
 }
 
-function olderAfter({ floor }: StoreState, { rev, sub, version, older }: Newest): Newest['older'] {
+function olderAfter(
+  { floor }: StoreState,
+  { rev, sub, version, older }: NewestVersion,
+): NewestVersion['older'] {
   return pushVersion({ rev, sub, deleted: version === 0 }, older, floor)
 }
 
 /** Moves the key from its previous lease to its new one. */
-function updateLease({ sql }: StoreState, { key, lease }: Newest, before: Newest | null): void {
+function updateLease(
+  { sql }: StoreState,
+  { key, lease }: NewestVersion,
+  before: NewestVersion | null,
+): void {
   const oldLease = before?.lease ?? NO_LEASE
   if (oldLease === lease) return
   if (oldLease !== NO_LEASE) detach(sql, oldLease, key)
@@ -112,7 +121,7 @@ function updateLease({ sql }: StoreState, { key, lease }: Newest, before: Newest
 }
 
 /** Re-encodes a row with links to the older versions. */
-function encodeLinked(versions: readonly Newest[]): Uint8Array {
+function encodeLinked(versions: readonly NewestVersion[]): Uint8Array {
   const writer = new RecordWriter()
   for (const version of versions) writer.add(version, linksOf(version.older))
   return writer.take()

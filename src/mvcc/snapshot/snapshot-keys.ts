@@ -10,8 +10,8 @@ import { NO_LEASE } from '../../types.ts'
 import { flattenOlder, NO_LINKS, NO_OLDER, unflattenOlder } from '../model/older-versions.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { storedVersion } from '../tables/history-table.ts'
-import { MOST_WHOLE, readWholePage } from '../tables/key-pages.ts'
-import { isInline, type Newest, newestOf, writeNewest } from '../tables/key-table.ts'
+import { MAX_FULL_PAGE_ROWS, readFullPage } from '../tables/key-pages.ts'
+import { decodeKeyRow, isInline, type NewestVersion, writeNewest } from '../tables/key-table.ts'
 import { RecordWriter, recordsOf, versionOfRecord } from '../tables/record.ts'
 import { type At, after, visible } from '../tables/versions.ts'
 import type { SnapshotHeader } from './format.ts'
@@ -38,7 +38,10 @@ export function readKeysPage(
   from: Uint8Array,
   budget: { readonly rows: number; readonly bytes: number },
 ): KeysPage {
-  const limit = rowLimitAfter(from, Math.min(MOST_WHOLE, Math.ceil(budget.rows * KEYS_PER_ROW)))
+  const limit = rowLimitAfter(
+    from,
+    Math.min(MAX_FULL_PAGE_ROWS, Math.ceil(budget.rows * KEYS_PER_ROW)),
+  )
   const { page, ended } = readKeysAfter(store.sql, from, limit)
   const resolve = asOf(store, page, after(revision))
   const writer = new RecordWriter()
@@ -71,11 +74,11 @@ function readKeysAfter(
   sql: Sql,
   from: Uint8Array,
   limit: number,
-): { readonly page: readonly Newest[]; readonly ended: boolean } {
-  const page = readWholePage(sql, from, limit)
+): { readonly page: readonly NewestVersion[]; readonly ended: boolean } {
+  const page = readFullPage(sql, from, limit)
   if (page !== null) return { page, ended: page.length < limit }
   const { rows, ended } = readKeyRows(sql, limit, KEYS_AFTER, from)
-  return { page: rows.map((row) => newestOf(blob(row[0]), row, 1)), ended }
+  return { page: rows.map((row) => decodeKeyRow(blob(row[0]), row, 1)), ended }
 }
 
 /**
@@ -84,9 +87,9 @@ function readKeysAfter(
  */
 function asOf(
   store: StoreState,
-  page: readonly Newest[],
+  page: readonly NewestVersion[],
   at: At,
-): (newest: Newest) => Newest | null {
+): (newest: NewestVersion) => NewestVersion | null {
   const changed = page.filter(({ rev, sub }) => !visible(rev, sub, at))
   if (changed.length === 0) return (newest) => newest
   const refs = store.versions.placesSeen(changed, at)
@@ -105,7 +108,7 @@ function asOf(
 
 /** Writes a page of received keys, which are in key order. */
 export function importKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
-  const keys = recordsOf(versions ?? EMPTY).map((record, i): Newest => {
+  const keys = recordsOf(versions ?? EMPTY).map((record, i): NewestVersion => {
     const refs = older?.[i]?.positions ?? []
     return {
       ...versionOfRecord(record),

@@ -17,7 +17,7 @@ export function packEntries(
   expired: number,
 ): void {
   const rows = takeEntryRows(sql, revision, expired)
-  history.forget()
+  history.invalidate()
   const last = rows.at(-1)
   if (last === undefined) return
   const entries = rows.flatMap((row) => decodeEntries(row.entries))

@@ -39,21 +39,21 @@ import { CountCache, type CountInProgress, countCacheKey } from './count-cache.t
 import { KeyCounter } from './key-counter.ts'
 import { packEntries } from './pack-entries.ts'
 import { RequestWindow } from './request-window.ts'
-import { used, type Work } from './work.ts'
+import { isExhausted, type Work } from './work.ts'
 import { Writer } from './writer.ts'
 
 /** Smaller counts are cheaper to recompute than to cache. */
-const COUNT_WORTH_KEEPING = 256
+const MIN_CACHED_COUNT = 256
 
 const EMPTY_STORE = revision(1)
 
 /** Reports whether a span covers all keys. The empty key does not exist. */
-function isAll({ start, end }: Span): boolean {
+function coversAllKeys({ start, end }: Span): boolean {
   return end === null && (start.length === 0 || (start.length === 1 && start[0] === 0))
 }
 
 /** A count in progress. Every reader that needs it advances it in its own slices. */
-interface Counting {
+interface SharedCount {
   readonly counter: KeyCounter
   live: CountInProgress | null
   ended: boolean
@@ -97,7 +97,7 @@ export class StoreState implements Scanned {
   readonly auth: Auth
   readonly counts = new CountCache()
   /** Counts that span several slices, keyed by {@link countCacheKey}. */
-  readonly #counting = new Map<string, Counting>()
+  readonly #counting = new Map<string, SharedCount>()
   readonly window: RequestWindow
   readonly pins = new Set<Pin>()
   readonly exports = new Set<ExportHold>()
@@ -126,7 +126,7 @@ export class StoreState implements Scanned {
   purgeVersions = PURGE_VERSIONS_FIRST
 
   /** Whether another state has replaced this one. */
-  #ended = false
+  #replaced = false
 
   constructor(sql: Sql, requestWindow: number) {
     openTables(sql)
@@ -168,7 +168,7 @@ export class StoreState implements Scanned {
   /** Writes buffered changes to the tables. The changes of an unfinished entry are written last. */
   flush(): void {
     const { versions, entries, revision, appliedIndex } = this
-    if (!versions.unwritten && entries.none) return
+    if (!versions.unwritten && entries.isEmpty) return
     versions.flushHistory(revision, appliedIndex, entries.take(this.keys))
     if (this.history.rows >= PACKED_FROM_ROWS) {
       // An export continues after the last row it has read, so it would miss the repacked entries.
@@ -187,7 +187,7 @@ export class StoreState implements Scanned {
   }
 
   /** Whether the buffered changes have reached a flush threshold. */
-  get unwrittenMuch(): boolean {
+  get shouldFlush(): boolean {
     if (this.versions.unwrittenMuch || this.unwrittenRows >= UNWRITTEN_ROWS) return true
     return this.entries.count >= UNWRITTEN_ENTRIES
   }
@@ -209,7 +209,7 @@ export class StoreState implements Scanned {
 
   /** Throws if the data needed for a read at `revision` is unavailable. */
   checkReadable(revision: Revision): void {
-    if (this.restoring || this.#ended)
+    if (this.restoring || this.#replaced)
       throw new EtcdError(Code.Unavailable, 'etcdserver: the member is receiving a snapshot')
     if (revision < this.floor) throw Errors.compacted()
   }
@@ -218,10 +218,10 @@ export class StoreState implements Scanned {
    * Resolves the revision of a client's read. A value ≤ 0 means the current revision (etcd's
    * rangeKeys). Throws an EtcdError for a compacted or future revision.
    */
-  readRevision(asked: number): Revision {
+  readRevision(requested: number): Revision {
     this.checkReadable(MAX_REVISION)
-    if (asked > this.revision) throw Errors.futureRevision()
-    const read = asked <= 0 ? this.revision : revision(asked)
+    if (requested > this.revision) throw Errors.futureRevision()
+    const read = requested <= 0 ? this.revision : revision(requested)
     if (read < this.compact.compacted) throw Errors.compacted()
     return read
   }
@@ -237,16 +237,16 @@ export class StoreState implements Scanned {
   }
 
   /** Adjusts the key count by `delta`. If `delta` is null, the count becomes unknown. */
-  addKeys(more: number | null): void {
-    this.keys = this.keys === null || more === null ? null : this.keys + more
+  addKeys(delta: number | null): void {
+    this.keys = this.keys === null || delta === null ? null : this.keys + delta
   }
 
   /** Counts the live keys of a span at a read point, using a cached count if possible. */
   *count(span: Span, at: At, budget: Budget): Work<number> {
-    const known = this.knownCount(span, at)
-    if (known !== null) return known
-    const name = mayRemember(span, at) ? countCacheKey(span, at.main) : null
-    const counting: Counting = (name === null ? undefined : this.#counting.get(name)) ?? {
+    const cached = this.cachedCount(span, at)
+    if (cached !== null) return cached
+    const name = isCacheable(span, at) ? countCacheKey(span, at.main) : null
+    const counting: SharedCount = (name === null ? undefined : this.#counting.get(name)) ?? {
       counter: new KeyCounter(this, span, at),
       live: null,
       ended: false,
@@ -264,15 +264,15 @@ export class StoreState implements Scanned {
       if (name !== null) this.#counting.delete(name)
       if (counting.live !== null) {
         this.counts.end(counting.live, total)
-        if (isAll(span)) this.keys = this.counts.current(span)
+        if (coversAllKeys(span)) this.keys = this.counts.current(span)
       }
-      this.keepCount(span, at, total)
+      this.cacheCount(span, at, total)
     }
     return total
   }
 
   /** Lets other readers that need the same count continue it. */
-  #share(name: string, counting: Counting): void {
+  #share(name: string, counting: SharedCount): void {
     this.#counting.set(name, counting)
     if (this.#counting.size <= COUNTS_SHARED) return
     for (const oldest of this.#counting.keys()) {
@@ -281,9 +281,9 @@ export class StoreState implements Scanned {
     }
   }
 
-  knownCount(span: Span, at: At): number | null {
+  cachedCount(span: Span, at: At): number | null {
     if (at.sub !== Number.MAX_SAFE_INTEGER) return null
-    if (this.keys !== null && this.#isCurrent(at) && isAll(span)) return this.keys
+    if (this.keys !== null && this.#isCurrent(at) && coversAllKeys(span)) return this.keys
     return (
       (at.main === this.revision ? this.counts.current(span) : null) ??
       this.counts.at(span, at.main)
@@ -291,9 +291,9 @@ export class StoreState implements Scanned {
   }
 
   /** Caches a count if it was expensive to compute. */
-  keepCount(span: Span, at: At, count: number): void {
-    if (this.#isCurrent(at) && isAll(span)) this.keys = count
-    if (count < COUNT_WORTH_KEEPING || !mayRemember(span, at)) return
+  cacheCount(span: Span, at: At, count: number): void {
+    if (this.#isCurrent(at) && coversAllKeys(span)) this.keys = count
+    if (count < MIN_CACHED_COUNT || !isCacheable(span, at)) return
     if (this.#isCurrent(at)) this.counts.setCurrent(span, count)
     this.counts.setAt(span, at.main, count)
   }
@@ -304,7 +304,7 @@ export class StoreState implements Scanned {
 
   /** Yields if the slice's budget is exhausted. */
   *pause(budget: Budget): Work<void> {
-    if (used(budget)) yield
+    if (isExhausted(budget)) yield
   }
 
   /** Reloads all in-memory state after the rows have been replaced. */
@@ -312,7 +312,7 @@ export class StoreState implements Scanned {
     this.counts.clear()
     this.#counting.clear()
     this.versions.forget()
-    this.history.forget()
+    this.history.invalidate()
     this.purge = null
     this.window.invalidate()
     this.auth.reload()
@@ -321,7 +321,7 @@ export class StoreState implements Scanned {
 
   /** Marks this state as replaced. Any reads still in progress will fail. */
   end(): void {
-    this.#ended = true
+    this.#replaced = true
     for (const hold of this.exports) hold.close()
     // The tables now belong to the new state, so discard the buffered changes.
     this.versions.forget()
@@ -329,10 +329,10 @@ export class StoreState implements Scanned {
   }
 
   /** Takes over the listeners and pins of the state that this one replaces. */
-  follow(before: StoreState): void {
-    for (const listener of before.listeners) this.listeners.add(listener)
-    for (const pin of before.pins) this.pins.add(pin)
-    this.removed = before.removed
+  takeOverFrom(previous: StoreState): void {
+    for (const listener of previous.listeners) this.listeners.add(listener)
+    for (const pin of previous.pins) this.pins.add(pin)
+    this.removed = previous.removed
   }
 
   now(): At {
@@ -344,7 +344,7 @@ export class StoreState implements Scanned {
  * Reports whether a count can be cached. It must be for a whole revision and have a small cache
  * key.
  */
-function mayRemember({ start, end }: Span, at: At): boolean {
+function isCacheable({ start, end }: Span, at: At): boolean {
   if (at.sub !== Number.MAX_SAFE_INTEGER) return false
   return start.length + (end?.length ?? 0) <= COUNTED_SPAN_BYTES
 }

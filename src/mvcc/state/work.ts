@@ -3,7 +3,7 @@ import type { Job } from '../model/types.ts'
 import type { Budget } from '../tables/scan.ts'
 
 /** The bytes collected for a response so far. All ranges of a transaction share one counter. */
-export interface Gathered {
+export interface ResponseSize {
   bytes: number
 }
 
@@ -16,22 +16,22 @@ export class WorkJob<T> implements Job<T> {
   readonly #budget: Budget
   readonly #work: Work<T>
   readonly #check: () => void
-  readonly #gathered: Gathered = { bytes: 0 }
+  readonly #responseSize: ResponseSize = { bytes: 0 }
 
   /** `check` runs before each step, and throws if the data being read has been purged. */
   constructor(
     pinRevision: Revision,
     check: () => void,
-    begin: (budget: Budget, gathered: Gathered) => Work<T>,
+    start: (budget: Budget, responseSize: ResponseSize) => Work<T>,
   ) {
     this.pinRevision = pinRevision
     this.#budget = { rows: 0, bytes: 0 }
     this.#check = check
-    this.#work = begin(this.#budget, this.#gathered)
+    this.#work = start(this.#budget, this.#responseSize)
   }
 
   get bytes(): number {
-    return this.#gathered.bytes
+    return this.#responseSize.bytes
   }
 
   step(rowBudget: number, byteBudget: number): T | null {
@@ -44,6 +44,6 @@ export class WorkJob<T> implements Job<T> {
 }
 
 /** Reports whether a slice's budget is exhausted. */
-export function used(budget: Budget): boolean {
+export function isExhausted(budget: Budget): boolean {
   return budget.rows <= 0 || budget.bytes <= 0
 }

@@ -6,13 +6,13 @@ import type { Version } from '../model/version.ts'
 import type { KeyState } from '../tables/key-pages.ts'
 import { after, type Versions } from '../tables/versions.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Receives each change. */
 export interface ChangeSink {
   change(version: Version): void
   /** Called when a key is created (+1) or deleted (−1). */
-  live(key: Uint8Array, by: 1 | -1): void
+  countChanged(key: Uint8Array, delta: 1 | -1): void
 }
 
 interface WriterHost {
@@ -42,11 +42,11 @@ export class Writer {
       version: exists ? before.version + 1 : 1,
       lease: op.ignoreLease ? (before?.lease ?? NO_LEASE) : op.lease,
       value: op.ignoreValue
-        ? (this.#store.versions.at(op.key, after(main), true)?.value ?? NOTHING)
+        ? (this.#store.versions.at(op.key, after(main), true)?.value ?? EMPTY)
         : op.value,
     }
     this.write(version, before)
-    if (!exists) sink.live(op.key, 1)
+    if (!exists) sink.countChanged(op.key, 1)
     sink.change(version)
     return version
   }
@@ -56,8 +56,8 @@ export class Writer {
     const deleted = this.#store.versions.remove(keys, main, sub)
     for (let i = 0; i < deleted.length; i++) {
       const version = deleted[i] as Version
-      this.#hold(version, keys[i] as KeyState)
-      sink.live(version.key, -1)
+      this.#updateLease(version, keys[i] as KeyState)
+      sink.countChanged(version.key, -1)
       sink.change(version)
     }
   }
@@ -65,10 +65,10 @@ export class Writer {
   /** Writes the version that follows `before` and updates the key's lease. */
   write(version: Version, before: KeyState | null): void {
     this.#store.versions.write(version, before)
-    this.#hold(version, before)
+    this.#updateLease(version, before)
   }
 
-  #hold({ key, lease }: Version, before: KeyState | null): void {
+  #updateLease({ key, lease }: Version, before: KeyState | null): void {
     const oldLease = before?.lease ?? NO_LEASE
     if (oldLease === lease) return
     this.#store.wroteRows = true

@@ -21,9 +21,9 @@ import {
 } from '../snapshot/import.ts'
 import { StoreState } from '../state/store-state.ts'
 import { readImport, writeImport } from '../tables/meta.ts'
-import { exchangeTables, hasSpare, SpareSql } from './spare-tables.ts'
+import { hasSpare, SpareSql, swapTables } from './spare-tables.ts'
 
-const NOBODY = new Uint8Array(16)
+const NO_SNAPSHOT_ID = new Uint8Array(16)
 const NO_STATE: SnapshotHeader = {
   index: logIndex(0),
   revision: revision(1),
@@ -35,11 +35,11 @@ const NO_STATE: SnapshotHeader = {
 }
 
 /** Tracks the active set of tables and the contents of the spare set. */
-export class States {
+export class StateManager {
   readonly #sql: Sql
   readonly #spareSql: SpareSql
   readonly #requestWindow: number
-  readonly #roomForBoth: number
+  readonly #twoStatesBytes: number
   /** The active state, which serves reads and applies entries. */
   state: StoreState
   /** The number of states that have been active since the last restart. */
@@ -48,11 +48,11 @@ export class States {
   #spare: StoreState | null = null
 
   /** `twoStatesBytes` is the maximum database size while it holds two states. */
-  constructor(sql: Sql, requestWindow: number, roomForBoth: number) {
+  constructor(sql: Sql, requestWindow: number, twoStatesBytes: number) {
     this.#sql = sql
     this.#spareSql = new SpareSql(sql)
     this.#requestWindow = requestWindow
-    this.#roomForBoth = roomForBoth
+    this.#twoStatesBytes = twoStatesBytes
     this.state = new StoreState(sql, requestWindow)
     if (hasSpare(sql) && readImport(this.#spareSql) !== null) this.#spare = this.#openSpare()
   }
@@ -73,13 +73,13 @@ export class States {
   }
 
   /** Whether there is no active state and the old state's rows still have to be deleted. */
-  get #isFull(): boolean {
+  get #needsCleanup(): boolean {
     return this.state.restoring && this.#receiver === this.state && this.hasTwo
   }
 
   get importing(): ImportState | null {
     const importing = importState(this.#receiver)
-    return importing !== null && this.#isFull ? { ...importing, clearing: true } : importing
+    return importing !== null && this.#needsCleanup ? { ...importing, clearing: true } : importing
   }
 
   begin(id: Uint8Array, header: SnapshotHeader): void {
@@ -87,15 +87,15 @@ export class States {
       this.#spare ??= this.#openSpare()
       beginImport(this.#spare, id, header)
     } else {
-      this.#giveUpSpare()
+      this.#abortSpare()
       beginImport(this.state, id, header)
     }
   }
 
   /** Drops the state. The store has none until a full snapshot arrives. */
   drop(): void {
-    this.#giveUpSpare()
-    beginImport(this.state, NOBODY, NO_STATE)
+    this.#abortSpare()
+    beginImport(this.state, NO_SNAPSHOT_ID, NO_STATE)
   }
 
   /** Deletes one slice of the data in both sets of tables. Returns true when no rows remain. */
@@ -106,22 +106,24 @@ export class States {
 
   /** Runs one slice of the cleanup that precedes an import. Returns true when ready for chunks. */
   clearSlice(rowBudget: number): boolean {
-    return (!this.#isFull || this.removeSlice(rowBudget)) && importSlice(this.#receiver, rowBudget)
+    return (
+      (!this.#needsCleanup || this.removeSlice(rowBudget)) && importSlice(this.#receiver, rowBudget)
+    )
   }
 
   /** Imports the next chunk. Returns true if it was the last one and the snapshot is now active. */
-  take(chunk: Uint8Array): boolean {
-    if (this.#isFull) throw new Error('the store is not ready for chunks')
+  importChunk(chunk: Uint8Array): boolean {
+    if (this.#needsCleanup) throw new Error('the store is not ready for chunks')
     const receiver = this.#receiver
     const isLast = importChunk(receiver, chunk)
-    if (receiver !== this.state && (isLast || this.#sql.size > this.#roomForBoth)) this.#exchange()
+    if (receiver !== this.state && (isLast || this.#sql.size > this.#twoStatesBytes)) this.#swap()
     return isLast
   }
 
   /** Aborts the import. Returns true when the previous state has been restored. */
   abort(rowBudget: number): boolean {
     if (this.#receiver !== this.state) {
-      this.#giveUpSpare()
+      this.#abortSpare()
       return this.state.importing === null
     }
     if (this.state.restoring) throw new Error('there is no previous state to roll back to')
@@ -134,30 +136,30 @@ export class States {
    */
   removeSlice(rowBudget: number): boolean {
     // A full snapshot started while an incremental one was only partly received.
-    const half = this.state.importing !== null && this.#receiver !== this.state
-    if (half && !abortImport(this.state, rowBudget)) return false
+    const isPartial = this.state.importing !== null && this.#receiver !== this.state
+    if (isPartial && !abortImport(this.state, rowBudget)) return false
     if (this.#spare?.importing?.aborting !== true) return true
     if (!abortImport(this.#spare, rowBudget)) return false
     this.#spare = null
     return true
   }
 
-  #giveUpSpare(): void {
+  #abortSpare(): void {
     const importing = this.#spare?.importing ?? null
     if (importing === null) return
     importing.aborting = true
     writeImport(this.#spareSql, importing)
   }
 
-  #exchange(): void {
-    const before = this.state
-    before.end()
-    exchangeTables(this.#sql)
+  #swap(): void {
+    const previous = this.state
+    previous.end()
+    swapTables(this.#sql)
     this.state = new StoreState(this.#sql, this.#requestWindow)
-    this.state.follow(before)
+    this.state.takeOverFrom(previous)
     this.count++
     writeImport(this.#spareSql, {
-      id: NOBODY,
+      id: NO_SNAPSHOT_ID,
       header: headerToState(NO_STATE),
       clearing: true,
       cursor: new Uint8Array(0),

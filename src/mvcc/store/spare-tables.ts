@@ -47,8 +47,8 @@ export class SpareSql implements Sql {
   }
 
   #text(text: string): string {
-    const known = this.#texts.get(text)
-    if (known !== undefined) return known
+    const cached = this.#texts.get(text)
+    if (cached !== undefined) return cached
     const spare = onSpare(text)
     this.#texts.set(text, spare)
     return spare
@@ -61,7 +61,7 @@ export function hasSpare(sql: Sql): boolean {
 }
 
 /** Swaps the active and spare tables by renaming them. No rows are written. */
-export function exchangeTables(sql: Sql): void {
+export function swapTables(sql: Sql): void {
   for (const name of STORE_TABLES) {
     sql.run(`ALTER TABLE ${name} RENAME TO ${name}_exchanged`)
     sql.run(`ALTER TABLE ${name}${SPARE} RENAME TO ${name}`)

@@ -43,7 +43,7 @@ import { WorkJob } from '../state/work.ts'
 import { after } from '../tables/versions.ts'
 import { type Batch, SlicedWrite } from '../write/batch.ts'
 import { type Answered, answerJob, readTxnJob, recoverJob } from '../write/response.ts'
-import { States } from './active-state.ts'
+import { StateManager } from './active-state.ts'
 
 export interface StoreOptions {
   /**
@@ -61,15 +61,15 @@ export interface StoreOptions {
  */
 export function openStore(sql: Sql, options: StoreOptions = {}): Store {
   const { requestWindow = REQUEST_WINDOW_ENTRIES, twoStatesBytes = TWO_STATES_BYTES } = options
-  return new Store(new States(sql, requestWindow, twoStatesBytes))
+  return new Store(new StateManager(sql, requestWindow, twoStatesBytes))
 }
 
 /** A member's keys, history, leases and applied index. Create it with `openStore`. */
 export class Store {
-  readonly #states: States
+  readonly #states: StateManager
   #sliced: SlicedWrite
 
-  constructor(states: States) {
+  constructor(states: StateManager) {
     this.#states = states
     this.#sliced = new SlicedWrite(states.state)
   }
@@ -238,7 +238,7 @@ export class Store {
    * Reports whether the deduplication window covers every request after index `since`, once entry
    * `applied` has been applied.
    */
-  remembers(since: LogIndex, applied = this.#state.appliedIndex): boolean {
+  canDeduplicate(since: LogIndex, applied = this.#state.appliedIndex): boolean {
     return since >= applied - this.#state.window.size
   }
 
@@ -308,8 +308,8 @@ export class Store {
    * Returns a key's value before `revision` (a watch's prev_kv), or null if there was none or it
    * has been compacted. `ref` is the event's `before`, if known.
    */
-  before(key: Uint8Array, revision: Revision, place?: VersionRef | null): KeyValue | null {
-    return valueBefore(this.#state, key, revision, place)
+  before(key: Uint8Array, revision: Revision, ref?: VersionRef | null): KeyValue | null {
+    return valueBefore(this.#state, key, revision, ref)
   }
 
   /**
@@ -438,7 +438,7 @@ export class Store {
    */
   importChunk(data: Uint8Array): boolean {
     const before = this.#state
-    const isLast = this.#states.take(data)
+    const isLast = this.#states.importChunk(data)
     if (this.#state !== before) this.#sliced = new SlicedWrite(this.#state)
     return isLast
   }

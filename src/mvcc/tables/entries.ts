@@ -99,7 +99,7 @@ export class AppliedEntries {
     return this.#entries.length
   }
 
-  get none(): boolean {
+  get isEmpty(): boolean {
     return this.#entries.length === 0
   }
 
@@ -108,7 +108,7 @@ export class AppliedEntries {
    * for `keys`.
    */
   take(keys: number | null): Uint8Array | null {
-    if (this.none) return null
+    if (this.isEmpty) return null
     const encoded = encodeEntries(this.#base, this.#entries, keys)
     this.#entries = []
     return encoded

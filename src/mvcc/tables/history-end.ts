@@ -37,8 +37,8 @@ export class HistoryEnd {
   }
 
   /** Returns how many bytes of an entry's versions to buffer before the next `add`. */
-  room(rev: Revision, idx: LogIndex): number {
-    return this.#most(rev) - (this.#open(rev, idx)?.bytes ?? 0)
+  remainingBytes(rev: Revision, idx: LogIndex): number {
+    return this.#maxRowBytes(rev) - (this.#open(rev, idx)?.bytes ?? 0)
   }
 
   /**
@@ -61,11 +61,11 @@ export class HistoryEnd {
   }
 
   /** Drops the cached last row after other code has changed the table. */
-  forget(): void {
+  invalidate(): void {
     this.#last = null
   }
 
-  #most(rev: Revision): number {
+  #maxRowBytes(rev: Revision): number {
     const isLong = this.#last?.rev === rev && this.#last.part >= LONG_REVISION_ROWS
     return isLong ? LONG_REVISION_ROW_BYTES : HISTORY_ROW_BYTES
   }
@@ -73,7 +73,9 @@ export class HistoryEnd {
   /** Returns the last row if it can accept more versions of this entry. */
   #open(rev: Revision, idx: LogIndex): LastRow | null {
     const last = this.#last
-    return last?.rev === rev && last.idx === idx && last.bytes < this.#most(rev) ? last : null
+    return last?.rev === rev && last.idx === idx && last.bytes < this.#maxRowBytes(rev)
+      ? last
+      : null
   }
 
   #nextPart(rev: Revision): number {

@@ -8,7 +8,7 @@ import { type LogIndex, logIndex, MAX_REVISION, type Revision, revision } from '
 import { HISTORY_ROW_BYTES } from '../model/limits.ts'
 import { findRecord, type StoredVersion } from './record.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /**
  * Identifies a row by the revision of its last version and its position among that revision's rows.
@@ -81,8 +81,8 @@ function rowOf(row: SqlValue[]): HistoryRow {
 }
 
 /** Returns the row after `key`, or null. */
-export function nextRow(sql: Sql, place: RowKey): HistoryRow | null {
-  return nextRows(sql, place, 1)[0] ?? null
+export function nextRow(sql: Sql, key: RowKey): HistoryRow | null {
+  return nextRows(sql, key, 1)[0] ?? null
 }
 
 /**
@@ -122,7 +122,7 @@ export function storedVersion(sql: Sql, rev: number, sub: number): StoredVersion
 export class HistoryReader {
   readonly #sql: Sql
   readonly #query: string
-  #row: Uint8Array = NOTHING
+  #row: Uint8Array = EMPTY
   /** The full length of the cached row. `#rev` and `#sub` identify its last version. */
   #length = 0
   #rev = -1
@@ -134,9 +134,9 @@ export class HistoryReader {
    * Set `linksOnly` if only the links are needed. The reader then loads just the start of a row
    * that ends in a large value, so that following many links does not load every value.
    */
-  constructor(sql: Sql, linksAlone = false) {
+  constructor(sql: Sql, linksOnly = false) {
     this.#sql = sql
-    const versions = linksAlone ? `substr(versions, 1, ${LINKS_BYTES})` : 'versions'
+    const versions = linksOnly ? `substr(versions, 1, ${LINKS_BYTES})` : 'versions'
     this.#query = `SELECT id >> ${PART_BITS}, sub, length(versions), ${versions} ${FROM}`
   }
 
@@ -154,7 +154,7 @@ export class HistoryReader {
     this.#rev = row === null ? Number.POSITIVE_INFINITY : (row[0] as number)
     this.#sub = row === null ? 0 : (row[1] as number)
     this.#length = row === null ? 0 : (row[2] as number)
-    this.#row = row === null ? NOTHING : blob(row[3])
+    this.#row = row === null ? EMPTY : blob(row[3])
     this.#at = 0
   }
 }
@@ -215,11 +215,11 @@ export function trimEntries(sql: Sql, rev: Revision, upTo: number): void {
  * those that end at or before log index `upTo`.
  */
 export function takeEntryRows(sql: Sql, rev: Revision, upTo: number): HistoryRow[] {
-  const behind = `id < ${NEXT} AND id > (SELECT coalesce(max(id), ${FIRST} - 1) FROM history
+  const trailing = `id < ${NEXT} AND id > (SELECT coalesce(max(id), ${FIRST} - 1) FROM history
     WHERE id >= ${FIRST} AND id < ${NEXT} AND versions IS NOT NULL)`
-  const text = `SELECT ${COLUMNS} FROM history WHERE ${behind} AND idx > +?2 ORDER BY id`
+  const text = `SELECT ${COLUMNS} FROM history WHERE ${trailing} AND idx > +?2 ORDER BY id`
   const rows = Array.from(sql.query(text, rev, upTo), rowOf)
-  sql.run(`DELETE FROM history WHERE ${behind}`, rev)
+  sql.run(`DELETE FROM history WHERE ${trailing}`, rev)
   return rows
 }
 

@@ -6,20 +6,20 @@
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
 import { NO_OLDER } from '../model/older-versions.ts'
-import { type Newest, writeNewest } from './key-table.ts'
+import { type NewestVersion, writeNewest } from './key-table.ts'
 import { mostOlderBytes, olderOfRecord, RecordWriter } from './record.ts'
 
 /** The fields of a key's newest version that are needed to write the next one. */
-export type KeyState = Pick<Newest, 'key' | 'rev' | 'sub' | 'version' | 'lease' | 'older'>
+export type KeyState = Pick<NewestVersion, 'key' | 'rev' | 'sub' | 'version' | 'lease' | 'older'>
 
 /**
  * Longer keys are read and written row by row, because a page is a single value and the platform
  * limits values to 2 MB.
  */
-const LONGEST_KEY = 512
+const MAX_BULK_KEY_BYTES = 512
 /** This many inline values fit within the platform's value size limit. */
-export const MOST_WHOLE = 2048
-const NOTHING = new Uint8Array(0)
+export const MAX_FULL_PAGE_ROWS = 2048
+const EMPTY = new Uint8Array(0)
 
 const bytesOf = (column: string) => `CAST(group_concat(${column}, '') AS BLOB)`
 const lengthsOf = (column: string) => `group_concat(coalesce(length(${column}), 0))`
@@ -28,13 +28,13 @@ const lengthsOf = (column: string) => `group_concat(coalesce(length(${column}), 
 function select(where: string, columns = '', more = ''): string {
   return `SELECT ${lengthsOf('key')}, group_concat(rev), group_concat(sub),
     group_concat(version), ${lengthsOf('older')},
-    ${bytesOf(`substr(key, 1, ${LONGEST_KEY})`)}, ${bytesOf('older')}, count(lease)${more}
+    ${bytesOf(`substr(key, 1, ${MAX_BULK_KEY_BYTES})`)}, ${bytesOf('older')}, count(lease)${more}
     FROM (SELECT key, rev, sub, version, lease, older${columns} FROM key
       WHERE ${where} ORDER BY key LIMIT +?)`
 }
 const BOUNDED = select('key >= +? AND key < +?')
 const UNBOUNDED = select('key >= +?')
-const WHOLE = select(
+const ALL_COLUMNS = select(
   'key > +?',
   ', create_rev, size, value',
   `, group_concat(create_rev), group_concat(size), ${lengthsOf('value')}, ${bytesOf('value')}`,
@@ -45,7 +45,7 @@ function numbers(column: SqlValue | undefined): number[] {
 }
 
 function bytes(column: SqlValue | undefined): Uint8Array {
-  return column === null || column === undefined ? NOTHING : blob(column)
+  return column === null || column === undefined ? EMPTY : blob(column)
 }
 
 /**
@@ -58,7 +58,7 @@ export function readPage(
   end: Uint8Array | null,
   limit: number,
 ): KeyState[] | null {
-  return pageOf(
+  return decodePage(
     firstRow(
       end === null ? sql.query(UNBOUNDED, start, limit) : sql.query(BOUNDED, start, end, limit),
     ) ?? [],
@@ -69,15 +69,15 @@ export function readPage(
  * Like `readPage`, but reads all columns and starts after `from`. `limit` must not exceed
  * `MAX_FULL_PAGE_ROWS`.
  */
-export function readWholePage(sql: Sql, from: Uint8Array, limit: number): Newest[] | null {
-  const row = firstRow(sql.query(WHOLE, from, limit)) ?? []
+export function readFullPage(sql: Sql, from: Uint8Array, limit: number): NewestVersion[] | null {
+  const row = firstRow(sql.query(ALL_COLUMNS, from, limit)) ?? []
   const created = numbers(row[8])
   const sizes = numbers(row[9])
   const lengths = numbers(row[10])
   const values = bytes(row[11])
   let end = 0
   return (
-    pageOf(row)?.map((state, i) => {
+    decodePage(row)?.map((state, i) => {
       const value = values.subarray(end, end + (lengths[i] as number))
       end += value.length
       return {
@@ -90,21 +90,21 @@ export function readWholePage(sql: Sql, from: Uint8Array, limit: number): Newest
   )
 }
 
-function pageOf(row: SqlValue[]): KeyState[] | null {
+function decodePage(row: SqlValue[]): KeyState[] | null {
   const lengths = numbers(row[0])
   const revs = numbers(row[1])
   const subs = numbers(row[2])
   const versions = numbers(row[3])
-  const olders = numbers(row[4])
+  const olderLengths = numbers(row[4])
   const keys = bytes(row[5])
   const older = bytes(row[6])
-  if (row[7] !== 0 || lengths.some((length) => length > LONGEST_KEY)) return null
+  if (row[7] !== 0 || lengths.some((length) => length > MAX_BULK_KEY_BYTES)) return null
   const page: KeyState[] = []
   let keysEnd = 0
   let olderEnd = 0
   for (let i = 0; i < lengths.length; i++) {
     const length = lengths[i] as number
-    const olderLength = olders[i] as number
+    const olderLength = olderLengths[i] as number
     keysEnd += length
     olderEnd += olderLength
     page.push({
@@ -135,19 +135,19 @@ const WRITE = `INSERT OR REPLACE INTO key(key, rev, sub, create_rev, version, le
   FROM json_each(?4)`
 
 /** Writes the key rows for tombstones with consecutive sub revisions. */
-export function writeDeleted(sql: Sql, deleted: readonly Newest[]): void {
+export function writeDeleted(sql: Sql, deleted: readonly NewestVersion[]): void {
   const [first] = deleted
   if (first === undefined) return
-  if (deleted.some(({ key }) => key.length > LONGEST_KEY)) {
+  if (deleted.some(({ key }) => key.length > MAX_BULK_KEY_BYTES)) {
     writeNewest(sql, deleted)
     return
   }
-  const part = Math.max(...deleted.map(({ key, older }) => key.length + mostOlderBytes(older)))
+  const slotBytes = Math.max(...deleted.map(({ key, older }) => key.length + mostOlderBytes(older)))
   const lengths = deleted.map(({ key, older }, i) => {
-    writer.length = i * part
+    writer.length = i * slotBytes
     writer.copy(key)
     writer.addOlder(older)
-    return key.length * LENGTHS + writer.length - i * part - key.length
+    return key.length * LENGTHS + writer.length - i * slotBytes - key.length
   })
-  sql.run(WRITE, writer.take(), first.rev, first.sub, `[${lengths}]`, part)
+  sql.run(WRITE, writer.take(), first.rev, first.sub, `[${lengths}]`, slotBytes)
 }

@@ -10,7 +10,7 @@ import { NO_OLDER, type OlderVersions } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { DECIMAL_BYTES, olderOfRecord, RecordWriter } from './record.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 export const KEY_TABLE = `CREATE TABLE IF NOT EXISTS key(
     key BLOB PRIMARY KEY, rev INTEGER NOT NULL, sub INTEGER NOT NULL, create_rev INTEGER NOT NULL,
@@ -20,7 +20,7 @@ export const KEY_TABLE = `CREATE TABLE IF NOT EXISTS key(
  * A key's newest version. `value` is empty despite a nonzero `size` if it was not requested or is
  * stored only in the history.
  */
-export interface Newest extends Version {
+export interface NewestVersion extends Version {
   /** The length of the value in bytes. */
   readonly size: number
   readonly older: OlderVersions
@@ -45,7 +45,7 @@ function decodeVersion(
     version: row[from + 3] as number,
     lease: lease === null || lease === undefined ? NO_LEASE : leaseIdFromBytes(blob(lease)),
     size: row[from + 5] as number,
-    value: value === null || value === undefined ? NOTHING : blob(value),
+    value: value === null || value === undefined ? EMPTY : blob(value),
   }
 }
 
@@ -73,7 +73,7 @@ export function readKey(sql: Sql, key: Uint8Array, withValue: boolean): SqlValue
 }
 
 /** Decodes the columns `rev` to `older` of a key's row. */
-export function newestOf(key: Uint8Array, row: SqlValue[], from = 0): Newest {
+export function decodeKeyRow(key: Uint8Array, row: SqlValue[], from = 0): NewestVersion {
   const older = row[from + 7]
   return {
     ...decodeVersion(key, row, from),
@@ -82,7 +82,7 @@ export function newestOf(key: Uint8Array, row: SqlValue[], from = 0): Newest {
 }
 
 /** Reports whether the value is stored in the key's row. */
-export function isInline({ version, size }: Pick<Newest, 'version' | 'size'>): boolean {
+export function isInline({ version, size }: Pick<NewestVersion, 'version' | 'size'>): boolean {
   return version > 0 && size <= INLINE_VALUE_BYTES
 }
 
@@ -95,20 +95,20 @@ const READ_MANY = `SELECT present.key, rev, sub, create_rev, version, lease, siz
   WHERE present.key = substr(?1, requested.value / ${KEY_LENGTHS} + 1, requested.value % ${KEY_LENGTHS})`
 
 /** Reads the rows of distinct keys. Keys without a row are omitted. */
-export function readKeys(sql: Sql, keys: readonly Uint8Array[]): Newest[] {
-  const found: Newest[] = []
-  let places: number[] = []
+export function readKeys(sql: Sql, keys: readonly Uint8Array[]): NewestVersion[] {
+  const found: NewestVersion[] = []
+  let positions: number[] = []
   const read = (): void => {
-    for (const row of sql.query(READ_MANY, writer.take(), `[${places}]`))
-      found.push(newestOf(blob(row[0]), row, 1))
-    places = []
+    for (const row of sql.query(READ_MANY, writer.take(), `[${positions}]`))
+      found.push(decodeKeyRow(blob(row[0]), row, 1))
+    positions = []
   }
   for (const key of keys) {
-    places.push(writer.length * KEY_LENGTHS + key.length)
+    positions.push(writer.length * KEY_LENGTHS + key.length)
     writer.copy(key)
     if (writer.length >= BOUND_BYTES) read()
   }
-  if (places.length > 0) read()
+  if (positions.length > 0) read()
   return found
 }
 
@@ -117,11 +117,11 @@ const WRITE =
 const WRITE_ONE = `${WRITE} VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`
 
 /** Lengths are encoded in ten bits. Rows with a longer key or value are written individually. */
-const LONGEST_PART = 1023
+const MAX_PART_BYTES = 1023
 const LEASE_BYTES = 8
 /** The sizes of the header before a row's key, and of the optional fields before `older`. */
-const PLACE_BYTES = 2 * DECIMAL_BYTES
-const MORE_BYTES = 3 * DECIMAL_BYTES + LEASE_BYTES
+const HEADER_BYTES = 2 * DECIMAL_BYTES
+const OPTIONAL_BYTES = 3 * DECIMAL_BYTES + LEASE_BYTES
 
 const bytesAt = (at: string, length: string | number) => `substr(?1, ${at} + 1, ${length})`
 const decimalAt = (at: string) => `CAST(${bytesAt(at, DECIMAL_BYTES)} AS INTEGER)`
@@ -131,13 +131,13 @@ const decimalAt = (at: string) => `CAST(${bytesAt(at, DECIMAL_BYTES)} AS INTEGER
  * The LIMIT clauses make SQLite evaluate each number once instead of at every use.
  */
 const WRITE_MANY = `${WRITE}
-  SELECT ${bytesAt(`at + ${PLACE_BYTES}`, 'keys')}, rev, ${decimalAt(`at + ${DECIMAL_BYTES}`)},
+  SELECT ${bytesAt(`at + ${HEADER_BYTES}`, 'keys')}, rev, ${decimalAt(`at + ${DECIMAL_BYTES}`)},
     iif(more, ${decimalAt('rest')}, rev), iif(more, ${decimalAt(`rest + ${DECIMAL_BYTES}`)}, 1),
     iif(more, nullif(${bytesAt(`rest + ${3 * DECIMAL_BYTES}`, LEASE_BYTES)}, zeroblob(${LEASE_BYTES})), NULL),
     iif(more, ${decimalAt(`rest + ${2 * DECIMAL_BYTES}`)}, inline),
     nullif(${bytesAt('rest - inline', 'inline')}, x''),
-    iif(more, nullif(${bytesAt(`rest + ${MORE_BYTES}`, `more - ${MORE_BYTES}`)}, x''), NULL)
-  FROM (SELECT at, keys, inline, more, at + ${PLACE_BYTES} + keys + inline AS rest,
+    iif(more, nullif(${bytesAt(`rest + ${OPTIONAL_BYTES}`, `more - ${OPTIONAL_BYTES}`)}, x''), NULL)
+  FROM (SELECT at, keys, inline, more, at + ${HEADER_BYTES} + keys + inline AS rest,
       ${decimalAt('at')} AS rev
     FROM (SELECT value >> 32 AS at, (value >> 22) & 1023 AS keys, (value >> 12) & 1023 AS inline,
         value & 4095 AS more
@@ -148,9 +148,9 @@ const NO_LEASE_BYTES = leaseBytes(NO_LEASE)
  * Appends a row to `writer` and returns one number that encodes its offset and lengths. The common
  * case, a new key without a lease, needs only the revision, the key and the value.
  */
-function addRow(newest: Newest): number {
+function addRow(newest: NewestVersion): number {
   const { key, rev, sub, createRev, version, lease, size, older } = newest
-  const value = isInline(newest) ? newest.value : NOTHING
+  const value = isInline(newest) ? newest.value : EMPTY
   const at = writer.length
   writer.decimals(rev, sub)
   writer.copy(key)
@@ -166,22 +166,23 @@ function addRow(newest: Newest): number {
 }
 
 /** Writes the rows of these keys. This is fastest if `newest` is sorted by key. */
-export function writeNewest(sql: Sql, newest: readonly Newest[]): void {
+export function writeNewest(sql: Sql, newest: readonly NewestVersion[]): void {
   let rows: number[] = []
   const write = (): void => {
     if (rows.length > 0) sql.run(WRITE_MANY, writer.take(), `[${rows}]`)
     rows = []
   }
-  for (const one of newest) {
-    const isLong = one.key.length > LONGEST_PART || (one.size > LONGEST_PART && isInline(one))
+  for (const version of newest) {
+    const isLong =
+      version.key.length > MAX_PART_BYTES || (version.size > MAX_PART_BYTES && isInline(version))
     if (isLong || writer.length >= BOUND_BYTES) write()
-    if (isLong) writeOne(sql, one)
-    else rows.push(addRow(one))
+    if (isLong) writeOne(sql, version)
+    else rows.push(addRow(version))
   }
   write()
 }
 
-function writeOne(sql: Sql, newest: Newest): void {
+function writeOne(sql: Sql, newest: NewestVersion): void {
   const { key, rev, sub, createRev, version, lease, size, value, older } = newest
   const inline = isInline(newest) ? value : null
   const numbers = [rev, sub, createRev, version]

@@ -21,7 +21,7 @@ import {
 import type { VersionRef } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { type KeyState, readPage } from './key-pages.ts'
-import { isInline, type Newest, newestOf } from './key-table.ts'
+import { decodeKeyRow, isInline, type NewestVersion } from './key-table.ts'
 import { type At, type Versions, visible } from './versions.ts'
 
 const VERSION = `${SHORT_KEY}, rev, sub, create_rev, version, lease, size`
@@ -80,7 +80,7 @@ const BACKWARD = statements('DESC')
 
 /** Some keys, and what is left of the span behind them; null: nothing. */
 interface Page {
-  readonly page: readonly Newest[]
+  readonly page: readonly NewestVersion[]
   readonly behind: Span | null
 }
 
@@ -217,9 +217,12 @@ export class Scan {
    * What the state sees of some keys, to be asked in their order; null: nothing, or that they are
    * deleted. What has to come from the history is read at once, up to the budget's bytes.
    */
-  #versionsOf(keys: readonly Newest[], budget: Budget): (newest: Newest) => Version | null {
+  #versionsOf(
+    keys: readonly NewestVersion[],
+    budget: Budget,
+  ): (newest: NewestVersion) => Version | null {
     const { versions } = this.#store
-    const isInRow = (newest: Newest): boolean =>
+    const isInRow = (newest: NewestVersion): boolean =>
       visible(newest.rev, newest.sub, this.#at) &&
       (newest.version === 0 || this.#mode === 'meta' || isInline(newest))
     const others = keys.filter((newest) => !isInRow(newest))
@@ -301,8 +304,8 @@ function firstKey(rows: Iterable<SqlValue[]>): Uint8Array | null {
   return row === null ? null : blob(row[0])
 }
 
-function newestIn(rows: readonly SqlValue[][]): Newest[] {
-  return rows.map((row) => newestOf(blob(row[0]), row, 1))
+function newestIn(rows: readonly SqlValue[][]): NewestVersion[] {
+  return rows.map((row) => decodeKeyRow(blob(row[0]), row, 1))
 }
 
 /**

@@ -29,7 +29,14 @@ import type { Version } from '../model/version.ts'
 import type { HistoryEnd } from './history-end.ts'
 import { HistoryReader } from './history-table.ts'
 import { type KeyState, writeDeleted } from './key-pages.ts'
-import { isInline, type Newest, newestOf, readKey, readKeys, writeNewest } from './key-table.ts'
+import {
+  decodeKeyRow,
+  isInline,
+  type NewestVersion,
+  readKey,
+  readKeys,
+  writeNewest,
+} from './key-table.ts'
 import { RecordWriter, versionOfRecord } from './record.ts'
 
 /**
@@ -64,7 +71,7 @@ function tombstone(
   rev: Revision,
   sub: number,
   older: OlderVersions = NO_OLDER,
-): Newest {
+): NewestVersion {
   return {
     key,
     rev,
@@ -123,18 +130,18 @@ export class Versions {
   readonly #sql: Sql
   readonly #host: VersionsHost
   /** Versions that are not in the tables yet, in their order, with what makes their links. */
-  #unwritten: Newest[] = []
+  #unwritten: NewestVersion[] = []
   #unwrittenBytes = 0
   /** The newest of them by key. */
-  #newest = new Map<string, Newest>()
+  #newest = new Map<string, NewestVersion>()
   /**
    * What is known of keys in the tables: the newest version, its value only where somebody has read
    * it; null: there is none. Two generations: the younger fills up, then it becomes the older.
    * Nothing is removed singly: a Map whose first entries are removed one by one is slow to find the
    * next.
    */
-  #known = new Map<string, Newest | null>()
-  #older = new Map<string, Newest | null>()
+  #known = new Map<string, NewestVersion | null>()
+  #older = new Map<string, NewestVersion | null>()
   #knownBytes = 0
   readonly #writer = new RecordWriter()
 
@@ -159,11 +166,11 @@ export class Versions {
   }
 
   /** A key's newest version, maybe without its value; null: there is none. */
-  newest(key: Uint8Array): Newest | null {
+  newest(key: Uint8Array): NewestVersion | null {
     const known = this.#lately(byteString(key))
     if (known !== undefined) return known
     const row = readKey(this.#sql, key, false)
-    return row === null ? null : newestOf(key, row)
+    return row === null ? null : decodeKeyRow(key, row)
   }
 
   /** Learns what `newest` will say of these keys: many cost little more than one. */
@@ -183,7 +190,7 @@ export class Versions {
   }
 
   /** Undefined: it is not known without asking. */
-  #lately(name: string): Newest | null | undefined {
+  #lately(name: string): NewestVersion | null | undefined {
     const newest = this.#newest.get(name)
     if (newest !== undefined) return newest
     const known = this.#known.get(name)
@@ -207,7 +214,7 @@ export class Versions {
   }
 
   /** What the key's row says, and remembers it. */
-  #written(key: Uint8Array, name: string, withValue: boolean): Newest | null {
+  #written(key: Uint8Array, name: string, withValue: boolean): NewestVersion | null {
     const known = this.#lately(name)
     if (known === null) return null
     if (
@@ -216,7 +223,7 @@ export class Versions {
     )
       return { ...known, key }
     const row = readKey(this.#sql, key, withValue)
-    const newest = row === null ? null : newestOf(key, row)
+    const newest = row === null ? null : decodeKeyRow(key, row)
     this.#know(name, newest, newest?.value)
     return newest
   }
@@ -291,7 +298,7 @@ export class Versions {
     this.#take({ ...version, size: version.value.length, older: this.#olderAfter(before) })
   }
 
-  #take(newest: Newest): void {
+  #take(newest: NewestVersion): void {
     this.#unwritten.push(newest)
     this.#unwrittenBytes += newest.key.length + newest.value.length
     this.#newest.set(byteString(newest.key), newest)
@@ -317,7 +324,7 @@ export class Versions {
     return deleted
   }
 
-  #writeDeleted(deleted: Newest[]): void {
+  #writeDeleted(deleted: NewestVersion[]): void {
     this.#host.flush()
     this.#unwritten = deleted
     this.flushHistory(MAX_REVISION, following(this.#host.appliedIndex), null)
@@ -348,7 +355,7 @@ export class Versions {
       writer.add(version, linksOf(version.older))
       const next = this.#unwritten[count]
       const last = next === undefined || next.rev > upTo
-      if (!last && writer.length < history.room(version.rev, index)) continue
+      if (!last && writer.length < history.remainingBytes(version.rev, index)) continue
       const rev = last && end !== null ? end : version.rev
       history.add(rev, {
         // The number of a version of another revision would say that the row has some of this one.
@@ -369,13 +376,13 @@ export class Versions {
     const names = [...this.#newest.keys()].sort()
     writeNewest(
       this.#sql,
-      names.map((name) => this.#newest.get(name) as Newest),
+      names.map((name) => this.#newest.get(name) as NewestVersion),
     )
     for (const [name, newest] of this.#newest) this.#know(name, newest)
     this.#newest = new Map()
   }
 
-  #know(name: string, newest: Newest | null, value: Uint8Array = NOTHING): void {
+  #know(name: string, newest: NewestVersion | null, value: Uint8Array = NOTHING): void {
     if (name.length > MAX_CACHED_KEY_BYTES) return
     this.#known.set(name, newest === null ? null : { ...newest, key: NOTHING, value })
     this.#knownBytes += 200 + name.length + 50 * (newest?.older.length ?? 0)

@@ -177,7 +177,7 @@ export class SlicedWrite {
     const job = store.job ?? newJob(index, following(store.revision))
     const sink = {
       change: (version: Version) => this.#collect(version),
-      live: (key: Uint8Array, by: 1 | -1) => {
+      countChanged: (key: Uint8Array, by: 1 | -1) => {
         running.live?.push({ key, by })
         if (running.more !== null) running.more += by
       },
@@ -288,7 +288,7 @@ class ApplyBatch implements Batch {
     const changed = store.versions.unwritten
     // What an entry wrote into other tables is durable together with the applied index.
     if (job !== null || this.#jobDone || this.#compacted) store.wroteRows = true
-    const flushes = store.wroteRows || store.unwrittenMuch
+    const flushes = store.wroteRows || store.shouldFlush
     if (flushes) store.flush()
     store.wroteRows = false
     if (job !== null) {

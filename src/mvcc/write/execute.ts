@@ -14,7 +14,7 @@ import type {
   TxnRequest,
 } from '../model/types.ts'
 import type { StoreState } from '../state/store-state.ts'
-import { used, type Work } from '../state/work.ts'
+import { isExhausted, type Work } from '../state/work.ts'
 import type { ChangeSink } from '../state/writer.ts'
 import type { KeyState } from '../tables/key-pages.ts'
 import type { JobState } from '../tables/meta.ts'
@@ -100,7 +100,7 @@ function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Ex
   store.versions.learn(leaves.flatMap((op) => (op.kind === 'put' ? [op.key] : [])))
   for (let i = job.op; i < leaves.length; i++) {
     const op = leaves[i]
-    if (used(budget)) yield
+    if (isExhausted(budget)) yield
     if (op?.kind === 'put') put(x, op, i, budget)
     else if (op?.kind === 'deleteRange')
       yield* removeSpan(x, spanOf(op.key, op.rangeEnd), i, budget)
@@ -161,7 +161,7 @@ function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<
     for (const { key } of keys) budget.bytes -= key.length
     if (live.length === 0) scan.skipDeleted(budget)
     if (scan.ended) break
-    if (used(budget)) yield
+    if (isExhausted(budget)) yield
   }
   end(job)
 }
@@ -195,7 +195,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     remove(x, held, 0)
     budget.rows -= 3 * keys.length
     for (const key of keys) budget.bytes -= key.length
-    if (used(budget)) yield
+    if (isExhausted(budget)) yield
   }
   // The lease itself goes when the entry shows: until then a snapshot that still has it may begin.
   return done(NO_BRANCH, job.changed)

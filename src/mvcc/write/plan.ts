@@ -19,7 +19,7 @@ import type {
 import { CompareResult, CompareTarget } from '../model/types.ts'
 import type { Version } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
-import { used, type Work } from '../state/work.ts'
+import { isExhausted, type Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import type { At } from '../tables/versions.ts'
 
@@ -88,7 +88,7 @@ function* compareHolds(store: StoreState, c: Compare, at: At, budget: Budget): W
     })
     if (!holds) return false
     if (ended) break
-    if (used(budget)) yield
+    if (isExhausted(budget)) yield
   }
   if (found) return true
   // Without the key, numbers are zero, and no compare of its value holds.

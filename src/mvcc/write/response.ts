@@ -25,7 +25,7 @@ import type {
 import { keyValueOf } from '../model/version.ts'
 import { chargeKeyValue, readWholeRange } from '../read/range.ts'
 import type { StoreState } from '../state/store-state.ts'
-import { type Gathered, type Work, WorkJob } from '../state/work.ts'
+import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import { type At, after, within } from '../tables/versions.ts'
 import { branchesOf, checkLeaves, type LeafOp, leavesOf } from './plan.ts'
@@ -43,7 +43,7 @@ interface Source {
   readonly store: StoreState
   readonly outcome: ApplyOutcome
   readonly budget: Budget
-  readonly gathered: Gathered
+  readonly gathered: ResponseSize
 }
 
 /** The state that an op saw. */
