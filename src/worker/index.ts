@@ -1,6 +1,6 @@
 /**
- * The Worker: the edge, the entrypoint of other Workers' bindings, and the class of the members'
- * objects.
+ * The Worker's exports: the edge, the entrypoint for service bindings, and the members' Durable
+ * Object class.
  */
 import { WorkerEntrypoint } from 'cloudflare:workers'
 import {
@@ -16,7 +16,10 @@ import { type Env, edge, ports } from './edge.ts'
 export { QuorateMember } from '../durable/index.ts'
 export type { Env } from './edge.ts'
 
-/** What `connect(env.QUORATE)` of @quorate/client calls, with env.QUORATE bound to this class. */
+/**
+ * The entrypoint for service bindings. Bind it as env.QUORATE and pass that to `connect` from
+ * @quorate/client.
+ */
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   call(
     method: number,

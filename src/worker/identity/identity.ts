@@ -1,4 +1,4 @@
-/** Identifies a caller, as far as the edge can. Members are told the result with every call. */
+/** Identifies a caller as far as the edge can. The result is sent to members with every call. */
 
 import { Errors } from '../../errors.ts'
 import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
@@ -7,34 +7,34 @@ import type { CallOptions, Identity, RequestScope } from '../context/context.ts'
 import { assertedUser, type CertificateEnv, isCertificateAssertion } from './certificate.ts'
 import { type JwtEnv, usesJwt, verifyJwt } from './jwt.ts'
 
-/** The configuration of all that identifies callers. */
+/** The configuration of all authentication methods. */
 export type IdentityEnv = JwtEnv & CertificateEnv
 
-/** Simple tokens, which members make. */
+/** The format of simple tokens, which members issue. */
 const TOKEN = /^[A-Za-z]{16}\.[1-9]\d{0,15}$/
 
 /**
- * Characters of a token that are sent to members, which store it, escaped, in a WebSocket
+ * How many characters of a token are sent to members, which store it, escaped, in a WebSocket
  * attachment of limited size. A simple token has at most 33, so a truncated one stays invalid.
  */
 const FORWARDED_TOKEN_CHARS = 256
 
 /**
- * At the revision that auth has when the call is served, as in etcd: a certificate names no
- * revision and no cluster.
+ * Returns the identity of a certificate's user. A certificate is not tied to a cluster or an auth
+ * revision, so the current permissions apply, as in etcd.
  */
 export function byCertificate(user: string): NonNullable<CallOptions['verified']> {
   return { user, revision: authRevision(0), cluster: null, by: 'certificate' }
 }
 
 /**
- * Whom a token names: the user of a JWT or a certificate that the edge has verified, or else the
- * token, for members to look up. `stranger`: the caller wants to log in, and may bring any token.
- * Throws an EtcdError for a token that nobody can have.
+ * Resolves a token to an identity. The edge verifies JWTs and certificate assertions itself, and
+ * passes other tokens on for members to check. A login (`isLogin`) may carry a malformed token.
+ * Throws an EtcdError if the token cannot be valid.
  */
 export async function identityOf(
   token: string,
-  { env, authRequired: closed }: Pick<RequestScope<IdentityEnv>, 'env' | 'authRequired'>,
+  { env, authRequired }: Pick<RequestScope<IdentityEnv>, 'env' | 'authRequired'>,
   stranger = false,
 ): Promise<Identity> {
   if (token.length > MAX_TOKEN_CHARS) throw Errors.invalidAuthToken()
@@ -43,16 +43,16 @@ export async function identityOf(
     if (assertion === null) throw Errors.invalidAuthToken()
     const { subject: user, expires } = assertion
     if (user.length > MAX_USER_NAME_BYTES) throw Errors.invalidAuthToken()
-    // The certificate has no common name. Where strangers are let in, no user has that one.
-    if (user === '' && closed) throw Errors.userEmpty()
+    // The certificate has no common name. If auth is optional, the empty name matches no user.
+    if (user === '' && authRequired) throw Errors.userEmpty()
     return { token: null, verified: { ...byCertificate(user), expires } }
   }
   const claims = usesJwt(env) ? await verifyJwt(token, env) : null
   if (claims !== null && claims.user.length + claims.cluster.length <= 2 * MAX_USER_NAME_BYTES)
     return { token: null, verified: { ...claims, by: 'jwt' } }
-  // A text that is not a token goes on as it is: a member refuses it if auth is on. Where the
-  // deployment is closed, no member need be asked.
-  if (closed && !stranger && !TOKEN.test(token)) throw Errors.invalidAuthToken()
+  // A malformed token is forwarded, because it is only an error if auth is enabled. If the
+  // deployment requires authentication, the edge can reject it without calling a member.
+  if (authRequired && !stranger && !TOKEN.test(token)) throw Errors.invalidAuthToken()
   return { token: token.slice(0, FORWARDED_TOKEN_CHARS), verified: null }
 }
 

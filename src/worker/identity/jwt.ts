@@ -1,9 +1,11 @@
 /**
- * JSON Web Tokens. The edge checks their signature, a member checks the revision of auth at which
- * they were made. They have etcd's claims `username`, `revision` and `exp`, and one of Quorate's:
- * `cluster`, the name and generation of the cluster in which the token is good. Without it that is
- * the default cluster. A token without `exp` ends only with the next change of auth. Two keys may
- * be in use, so that one can replace the other; the first one signs.
+ * JSON Web Tokens. The edge verifies the signature, and a member checks the auth revision at which
+ * the token was issued.
+ *
+ * A token has etcd's claims `username`, `revision` and `exp`. Quorate adds `cluster`: the name and
+ * generation of the cluster that the token is valid for, which defaults to the default cluster. A
+ * token without `exp` is valid until the next auth change. Two keys can be configured for key
+ * rotation, and the first one signs.
  */
 import { exportJWK, importJWK, importPKCS8, importSPKI, jwtVerify, SignJWT } from 'jose'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -15,15 +17,15 @@ export interface JwtEnv {
   /** HS256, RS256, ES256 or EdDSA. */
   readonly QUORATE_JWT_METHOD?: string
   /**
-   * A secret of at least 32 characters (HS256) or a private key (PEM, PKCS #8): it signs and
-   * verifies.
+   * The key that signs and verifies: a secret of at least 32 characters for HS256, or a private key
+   * (PEM, PKCS #8).
    */
   readonly QUORATE_JWT_KEY?: string
-  /** A public key (PEM, SPKI): it verifies. */
+  /** A public key (PEM, SPKI), which only verifies. */
   readonly QUORATE_JWT_PUBLIC_KEY?: string
-  /** Lifetime in seconds; without it 300, as in etcd. */
+  /** The token lifetime in seconds. Defaults to 300, as in etcd. */
   readonly QUORATE_JWT_TTL?: string
-  /** The other key: it only verifies. */
+  /** A second key, which is only used to verify. */
   readonly QUORATE_JWT_METHOD_2?: string
   readonly QUORATE_JWT_KEY_2?: string
   readonly QUORATE_JWT_PUBLIC_KEY_2?: string
@@ -31,7 +33,7 @@ export interface JwtEnv {
 
 const METHODS: readonly string[] = ['HS256', 'RS256', 'ES256', 'EdDSA']
 const TTL_SECONDS = 300
-/** Keys that this isolate has read: they are of a few deployments at most. */
+/** The size of this isolate's key cache. An isolate serves a few deployments at most. */
 const MAX_KEYS = 8
 
 type Key = Parameters<SignJWT['sign']>[0]
@@ -45,15 +47,15 @@ interface Pair {
 export interface Claims {
   readonly user: string
   readonly revision: AuthRevision
-  /** The cluster, as its members call it (cluster/names.ts). */
+  /** The cluster's internal name (cluster/names.ts). */
   readonly cluster: string
-  /** Milliseconds since the epoch; absent: never. */
+  /** The expiry time in milliseconds since the epoch. Absent if the token never expires. */
   readonly expires?: number
 }
 
 const pairs = new Map<string, Promise<Pair>>()
 
-/** Whether the deployment's tokens are JSON Web Tokens. */
+/** Reports whether the deployment issues JWTs instead of simple tokens. */
 export function usesJwt(env: JwtEnv): boolean {
   return (env.QUORATE_JWT_METHOD ?? '') !== ''
 }
@@ -64,7 +66,7 @@ function configError(what: string): EtcdError {
 
 async function readPair(method: string, key: string, publicKey: string): Promise<Pair> {
   if (!METHODS.includes(method))
-    throw configError(`QUORATE_JWT_METHOD is none of ${METHODS.join(', ')}`)
+    throw configError(`QUORATE_JWT_METHOD must be one of ${METHODS.join(', ')}`)
   if (method === 'HS256') {
     if (key.length < MIN_SECRET_CHARS)
       throw configError(`QUORATE_JWT_KEY is shorter than ${MIN_SECRET_CHARS} characters`)
@@ -88,10 +90,10 @@ async function readPair(method: string, key: string, publicKey: string): Promise
       return { method, verify: await importJWK(open, method), sign }
     }
   } catch {
-    // Only the owner may learn what is wrong with the key, so the message has no part of it.
-    throw configError(`a key of QUORATE_JWT_… can not be read as ${method} (PEM: PKCS #8 or SPKI)`)
+    // The original error is dropped, because it could reveal parts of the key to clients.
+    throw configError(`a QUORATE_JWT_* key is not a valid ${method} key. Use PEM (PKCS #8 or SPKI)`)
   }
-  throw configError('neither QUORATE_JWT_KEY nor QUORATE_JWT_PUBLIC_KEY is given')
+  throw configError('set QUORATE_JWT_KEY or QUORATE_JWT_PUBLIC_KEY to use JWTs')
 }
 
 function pairOf(method: string, key: string, publicKey: string): Promise<Pair> {
@@ -100,7 +102,7 @@ function pairOf(method: string, key: string, publicKey: string): Promise<Pair> {
   if (known !== undefined) return known
   if (pairs.size >= MAX_KEYS) pairs.clear()
   const made = readPair(method, key, publicKey)
-  // The caller that awaits the promise is told. Nobody else needs to be.
+  // Failures are not cached. The caller gets the error from the returned promise.
   made.catch(() => pairs.delete(name))
   pairs.set(name, made)
   return made
@@ -119,7 +121,7 @@ async function verify(token: string, pair: Pair): Promise<Claims | null> {
     const { payload } = await jwtVerify(token, pair.verify, { algorithms: [pair.method] })
     const { username, revision, cluster = DEFAULT_CLUSTER, exp } = payload
     if (typeof username !== 'string' || typeof cluster !== 'string' || cluster === '') return null
-    // Auth never had such a revision. A token of revision 0, for one, could never become too old.
+    // Auth revisions start at 1. A token with revision 0 would never become stale.
     if (typeof revision !== 'number' || !Number.isSafeInteger(revision) || revision < 1) return null
     return {
       user: username,
@@ -132,7 +134,7 @@ async function verify(token: string, pair: Pair): Promise<Claims | null> {
   }
 }
 
-/** The token's claims; null: it is not a token of this deployment, or it has ended. */
+/** Returns the token's claims, or null if it is invalid for this deployment or has expired. */
 export async function verifyJwt(token: string, env: JwtEnv): Promise<Claims | null> {
   const claims = await verify(token, await first(env))
   const method = env.QUORATE_JWT_METHOD_2 ?? ''
@@ -143,13 +145,13 @@ export async function verifyJwt(token: string, env: JwtEnv): Promise<Claims | nu
   )
 }
 
-/** A new token. Throws etcd's error where the only key is one that verifies. */
+/** Issues a token. Throws etcd's error if the primary key can only verify. */
 export async function signJwt({ user, revision, cluster }: Claims, env: JwtEnv): Promise<string> {
   const { method, sign } = await first(env)
   if (sign === null)
     throw new EtcdError(Code.Unknown, 'auth: token signing attempted with verify-only key')
   const ttl = Number(env.QUORATE_JWT_TTL || TTL_SECONDS)
-  if (!(ttl > 0)) throw configError('QUORATE_JWT_TTL is no number of seconds')
+  if (!(ttl > 0)) throw configError('QUORATE_JWT_TTL must be a positive number of seconds')
   return new SignJWT({ username: user, revision, cluster })
     .setProtectedHeader({ alg: method, typ: 'JWT' })
     .setExpirationTime(Math.floor(Date.now() / 1000 + ttl))

@@ -1,7 +1,7 @@
 /**
- * Hashes and checks passwords at the edge, since Workers scale and a member is one thread. The
- * scheme and its parameters are part of the hash: PBKDF2 by the platform's own cryptography
- * (100,000 rounds, the most that it allows), or bcrypt, which etcd can check as well.
+ * Hashes and checks passwords. This runs at the edge, because Workers scale out and a member has a
+ * single thread. Each hash records its scheme and parameters: PBKDF2 from Web Crypto with 100,000
+ * iterations (the platform's maximum), or bcrypt, which etcd can also verify.
  */
 import bcrypt from 'bcryptjs'
 import { base64, bytesOfBase64 } from '../../base/base64.ts'
@@ -10,14 +10,14 @@ import { MAX_BCRYPT_COST, MAX_PASSWORD_BYTES } from '../../limits.ts'
 
 export interface PasswordEnv {
   /**
-   * How new passwords are hashed: `pbkdf2` (the default) or `bcrypt`, with which etcd could take
-   * the users back.
+   * The scheme for new passwords: `pbkdf2` (the default), or `bcrypt`, which lets users be migrated
+   * back to etcd.
    */
   readonly QUORATE_PASSWORD_SCHEME?: string
 }
 
 const ROUNDS = 100_000
-/** The same in both schemes. */
+/** The salt length of both schemes. */
 export const SALT_BYTES = 16
 const HASH_BITS = 256
 /** etcd's default cost. */
@@ -50,7 +50,7 @@ async function pbkdf2(
   )
 }
 
-/** Compares in a time that does not tell where the bytes differ. */
+/** Compares two byte arrays in constant time. */
 export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   let differ = a.length ^ b.length
   for (let i = 0; i < a.length; i++) differ |= (a[i] ?? 0) ^ (b[i] ?? 0)
@@ -61,14 +61,14 @@ function fits(password: string): boolean {
   return encoder.encode(password).length <= MAX_PASSWORD_BYTES
 }
 
-/** Throws etcd's refusal of a password that is too long to be hashed. */
+/** Throws etcd's error if a password is too long to hash. */
 export function checkLength(password: string): void {
   if (!fits(password)) throw Errors.passwordTooLong()
 }
 
 /**
- * The hash of a new password, as text in bytes. `given`: the salt to use; null: a random one.
- * Throws etcd's refusal of a password that is too long.
+ * Hashes a new password and returns the hash as UTF-8 text. The salt is random unless `fixedSalt`
+ * is given. Throws etcd's error if the password is too long.
  */
 export async function hashPassword(
   password: string,
@@ -88,16 +88,15 @@ function bcryptSalt(salt: Uint8Array): string {
   return `$2b$${BCRYPT_COST}$${bcrypt.encodeBase64(salt, SALT_BYTES)}`
 }
 
-/** bcrypt's cost of a hash; null: it is not a hash of bcrypt's. */
+/** Returns the cost of a bcrypt hash, or null if it is not a bcrypt hash. */
 export function bcryptCost(hash: Uint8Array): number | null {
   const cost = BCRYPT.exec(decoder.decode(hash))?.[1]
   return cost === undefined ? null : Number(cost)
 }
 
 /**
- * Whether the password is the one that was hashed. Where there is no hash, or one that is not
- * checked, the call takes as long as checking the `decoy`, or else as hashing a new password. So
- * its time tells nobody which users exist.
+ * Reports whether the password matches the hash. If the hash is missing or unsupported, this checks
+ * `decoy` or hashes a new password instead, so that timing does not reveal which users exist.
  */
 export async function checkPassword(
   password: string,
@@ -110,7 +109,7 @@ export async function checkPassword(
   return right ?? false
 }
 
-/** Null: the hash is not checked, above all if that would take too long. */
+/** Returns null if the hash is unsupported, for example because its cost is too high. */
 async function compareHash(password: string, hash: Uint8Array): Promise<boolean | null> {
   const text = decoder.decode(hash)
   const [, rounds, salt, want] = PBKDF2.exec(text) ?? []
@@ -126,7 +125,7 @@ async function compareHash(password: string, hash: Uint8Array): Promise<boolean 
     )
   }
   if ((bcryptCost(hash) ?? MAX_BCRYPT_COST + 1) > MAX_BCRYPT_COST) return null
-  // Go's bcrypt refuses a password that is too long; bcryptjs would check only its beginning.
+  // Go's bcrypt rejects a password that is too long, whereas bcryptjs would truncate it.
   const same = await bcrypt.compare(fits(password) ? password : '', text)
   return same && fits(password)
 }

@@ -1,7 +1,7 @@
 /**
- * Callers that have not been let in, where the deployment is closed. A token that this isolate has
- * not seen to be good counts as a try, as a password does, and each network has a limited number of
- * tries. Good tokens are remembered, so a guesser in the same network shuts out nobody who is in.
+ * Rate limits token guessing if the deployment requires authentication. Like a password, each token
+ * that this isolate has not yet validated uses up one of its network's attempts. Valid tokens are
+ * remembered, so an attacker cannot lock out authenticated clients on the same network.
  */
 
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
@@ -17,14 +17,14 @@ import type { CallResponse } from '../context/contract.ts'
 import { reasonOf } from '../context/reason.ts'
 import { whenNotBusy } from './auth-queue.ts'
 
-/** In this isolate. */
+/** Limits are per isolate. */
 const tries = new NetworkRateLimiter(NETWORK_TOKEN_BURST, NETWORK_TOKENS_PER_SECOND)
-/** Tokens that were good, with their clusters. The first is the one that has been there longest. */
+/** Tokens that members have accepted, by cluster, oldest first. */
 const seen = new Set<string>()
-/** The network of calls whose network is unknown, on a laptop: they share one. */
+/** The key that all calls from an unknown network share, as in local development. */
 const NOWHERE = 'nowhere'
 
-/** Codes that a member answers only to a caller that it knows. */
+/** Codes that a member returns only to an authenticated caller. */
 const OF_THOSE_LET_IN: ReadonlySet<number> = new Set([
   Code.OK,
   Code.InvalidArgument,
@@ -35,8 +35,8 @@ const OF_THOSE_LET_IN: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Reasons that a member gives only to a caller that it knows. Their codes are also those of
- * refusals of callers that have not been let in.
+ * Reasons that a member returns only to an authenticated caller. Their codes are not enough to
+ * tell, because unauthenticated callers can get the same ones.
  */
 const REASONS_OF_THOSE_LET_IN: ReadonlySet<Reason | null> = new Set<Reason>([
   'permissionDenied',
@@ -50,24 +50,24 @@ function isLetIn(response: CallResponse): boolean {
   )
 }
 
-/** The caller's network; null or absent: unknown. */
+/** The caller's network, which is null or absent if unknown. */
 type Asker = { readonly network?: string | null }
 
 function nameOf(cluster: string, token: string): string {
   return `${cluster}/${token}`
 }
 
-/** Whether this isolate has seen the token to be good. */
+/** Reports whether this isolate has seen a member accept the token. */
 export function wasGood(cluster: string, token: string): boolean {
   return seen.has(nameOf(cluster, token))
 }
 
-/** Takes one of the network's tries. False: it has none left. */
+/** Uses up one of the network's attempts. Returns false if none are left. */
 export function mayTry(network: string | null): boolean {
   return tries.take(network ?? NOWHERE, Date.now())
 }
 
-/** Asks with a token that was good when it was last used. The token may have ended since. */
+/** Sends a call with a token that was valid when last used. Forgets the token if it has expired. */
 export async function askKnown(
   cluster: string,
   token: string,
@@ -83,8 +83,8 @@ export async function askKnown(
 }
 
 /**
- * Asks with a token that this isolate has not seen, if its network has a try left. The try is given
- * back if the token is good.
+ * Sends a call with a token that this isolate has not validated, if the network has an attempt
+ * left. The attempt is refunded if the token is valid.
  */
 export async function askStranger(
   cluster: string,

@@ -1,26 +1,27 @@
 /**
- * Passwords that were wrong lately. To say one again is no guess: a client that goes on with a
- * password which was changed would else use up the tries of its user, who is others' too.
+ * Remembers recently rejected passwords. Repeating one is not a new guess. Otherwise a client that
+ * keeps sending an outdated password would use up its user's attempts and lock out other clients of
+ * that user.
  */
 import { base64 } from '../../base/base64.ts'
 import { MAX_WRONG_PASSWORDS } from '../../limits.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 
-/** Digests that nobody else can compute. */
+/** Digests, salted with a secret of this isolate. */
 const known = new Set<string>()
 let salt: string | null = null
 
 /**
- * How a password that was said for a user, in its cluster, is remembered. `revision`: of auth, so
- * that a user who is not there is not told from one whose password was changed.
+ * Returns the digest under which a password attempt for a user is remembered. It includes the auth
+ * revision, so that a missing user cannot be told apart from one whose password has changed.
  */
 export async function digestOf(
   counted: string,
   said: string,
   { password, revision }: Pick<quorate.member.AuthRecord, 'password' | 'revision'>,
 ): Promise<string> {
-  // Not at the start: the platform has no randomness then.
+  // Generated on first use, because the platform does not allow random numbers during startup.
   salt ??= base64(crypto.getRandomValues(new Uint8Array(32)))
   const text = JSON.stringify([salt, counted, said, toNumber(revision), base64(password)])
   return base64(

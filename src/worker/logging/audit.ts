@@ -1,8 +1,8 @@
 /**
- * A line in the log for each change of rights, members, alarms and clusters: who made it, from
- * where, what it was, and how it ended. The edge writes the line when the answer is known, so it
- * writes one line, however many members were tried. Names are in the line, passwords and tokens
- * never.
+ * The audit log. It has one line for each change to permissions, members, alarms or clusters: who
+ * made it, from where, what it was, and its result. The edge writes the line when the response is
+ * known, so failover does not produce duplicates. Lines contain names, but never passwords or
+ * tokens.
  */
 
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
@@ -24,14 +24,17 @@ type What = Readonly<Record<string, string>>
 
 const LOOPBACK = 'loopback'
 
-/** In this isolate: a refused call may be a stranger's, and strangers must not fill the log. */
+/**
+ * Limits lines for rejected calls per isolate, so that unauthenticated clients cannot flood the
+ * log.
+ */
 const rejections = new NetworkRateLimiter(AUDIT_REJECTION_BURST, AUDIT_REJECTIONS_PER_SECOND)
-/** Lines left out for that reason since the last line. */
+/** The number of lines that this limit has suppressed since the last line was written. */
 let leftOut = 0
 
 /**
- * By method, what the line tells of the message; null: the message changes nothing. A new kind of
- * change is audited once it has a line here.
+ * For each audited method, a function that extracts the log fields from a request, or returns null
+ * if the request changes nothing. To audit a new method, add it here.
  */
 const CHANGES: ReadonlyMap<Method, (message: Uint8Array) => What | null> = new Map<
   Method,
@@ -67,7 +70,10 @@ function nothing(): What {
   return {}
 }
 
-/** The first fields of the message are texts with these names. Empty fields are left out. */
+/**
+ * Returns an extractor that logs a message's first string fields under `names`, omitting empty
+ * ones.
+ */
 function named(...names: readonly string[]): (message: Uint8Array) => What {
   return (message) => {
     const fields = new Fields(message)
@@ -100,7 +106,7 @@ function ofMember(message: Uint8Array): What {
   return { of: id.toString(16), ...(peerURLs.length > 0 ? { peer_urls: peerURLs.join(' ') } : {}) }
 }
 
-/** The creation of a cluster takes several changes. It is audited once, as CREATE or RESTORE. */
+/** Creating a cluster takes several list changes. It is audited once, as CREATE or RESTORE. */
 function listed(message: Uint8Array): What | null {
   const change = decodeListChange(message)
   return change.kind === 'remove' ? { action: 'delete', name: change.name } : null
@@ -117,9 +123,7 @@ function alarm(message: Uint8Array): What | null {
   }
 }
 
-/**
- * A text for a line of the audit log: cut to MAX_AUDIT_CHARS, and `?` for what is not printable.
- */
+/** Truncates text to MAX_AUDIT_CHARS and replaces unprintable characters with `?`. */
 function shown(text: string): string {
   return text.slice(0, MAX_AUDIT_CHARS).replace(/[\p{Cc}\ufffd]/gu, '?')
 }
@@ -128,23 +132,23 @@ function cut(what: What): What {
   return Object.fromEntries(Object.entries(what).map(([name, text]) => [name, shown(text)]))
 }
 
-/** What a call is about to change; null: it is not audited. `message` is as the caller sent it. */
+/** Returns the audit fields for a request as the caller sent it, or null if it is not audited. */
 export function changeOf(method: Method, message: Uint8Array): What | null {
   const what = CHANGES.get(method)?.(message)
   return what == null ? null : { change: Method[method].toLowerCase(), ...what }
 }
 
-/** How a caller has shown who it is. */
+/** How a caller authenticated. */
 export type Proof = VerifiedBy | 'token' | 'password' | 'root password' | 'open'
 
 export function proofOf({ token, verified }: CallOptions): Proof {
   return verified !== null ? verified.by : token !== null ? 'token' : 'open'
 }
 
-/** What a call that is audited says to its member, for the member to remember it. */
+/** The fields that an audited call sends to its member, which records the change. */
 export type Told = Required<Pick<ClientCall, 'audited' | 'change'>>
 
-/** Asks, and logs how it ended, whether or not the caller is still there. */
+/** Sends a call and logs its result, even if the caller has disconnected by then. */
 export function audit(
   context: RequestScope,
   what: What,
@@ -154,7 +158,7 @@ export function audit(
   return auditWork(context, what, proof, asking, (response) => response)
 }
 
-/** The same for work that takes more than one call and either succeeds or throws. */
+/** Like {@link audit}, for an operation of several calls that either succeeds or throws. */
 export function auditedWork<T>(
   context: RequestScope,
   what: What,

@@ -1,6 +1,6 @@
 /**
- * The edge's lines in the log: one JSON object each, as Workers observability indexes them. No line
- * holds a secret.
+ * The edge's structured log: one JSON object per line, which Workers observability indexes. Lines
+ * never contain secrets.
  */
 import { Errors, EtcdError } from '../../errors.ts'
 import type { Trace } from '../context/trace.ts'
@@ -12,15 +12,15 @@ export function log(level: Level, event: string, fields: Readonly<Record<string,
   console[level](JSON.stringify({ level, event, ...fields }))
 }
 
-/**
- * Logs a mistake of Quorate's own. The caller is told only the request's name, which the line has
- * too.
- */
+/** Logs a bug in Quorate. The caller only gets the trace ID, which identifies this line. */
 function logMistake(e: unknown, trace: string): void {
-  log('error', 'mistake', { trace, error: e instanceof Error ? (e.stack ?? e.message) : String(e) })
+  log('error', 'internal error', {
+    trace,
+    error: e instanceof Error ? (e.stack ?? e.message) : String(e),
+  })
 }
 
-/** Returns the error that a client may see for `e`. Any other exception is logged, and hidden. */
+/** Returns the error that a client may see for `e`. Any other exception is logged and replaced. */
 export function toEtcdError(e: unknown, trace: Trace): EtcdError {
   if (e instanceof EtcdError) return e
   logMistake(e, trace.id)

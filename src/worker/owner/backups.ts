@@ -1,6 +1,6 @@
 /**
- * Backups in a bucket, made by schedule or by call. A backup is made only if the state has changed
- * since the last one. The oldest backups are removed.
+ * Scheduled and on-demand backups to a bucket. A backup is skipped if the state has not changed
+ * since the last one. Backups beyond the retention count are deleted, oldest first.
  */
 
 import { DEFAULT_CLUSTER, splitCommaList } from '../../cluster/names.ts'
@@ -36,30 +36,30 @@ import { isOwner } from './proof.ts'
 import { hasSum } from './source.ts'
 
 export interface BackupsEnv extends BucketEnv {
-  /** How many backups of a cluster are kept; "0": all. */
+  /** The number of backups to keep per cluster. "0" keeps all of them. */
   readonly QUORATE_BACKUP_KEEP?: string
-  /** Names of the clusters that are backed up by schedule, separated by commas. */
+  /** The comma-separated names of the clusters to back up on schedule. */
   readonly QUORATE_BACKUP_CLUSTERS?: string
 }
 
 export interface Made {
   readonly key: string
-  /** False: nothing has changed since the last backup, and `key` is that backup's. */
+  /** False if nothing has changed since the last backup. `key` then refers to that backup. */
   readonly made: boolean
   readonly revision: string
-  /** Keys of the backups that were removed, because there were more than are kept. */
+  /** The keys of the backups that were deleted because they exceeded the retention count. */
   readonly removed: readonly string[]
 }
 
 const DAY_MS = 86_400_000
 
-/** The state in a name: time, revision, log index, cluster. */
+/** Matches a backup's file name, and captures its time, revision, log index and cluster ID. */
 const NAME = /\/(\d{8}T\d{6}Z)-r(\d+)-i(\d+)-([0-9a-f]+)(?:\.admin)?\.db$/
 
-/** Ends the name of a backup that a cluster's admin requested, rather than the owner. */
+/** The suffix of a backup requested by a cluster's admin instead of the deployment's admin. */
 const BY_ADMIN = '.admin.db'
 
-/** By time; those of one second by log index. What is no backup comes before all. */
+/** Orders keys by time, then by log index. Keys that are not backups come first. */
 function byAge(a: string, b: string): number {
   const [, at = '', , index] = NAME.exec(a) ?? []
   const [, other = '', , than] = NAME.exec(b) ?? []
@@ -71,18 +71,19 @@ function nameOf({ revision, index, cluster }: Begun, now: Date, byAdmin: boolean
   return `${time}-r${revision}-i${index}-${cluster.toString(16)}${byAdmin ? BY_ADMIN : '.db'}`
 }
 
-/** When a backup was made, in milliseconds since the epoch. */
+/** Returns a backup's creation time in milliseconds since the epoch. */
 function timeOf(key: string): number {
   const time = NAME.exec(key)?.[1] ?? ''
   return Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'))
 }
 
 /**
- * Throws if an admin's backup would replace older ones too quickly. Otherwise an admin could delete
- * the data and then push every good backup out. `keys`: the admin's backups, oldest first.
+ * Throws if a cluster admin's backup would replace older ones too quickly. Otherwise that admin
+ * could delete the data and then push every good backup out. `keys` are the cluster admins'
+ * backups, oldest first.
  */
 function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
-  // If all backups are kept, the same rate bounds the owner's bill.
+  // If all backups are kept, the same rate limit bounds the storage cost.
   const most = keep || DEFAULT_BACKUPS_KEPT
   const [oldest, newest] = [keys.at(-most), keys.at(-1)]
   if (oldest === undefined || newest === undefined) return
@@ -93,13 +94,13 @@ function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
   if (now.getTime() >= from) return
   throw new EtcdError(
     Code.ResourceExhausted,
-    `quorate: too many backups: this cluster's admins have made ${most}. Retry after ${new Date(from).toISOString()}, take a snapshot, or use the owner's password`,
+    `quorate: too many backups: this cluster's admins have made ${most}. Retry after ${new Date(from).toISOString()}, take a snapshot, or use the root password`,
   )
 }
 
 /**
- * The one with the latest state of a cluster. Of two that are made together, it may be the one that
- * was asked for first.
+ * Returns the backup with the highest log index. Of two concurrent backups, that may be the one
+ * that was requested first.
  */
 function latestOf(keys: readonly string[], cluster: bigint): string | undefined {
   const indexOf = (key: string): number => Number(NAME.exec(key)?.[3])
@@ -110,11 +111,14 @@ function latestOf(keys: readonly string[], cluster: bigint): string | undefined 
 }
 
 /**
- * The backup has all that any caller was told of before, so a member that is behind can't make it;
- * but a cluster that has done nothing since the last one is not woken. Throws a refusal by the
- * member or the bucket. Then the bucket is as before, unless it refused the removal of an old
- * backup: by then the new one is there. Backups by the owner and by admins (`byAdmin`) are counted
- * apart, and neither kind replaces the other.
+ * Backs up a cluster. The backup is linearizable, so it includes every acknowledged write. A
+ * cluster that has not changed since its last backup is not woken.
+ *
+ * Backups by the deployment's admin and by cluster admins (`byClusterAdmin`) are counted separately, and
+ * neither kind replaces the other.
+ *
+ * Throws if the member or the bucket fails. The bucket is then unchanged, unless deleting an old
+ * backup failed, in which case the new one exists.
  */
 async function backUp(
   bucket: Bucket,
@@ -160,13 +164,18 @@ async function backUp(
   return { key, made: true, revision, removed }
 }
 
-/** Where the variable is no number, all stay: a backup that is removed does not come back. */
+/**
+ * Returns the retention count. An invalid value keeps all backups, because deletion is permanent.
+ */
 function keptOf({ QUORATE_BACKUP_KEEP: keep = '' }: BackupsEnv): number {
   if (keep === '') return DEFAULT_BACKUPS_KEPT
   return /^\d+$/.test(keep) ? Number(keep) : 0
 }
 
-/** `POST /clusters/<name>/backup`: makes a backup now, for the owner or a cluster's admin. */
+/**
+ * `POST /clusters/<name>/backup`: creates a backup now, for the deployment's or the cluster's
+ * admin.
+ */
 export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
@@ -178,7 +187,8 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
     const clientOf = (member: string | null) => context.ports.client({ cluster, member }, context)
     // Every access to the bucket is billed, so the caller is checked first.
     await checkMayBackUp(clientOf(null), options)
-    // Without a root password, the owner is the default cluster's root, or anyone if auth is off.
+    // Without a root password, the deployment's admin is the default cluster's root, or anyone if
+    // auth is disabled.
     const hasIdentity = options.token !== null || options.verified !== null
     const byAdmin =
       !byOwner && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
@@ -197,7 +207,7 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
   }
 }
 
-/** `GET /clusters/<name>/backups`: the keys of the backups, the newest last. */
+/** `GET /clusters/<name>/backups`: lists the keys of the backups, oldest first. */
 export async function listBackups<E extends BackupsEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
@@ -206,8 +216,8 @@ export async function listBackups<E extends BackupsEnv>(
 }
 
 /**
- * The clusters, each day with another one first: the platform ends what is scheduled after a
- * quarter of an hour, and where some are large the same ones would never have their turn.
+ * Rotates the clusters so that a different one comes first each day. The platform stops a scheduled
+ * run after 15 minutes, so large clusters could otherwise starve the ones after them.
  */
 function inTurn(clusters: readonly string[], now: Date): readonly string[] {
   const first = Math.floor(now.getTime() / DAY_MS) % clusters.length
@@ -215,8 +225,8 @@ function inTurn(clusters: readonly string[], now: Date): readonly string[] {
 }
 
 /**
- * Makes the scheduled backups (wrangler.toml, triggers): of each cluster, even if others fail.
- * Throws where a cluster could not be backed up.
+ * Runs the scheduled backups (`triggers` in wrangler.toml). It tries every cluster, and then throws
+ * if any of them failed.
  */
 export async function scheduledBackups(
   env: BackupsEnv & MemoryEnv,
@@ -244,5 +254,5 @@ export async function scheduledBackups(
       failed.push(cluster)
     }
   }
-  if (failed.length > 0) throw new Error(`no backup of ${failed.join(', ')}`)
+  if (failed.length > 0) throw new Error(`backup failed for ${failed.join(', ')}`)
 }

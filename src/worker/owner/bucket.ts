@@ -1,54 +1,56 @@
-/**
- * Where backups are kept: an R2 bucket, or on a laptop a directory behind workerd's disk service.
- */
+/** Backup storage: an R2 bucket, or locally a directory behind workerd's disk service. */
 import { Code, EtcdError } from '../../errors.ts'
 import { pause } from '../transport/pause.ts'
 
 export interface BucketEnv {
   readonly BACKUPS?: R2Bucket
-  /** What `npm start` binds instead: workerd's disk service. */
+  /** workerd's disk service, which `npm start` binds instead of a bucket. */
   readonly BACKUP_FILES?: Fetcher
 }
 
-/** All calls throw an EtcdError where the bucket fails, and go on failing. */
+/** Every method throws an EtcdError if the bucket keeps failing. */
 export interface Bucket {
   /**
-   * Writes all or nothing: a write that breaks off leaves no object. Only on a laptop that is
-   * switched off meanwhile a part of it stays. Rejects with what `bytes` throws; where the bucket
-   * fails, `bytes` is called again.
+   * Writes an object atomically. A partial object can only remain on a local disk, if the machine
+   * shuts down during the write. Rejects if `bytes` throws. If the bucket fails, `bytes` is called
+   * again for the retry.
    */
   put(key: string, bytes: () => AsyncGenerator<Uint8Array>, size: number): Promise<void>
-  /** The keys with this prefix, in no order. */
+  /** Returns the keys with this prefix, in no particular order. */
   list(prefix: string): Promise<string[]>
-  /** In bytes; null: there is no such key. */
+  /** Returns the size in bytes, or null if the key does not exist. */
   size(key: string): Promise<number | null>
-  /** Null: there is no such key. */
+  /** Returns the contents, or null if the key does not exist. */
   open(key: string): Promise<AsyncIterable<Uint8Array> | null>
-  /** Fewer bytes come where the object ends. */
+  /** Reads a byte range. The result is shorter if the object ends first. */
   read(key: string, offset: number, length: number): Promise<Uint8Array>
   delete(key: string): Promise<void>
 }
 
 const KEY = /^[A-Za-z0-9._-]+(\/[A-Za-z0-9._-]+)*$/
 
-/** Throws where no bucket is bound. */
+/** Returns the backup bucket. Throws an EtcdError if none is bound. */
 export function bucketOf({ BACKUPS, BACKUP_FILES }: BucketEnv): Bucket {
   if (BACKUPS !== undefined) return r2(BACKUPS)
   if (BACKUP_FILES !== undefined) return disk(BACKUP_FILES)
-  const why = 'quorate: there is no bucket for backups: bind one as BACKUPS in wrangler.toml'
+  const why =
+    'quorate: no backup bucket is configured. Bind an R2 bucket as BACKUPS in wrangler.toml'
   throw new EtcdError(Code.FailedPrecondition, why, 'noBackupBucket')
 }
 
-/** Throws where the text is not the key of a backup, or leads out of the directory. */
+/** Throws an EtcdError if `key` is not a valid backup key or would escape the directory. */
 export function checkKey(key: string): string {
   if (KEY.test(key) && !key.split('/').some((part) => /^\.+$/.test(part))) return key
-  throw new EtcdError(Code.InvalidArgument, 'quorate: this is not the key of a backup')
+  throw new EtcdError(Code.InvalidArgument, 'quorate: invalid backup key')
 }
 
-/** Milliseconds until a call that failed is made again. Beyond the last the caller hears of it. */
+/** The delay before each retry, in milliseconds. After the last one, the caller gets the error. */
 const RETRIES_MS = [100, 400, 1600] as const
 
-/** Buckets fail now and then, and say that one should try again. No EtcdError comes from them. */
+/**
+ * Retries transient bucket errors. An EtcdError does not come from the bucket, so it is not
+ * retried.
+ */
 async function retried<T>(call: () => Promise<T>): Promise<T> {
   for (let tries = 0; ; tries++) {
     try {
@@ -64,10 +66,10 @@ async function retried<T>(call: () => Promise<T>): Promise<T> {
 
 function failed(e: unknown): EtcdError {
   const why = e instanceof Error ? e.message : String(e)
-  return new EtcdError(Code.Unavailable, `quorate: the bucket for backups failed: ${why}`)
+  return new EtcdError(Code.Unavailable, `quorate: backup bucket error: ${why}`)
 }
 
-/** Sends the bytes to `store`, which needs to know their length in advance. */
+/** Streams the bytes to `store`, which requires their length in advance. */
 async function send(
   bytes: AsyncGenerator<Uint8Array>,
   size: number,
@@ -79,7 +81,7 @@ async function send(
     await writer.abort(e).catch(() => {})
     throw e
   })
-  // Each of the two breaks the other off.
+  // If either side fails, it aborts the other.
   const [sent, stored] = await Promise.allSettled([pump(bytes, writer), storing])
   if (sent.status === 'rejected' && sent.reason instanceof EtcdError) throw sent.reason
   if (stored.status === 'rejected') throw stored.reason
@@ -109,7 +111,7 @@ async function* whole(body: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Arr
 
 function r2(bucket: R2Bucket): Bucket {
   return {
-    // The object exists once all of it has been sent.
+    // The object becomes visible only when the upload is complete.
     put: (key, bytes, size) => retried(() => send(bytes(), size, (body) => bucket.put(key, body))),
     async list(prefix) {
       const keys: string[] = []
@@ -142,7 +144,7 @@ function disk(files: Fetcher): Bucket {
       try {
         await send(bytes(), size, async (body) => {
           const stored = await files.fetch(url(key), { method: 'PUT', body })
-          if (!stored.ok) throw new Error(`the file could not be written: ${stored.status}`)
+          if (!stored.ok) throw new Error(`writing the file failed with status ${stored.status}`)
         })
       } catch (e) {
         // The service keeps an incomplete file, so it is deleted.

@@ -1,4 +1,4 @@
-/** What an owner asks for when it makes a cluster, and how clusters are shown, in JSON. */
+/** The JSON formats of the admin API for clusters. */
 import type { ClusterRecord, DeletedCluster, InitialMember } from '../../cluster/list.ts'
 import { isName } from '../../cluster/names.ts'
 import { AUTO_REGION, parseRegion } from '../../cluster/regions.ts'
@@ -10,13 +10,13 @@ import {
   type InitialMembersEnv,
 } from '../routing/cluster-locations.ts'
 
-/** What a body asks for; null: the configured value. */
+/** The members and regions requested for a new cluster. Null selects the configured value. */
 export interface Wish {
   readonly members: readonly string[] | null
   readonly regions: readonly string[] | null
 }
 
-/** Reads the body of `POST /clusters/<name>`. Throws an EtcdError if it is no such request. */
+/** Parses the body of `POST /clusters/<name>`. Throws an EtcdError if it is invalid. */
 export function wishFromJSON(body: Uint8Array): Wish {
   const text = new TextDecoder().decode(body).trim()
   let json: unknown
@@ -26,16 +26,18 @@ export function wishFromJSON(body: Uint8Array): Wish {
     json = null
   }
   if (typeof json !== 'object' || json === null || Array.isArray(json)) {
-    throw invalid('a cluster is made by {"members":["m1",…],"regions":["wnam",…]}, or by nothing')
+    throw invalid(
+      'the body must be empty or a JSON object like {"members":["m1",…],"regions":["wnam",…]}',
+    )
   }
   const { members = null, regions = null, ...rest } = json as Record<string, unknown>
   const [unknown] = Object.keys(rest)
   if (unknown !== undefined)
-    throw invalid(`a cluster has members and regions, and nothing else: ${unknown.slice(0, 64)}`)
+    throw invalid(`unknown field "${unknown.slice(0, 64)}". Valid fields: members, regions`)
   return { members: names('members', members), regions: names('regions', regions) }
 }
 
-/** The same from a query, `?members=m1,m2,m3&regions=wnam,weur,apac`, where the body is a file. */
+/** Parses `?members=m1,m2,m3&regions=wnam,weur,apac`, for requests whose body is a file. */
 export function wishOf(query: URLSearchParams): Wish {
   const list = (what: string): readonly string[] | null =>
     names(what, query.get(what)?.split(',') ?? null)
@@ -45,13 +47,13 @@ export function wishOf(query: URLSearchParams): Wish {
 function names(what: string, list: unknown): readonly string[] | null {
   if (list === null) return null
   if (!Array.isArray(list) || list.some((item) => typeof item !== 'string'))
-    throw invalid(`${what} is a list of names`)
+    throw invalid(`${what} must be an array of strings`)
   if (list.length === 0 || list.length > MAX_INITIAL_MEMBERS)
-    throw invalid(`a cluster is made of one to ${MAX_INITIAL_MEMBERS} ${what}`)
+    throw invalid(`a new cluster must have 1 to ${MAX_INITIAL_MEMBERS} ${what}`)
   return list as string[]
 }
 
-/** Throws an EtcdError for members and regions that can't be. */
+/** Fills in the defaults. Throws an EtcdError if the members or regions are invalid. */
 export function initialMembersOf(wish: Wish, env: InitialMembersEnv): readonly InitialMember[] {
   const usual = configuredInitialMembers(env)
   const many = wish.regions?.length ?? usual.members.length
@@ -59,10 +61,11 @@ export function initialMembersOf(wish: Wish, env: InitialMembersEnv): readonly I
     wish.members ??
     (many === usual.members.length ? usual.members : Array.from({ length: many }, memberName))
   const regions = wish.regions ?? members.map((_, i) => usual.regions[i] ?? DEFAULT_REGION)
-  if (members.length !== regions.length) throw invalid('as many regions as members, in their order')
+  if (members.length !== regions.length)
+    throw invalid('members and regions must have the same length')
   const bad = members.find((name) => !isName(name))
-  if (bad !== undefined) throw invalid('the name of a member is 1 to 63 of a-z, 0-9 and -')
-  if (new Set(members).size !== members.length) throw invalid('two members share a name')
+  if (bad !== undefined) throw invalid('a member name must be 1 to 63 characters of a-z, 0-9 and -')
+  if (new Set(members).size !== members.length) throw invalid('member names must be unique')
   return members.map((name, i) => {
     return { name, region: parseRegion(regions[i] ?? AUTO_REGION), clientUrl: '' }
   })
@@ -88,13 +91,13 @@ export function invalid(why: string): EtcdError {
 export function shown({ name, generation, id, ready, initialMembers }: ClusterRecord): object {
   const byName = initialMembers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const members = byName.map((f) => ({ name: f.name, region: f.region || AUTO_REGION }))
-  // The first founder draws the default cluster's id; the edge that has just had it made does not
-  // know it.
+  // The first initial member chooses the default cluster's ID, so an edge that has just created the
+  // cluster does not know it yet.
   const known = id === 0n ? {} : { id: String(id) }
   return { name, generation, ...known, state: ready ? 'ready' : 'creating', members }
 }
 
-/** A deleted cluster, and those of its members that do not know it yet. */
+/** Returns the JSON for a deleted cluster, listing the members that have not been wiped yet. */
 export function shownDeleted({ name, generation, id, objects }: DeletedCluster): object {
   const left = objects
     .filter((o) => !o.wiped)

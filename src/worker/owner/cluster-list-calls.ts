@@ -1,4 +1,4 @@
-/** Calls of the edge to the default cluster, which keeps the list of clusters. */
+/** The edge's calls to the default cluster, which stores the list of clusters. */
 
 import type { ClusterList, ListChange } from '../../cluster/list.ts'
 import { decodeList, encodeListChange } from '../../cluster/list-wire.ts'
@@ -14,7 +14,7 @@ import { callMember, errorOf } from '../service/members.ts'
 const HOME = { cluster: DEFAULT_CLUSTER, member: null }
 const NOTHING = new Uint8Array(0)
 
-/** What the list has of a name; empty name: all clusters. */
+/** Returns the list's entries for `name`, or all entries if `name` is empty. */
 export async function findClusters<E>(
   context: RequestContext<E>,
   name: string,
@@ -31,9 +31,10 @@ export async function findClusters<E>(
 }
 
 /**
- * Changes the list; returns what it then has of the name. `caller`: the caller whose request this
- * change is, and that may have named it; null: the change is a step of something else. `change`:
- * what the audit log says of it; empty: nothing.
+ * Changes the list, and returns the resulting entries for the affected name.
+ *
+ * `caller` is set if the change is the client's own request, so that its idempotency key applies.
+ * It is null if the change is one step of a larger operation. `change` is the audit record, if any.
  */
 export async function changeList<E>(
   context: RequestContext<E>,
@@ -49,7 +50,8 @@ export async function changeList<E>(
       method: Method.CLUSTER_CHANGE,
       body: encodeListChange(what),
       requestId: named ?? generateRequestId(),
-      // To the member the edge makes this call: the member can't tell by itself who named it.
+      // The member sees the edge as the caller, so the edge must identify the client that chose the
+      // key.
       ...(named === null
         ? {}
         : { ...caller, clientAssignedId: true, retry: ageMs > 0, firstSentAt: Date.now() - ageMs }),
@@ -69,7 +71,7 @@ function listOf(response: CallResponse): ClusterList {
   return decodeList(response.body ?? NOTHING)
 }
 
-/** Throws the refusal, if the answer is one. */
+/** Throws if the response is an error. */
 export function refuse(response: CallResponse): void {
   const error = errorOf(response)
   if (error !== null)

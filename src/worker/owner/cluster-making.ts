@@ -1,6 +1,6 @@
 /**
- * How the edge makes a cluster, in steps that each find what an earlier call has done of them: the
- * cluster is put on record, its members are created, it is filled, and only then is it ready.
+ * Creates a cluster in idempotent steps: add it to the list, create its members, set up auth, and
+ * mark it as ready. A retry resumes where an earlier attempt stopped.
  */
 import type { ClusterRecord, ListChange } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
@@ -23,28 +23,31 @@ export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEn
 
 const NOTHING = new Uint8Array(0)
 
-/** How a cluster comes to be. */
+/** Describes how to create a cluster. */
 export interface Plan<T> {
   readonly method: typeof Method.CREATE | typeof Method.RESTORE
   readonly wish: Wish
-  /** The caller that makes the cluster. */
+  /** The caller that creates the cluster. */
   readonly owner: Owner
-  /** What the owner asks for that is not on record: with another text it is another request. */
+  /**
+   * Parameters that are not stored in the list. Different parameters make it a different request.
+   */
   readonly beside?: string
-  /** Creates the cluster's members, unless they exist. Throws the EtcdError to refuse with. */
+  /**
+   * Creates the cluster's members unless they exist. Throws the EtcdError to return to the client.
+   */
   create(record: ClusterRecord): Promise<T>
 }
 
 export interface Made<T> {
   readonly record: ClusterRecord
-  /** How the creation ended; null: the cluster was ready before. */
+  /** The result of `create`, or null if the cluster was already ready. */
   readonly created: T | null
 }
 
 /**
- * Makes the context's cluster, or goes on with it: puts it on record, creates it, fills it as a
- * closed deployment needs, and marks it ready. An earlier call may have done each step, whole or in
- * part. Throws the EtcdError to refuse with.
+ * Creates the context's cluster, or resumes its creation. An earlier attempt may have completed any
+ * step in whole or in part. Throws the EtcdError to return to the client.
  */
 export function makeCluster<E extends ClustersEnv, T>(
   context: RequestContext<E>,
@@ -55,8 +58,7 @@ export function makeCluster<E extends ClustersEnv, T>(
     const home = context.target.cluster === DEFAULT_CLUSTER
     const record = home ? homeOf(context, plan.wish) : await onRecord(context, plan)
     if (record.ready) {
-      // This very request made it ready, or auth was disabled since: a closed deployment needs
-      // auth.
+      // Either this is a retry, or auth was disabled later although the deployment requires it.
       if (context.authRequired && !(await authIsOn(context))) await fill(context)
       return { record, created: null }
     }
@@ -70,7 +72,7 @@ export function makeCluster<E extends ClustersEnv, T>(
   })
 }
 
-/** Where the deployment is closed: creates the owner's user and enables auth. */
+/** Creates the root user and enables auth, if the deployment requires authentication. */
 async function fill<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
   if (context.authRequired)
     refuse(await bootstrap(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
@@ -78,12 +80,12 @@ async function fill<E extends ClustersEnv>(context: RequestContext<E>): Promise<
 
 function homeOf<E extends ClustersEnv>({ env }: RequestContext<E>, wish: Wish): ClusterRecord {
   const record = homeRecord(env)
-  // An object that was placed elsewhere stays there.
+  // Validate the regions now, because an object cannot be moved once it has been placed.
   for (const { region } of record.initialMembers) if (region !== '') parseRegion(region)
   const other = wish.members !== null || wish.regions !== null
   if (other && !sameInitialMembers(initialMembersOf(wish, env), record.initialMembers)) {
     throw invalid(
-      'the default cluster is made as it is configured: its members are QUORATE_MEMBERS in QUORATE_REGIONS',
+      "the default cluster's members and regions must match QUORATE_MEMBERS and QUORATE_REGIONS",
     )
   }
   return record
@@ -110,7 +112,7 @@ async function onRecord<E extends ClustersEnv>(
       })
     ).clusters
     if (record !== undefined) return record
-    throw new EtcdError(Code.Aborted, 'quorate: the cluster was deleted while it was being made')
+    throw new EtcdError(Code.Aborted, 'quorate: the cluster was deleted while it was being created')
   } catch (e) {
     if (!(e instanceof EtcdError) || e.code !== Code.AlreadyExists) throw e
     const [record] = (await findClusters(context, name)).clusters

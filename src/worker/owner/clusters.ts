@@ -1,6 +1,6 @@
 /**
- * `/clusters` and `/clusters/<name>`: the deployment's owner lists, makes and deletes clusters. The
- * default cluster has the list (cluster/list.ts).
+ * The admin API that lists, creates and deletes clusters: `/clusters` and `/clusters/<name>`. The
+ * default cluster stores the list (cluster/list.ts).
  */
 
 import type { ListChange } from '../../cluster/list.ts'
@@ -23,7 +23,7 @@ import { type Owner, ownerOf } from './proof.ts'
 
 const NOTHING = new Uint8Array(0)
 
-/** `/clusters`. */
+/** Serves `/clusters`. */
 export async function clusters<E extends ClustersEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
@@ -36,7 +36,7 @@ export async function clusters<E extends ClustersEnv>(
   })
 }
 
-/** `/clusters/<name>`. */
+/** Serves `/clusters/<name>`. */
 export async function cluster<E extends ClustersEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
@@ -49,11 +49,11 @@ export async function cluster<E extends ClustersEnv>(
   return method === 'GET' ? get(context) : remove(context, owner)
 }
 
-/** The refusal of a name that is not valid for a cluster. */
+/** Returns the error for an invalid cluster name. */
 export function badName(): EtcdError {
   return new EtcdError(
     Code.InvalidArgument,
-    'quorate: the name of a cluster is 1 to 63 of a-z, 0-9 and -',
+    'quorate: a cluster name must be 1 to 63 characters of a-z, 0-9 and -',
   )
 }
 
@@ -64,11 +64,11 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
   if (record === undefined) {
     const [gone] = deleted
     if (gone !== undefined) return jsonResponse(shownDeleted(gone))
-    throw new EtcdError(Code.NotFound, `quorate: there is no cluster ${name}`)
+    throw new EtcdError(Code.NotFound, `quorate: cluster ${name} does not exist`)
   }
   if (!record.ready || name === DEFAULT_CLUSTER) return jsonResponse(shown(record))
-  // The cluster's own members say who is a member now; asking them wakes nobody. Without their
-  // answer, the members of its creation are shown.
+  // Get the current membership from the cluster itself, which does not wake it. If that fails, show
+  // the initial members.
   const call = {
     method: Method.MEMBER_ADDRESSES,
     body: NOTHING,
@@ -112,12 +112,15 @@ async function remove<E extends ClustersEnv>(
 ): Promise<Response> {
   const name = context.target.cluster
   if (name === DEFAULT_CLUSTER) {
-    const why = 'the default cluster keeps the list of all others'
-    throw new EtcdError(Code.FailedPrecondition, `quorate: ${why}, and can't be deleted`)
+    const why = 'it stores the list of all other clusters'
+    throw new EtcdError(
+      Code.FailedPrecondition,
+      `quorate: the default cluster cannot be deleted, because ${why}`,
+    )
   }
   const { requestId, token } = callOptions(context.headers)
-  // This may be the second try of a request by root of the cluster that the first try deleted.
-  // Asked by nobody, it would be another request.
+  // This may be a retry by the root user of a cluster that the first attempt deleted. The caller is
+  // now anonymous, so the retry would count as a new request and delete a cluster of the same name.
   const stale = requestId !== null && token !== null && asker.user === ''
   if (stale && (await findClusters(context, name)).clusters.length > 0)
     throw Errors.invalidAuthToken()
