@@ -24,7 +24,7 @@ import { checkRootPasswordLength, isAuthRequired } from './identity/access-mode.
 import type { ClientAddress } from './identity/client-address.ts'
 import { assertedAddress, CLIENT_HEADER, clientAddress } from './identity/client-address.ts'
 import { toEtcdError } from './logging/log.ts'
-import { badName } from './owner/clusters.ts'
+import { invalidClusterName } from './owner/clusters.ts'
 import { type EdgeEnv, PATHS, Router } from './routes.ts'
 import { countRequest } from './transport/edge-counts.ts'
 
@@ -88,7 +88,7 @@ export class App<E extends EdgeEnv> {
     if (method === 'OPTIONS') return preflight()
     const resolved = resolveTarget(path, headers.get('quorate-cluster'))
     if (resolved === null)
-      return /^\/clusters\/[^/]+$/.test(path) ? errorResponse(badName()) : pageNotFound()
+      return /^\/clusters\/[^/]+$/.test(path) ? errorResponse(invalidClusterName()) : pageNotFound()
     const { target } = resolved
     const authRequired = isAuthRequired(env)
     const isLocal = isLoopback(authority)

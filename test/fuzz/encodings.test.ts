@@ -10,8 +10,8 @@ import { quorate } from '../../src/proto/generated/member.js'
 import { checkEncoded } from '../../src/proto/json/encoded.ts'
 import { Kind, type MessageName, message } from '../../src/proto/json/schema.ts'
 import { ReverseWriter } from '../../src/proto/wire.ts'
-import { identityOf } from '../../src/worker/identity/identity.ts'
-import { changeOf } from '../../src/worker/logging/audit.ts'
+import { identifyToken } from '../../src/worker/identity/identity.ts'
+import { describeChange } from '../../src/worker/logging/audit.ts'
 import { validate } from '../../src/worker/service/forward.ts'
 import { Cluster } from '../harness/cluster.ts'
 import { bytes } from '../harness/encoding.ts'
@@ -73,7 +73,7 @@ fuzz('every unary call that the edge accepts gets a response', 20, 1000, (_, tim
       try {
         checkEncoded(rpc.request, body)
         validate(rpc, body)
-        changeOf(rpc.member, body)
+        describeChange(rpc.member, body)
       } catch (e) {
         if (e instanceof EtcdError) continue
         throw e
@@ -114,7 +114,7 @@ test('a lone surrogate in one call leaves its batch readable', () => {
 test.each(['"', '\u0001', '€'])(
   'the longest token of %j fits a WebSocket attachment',
   async (char) => {
-    const { token } = await identityOf(char.repeat(MAX_TOKEN_CHARS), {
+    const { token } = await identifyToken(char.repeat(MAX_TOKEN_CHARS), {
       env: {},
       authRequired: false,
     })

@@ -6,7 +6,7 @@ import type { CallContext, CallOptions, RequestScope } from '../context/context.
 import { memoryOwner } from '../context/memory-owner.ts'
 import { certificateUser } from '../identity/certificate.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
-import { byCertificate, identityAtStart, identityOf } from '../identity/identity.ts'
+import { certificateIdentity, identifyToken, identityAtStart } from '../identity/identity.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { isCrossOrigin } from './gate.ts'
 import { callOptions, socketToken } from './headers.ts'
@@ -52,11 +52,11 @@ export async function readCallOptions(
   const isLogin = http.path === RPCS.Authenticate.paths[0]
   const token = options.token ?? (isSocket ? socketToken(headers, isCrossOrigin(http)).token : null)
   if (token !== null)
-    return { ...options, ...identityAtStart(await identityOf(token, http, isLogin)) }
+    return { ...options, ...identityAtStart(await identifyToken(token, http, isLogin)) }
   const user = certificateUser(http.request, http.env)
   // Certificates are not verified on loopback, and a browser presents one on behalf of any page.
   if (user !== null && !http.isLoopback && !isCrossOrigin(http))
-    return { ...options, verified: byCertificate(user) }
+    return { ...options, verified: certificateIdentity(user) }
   if (authRequired && !isLogin) throw Errors.userEmpty()
   return options
 }

@@ -13,7 +13,13 @@ import {
   NETWORK_HASH_BURST,
   NETWORK_HASHES_PER_SECOND,
 } from '../../limits.ts'
-import { bcryptCost, checkLength, hashPassword, type PasswordEnv, SALT_BYTES } from './password.ts'
+import {
+  bcryptCost,
+  checkPasswordLength,
+  hashPassword,
+  type PasswordEnv,
+  SALT_BYTES,
+} from './password.ts'
 
 /** The rate limit on hashing, per network and isolate. */
 const hashLimiter = new NetworkRateLimiter(NETWORK_HASH_BURST, NETWORK_HASHES_PER_SECOND)
@@ -32,14 +38,14 @@ export function checkUserAdd(message: Uint8Array): void {
       `quorate: the user name exceeds ${MAX_USER_NAME_BYTES} bytes`,
     )
   }
-  if (!noPassword) checkLength(password)
+  if (!noPassword) checkPasswordLength(password)
 }
 
 /** Throws an EtcdError if the new password or hash could never be used to log in. */
 export function checkChangePassword(message: Uint8Array): void {
   checkProposalSize(message)
   const { password, hashed } = messages.decodeChangePassword(message)
-  checkLength(password)
+  checkPasswordLength(password)
   if (password === '' && hashed.length > MAX_HASH_CHARS) {
     const detail = `the password hash exceeds ${MAX_HASH_CHARS} characters`
     throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)

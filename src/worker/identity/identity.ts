@@ -23,7 +23,7 @@ const FORWARDED_TOKEN_CHARS = 256
  * Returns the identity of a certificate's user. A certificate is not tied to a cluster or an auth
  * revision, so the current permissions apply, as in etcd.
  */
-export function byCertificate(user: string): NonNullable<CallOptions['verified']> {
+export function certificateIdentity(user: string): NonNullable<CallOptions['verified']> {
   return { user, revision: authRevision(0), cluster: null, by: 'certificate' }
 }
 
@@ -32,10 +32,10 @@ export function byCertificate(user: string): NonNullable<CallOptions['verified']
  * passes other tokens on for members to check. A login (`isLogin`) may carry a malformed token.
  * Throws an EtcdError if the token cannot be valid.
  */
-export async function identityOf(
+export async function identifyToken(
   token: string,
   { env, authRequired }: Pick<RequestScope<IdentityEnv>, 'env' | 'authRequired'>,
-  stranger = false,
+  isLogin = false,
 ): Promise<Identity> {
   if (token.length > MAX_TOKEN_CHARS) throw Errors.invalidAuthToken()
   if (isCertificateAssertion(token)) {
@@ -45,14 +45,14 @@ export async function identityOf(
     if (user.length > MAX_USER_NAME_BYTES) throw Errors.invalidAuthToken()
     // The certificate has no common name. If auth is optional, the empty name matches no user.
     if (user === '' && authRequired) throw Errors.userEmpty()
-    return { token: null, verified: { ...byCertificate(user), expires } }
+    return { token: null, verified: { ...certificateIdentity(user), expires } }
   }
   const claims = usesJwt(env) ? await verifyJwt(token, env) : null
   if (claims !== null && claims.user.length + claims.cluster.length <= 2 * MAX_USER_NAME_BYTES)
     return { token: null, verified: { ...claims, by: 'jwt' } }
   // A malformed token is forwarded, because it is only an error if auth is enabled. If the
   // deployment requires authentication, the edge can reject it without calling a member.
-  if (authRequired && !stranger && !TOKEN.test(token)) throw Errors.invalidAuthToken()
+  if (authRequired && !isLogin && !TOKEN.test(token)) throw Errors.invalidAuthToken()
   return { token: token.slice(0, FORWARDED_TOKEN_CHARS), verified: null }
 }
 
@@ -65,5 +65,5 @@ export function identityAtStart(identity: Identity): Identity {
   const { verified } = identity
   if (verified?.by !== 'certificate' || verified.expires === undefined) return identity
   if (Date.now() >= verified.expires) throw Errors.invalidAuthToken()
-  return { token: null, verified: byCertificate(verified.user) }
+  return { token: null, verified: certificateIdentity(verified.user) }
 }

@@ -38,7 +38,7 @@ const MAX_KEYS = 8
 
 type Key = Parameters<SignJWT['sign']>[0]
 
-interface Pair {
+interface KeyPair {
   readonly method: string
   readonly verify: Key
   readonly sign: Key | null
@@ -53,18 +53,18 @@ export interface Claims {
   readonly expires?: number
 }
 
-const pairs = new Map<string, Promise<Pair>>()
+const keyCache = new Map<string, Promise<KeyPair>>()
 
 /** Reports whether the deployment issues JWTs instead of simple tokens. */
 export function usesJwt(env: JwtEnv): boolean {
   return (env.QUORATE_JWT_METHOD ?? '') !== ''
 }
 
-function configError(what: string): EtcdError {
-  return new EtcdError(Code.Internal, `quorate: ${what}`)
+function configError(message: string): EtcdError {
+  return new EtcdError(Code.Internal, `quorate: ${message}`)
 }
 
-async function readPair(method: string, key: string, publicKey: string): Promise<Pair> {
+async function importKeyPair(method: string, key: string, publicKey: string): Promise<KeyPair> {
   if (!METHODS.includes(method))
     throw configError(`QUORATE_JWT_METHOD must be one of ${METHODS.join(', ')}`)
   if (method === 'HS256') {
@@ -85,9 +85,9 @@ async function readPair(method: string, key: string, publicKey: string): Promise
         dq: _dq,
         qi: _qi,
         key_ops: _ops,
-        ...open
+        ...publicJwk
       } = await exportJWK(sign)
-      return { method, verify: await importJWK(open, method), sign }
+      return { method, verify: await importJWK(publicJwk, method), sign }
     }
   } catch {
     // The original error is dropped, because it could reveal parts of the key to clients.
@@ -96,27 +96,27 @@ async function readPair(method: string, key: string, publicKey: string): Promise
   throw configError('set QUORATE_JWT_KEY or QUORATE_JWT_PUBLIC_KEY to use JWTs')
 }
 
-function pairOf(method: string, key: string, publicKey: string): Promise<Pair> {
+function cachedKeyPair(method: string, key: string, publicKey: string): Promise<KeyPair> {
   const name = `${method}\n${key}\n${publicKey}`
-  const known = pairs.get(name)
-  if (known !== undefined) return known
-  if (pairs.size >= MAX_KEYS) pairs.clear()
-  const made = readPair(method, key, publicKey)
+  const cached = keyCache.get(name)
+  if (cached !== undefined) return cached
+  if (keyCache.size >= MAX_KEYS) keyCache.clear()
+  const imported = importKeyPair(method, key, publicKey)
   // Failures are not cached. The caller gets the error from the returned promise.
-  made.catch(() => pairs.delete(name))
-  pairs.set(name, made)
-  return made
+  imported.catch(() => keyCache.delete(name))
+  keyCache.set(name, imported)
+  return imported
 }
 
-function first(env: JwtEnv): Promise<Pair> {
-  return pairOf(
+function primaryKeyPair(env: JwtEnv): Promise<KeyPair> {
+  return cachedKeyPair(
     env.QUORATE_JWT_METHOD ?? '',
     env.QUORATE_JWT_KEY ?? '',
     env.QUORATE_JWT_PUBLIC_KEY ?? '',
   )
 }
 
-async function verify(token: string, pair: Pair): Promise<Claims | null> {
+async function verify(token: string, pair: KeyPair): Promise<Claims | null> {
   try {
     const { payload } = await jwtVerify(token, pair.verify, { algorithms: [pair.method] })
     const { username, revision, cluster = DEFAULT_CLUSTER, exp } = payload
@@ -136,18 +136,18 @@ async function verify(token: string, pair: Pair): Promise<Claims | null> {
 
 /** Returns the token's claims, or null if it is invalid for this deployment or has expired. */
 export async function verifyJwt(token: string, env: JwtEnv): Promise<Claims | null> {
-  const claims = await verify(token, await first(env))
+  const claims = await verify(token, await primaryKeyPair(env))
   const method = env.QUORATE_JWT_METHOD_2 ?? ''
   if (claims !== null || method === '') return claims
   return verify(
     token,
-    await pairOf(method, env.QUORATE_JWT_KEY_2 ?? '', env.QUORATE_JWT_PUBLIC_KEY_2 ?? ''),
+    await cachedKeyPair(method, env.QUORATE_JWT_KEY_2 ?? '', env.QUORATE_JWT_PUBLIC_KEY_2 ?? ''),
   )
 }
 
 /** Issues a token. Throws etcd's error if the primary key can only verify. */
 export async function signJwt({ user, revision, cluster }: Claims, env: JwtEnv): Promise<string> {
-  const { method, sign } = await first(env)
+  const { method, sign } = await primaryKeyPair(env)
   if (sign === null)
     throw new EtcdError(Code.Unknown, 'auth: token signing attempted with verify-only key')
   const ttl = Number(env.QUORATE_JWT_TTL || TTL_SECONDS)

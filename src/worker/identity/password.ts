@@ -24,7 +24,7 @@ const HASH_BITS = 256
 const BCRYPT_COST = 10
 const PBKDF2 = /^\$pbkdf2-sha256\$i=(\d{1,6})\$([A-Za-z0-9+/]{2,128})\$([A-Za-z0-9+/]{43})$/
 const BCRYPT = /^\$2[aby]\$(\d\d)\$[./A-Za-z0-9]{53}$/
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
@@ -51,7 +51,7 @@ async function pbkdf2(
 }
 
 /** Compares two byte arrays in constant time. */
-export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
+export function timingSafeEqual(a: Uint8Array, b: Uint8Array): boolean {
   let differ = a.length ^ b.length
   for (let i = 0; i < a.length; i++) differ |= (a[i] ?? 0) ^ (b[i] ?? 0)
   return differ === 0
@@ -62,7 +62,7 @@ function fits(password: string): boolean {
 }
 
 /** Throws etcd's error if a password is too long to hash. */
-export function checkLength(password: string): void {
+export function checkPasswordLength(password: string): void {
   if (!fits(password)) throw Errors.passwordTooLong()
 }
 
@@ -73,10 +73,10 @@ export function checkLength(password: string): void {
 export async function hashPassword(
   password: string,
   env: PasswordEnv,
-  given: Uint8Array<ArrayBuffer> | null = null,
+  fixedSalt: Uint8Array<ArrayBuffer> | null = null,
 ): Promise<Uint8Array> {
-  checkLength(password)
-  const salt = given ?? crypto.getRandomValues(new Uint8Array(SALT_BYTES))
+  checkPasswordLength(password)
+  const salt = fixedSalt ?? crypto.getRandomValues(new Uint8Array(SALT_BYTES))
   if (env.QUORATE_PASSWORD_SCHEME === 'bcrypt')
     return encoder.encode(await bcrypt.hash(password, bcryptSalt(salt)))
   return encoder.encode(
@@ -102,26 +102,26 @@ export async function checkPassword(
   password: string,
   hash: Uint8Array,
   env: PasswordEnv,
-  decoy: Uint8Array = NOTHING,
+  decoy: Uint8Array = EMPTY,
 ): Promise<boolean> {
-  const right = await compareHash(password, hash)
-  if (right === null && (await compareHash(password, decoy)) === null) await hashPassword('', env)
-  return right ?? false
+  const matches = await compareHash(password, hash)
+  if (matches === null && (await compareHash(password, decoy)) === null) await hashPassword('', env)
+  return matches ?? false
 }
 
 /** Returns null if the hash is unsupported, for example because its cost is too high. */
 async function compareHash(password: string, hash: Uint8Array): Promise<boolean | null> {
   const text = decoder.decode(hash)
-  const [, rounds, salt, want] = PBKDF2.exec(text) ?? []
+  const [, rounds, salt, expected] = PBKDF2.exec(text) ?? []
   if (
     rounds !== undefined &&
     salt !== undefined &&
-    want !== undefined &&
+    expected !== undefined &&
     Number(rounds) <= ROUNDS
   ) {
-    return sameBytes(
+    return timingSafeEqual(
       await pbkdf2(password, bytesOfBase64(salt), Number(rounds)),
-      bytesOfBase64(want),
+      bytesOfBase64(expected),
     )
   }
   if ((bcryptCost(hash) ?? MAX_BCRYPT_COST + 1) > MAX_BCRYPT_COST) return null

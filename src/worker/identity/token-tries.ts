@@ -18,14 +18,14 @@ import { reasonOf } from '../context/reason.ts'
 import { whenNotBusy } from './auth-queue.ts'
 
 /** Limits are per isolate. */
-const tries = new NetworkRateLimiter(NETWORK_TOKEN_BURST, NETWORK_TOKENS_PER_SECOND)
+const limiter = new NetworkRateLimiter(NETWORK_TOKEN_BURST, NETWORK_TOKENS_PER_SECOND)
 /** Tokens that members have accepted, by cluster, oldest first. */
-const seen = new Set<string>()
+const validTokens = new Set<string>()
 /** The key that all calls from an unknown network share, as in local development. */
-const NOWHERE = 'nowhere'
+const UNKNOWN_NETWORK = 'nowhere'
 
 /** Codes that a member returns only to an authenticated caller. */
-const OF_THOSE_LET_IN: ReadonlySet<number> = new Set([
+const AUTHENTICATED_CODES: ReadonlySet<number> = new Set([
   Code.OK,
   Code.InvalidArgument,
   Code.NotFound,
@@ -38,46 +38,47 @@ const OF_THOSE_LET_IN: ReadonlySet<number> = new Set([
  * Reasons that a member returns only to an authenticated caller. Their codes are not enough to
  * tell, because unauthenticated callers can get the same ones.
  */
-const REASONS_OF_THOSE_LET_IN: ReadonlySet<Reason | null> = new Set<Reason>([
+const AUTHENTICATED_REASONS: ReadonlySet<Reason | null> = new Set<Reason>([
   'permissionDenied',
   'noSpace',
   'corrupt',
 ])
 
-function isLetIn(response: CallResponse): boolean {
+function wasAuthenticated(response: CallResponse): boolean {
   return (
-    OF_THOSE_LET_IN.has(response.code ?? Code.OK) || REASONS_OF_THOSE_LET_IN.has(reasonOf(response))
+    AUTHENTICATED_CODES.has(response.code ?? Code.OK) ||
+    AUTHENTICATED_REASONS.has(reasonOf(response))
   )
 }
 
 /** The caller's network, which is null or absent if unknown. */
-type Asker = { readonly network?: string | null }
+type CallerNetwork = { readonly network?: string | null }
 
-function nameOf(cluster: string, token: string): string {
+function tokenKey(cluster: string, token: string): string {
   return `${cluster}/${token}`
 }
 
 /** Reports whether this isolate has seen a member accept the token. */
-export function wasGood(cluster: string, token: string): boolean {
-  return seen.has(nameOf(cluster, token))
+export function isKnownToken(cluster: string, token: string): boolean {
+  return validTokens.has(tokenKey(cluster, token))
 }
 
 /** Uses up one of the network's attempts. Returns false if none are left. */
-export function mayTry(network: string | null): boolean {
-  return tries.take(network ?? NOWHERE, Date.now())
+export function takeNetworkAttempt(network: string | null): boolean {
+  return limiter.take(network ?? UNKNOWN_NETWORK, Date.now())
 }
 
 /** Sends a call with a token that was valid when last used. Forgets the token if it has expired. */
-export async function askKnown(
+export async function callWithKnownToken(
   cluster: string,
   token: string,
-  { network }: Asker,
-  asking: () => Promise<CallResponse>,
+  { network }: CallerNetwork,
+  send: () => Promise<CallResponse>,
 ): Promise<CallResponse> {
-  const response = await asking()
+  const response = await send()
   if (response.code === Code.Unauthenticated) {
-    seen.delete(nameOf(cluster, token))
-    mayTry(network ?? null)
+    validTokens.delete(tokenKey(cluster, token))
+    takeNetworkAttempt(network ?? null)
   }
   return response
 }
@@ -86,22 +87,23 @@ export async function askKnown(
  * Sends a call with a token that this isolate has not validated, if the network has an attempt
  * left. The attempt is refunded if the token is valid.
  */
-export async function askStranger(
+export async function callWithNewToken(
   cluster: string,
   token: string,
-  { network = null }: Asker,
-  asking: () => Promise<CallResponse>,
+  { network = null }: CallerNetwork,
+  send: () => Promise<CallResponse>,
 ): Promise<CallResponse> {
-  const key = network ?? NOWHERE
-  const take = () => (tries.isBusy(key, Date.now()) ? 'busy' : tries.take(key, Date.now(), true))
-  const isTaken = await whenNotBusy(take, PROPOSAL_TIMEOUT_MS).catch(() => null)
-  if (isTaken === null) return Errors.tooManyRequests().fields
-  if (!isTaken) return Errors.tooManyAttempts().fields
-  const response = await asking()
-  if (isLetIn(response)) {
-    tries.refund(key)
-    remember(nameOf(cluster, token))
-  } else tries.fail(key)
+  const key = network ?? UNKNOWN_NETWORK
+  const take = () =>
+    limiter.isBusy(key, Date.now()) ? 'busy' : limiter.take(key, Date.now(), true)
+  const isAllowed = await whenNotBusy(take, PROPOSAL_TIMEOUT_MS).catch(() => null)
+  if (isAllowed === null) return Errors.tooManyRequests().fields
+  if (!isAllowed) return Errors.tooManyAttempts().fields
+  const response = await send()
+  if (wasAuthenticated(response)) {
+    limiter.refund(key)
+    remember(tokenKey(cluster, token))
+  } else limiter.fail(key)
   return response
 }
 
@@ -110,16 +112,16 @@ export async function askStranger(
  * cannot lock it out before its first use. Returns the response unchanged.
  */
 export function rememberIssued(cluster: string, response: CallResponse): CallResponse {
-  if (!response.code && response.body) remember(nameOf(cluster, decodeToken(response.body)))
+  if (!response.code && response.body) remember(tokenKey(cluster, decodeToken(response.body)))
   return response
 }
 
 function remember(name: string): void {
-  if (seen.size >= MAX_SEEN_TOKENS) {
-    for (const first of seen) {
-      seen.delete(first)
+  if (validTokens.size >= MAX_SEEN_TOKENS) {
+    for (const oldest of validTokens) {
+      validTokens.delete(oldest)
       break
     }
   }
-  seen.add(name)
+  validTokens.add(name)
 }

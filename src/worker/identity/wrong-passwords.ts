@@ -9,32 +9,32 @@ import type { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 
 /** Digests, salted with a secret of this isolate. */
-const known = new Set<string>()
+const digests = new Set<string>()
 let salt: string | null = null
 
 /**
  * Returns the digest under which a password attempt for a user is remembered. It includes the auth
  * revision, so that a missing user cannot be told apart from one whose password has changed.
  */
-export async function digestOf(
-  counted: string,
-  said: string,
+export async function attemptDigest(
+  limiterKey: string,
+  attempt: string,
   { password, revision }: Pick<quorate.member.AuthRecord, 'password' | 'revision'>,
 ): Promise<string> {
   // Generated on first use, because the platform does not allow random numbers during startup.
   salt ??= base64(crypto.getRandomValues(new Uint8Array(32)))
-  const text = JSON.stringify([salt, counted, said, toNumber(revision), base64(password)])
+  const text = JSON.stringify([salt, limiterKey, attempt, toNumber(revision), base64(password)])
   return base64(
     new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text))),
   )
 }
 
 export function wasWrong(digest: string): boolean {
-  return known.has(digest)
+  return digests.has(digest)
 }
 
 export function rememberWrong(digest: string): void {
-  known.add(digest)
-  const [first] = known
-  if (known.size > MAX_WRONG_PASSWORDS && first !== undefined) known.delete(first)
+  digests.add(digest)
+  const [oldest] = digests
+  if (digests.size > MAX_WRONG_PASSWORDS && oldest !== undefined) digests.delete(oldest)
 }

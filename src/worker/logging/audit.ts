@@ -20,7 +20,7 @@ import type { CallOptions, RequestScope, VerifiedBy } from '../context/context.t
 import { type CallResponse, type ClientCall, Method } from '../context/contract.ts'
 import { log } from './log.ts'
 
-type What = Readonly<Record<string, string>>
+type AuditFields = Readonly<Record<string, string>>
 
 const LOOPBACK = 'loopback'
 
@@ -28,45 +28,45 @@ const LOOPBACK = 'loopback'
  * Limits lines for rejected calls per isolate, so that unauthenticated clients cannot flood the
  * log.
  */
-const rejections = new NetworkRateLimiter(AUDIT_REJECTION_BURST, AUDIT_REJECTIONS_PER_SECOND)
+const rejectionLimiter = new NetworkRateLimiter(AUDIT_REJECTION_BURST, AUDIT_REJECTIONS_PER_SECOND)
 /** The number of lines that this limit has suppressed since the last line was written. */
-let leftOut = 0
+let suppressed = 0
 
 /**
  * For each audited method, a function that extracts the log fields from a request, or returns null
  * if the request changes nothing. To audit a new method, add it here.
  */
-const CHANGES: ReadonlyMap<Method, (message: Uint8Array) => What | null> = new Map<
+const CHANGES: ReadonlyMap<Method, (message: Uint8Array) => AuditFields | null> = new Map<
   Method,
-  (message: Uint8Array) => What | null
+  (message: Uint8Array) => AuditFields | null
 >([
-  [Method.CREATE, nothing],
+  [Method.CREATE, noFields],
   [Method.COMPACT, (message) => ({ revision: String(new Fields(message).bigint(1)) })],
-  [Method.AUTH_ENABLE, nothing],
-  [Method.AUTH_DISABLE, nothing],
-  [Method.AUTHENTICATE, named('name')],
-  [Method.USER_ADD, named('name')],
-  [Method.USER_DELETE, named('name')],
-  [Method.USER_CHANGE_PASSWORD, named('name')],
-  [Method.USER_GRANT_ROLE, named('name', 'role')],
-  [Method.USER_REVOKE_ROLE, named('name', 'role')],
-  [Method.ROLE_ADD, named('role')],
-  [Method.ROLE_DELETE, named('role')],
-  [Method.ROLE_GRANT_PERMISSION, granted],
-  [Method.ROLE_REVOKE_PERMISSION, named('role', 'key', 'range_end')],
-  [Method.ALARM, alarm],
+  [Method.AUTH_ENABLE, noFields],
+  [Method.AUTH_DISABLE, noFields],
+  [Method.AUTHENTICATE, stringFields('name')],
+  [Method.USER_ADD, stringFields('name')],
+  [Method.USER_DELETE, stringFields('name')],
+  [Method.USER_CHANGE_PASSWORD, stringFields('name')],
+  [Method.USER_GRANT_ROLE, stringFields('name', 'role')],
+  [Method.USER_REVOKE_ROLE, stringFields('name', 'role')],
+  [Method.ROLE_ADD, stringFields('role')],
+  [Method.ROLE_DELETE, stringFields('role')],
+  [Method.ROLE_GRANT_PERMISSION, permissionFields],
+  [Method.ROLE_REVOKE_PERMISSION, stringFields('role', 'key', 'range_end')],
+  [Method.ALARM, alarmFields],
   [Method.MOVE_LEADER, (message) => ({ target: new Fields(message).uint64(1).toString(16) })],
-  [Method.DOWNGRADE, nothing],
-  [Method.MEMBER_ADD, added],
-  [Method.MEMBER_PROMOTE, ofMember],
-  [Method.MEMBER_UPDATE, ofMember],
-  [Method.MEMBER_REMOVE, ofMember],
-  [Method.RECOVER, nothing],
-  [Method.RESTORE, nothing],
-  [Method.CLUSTER_CHANGE, listed],
+  [Method.DOWNGRADE, noFields],
+  [Method.MEMBER_ADD, memberAddFields],
+  [Method.MEMBER_PROMOTE, memberFields],
+  [Method.MEMBER_UPDATE, memberFields],
+  [Method.MEMBER_REMOVE, memberFields],
+  [Method.RECOVER, noFields],
+  [Method.RESTORE, noFields],
+  [Method.CLUSTER_CHANGE, listChangeFields],
 ])
 
-function nothing(): What {
+function noFields(): AuditFields {
   return {}
 }
 
@@ -74,7 +74,7 @@ function nothing(): What {
  * Returns an extractor that logs a message's first string fields under `names`, omitting empty
  * ones.
  */
-function named(...names: readonly string[]): (message: Uint8Array) => What {
+function stringFields(...names: readonly string[]): (message: Uint8Array) => AuditFields {
   return (message) => {
     const fields = new Fields(message)
     return Object.fromEntries(
@@ -83,7 +83,7 @@ function named(...names: readonly string[]): (message: Uint8Array) => What {
   }
 }
 
-function granted(message: Uint8Array): What {
+function permissionFields(message: Uint8Array): AuditFields {
   const fields = new Fields(message)
   const permission = new Fields(fields.bytes(2))
   const type = ['READ', 'WRITE', 'READWRITE'][permission.int32(1)] ?? String(permission.int32(1))
@@ -96,23 +96,23 @@ function granted(message: Uint8Array): What {
   }
 }
 
-function added(message: Uint8Array): What {
+function memberAddFields(message: Uint8Array): AuditFields {
   const { peerURLs, learner } = decodeMemberAdd(message)
   return { peer_urls: peerURLs.join(' '), ...(learner ? { learner: 'true' } : {}) }
 }
 
-function ofMember(message: Uint8Array): What {
+function memberFields(message: Uint8Array): AuditFields {
   const { id, peerURLs } = decodeMemberChange(message)
   return { of: id.toString(16), ...(peerURLs.length > 0 ? { peer_urls: peerURLs.join(' ') } : {}) }
 }
 
 /** Creating a cluster takes several list changes. It is audited once, as CREATE or RESTORE. */
-function listed(message: Uint8Array): What | null {
+function listChangeFields(message: Uint8Array): AuditFields | null {
   const change = decodeListChange(message)
   return change.kind === 'remove' ? { action: 'delete', name: change.name } : null
 }
 
-function alarm(message: Uint8Array): What | null {
+function alarmFields(message: Uint8Array): AuditFields | null {
   const { action, member, alarm: type } = decodeAlarm(message)
   if (action === AlarmAction.Get) return null
   const name = Object.entries(AlarmType).find(([, value]) => value === type)?.[0] ?? String(type)
@@ -124,70 +124,70 @@ function alarm(message: Uint8Array): What | null {
 }
 
 /** Truncates text to MAX_AUDIT_CHARS and replaces unprintable characters with `?`. */
-function shown(text: string): string {
+function sanitize(text: string): string {
   return text.slice(0, MAX_AUDIT_CHARS).replace(/[\p{Cc}\ufffd]/gu, '?')
 }
 
-function cut(what: What): What {
-  return Object.fromEntries(Object.entries(what).map(([name, text]) => [name, shown(text)]))
+function sanitizeFields(details: AuditFields): AuditFields {
+  return Object.fromEntries(Object.entries(details).map(([name, text]) => [name, sanitize(text)]))
 }
 
 /** Returns the audit fields for a request as the caller sent it, or null if it is not audited. */
-export function changeOf(method: Method, message: Uint8Array): What | null {
-  const what = CHANGES.get(method)?.(message)
-  return what == null ? null : { change: Method[method].toLowerCase(), ...what }
+export function describeChange(method: Method, message: Uint8Array): AuditFields | null {
+  const details = CHANGES.get(method)?.(message)
+  return details == null ? null : { change: Method[method].toLowerCase(), ...details }
 }
 
 /** How a caller authenticated. */
-export type Proof = VerifiedBy | 'token' | 'password' | 'root password' | 'open'
+export type AuthMethod = VerifiedBy | 'token' | 'password' | 'root password' | 'open'
 
-export function proofOf({ token, verified }: CallOptions): Proof {
+export function authMethodOf({ token, verified }: CallOptions): AuthMethod {
   return verified !== null ? verified.by : token !== null ? 'token' : 'open'
 }
 
 /** The fields that an audited call sends to its member, which records the change. */
-export type Told = Required<Pick<ClientCall, 'audited' | 'change'>>
+export type AuditCallFields = Required<Pick<ClientCall, 'audited' | 'change'>>
 
 /** Sends a call and logs its result, even if the caller has disconnected by then. */
 export function audit(
   context: RequestScope,
-  what: What,
-  proof: Proof,
-  asking: (told: Told) => Promise<CallResponse>,
+  details: AuditFields,
+  proof: AuthMethod,
+  send: (auditFields: AuditCallFields) => Promise<CallResponse>,
 ): Promise<CallResponse> {
-  return auditWork(context, what, proof, asking, (response) => response)
+  return runAudited(context, details, proof, send, (response) => response)
 }
 
 /** Like {@link audit}, for an operation of several calls that either succeeds or throws. */
-export function auditedWork<T>(
+export function auditOperation<T>(
   context: RequestScope,
-  what: What,
-  proof: Proof,
-  work: (told: Told) => Promise<T>,
+  details: AuditFields,
+  proof: AuthMethod,
+  work: (auditFields: AuditCallFields) => Promise<T>,
 ): Promise<T> {
-  return auditWork(context, what, proof, work, () => ({}))
+  return runAudited(context, details, proof, work, () => ({}))
 }
 
-function auditWork<T>(
+function runAudited<T>(
   context: RequestScope,
-  what: What,
-  proof: Proof,
-  work: (told: Told) => Promise<T>,
-  answerOf: (result: T) => CallResponse,
+  details: AuditFields,
+  proof: AuthMethod,
+  work: (auditFields: AuditCallFields) => Promise<T>,
+  toResponse: (result: T) => CallResponse,
 ): Promise<T> {
   const { address, network, target, trace } = context
   const from = address ?? (context.isLoopback ? LOOPBACK : '')
-  const tell = (response: CallResponse): void => {
+  const writeLine = (response: CallResponse): void => {
     const code = response.code || (response.unknown ? Code.Unavailable : Code.OK)
-    const refused = code !== Code.OK && !response.unknown
-    if (refused && !rejections.take(network ?? LOOPBACK, Date.now())) {
-      leftOut++
+    const isRejected = code !== Code.OK && !response.unknown
+    if (isRejected && !rejectionLimiter.take(network ?? LOOPBACK, Date.now())) {
+      suppressed++
       return
     }
-    const fields: What = {
+    const fields: AuditFields = {
       cluster: target.cluster,
       trace: trace.id,
-      ...what,
+      ...details,
       user: response.user ?? '',
       proof,
       from,
@@ -195,18 +195,21 @@ function auditWork<T>(
       ...(response.message ? { error: response.message } : {}),
       ...(response.unknown ? { outcome: 'unknown' } : {}),
     }
-    log('info', 'audit', { ...cut(fields), ...(leftOut > 0 ? { left_out: leftOut } : {}) })
-    leftOut = 0
+    log('info', 'audit', {
+      ...sanitizeFields(fields),
+      ...(suppressed > 0 ? { left_out: suppressed } : {}),
+    })
+    suppressed = 0
   }
-  const change = JSON.stringify(cut({ ...what, proof, from, trace: trace.id }))
+  const change = JSON.stringify(sanitizeFields({ ...details, proof, from, trace: trace.id }))
   const done = work({ audited: true, change }).then(
     (result) => {
-      tell(answerOf(result))
+      writeLine(toResponse(result))
       return result
     },
     (e: unknown) => {
-      if (e instanceof EtcdError) tell({ ...e.fields, unknown: e instanceof UnknownOutcome })
-      else tell({ code: Code.Internal, unknown: true })
+      if (e instanceof EtcdError) writeLine({ ...e.fields, unknown: e instanceof UnknownOutcome })
+      else writeLine({ code: Code.Internal, unknown: true })
       throw e
     },
   )

@@ -13,7 +13,7 @@ export function log(level: Level, event: string, fields: Readonly<Record<string,
 }
 
 /** Logs a bug in Quorate. The caller only gets the trace ID, which identifies this line. */
-function logMistake(e: unknown, trace: string): void {
+function logInternalError(e: unknown, trace: string): void {
   log('error', 'internal error', {
     trace,
     error: e instanceof Error ? (e.stack ?? e.message) : String(e),
@@ -23,6 +23,6 @@ function logMistake(e: unknown, trace: string): void {
 /** Returns the error that a client may see for `e`. Any other exception is logged and replaced. */
 export function toEtcdError(e: unknown, trace: Trace): EtcdError {
   if (e instanceof EtcdError) return e
-  logMistake(e, trace.id)
+  logInternalError(e, trace.id)
   return Errors.internal()
 }

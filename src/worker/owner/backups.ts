@@ -31,7 +31,7 @@ import {
   layOut,
   SHA_BYTES,
 } from '../service/backup.ts'
-import { type Bucket, type BucketEnv, bucketOf } from './bucket.ts'
+import { type Bucket, type BucketEnv, backupBucket } from './bucket.ts'
 import { isOwner } from './proof.ts'
 import { hasSum } from './source.ts'
 
@@ -42,7 +42,7 @@ export interface BackupsEnv extends BucketEnv {
   readonly QUORATE_BACKUP_CLUSTERS?: string
 }
 
-export interface Made {
+export interface BackupResult {
   readonly key: string
   /** False if nothing has changed since the last backup. `key` then refers to that backup. */
   readonly made: boolean
@@ -54,26 +54,30 @@ export interface Made {
 const DAY_MS = 86_400_000
 
 /** Matches a backup's file name, and captures its time, revision, log index and cluster ID. */
-const NAME = /\/(\d{8}T\d{6}Z)-r(\d+)-i(\d+)-([0-9a-f]+)(?:\.admin)?\.db$/
+const BACKUP_NAME = /\/(\d{8}T\d{6}Z)-r(\d+)-i(\d+)-([0-9a-f]+)(?:\.admin)?\.db$/
 
 /** The suffix of a backup requested by a cluster's admin instead of the deployment's admin. */
-const BY_ADMIN = '.admin.db'
+const CLUSTER_ADMIN_SUFFIX = '.admin.db'
 
 /** Orders keys by time, then by log index. Keys that are not backups come first. */
 function byAge(a: string, b: string): number {
-  const [, at = '', , index] = NAME.exec(a) ?? []
-  const [, other = '', , than] = NAME.exec(b) ?? []
-  return at === other ? Number(index) - Number(than) : at < other ? -1 : 1
+  const [, timeA = '', , indexA] = BACKUP_NAME.exec(a) ?? []
+  const [, timeB = '', , indexB] = BACKUP_NAME.exec(b) ?? []
+  return timeA === timeB ? Number(indexA) - Number(indexB) : timeA < timeB ? -1 : 1
 }
 
-function nameOf({ revision, index, cluster }: Begun, now: Date, byAdmin: boolean): string {
+function backupName(
+  { revision, index, cluster }: Begun,
+  now: Date,
+  byClusterAdmin: boolean,
+): string {
   const time = `${now.toISOString().replace(/[-:]/g, '').slice(0, 15)}Z`
-  return `${time}-r${revision}-i${index}-${cluster.toString(16)}${byAdmin ? BY_ADMIN : '.db'}`
+  return `${time}-r${revision}-i${index}-${cluster.toString(16)}${byClusterAdmin ? CLUSTER_ADMIN_SUFFIX : '.db'}`
 }
 
 /** Returns a backup's creation time in milliseconds since the epoch. */
 function timeOf(key: string): number {
-  const time = NAME.exec(key)?.[1] ?? ''
+  const time = BACKUP_NAME.exec(key)?.[1] ?? ''
   return Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'))
 }
 
@@ -84,17 +88,17 @@ function timeOf(key: string): number {
  */
 function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
   // If all backups are kept, the same rate limit bounds the storage cost.
-  const most = keep || DEFAULT_BACKUPS_KEPT
-  const [oldest, newest] = [keys.at(-most), keys.at(-1)]
+  const limit = keep || DEFAULT_BACKUPS_KEPT
+  const [oldest, newest] = [keys.at(-limit), keys.at(-1)]
   if (oldest === undefined || newest === undefined) return
-  const from = Math.max(
+  const earliest = Math.max(
     timeOf(oldest) + ADMIN_BACKUP_MIN_AGE_MS,
     timeOf(newest) + ADMIN_BACKUP_INTERVAL_MS,
   )
-  if (now.getTime() >= from) return
+  if (now.getTime() >= earliest) return
   throw new EtcdError(
     Code.ResourceExhausted,
-    `quorate: too many backups: this cluster's admins have made ${most}. Retry after ${new Date(from).toISOString()}, take a snapshot, or use the root password`,
+    `quorate: too many backups: this cluster's admins have made ${limit}. Retry after ${new Date(earliest).toISOString()}, take a snapshot, or use the root password`,
   )
 }
 
@@ -103,9 +107,9 @@ function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
  * that was requested first.
  */
 function latestOf(keys: readonly string[], cluster: bigint): string | undefined {
-  const indexOf = (key: string): number => Number(NAME.exec(key)?.[3])
+  const indexOf = (key: string): number => Number(BACKUP_NAME.exec(key)?.[3])
   return keys
-    .filter((key) => NAME.exec(key)?.[4] === cluster.toString(16))
+    .filter((key) => BACKUP_NAME.exec(key)?.[4] === cluster.toString(16))
     .sort((a, b) => indexOf(a) - indexOf(b))
     .at(-1)
 }
@@ -128,7 +132,7 @@ async function backUp(
     options,
     keep,
     now,
-    byAdmin,
+    byAdmin: byClusterAdmin,
     memory,
   }: {
     readonly memory: Memory
@@ -137,29 +141,32 @@ async function backUp(
     readonly now: Date
     readonly byAdmin: boolean
   },
-): Promise<Made> {
-  const own = (await bucket.list(`${cluster}/`))
-    .filter((key) => NAME.test(key) && key.endsWith(BY_ADMIN) === byAdmin)
+): Promise<BackupResult> {
+  const existing = (await bucket.list(`${cluster}/`))
+    .filter((key) => BACKUP_NAME.test(key) && key.endsWith(CLUSTER_ADMIN_SUFFIX) === byClusterAdmin)
     .sort(byAge)
-  const newest = own.at(-1)
-  const isCut = newest !== undefined && !hasSum((await bucket.size(newest)) ?? 0)
-  if (newest !== undefined && !isCut) {
-    const [, , at = '', index, of] = NAME.exec(newest) ?? []
-    const state = { index: logIndex(Number(index)), cluster: BigInt(`0x${of}`) }
+  const newest = existing.at(-1)
+  const isTruncated = newest !== undefined && !hasSum((await bucket.size(newest)) ?? 0)
+  if (newest !== undefined && !isTruncated) {
+    const [, , lastRevision = '', index, clusterHex] = BACKUP_NAME.exec(newest) ?? []
+    const state = { index: logIndex(Number(index)), cluster: BigInt(`0x${clusterHex}`) }
     if (await isUnchanged(clientOf, options, state))
-      return { key: newest, made: false, revision: at, removed: [] }
+      return { key: newest, made: false, revision: lastRevision, removed: [] }
   }
-  if (byAdmin) checkTurnover(isCut ? own.slice(0, -1) : own, keep, now)
-  const begun = await beginBackup(clientOf(null), { ...options, minRevision: 0 }, true)
-  const revision = String(begun.revision)
-  const backup = await layOut(begun, { memory, owner: { cluster, principal: 'backups' } })
-  const key = `${cluster}/${nameOf(begun, now, byAdmin)}`
+  if (byClusterAdmin) checkTurnover(isTruncated ? existing.slice(0, -1) : existing, keep, now)
+  const snapshot = await beginBackup(clientOf(null), { ...options, minRevision: 0 }, true)
+  const revision = String(snapshot.revision)
+  const backup = await layOut(snapshot, { memory, owner: { cluster, principal: 'backups' } })
+  const key = `${cluster}/${backupName(snapshot, now, byClusterAdmin)}`
   await bucket.put(key, () => backup.chunks(FILE_CHUNK_BYTES), backup.databaseBytes + SHA_BYTES)
-  const parts = own.filter((other) => isCut && other === newest)
-  const all = [...own.filter((other) => other !== key && !parts.includes(other)), key].sort(byAge)
+  const truncated = existing.filter((other) => isTruncated && other === newest)
+  const all = [
+    ...existing.filter((other) => other !== key && !truncated.includes(other)),
+    key,
+  ].sort(byAge)
   const old = keep === 0 ? [] : all.slice(0, Math.max(0, all.length - keep))
-  const latest = latestOf(all, begun.cluster)
-  const removed = [...old, ...parts].filter((other) => other !== key && other !== latest)
+  const latest = latestOf(all, snapshot.cluster)
+  const removed = [...old, ...truncated].filter((other) => other !== key && other !== latest)
   for (const other of removed) await bucket.delete(other)
   return { key, made: true, revision, removed }
 }
@@ -167,7 +174,7 @@ async function backUp(
 /**
  * Returns the retention count. An invalid value keeps all backups, because deletion is permanent.
  */
-function keptOf({ QUORATE_BACKUP_KEEP: keep = '' }: BackupsEnv): number {
+function retentionCount({ QUORATE_BACKUP_KEEP: keep = '' }: BackupsEnv): number {
   if (keep === '') return DEFAULT_BACKUPS_KEPT
   return /^\d+$/.test(keep) ? Number(keep) : 0
 }
@@ -181,8 +188,8 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
 ): Promise<Response> {
   try {
     const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
-    const byOwner = password !== '' && (await isOwner(context, password))
-    const options = byOwner ? AS_ADMIN : await readCallOptions(context)
+    const byDeploymentAdmin = password !== '' && (await isOwner(context, password))
+    const options = byDeploymentAdmin ? AS_ADMIN : await readCallOptions(context)
     const { cluster } = context.target
     const clientOf = (member: string | null) => context.ports.client({ cluster, member }, context)
     // Every access to the bucket is billed, so the caller is checked first.
@@ -190,17 +197,17 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
     // Without a root password, the deployment's admin is the default cluster's root, or anyone if
     // auth is disabled.
     const hasIdentity = options.token !== null || options.verified !== null
-    const byAdmin =
-      !byOwner && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
-    const keep = keptOf(context.env)
-    const made = await backUp(bucketOf(context.env), clientOf, cluster, {
+    const byClusterAdmin =
+      !byDeploymentAdmin && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
+    const keep = retentionCount(context.env)
+    const result = await backUp(backupBucket(context.env), clientOf, cluster, {
       options,
       keep,
       now: new Date(),
       memory: context.memory,
-      byAdmin,
+      byAdmin: byClusterAdmin,
     })
-    return jsonResponse({ cluster, ...made })
+    return jsonResponse({ cluster, ...result })
   } catch (e) {
     if (e instanceof EtcdError) return errorResponse(e)
     throw e
@@ -211,7 +218,7 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
 export async function listBackups<E extends BackupsEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
-  const keys = (await bucketOf(context.env).list(`${context.target.cluster}/`)).sort(byAge)
+  const keys = (await backupBucket(context.env).list(`${context.target.cluster}/`)).sort(byAge)
   return jsonResponse({ cluster: context.target.cluster, backups: keys })
 }
 
@@ -219,7 +226,7 @@ export async function listBackups<E extends BackupsEnv>(
  * Rotates the clusters so that a different one comes first each day. The platform stops a scheduled
  * run after 15 minutes, so large clusters could otherwise starve the ones after them.
  */
-function inTurn(clusters: readonly string[], now: Date): readonly string[] {
+function rotateDaily(clusters: readonly string[], now: Date): readonly string[] {
   const first = Math.floor(now.getTime() / DAY_MS) % clusters.length
   return [...clusters.slice(first), ...clusters.slice(0, first)]
 }
@@ -233,21 +240,21 @@ export async function scheduledBackups(
   clientOf: (target: Target) => MemberClient,
   now: Date,
 ): Promise<void> {
-  const bucket = bucketOf(env)
+  const bucket = backupBucket(env)
   const failed: string[] = []
-  for (const cluster of inTurn(
+  for (const cluster of rotateDaily(
     splitCommaList(env.QUORATE_BACKUP_CLUSTERS ?? DEFAULT_CLUSTER),
     now,
   )) {
     try {
-      const made = await backUp(bucket, (member) => clientOf({ cluster, member }), cluster, {
+      const result = await backUp(bucket, (member) => clientOf({ cluster, member }), cluster, {
         options: AS_ADMIN,
         byAdmin: false,
-        keep: keptOf(env),
+        keep: retentionCount(env),
         memory: isolateMemory(env),
         now,
       })
-      log('info', 'backup', { cluster, ...made })
+      log('info', 'backup', { cluster, ...result })
     } catch (e) {
       const reason = e instanceof Error ? e.message : String(e)
       log('error', 'backup failed', { cluster, reason })

@@ -30,43 +30,43 @@ export interface Bucket {
 const KEY = /^[A-Za-z0-9._-]+(\/[A-Za-z0-9._-]+)*$/
 
 /** Returns the backup bucket. Throws an EtcdError if none is bound. */
-export function bucketOf({ BACKUPS, BACKUP_FILES }: BucketEnv): Bucket {
+export function backupBucket({ BACKUPS, BACKUP_FILES }: BucketEnv): Bucket {
   if (BACKUPS !== undefined) return r2(BACKUPS)
   if (BACKUP_FILES !== undefined) return disk(BACKUP_FILES)
-  const why =
+  const message =
     'quorate: no backup bucket is configured. Bind an R2 bucket as BACKUPS in wrangler.toml'
-  throw new EtcdError(Code.FailedPrecondition, why, 'noBackupBucket')
+  throw new EtcdError(Code.FailedPrecondition, message, 'noBackupBucket')
 }
 
 /** Throws an EtcdError if `key` is not a valid backup key or would escape the directory. */
-export function checkKey(key: string): string {
+export function checkBackupKey(key: string): string {
   if (KEY.test(key) && !key.split('/').some((part) => /^\.+$/.test(part))) return key
   throw new EtcdError(Code.InvalidArgument, 'quorate: invalid backup key')
 }
 
 /** The delay before each retry, in milliseconds. After the last one, the caller gets the error. */
-const RETRIES_MS = [100, 400, 1600] as const
+const RETRY_DELAYS_MS = [100, 400, 1600] as const
 
 /**
  * Retries transient bucket errors. An EtcdError does not come from the bucket, so it is not
  * retried.
  */
-async function retried<T>(call: () => Promise<T>): Promise<T> {
-  for (let tries = 0; ; tries++) {
+async function withRetries<T>(call: () => Promise<T>): Promise<T> {
+  for (let attempt = 0; ; attempt++) {
     try {
       return await call()
     } catch (e) {
       if (e instanceof EtcdError) throw e
-      const ms = RETRIES_MS[tries]
-      if (ms === undefined) throw failed(e)
+      const ms = RETRY_DELAYS_MS[attempt]
+      if (ms === undefined) throw bucketError(e)
       await pause(ms)
     }
   }
 }
 
-function failed(e: unknown): EtcdError {
-  const why = e instanceof Error ? e.message : String(e)
-  return new EtcdError(Code.Unavailable, `quorate: backup bucket error: ${why}`)
+function bucketError(e: unknown): EtcdError {
+  const message = e instanceof Error ? e.message : String(e)
+  return new EtcdError(Code.Unavailable, `quorate: backup bucket error: ${message}`)
 }
 
 /** Streams the bytes to `store`, which requires their length in advance. */
@@ -101,39 +101,40 @@ async function pump(
   }
 }
 
-async function* whole(body: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* readAll(body: ReadableStream<Uint8Array>): AsyncGenerator<Uint8Array> {
   try {
     yield* body
   } catch (e) {
-    throw failed(e)
+    throw bucketError(e)
   }
 }
 
 function r2(bucket: R2Bucket): Bucket {
   return {
     // The object becomes visible only when the upload is complete.
-    put: (key, bytes, size) => retried(() => send(bytes(), size, (body) => bucket.put(key, body))),
+    put: (key, bytes, size) =>
+      withRetries(() => send(bytes(), size, (body) => bucket.put(key, body))),
     async list(prefix) {
       const keys: string[] = []
       for (let cursor: string | undefined; ; ) {
         const from = cursor === undefined ? {} : { cursor }
-        const page: R2Objects = await retried(() => bucket.list({ prefix, ...from }))
+        const page: R2Objects = await withRetries(() => bucket.list({ prefix, ...from }))
         keys.push(...page.objects.map((object) => object.key))
         if (!page.truncated) return keys
         cursor = page.cursor
       }
     },
-    size: async (key) => (await retried(() => bucket.head(key)))?.size ?? null,
+    size: async (key) => (await withRetries(() => bucket.head(key)))?.size ?? null,
     async open(key) {
-      const found = await retried(() => bucket.get(key))
-      return found === null ? null : whole(found.body)
+      const found = await withRetries(() => bucket.get(key))
+      return found === null ? null : readAll(found.body)
     },
     read: (key, offset, length) =>
-      retried(async () => {
+      withRetries(async () => {
         const part = await bucket.get(key, { range: { offset, length } })
         return part === null ? new Uint8Array(0) : new Uint8Array(await part.arrayBuffer())
       }),
-    delete: (key) => retried(() => bucket.delete(key)),
+    delete: (key) => withRetries(() => bucket.delete(key)),
   }
 }
 
@@ -149,7 +150,7 @@ function disk(files: Fetcher): Bucket {
       } catch (e) {
         // The service keeps an incomplete file, so it is deleted.
         await files.fetch(url(key), { method: 'DELETE' })
-        throw e instanceof EtcdError ? e : failed(e)
+        throw e instanceof EtcdError ? e : bucketError(e)
       }
     },
     async list(prefix) {

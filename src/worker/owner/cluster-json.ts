@@ -11,13 +11,13 @@ import {
 } from '../routing/cluster-locations.ts'
 
 /** The members and regions requested for a new cluster. Null selects the configured value. */
-export interface Wish {
+export interface ClusterSpec {
   readonly members: readonly string[] | null
   readonly regions: readonly string[] | null
 }
 
 /** Parses the body of `POST /clusters/<name>`. Throws an EtcdError if it is invalid. */
-export function wishFromJSON(body: Uint8Array): Wish {
+export function specFromJSON(body: Uint8Array): ClusterSpec {
   const text = new TextDecoder().decode(body).trim()
   let json: unknown
   try {
@@ -26,46 +26,52 @@ export function wishFromJSON(body: Uint8Array): Wish {
     json = null
   }
   if (typeof json !== 'object' || json === null || Array.isArray(json)) {
-    throw invalid(
+    throw invalidSpec(
       'the body must be empty or a JSON object like {"members":["m1",…],"regions":["wnam",…]}',
     )
   }
   const { members = null, regions = null, ...rest } = json as Record<string, unknown>
   const [unknown] = Object.keys(rest)
   if (unknown !== undefined)
-    throw invalid(`unknown field "${unknown.slice(0, 64)}". Valid fields: members, regions`)
-  return { members: names('members', members), regions: names('regions', regions) }
+    throw invalidSpec(`unknown field "${unknown.slice(0, 64)}". Valid fields: members, regions`)
+  return { members: parseNames('members', members), regions: parseNames('regions', regions) }
 }
 
 /** Parses `?members=m1,m2,m3&regions=wnam,weur,apac`, for requests whose body is a file. */
-export function wishOf(query: URLSearchParams): Wish {
-  const list = (what: string): readonly string[] | null =>
-    names(what, query.get(what)?.split(',') ?? null)
+export function specFromQuery(query: URLSearchParams): ClusterSpec {
+  const list = (field: string): readonly string[] | null =>
+    parseNames(field, query.get(field)?.split(',') ?? null)
   return { members: list('members'), regions: list('regions') }
 }
 
-function names(what: string, list: unknown): readonly string[] | null {
+function parseNames(field: string, list: unknown): readonly string[] | null {
   if (list === null) return null
   if (!Array.isArray(list) || list.some((item) => typeof item !== 'string'))
-    throw invalid(`${what} must be an array of strings`)
+    throw invalidSpec(`${field} must be an array of strings`)
   if (list.length === 0 || list.length > MAX_INITIAL_MEMBERS)
-    throw invalid(`a new cluster must have 1 to ${MAX_INITIAL_MEMBERS} ${what}`)
+    throw invalidSpec(`a new cluster must have 1 to ${MAX_INITIAL_MEMBERS} ${field}`)
   return list as string[]
 }
 
 /** Fills in the defaults. Throws an EtcdError if the members or regions are invalid. */
-export function initialMembersOf(wish: Wish, env: InitialMembersEnv): readonly InitialMember[] {
-  const usual = configuredInitialMembers(env)
-  const many = wish.regions?.length ?? usual.members.length
+export function resolveInitialMembers(
+  spec: ClusterSpec,
+  env: InitialMembersEnv,
+): readonly InitialMember[] {
+  const defaults = configuredInitialMembers(env)
+  const count = spec.regions?.length ?? defaults.members.length
   const members =
-    wish.members ??
-    (many === usual.members.length ? usual.members : Array.from({ length: many }, memberName))
-  const regions = wish.regions ?? members.map((_, i) => usual.regions[i] ?? DEFAULT_REGION)
+    spec.members ??
+    (count === defaults.members.length
+      ? defaults.members
+      : Array.from({ length: count }, memberName))
+  const regions = spec.regions ?? members.map((_, i) => defaults.regions[i] ?? DEFAULT_REGION)
   if (members.length !== regions.length)
-    throw invalid('members and regions must have the same length')
+    throw invalidSpec('members and regions must have the same length')
   const bad = members.find((name) => !isName(name))
-  if (bad !== undefined) throw invalid('a member name must be 1 to 63 characters of a-z, 0-9 and -')
-  if (new Set(members).size !== members.length) throw invalid('member names must be unique')
+  if (bad !== undefined)
+    throw invalidSpec('a member name must be 1 to 63 characters of a-z, 0-9 and -')
+  if (new Set(members).size !== members.length) throw invalidSpec('member names must be unique')
   return members.map((name, i) => {
     return { name, region: parseRegion(regions[i] ?? AUTO_REGION), clientUrl: '' }
   })
@@ -84,11 +90,17 @@ export function sameInitialMembers(
   )
 }
 
-export function invalid(why: string): EtcdError {
-  return new EtcdError(Code.InvalidArgument, `quorate: ${why}`)
+export function invalidSpec(message: string): EtcdError {
+  return new EtcdError(Code.InvalidArgument, `quorate: ${message}`)
 }
 
-export function shown({ name, generation, id, ready, initialMembers }: ClusterRecord): object {
+export function clusterToJSON({
+  name,
+  generation,
+  id,
+  ready,
+  initialMembers,
+}: ClusterRecord): object {
   const byName = initialMembers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const members = byName.map((f) => ({ name: f.name, region: f.region || AUTO_REGION }))
   // The first initial member chooses the default cluster's ID, so an edge that has just created the
@@ -98,9 +110,9 @@ export function shown({ name, generation, id, ready, initialMembers }: ClusterRe
 }
 
 /** Returns the JSON for a deleted cluster, listing the members that have not been wiped yet. */
-export function shownDeleted({ name, generation, id, objects }: DeletedCluster): object {
-  const left = objects
+export function deletedClusterToJSON({ name, generation, id, objects }: DeletedCluster): object {
+  const remaining = objects
     .filter((o) => !o.wiped)
     .map(({ object }) => ({ name: object.slice(object.indexOf('/') + 1) }))
-  return { name, generation, id: String(id), state: 'deleting', members: left }
+  return { name, generation, id: String(id), state: 'deleting', members: remaining }
 }

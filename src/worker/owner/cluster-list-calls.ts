@@ -11,8 +11,8 @@ import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callMember, errorOf } from '../service/members.ts'
 
-const HOME = { cluster: DEFAULT_CLUSTER, member: null }
-const NOTHING = new Uint8Array(0)
+const DEFAULT_TARGET = { cluster: DEFAULT_CLUSTER, member: null }
+const EMPTY = new Uint8Array(0)
 
 /** Returns the list's entries for `name`, or all entries if `name` is empty. */
 export async function findClusters<E>(
@@ -21,7 +21,7 @@ export async function findClusters<E>(
 ): Promise<ClusterList> {
   const body = new TextEncoder().encode(name)
   return listOf(
-    await askDefault(context, {
+    await callDefaultCluster(context, {
       method: Method.CLUSTER_LIST,
       body,
       timeoutMs: PROPOSAL_TIMEOUT_MS,
@@ -38,21 +38,21 @@ export async function findClusters<E>(
  */
 export async function changeList<E>(
   context: RequestContext<E>,
-  what: ListChange,
+  listChange: ListChange,
   caller: Pick<ClientCall, 'onBehalfOf' | 'extraParams'> | null,
   change = '',
 ): Promise<ClusterList> {
   const options = caller === null ? null : callOptions(context.headers)
-  const named = options?.requestId ?? null
+  const clientKey = options?.requestId ?? null
   const ageMs = options?.ageMs ?? 0
   return listOf(
-    await askDefault(context, {
+    await callDefaultCluster(context, {
       method: Method.CLUSTER_CHANGE,
-      body: encodeListChange(what),
-      requestId: named ?? generateRequestId(),
+      body: encodeListChange(listChange),
+      requestId: clientKey ?? generateRequestId(),
       // The member sees the edge as the caller, so the edge must identify the client that chose the
       // key.
-      ...(named === null
+      ...(clientKey === null
         ? {}
         : { ...caller, clientAssignedId: true, retry: ageMs > 0, firstSentAt: Date.now() - ageMs }),
       timeoutMs: PROPOSAL_TIMEOUT_MS,
@@ -62,17 +62,20 @@ export async function changeList<E>(
   )
 }
 
-function askDefault<E>(context: RequestContext<E>, call: ClientCall): Promise<CallResponse> {
-  return callMember(context.ports.client(HOME, context), call, false)
+function callDefaultCluster<E>(
+  context: RequestContext<E>,
+  call: ClientCall,
+): Promise<CallResponse> {
+  return callMember(context.ports.client(DEFAULT_TARGET, context), call, false)
 }
 
 function listOf(response: CallResponse): ClusterList {
-  refuse(response)
-  return decodeList(response.body ?? NOTHING)
+  throwIfError(response)
+  return decodeList(response.body ?? EMPTY)
 }
 
 /** Throws if the response is an error. */
-export function refuse(response: CallResponse): void {
+export function throwIfError(response: CallResponse): void {
   const error = errorOf(response)
   if (error !== null)
     throw response.unknown ? new UnknownOutcome(error.code, error.message, error.reason) : error

@@ -12,34 +12,39 @@ import type { RequestContext } from '../http/request-context.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import type { PasswordEnv } from '../identity/password.ts'
-import { auditedWork, changeOf } from '../logging/audit.ts'
+import { auditOperation, describeChange } from '../logging/audit.ts'
 import { homeRecord, type InitialMembersEnv } from '../routing/cluster-locations.ts'
 import { authIsOn, bootstrap, removeOwnersHash } from '../service/authenticate.ts'
-import { initialMembersOf, invalid, sameInitialMembers, type Wish } from './cluster-json.ts'
-import { changeList, findClusters, refuse } from './cluster-list-calls.ts'
+import {
+  type ClusterSpec,
+  invalidSpec,
+  resolveInitialMembers,
+  sameInitialMembers,
+} from './cluster-json.ts'
+import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
 import type { Owner } from './proof.ts'
 
 export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Describes how to create a cluster. */
-export interface Plan<T> {
+export interface CreationPlan<T> {
   readonly method: typeof Method.CREATE | typeof Method.RESTORE
-  readonly wish: Wish
+  readonly spec: ClusterSpec
   /** The caller that creates the cluster. */
-  readonly owner: Owner
+  readonly admin: Owner
   /**
    * Parameters that are not stored in the list. Different parameters make it a different request.
    */
-  readonly beside?: string
+  readonly extraParams?: string
   /**
    * Creates the cluster's members unless they exist. Throws the EtcdError to return to the client.
    */
   create(record: ClusterRecord): Promise<T>
 }
 
-export interface Made<T> {
+export interface CreationResult<T> {
   readonly record: ClusterRecord
   /** The result of `create`, or null if the cluster was already ready. */
   readonly created: T | null
@@ -49,66 +54,76 @@ export interface Made<T> {
  * Creates the context's cluster, or resumes its creation. An earlier attempt may have completed any
  * step in whole or in part. Throws the EtcdError to return to the client.
  */
-export function makeCluster<E extends ClustersEnv, T>(
+export function provisionCluster<E extends ClustersEnv, T>(
   context: RequestContext<E>,
-  plan: Plan<T>,
-): Promise<Made<T>> {
-  const change = { ...changeOf(plan.method, NOTHING), name: context.target.cluster }
-  return auditedWork(context, change, plan.owner.proof, async (told) => {
-    const home = context.target.cluster === DEFAULT_CLUSTER
-    const record = home ? homeOf(context, plan.wish) : await onRecord(context, plan)
+  plan: CreationPlan<T>,
+): Promise<CreationResult<T>> {
+  const change = { ...describeChange(plan.method, EMPTY), name: context.target.cluster }
+  return auditOperation(context, change, plan.admin.proof, async (auditFields) => {
+    const isDefault = context.target.cluster === DEFAULT_CLUSTER
+    const record = isDefault
+      ? defaultClusterRecord(context, plan.spec)
+      : await registerCluster(context, plan)
     if (record.ready) {
       // Either this is a retry, or auth was disabled later although the deployment requires it.
-      if (context.authRequired && !(await authIsOn(context))) await fill(context)
+      if (context.authRequired && !(await authIsOn(context))) await setUpAuth(context)
       return { record, created: null }
     }
     const created = await plan.create(record)
-    await fill(context)
-    if (!home && record.restored && context.authRequired)
+    await setUpAuth(context)
+    if (!isDefault && record.restored && context.authRequired)
       await removeOwnersHash(context, context.env.QUORATE_ROOT_PASSWORD ?? '')
-    if (!home)
-      await changeList(context, { kind: 'ready', generation: record.generation }, null, told.change)
+    if (!isDefault)
+      await changeList(
+        context,
+        { kind: 'ready', generation: record.generation },
+        null,
+        auditFields.change,
+      )
     return { record: { ...record, ready: true }, created }
   })
 }
 
 /** Creates the root user and enables auth, if the deployment requires authentication. */
-async function fill<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
+async function setUpAuth<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
   if (context.authRequired)
-    refuse(await bootstrap(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
+    throwIfError(await bootstrap(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
 }
 
-function homeOf<E extends ClustersEnv>({ env }: RequestContext<E>, wish: Wish): ClusterRecord {
+function defaultClusterRecord<E extends ClustersEnv>(
+  { env }: RequestContext<E>,
+  spec: ClusterSpec,
+): ClusterRecord {
   const record = homeRecord(env)
   // Validate the regions now, because an object cannot be moved once it has been placed.
   for (const { region } of record.initialMembers) if (region !== '') parseRegion(region)
-  const other = wish.members !== null || wish.regions !== null
-  if (other && !sameInitialMembers(initialMembersOf(wish, env), record.initialMembers)) {
-    throw invalid(
+  const isCustom = spec.members !== null || spec.regions !== null
+  if (isCustom && !sameInitialMembers(resolveInitialMembers(spec, env), record.initialMembers)) {
+    throw invalidSpec(
       "the default cluster's members and regions must match QUORATE_MEMBERS and QUORATE_REGIONS",
     )
   }
   return record
 }
 
-async function onRecord<E extends ClustersEnv>(
+async function registerCluster<E extends ClustersEnv>(
   context: RequestContext<E>,
-  { method, wish, owner: { asker }, beside }: Omit<Plan<unknown>, 'create'>,
+  { method, spec, admin: { asker: caller }, extraParams }: Omit<CreationPlan<unknown>, 'create'>,
 ): Promise<ClusterRecord> {
   const name = context.target.cluster
   const restored = method === Method.RESTORE
   try {
-    const make: ListChange = {
+    const change: ListChange = {
       kind: 'make',
       name,
       id: clusterId(0n),
       restored,
-      initialMembers: initialMembersOf(wish, context.env),
+      initialMembers: resolveInitialMembers(spec, context.env),
     }
     const [record] = (
-      await changeList(context, make, {
-        onBehalfOf: asker,
-        ...(beside === undefined ? {} : { extraParams: beside }),
+      await changeList(context, change, {
+        onBehalfOf: caller,
+        ...(extraParams === undefined ? {} : { extraParams }),
       })
     ).clusters
     if (record !== undefined) return record
@@ -116,14 +131,14 @@ async function onRecord<E extends ClustersEnv>(
   } catch (e) {
     if (!(e instanceof EtcdError) || e.code !== Code.AlreadyExists) throw e
     const [record] = (await findClusters(context, name)).clusters
-    const begun =
+    const isUnfinished =
       record?.ready === false &&
       record.restored === restored &&
-      wish.members === null &&
-      wish.regions === null
-    const open =
+      spec.members === null &&
+      spec.regions === null
+    const needsAuth =
       !restored && record?.ready === true && context.authRequired && !(await authIsOn(context))
-    if (record !== undefined && (begun || open)) return record
+    if (record !== undefined && (isUnfinished || needsAuth)) return record
     throw e
   }
 }

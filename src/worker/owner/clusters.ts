@@ -14,25 +14,25 @@ import { readBody } from '../http/body.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { gatewayError, jsonResponse } from '../http/response.ts'
-import { auditedWork, changeOf } from '../logging/audit.ts'
+import { auditOperation, describeChange } from '../logging/audit.ts'
 import { callMember } from '../service/members.ts'
-import { shown, shownDeleted, wishFromJSON } from './cluster-json.ts'
-import { changeList, findClusters, refuse } from './cluster-list-calls.ts'
-import { type ClustersEnv, makeCluster } from './cluster-making.ts'
+import { clusterToJSON, deletedClusterToJSON, specFromJSON } from './cluster-json.ts'
+import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
+import { type ClustersEnv, provisionCluster } from './cluster-making.ts'
 import { type Owner, ownerOf } from './proof.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Serves `/clusters`. */
 export async function clusters<E extends ClustersEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
   if (context.request.method !== 'GET') return gatewayError(Code.Unimplemented)
-  const owner = await ownerOf('GET /clusters', context)
-  if (owner instanceof Response) return owner
+  const admin = await ownerOf('GET /clusters', context)
+  if (admin instanceof Response) return admin
   const list = await findClusters(context, '')
   return jsonResponse({
-    clusters: [...list.clusters.map(shown), ...list.deleted.map(shownDeleted)],
+    clusters: [...list.clusters.map(clusterToJSON), ...list.deleted.map(deletedClusterToJSON)],
   })
 }
 
@@ -43,14 +43,14 @@ export async function cluster<E extends ClustersEnv>(
   const { method } = context.request
   if (method !== 'GET' && method !== 'POST' && method !== 'DELETE')
     return gatewayError(Code.Unimplemented)
-  const owner = await ownerOf(`${method} /clusters/<name>`, context)
-  if (owner instanceof Response) return owner
-  if (method === 'POST') return post(context, owner)
-  return method === 'GET' ? get(context) : remove(context, owner)
+  const admin = await ownerOf(`${method} /clusters/<name>`, context)
+  if (admin instanceof Response) return admin
+  if (method === 'POST') return post(context, admin)
+  return method === 'GET' ? get(context) : remove(context, admin)
 }
 
 /** Returns the error for an invalid cluster name. */
-export function badName(): EtcdError {
+export function invalidClusterName(): EtcdError {
   return new EtcdError(
     Code.InvalidArgument,
     'quorate: a cluster name must be 1 to 63 characters of a-z, 0-9 and -',
@@ -62,16 +62,16 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
   const { clusters, deleted } = await findClusters(context, name)
   const [record] = clusters
   if (record === undefined) {
-    const [gone] = deleted
-    if (gone !== undefined) return jsonResponse(shownDeleted(gone))
+    const [tombstone] = deleted
+    if (tombstone !== undefined) return jsonResponse(deletedClusterToJSON(tombstone))
     throw new EtcdError(Code.NotFound, `quorate: cluster ${name} does not exist`)
   }
-  if (!record.ready || name === DEFAULT_CLUSTER) return jsonResponse(shown(record))
+  if (!record.ready || name === DEFAULT_CLUSTER) return jsonResponse(clusterToJSON(record))
   // Get the current membership from the cluster itself, which does not wake it. If that fails, show
   // the initial members.
   const call = {
     method: Method.MEMBER_ADDRESSES,
-    body: NOTHING,
+    body: EMPTY,
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   }
@@ -80,57 +80,57 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
     call,
     false,
   ).catch((): CallResponse => ({ code: Code.Unavailable }))
-  if (response.code) return jsonResponse(shown(record))
-  const { members } = quorate.member.MemberAddresses.decode(response.body ?? NOTHING)
+  if (response.code) return jsonResponse(clusterToJSON(record))
+  const { members } = quorate.member.MemberAddresses.decode(response.body ?? EMPTY)
   const initialMembers = members.map((m) => ({
     name: m.name ?? '',
     region: m.region ?? '',
     clientUrl: '',
   }))
-  return jsonResponse(shown({ ...record, initialMembers }))
+  return jsonResponse(clusterToJSON({ ...record, initialMembers }))
 }
 
 async function post<E extends ClustersEnv>(
   context: RequestContext<E>,
-  owner: Owner,
+  admin: Owner,
 ): Promise<Response> {
-  const wish = wishFromJSON(await readBody(context))
-  const { record } = await makeCluster(context, {
+  const wish = specFromJSON(await readBody(context))
+  const { record } = await provisionCluster(context, {
     method: Method.CREATE,
-    owner,
-    wish,
-    async create(made) {
-      refuse(await context.ports.create(made, context))
+    admin,
+    spec: wish,
+    async create(pending) {
+      throwIfError(await context.ports.create(pending, context))
     },
   })
-  return jsonResponse(shown(record))
+  return jsonResponse(clusterToJSON(record))
 }
 
 async function remove<E extends ClustersEnv>(
   context: RequestContext<E>,
-  { proof, asker }: Owner,
+  { proof, asker: caller }: Owner,
 ): Promise<Response> {
   const name = context.target.cluster
   if (name === DEFAULT_CLUSTER) {
-    const why = 'it stores the list of all other clusters'
+    const reason = 'it stores the list of all other clusters'
     throw new EtcdError(
       Code.FailedPrecondition,
-      `quorate: the default cluster cannot be deleted, because ${why}`,
+      `quorate: the default cluster cannot be deleted, because ${reason}`,
     )
   }
   const { requestId, token } = callOptions(context.headers)
   // This may be a retry by the root user of a cluster that the first attempt deleted. The caller is
   // now anonymous, so the retry would count as a new request and delete a cluster of the same name.
-  const stale = requestId !== null && token !== null && asker.user === ''
+  const stale = requestId !== null && token !== null && caller.user === ''
   if (stale && (await findClusters(context, name)).clusters.length > 0)
     throw Errors.invalidAuthToken()
-  const what: ListChange = { kind: 'remove', name }
-  const told = changeOf(Method.CLUSTER_CHANGE, encodeListChange(what)) ?? {}
-  const { deleted } = await auditedWork(context, told, proof, ({ change }) =>
-    changeList(context, what, { onBehalfOf: asker }, change),
+  const removal: ListChange = { kind: 'remove', name }
+  const details = describeChange(Method.CLUSTER_CHANGE, encodeListChange(removal)) ?? {}
+  const { deleted } = await auditOperation(context, details, proof, ({ change }) =>
+    changeList(context, removal, { onBehalfOf: caller }, change),
   )
   context.ports.forget(name)
   return jsonResponse(
-    deleted.length === 0 ? { name, state: 'deleted' } : deleted.map(shownDeleted).at(-1),
+    deleted.length === 0 ? { name, state: 'deleted' } : deleted.map(deletedClusterToJSON).at(-1),
   )
 }

@@ -16,7 +16,7 @@ import { readCallOptions } from '../http/request-context.ts'
 import { adminChallenge, errorResponse } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
-import { type Proof, proofOf } from '../logging/audit.ts'
+import { type AuthMethod, authMethodOf } from '../logging/audit.ts'
 import { authIsOn, isOwnersCredential } from '../service/authenticate.ts'
 import { admission, errorOf } from '../service/members.ts'
 
@@ -56,7 +56,7 @@ const ROOTS_TOO: readonly OwnersCall[] = ['GET /metrics', 'GET /backups']
 /** A caller that may make the call. */
 export interface Owner {
   /** How the caller has shown who it is. */
-  readonly proof: Proof
+  readonly proof: AuthMethod
   /**
    * The same caller, as a cluster's members name it: a request's name is unique among one asker's.
    */
@@ -82,7 +82,7 @@ export async function ownerOf<E extends GateEnv & IdentityEnv>(
     const options = await readCallOptions(context)
     const verdict = await verdictIn(root, context, options)
     if (verdict instanceof EtcdError) return errorResponse(verdict)
-    return verdict === 'auth is off' ? ANYBODY : { proof: proofOf(options), asker: verdict }
+    return verdict === 'auth is off' ? ANYBODY : { proof: authMethodOf(options), asker: verdict }
   } catch (e) {
     if (e instanceof EtcdError) return errorResponse(e)
     throw e

@@ -14,7 +14,7 @@ import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import { errorResponse, jsonResponse, pageNotFound } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
-import { audit, changeOf, proofOf } from '../logging/audit.ts'
+import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import type { AuthEnv } from '../service/authenticate.ts'
 import { callMember, callOf, errorOf } from '../service/members.ts'
 import { ownerOf } from './proof.ts'
@@ -42,9 +42,9 @@ export async function recover<E extends GateEnv & AuthEnv>(
     proof === 'root password'
       ? { ...callOptions(new Headers()), authRequired: true }
       : await readCallOptions(context)
-  const change = { ...changeOf(Method.RECOVER, body), name }
+  const change = { ...describeChange(Method.RECOVER, body), name }
   const call = callOf(Method.RECOVER, body, false, who)
-  const by = proof === 'open' ? proofOf(who) : proof
+  const by = proof === 'open' ? authMethodOf(who) : proof
   const response = await audit(context, change, by, async (told) => {
     // The owner may look up a member that this isolate does not know yet, such as an added one.
     // Other callers must first be admitted by the cluster, where the owner is not a user.

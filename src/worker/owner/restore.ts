@@ -33,10 +33,10 @@ import { jsonResponse } from '../http/response.ts'
 import { queryOf } from '../http/target.ts'
 import { holdMemory } from '../service/hold-memory.ts'
 import { pause } from '../transport/pause.ts'
-import { type Bucket, type BucketEnv, bucketOf, checkKey } from './bucket.ts'
-import { initialMembersOf, wishOf } from './cluster-json.ts'
-import { refuse } from './cluster-list-calls.ts'
-import { type ClustersEnv, makeCluster } from './cluster-making.ts'
+import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './bucket.ts'
+import { resolveInitialMembers, specFromQuery } from './cluster-json.ts'
+import { throwIfError } from './cluster-list-calls.ts'
+import { type ClustersEnv, provisionCluster } from './cluster-making.ts'
 import { type Report, withReports } from './progress.ts'
 import { ownerOf } from './proof.ts'
 import { begun, cacheBlock, checkUpload, refuseForeign } from './source.ts'
@@ -77,7 +77,7 @@ class Restore<E> {
       timeoutMs: STEP_TIMEOUT_MS,
       minRevision: 0,
     })
-    refuse(response)
+    throwIfError(response)
     return response.body ?? new Uint8Array(0)
   }
 
@@ -105,7 +105,7 @@ class Restore<E> {
 
   /** Makes the cluster, or only introduces the members that were not introduced yet. */
   async make(restored?: quorate.member.IRestored): Promise<void> {
-    refuse(await this.#context.ports.create(this.#record, this.#context, restored))
+    throwIfError(await this.#context.ports.create(this.#record, this.#context, restored))
   }
 
   write(number: number, block: Uint8Array): Promise<Uint8Array> {
@@ -154,20 +154,20 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   const skipHashCheck = query.get('skip-hash-check') === 'true'
   const from = query.get('from')
   // A refusal at this point leaves nothing on record.
-  const wish = wishOf(query)
-  initialMembersOf(wish, context.env)
+  const wish = specFromQuery(query)
+  resolveInitialMembers(wish, context.env)
   const source =
     from === null
       ? { upload: await upload(context.request, skipHashCheck) }
-      : await backup(bucketOf(context.env), checkKey(from))
+      : await backup(backupBucket(context.env), checkBackupKey(from))
   const { cluster } = context.target
   const work = async (report: Report): Promise<Response> => {
     const what = { source, bump, skipHashCheck, report }
-    const { record, created } = await makeCluster(context, {
+    const { record, created } = await provisionCluster(context, {
       method: Method.RESTORE,
-      owner,
-      wish,
-      beside: JSON.stringify({ from, bump, skipHashCheck }),
+      admin: owner,
+      spec: wish,
+      extraParams: JSON.stringify({ from, bump, skipHashCheck }),
       create: async (begun) => {
         const account = { memory: context.memory, owner: { cluster, principal: 'restore' } }
         const release = await holdMemory(account, RESTORE_MEMORY_BYTES)

@@ -13,7 +13,13 @@ import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
 import { rememberUser, userOfToken } from '../context/memory-owner.ts'
 import { reasonOf } from '../context/reason.ts'
-import { askKnown, askStranger, mayTry, rememberIssued, wasGood } from '../identity/token-tries.ts'
+import {
+  callWithKnownToken,
+  callWithNewToken,
+  isKnownToken,
+  rememberIssued,
+  takeNetworkAttempt,
+} from '../identity/token-tries.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf, servedAlone } from '../transport/lanes.ts'
 import { type CallResult, tryEach } from './call-failover.ts'
@@ -75,9 +81,10 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
       if (closed && method === Method.AUTHENTICATE)
         return rememberIssued(target.cluster, await asking())
       if (!closed || !token) return asking()
-      if (!wasGood(target.cluster, token)) return askStranger(target.cluster, token, caller, asking)
+      if (!isKnownToken(target.cluster, token))
+        return callWithNewToken(target.cluster, token, caller, asking)
       call.tokenSeen = true
-      return askKnown(target.cluster, token, caller, asking)
+      return callWithKnownToken(target.cluster, token, caller, asking)
     },
   }
 }
@@ -160,7 +167,12 @@ class ClusterCall {
   /** A call with a token was already counted against its network (askStranger). */
   #maySearch(): boolean {
     const { token, method } = this.#call
-    return !this.#closed || !!token || isOfPassword(method) || mayTry(this.#caller.network ?? null)
+    return (
+      !this.#closed ||
+      !!token ||
+      isOfPassword(method) ||
+      takeNetworkAttempt(this.#caller.network ?? null)
+    )
   }
 
   /** `former`: the place where the cluster was, and is no more. */

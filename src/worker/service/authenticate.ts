@@ -28,9 +28,14 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import { hasRootPassword } from '../identity/access-mode.ts'
 import { whenNotBusy } from '../identity/auth-queue.ts'
 import { type JwtEnv, signJwt, usesJwt } from '../identity/jwt.ts'
-import { checkPassword, hashPassword, type PasswordEnv, sameBytes } from '../identity/password.ts'
-import { digestOf, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
-import { audit, changeOf } from '../logging/audit.ts'
+import {
+  checkPassword,
+  hashPassword,
+  type PasswordEnv,
+  timingSafeEqual,
+} from '../identity/password.ts'
+import { attemptDigest, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
+import { audit, describeChange } from '../logging/audit.ts'
 import { bodyOf, callMember, callOf, errorOf } from './members.ts'
 import type { UnaryResponse } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
@@ -140,7 +145,7 @@ async function attempt(
       await report(Method.AUTH_WRONG, a)
       throw Errors.noPasswordUser()
     }
-    const digest = await digestOf(a.counted, a.password, record)
+    const digest = await attemptDigest(a.counted, a.password, record)
     // Where the deployment is closed it would show, by its time, what others have tried.
     if (!a.options.authRequired && wasWrong(digest)) {
       charge('refundUser')
@@ -190,7 +195,7 @@ async function isOwnersLogin(a: Attempt, stored: Uint8Array, env: AuthEnv): Prom
 async function isSameSecret(a: string, b: string): Promise<boolean> {
   const digest = async (text: string) =>
     new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text)))
-  return sameBytes(...(await Promise.all([digest(a), digest(b)])))
+  return timingSafeEqual(...(await Promise.all([digest(a), digest(b)])))
 }
 
 /**
@@ -224,7 +229,7 @@ export async function authenticate(
   // Each login makes a token of its own, whatever the caller names it.
   const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
   const client = context.ports.client(context.target, context)
-  const change = changeOf(Method.AUTHENTICATE, message) ?? {}
+  const change = describeChange(Method.AUTHENTICATE, message) ?? {}
   // A waiting login keeps its message in memory, so an oversized one may not wait.
   const timeoutMs = options.ownTimeout ? options.timeoutMs : AUTH_WAIT_MS
   const waitMs = message.length > MAX_WAITING_LOGIN_BYTES ? 0 : timeoutMs

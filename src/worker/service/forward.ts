@@ -17,7 +17,7 @@ import {
   hashUserAdd,
 } from '../identity/hashing.ts'
 import type { PasswordEnv } from '../identity/password.ts'
-import { audit, changeOf, proofOf } from '../logging/audit.ts'
+import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import { admission, callMember, callOf, errorOf } from './members.ts'
 import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
@@ -71,9 +71,9 @@ function auditAndCall(
 ): Promise<CallResponse> {
   const { options } = context
   const call = callOf(method, request, rpc.write, options)
-  const change = changeOf(method, request)
+  const change = describeChange(method, request)
   if (change === null) return callMember(client, call, options.ownTimeout)
-  return audit(context, change, proofOf(options), async (auditFields) => {
+  return audit(context, change, authMethodOf(options), async (auditFields) => {
     const hash = HASHERS[rpc.name]
     if (hash === undefined)
       return callMember(client, { ...call, ...auditFields }, options.ownTimeout)

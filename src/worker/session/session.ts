@@ -39,7 +39,7 @@ import type { SubrequestEnv } from '../context/subrequests.ts'
 import { Subrequests } from '../context/subrequests.ts'
 import { assertedAddress } from '../identity/client-address.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
-import { identityAtStart, identityOf } from '../identity/identity.ts'
+import { identifyToken, identityAtStart } from '../identity/identity.ts'
 import { toEtcdError } from '../logging/log.ts'
 import { MessageQueue } from '../service/message-queue.ts'
 import type { ServiceEnv } from '../service/service.ts'
@@ -169,7 +169,7 @@ export class Session implements ClientMessageReader, CallOwner {
       scope = { ...scope, ...(await assertedAddress(addressAssertion, scope.env)) }
       if (token === '' && scope.authRequired) throw Errors.userEmpty()
       const bare = token.startsWith('Bearer ') ? token.slice(7) : token
-      const identity = token === '' ? DEFAULT_OPTIONS : await identityOf(bare, scope)
+      const identity = token === '' ? DEFAULT_OPTIONS : await identifyToken(bare, scope)
       return { identity, scope }
     } catch (e) {
       return { identity: toEtcdError(e, scope.trace), scope }

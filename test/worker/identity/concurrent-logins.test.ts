@@ -10,7 +10,7 @@ import {
 } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { whenNotBusy } from '../../../src/worker/identity/auth-queue.ts'
-import { askStranger } from '../../../src/worker/identity/token-tries.ts'
+import { callWithNewToken } from '../../../src/worker/identity/token-tries.ts'
 import { authRecord } from '../../harness/auth-cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -97,7 +97,7 @@ test("concurrent calls with the owner's password all succeed", async () => {
 test('concurrent first calls with valid tokens all succeed', async () => {
   const count = NETWORK_TOKEN_BURST + 30
   const call = async (i: number) =>
-    (await askStranger('c', `token${i}`, { network: '192.0.2.4' }, async () => ({}))).code ??
+    (await callWithNewToken('c', `token${i}`, { network: '192.0.2.4' }, async () => ({}))).code ??
     Code.OK
   expect(await tally(count, call)).toEqual({ [Code.OK]: count })
 })
