@@ -18,7 +18,7 @@ import { auditOperation, describeChange } from '../logging/audit.ts'
 import { callMember } from '../service/members.ts'
 import { clusterToJSON, deletedClusterToJSON, specFromJSON } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
-import { type ClustersEnv, provisionCluster } from './cluster-making.ts'
+import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 import { type Owner, ownerOf } from './proof.ts'
 
 const EMPTY = new Uint8Array(0)

@@ -19,7 +19,7 @@ import {
   isKnownToken,
   rememberIssued,
   takeNetworkAttempt,
-} from '../identity/token-tries.ts'
+} from '../identity/token-rate-limit.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf, servedAlone } from '../transport/lanes.ts'
 import { type CallResult, tryEach } from './call-failover.ts'

@@ -10,7 +10,7 @@ import {
 } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { whenNotBusy } from '../../../src/worker/identity/auth-queue.ts'
-import { callWithNewToken } from '../../../src/worker/identity/token-tries.ts'
+import { callWithNewToken } from '../../../src/worker/identity/token-rate-limit.ts'
 import { authRecord } from '../../harness/auth-cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
