@@ -1,6 +1,6 @@
 /**
- * The store's few named rows: format, compaction, the unfinished entry, the snapshot that is being
- * received.
+ * The store's metadata rows: the format, the compaction state, the unfinished entry and the
+ * incoming snapshot.
  */
 
 import { blob, firstRow, type Sql } from '../../ports.ts'
@@ -12,15 +12,15 @@ import type { KeyFilter } from '../model/key-filter.ts'
 const wire = quorate.storage
 
 export interface CompactState {
-  /** Last revision compacted by an entry; −1: none. */
+  /** The revision of the last compaction, or −1 if there was none. */
   compacted: Revision
-  /** Versions that revisions up to here superseded are gone from the disk; 0: none. */
+  /** Versions superseded at or before this revision have been removed from disk. 0 if none have. */
   purged: Revision
-  /** The revision to which they are being removed; 0: nothing is. */
+  /** The revision up to which versions are being removed, or 0 if compaction is idle. */
   target: Revision
   /**
-   * Revisions compacted up to here go from the disk after `waitingUntil`, milliseconds since the
-   * epoch. Not above `purged`: nothing waits.
+   * Revisions up to this one may be purged after `waitingUntil` (milliseconds since the epoch).
+   * Nothing is waiting unless it exceeds `purged`.
    */
   waiting: Revision
   waitingUntil: number
@@ -51,7 +51,7 @@ export interface ImportRow {
   clearing: boolean
   cursor: Uint8Array
   aborting: boolean
-  /** In memory alone: the keys that have come, where this life has seen all of them. */
+  /** The keys received so far. It is not stored, so it is absent after a restart. */
   readonly seenKeys?: KeyFilter
 }
 
@@ -68,11 +68,11 @@ function remove(sql: Sql, name: string): void {
   sql.run('DELETE FROM mvcc_meta WHERE name = +?', name)
 }
 
-/** Throws where newer code wrote the row in a format that this code can't read. */
+/** Throws if a newer version wrote the row in an unsupported format. */
 export function checkFormat(what: string, format: number): void {
   if (format > 1)
     throw new Error(
-      `${what} was written by a newer version: format ${format}, this code reads up to 1`,
+      `${what} was written by a newer version: format ${format}, this version supports up to 1`,
     )
 }
 
@@ -115,7 +115,7 @@ export function readJob(sql: Sql): JobState | null {
   const data = read(sql, 'job')
   if (data === null) return null
   const m = wire.JobState.decode(data)
-  checkFormat('the entry under way', m.format)
+  checkFormat('the unfinished entry', m.format)
   return {
     index: logIndex(toNumber(m.index)),
     revision: revision(toNumber(m.revision)),
@@ -138,7 +138,7 @@ export function readImport(sql: Sql): ImportRow | null {
   const data = read(sql, 'import')
   if (data === null) return null
   const m = wire.ImportState.decode(data)
-  checkFormat('the snapshot being received', m.format)
+  checkFormat('the incoming snapshot', m.format)
   const header = m.header ?? {}
   return {
     id: m.id,

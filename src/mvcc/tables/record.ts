@@ -1,7 +1,7 @@
 /**
- * A version as a row of `history` holds it (storage.proto, HistoryVersion): etcd's own message of
- * it, and the places of two older versions. Written and read here, without objects in between,
- * because each write and each page of history goes through it.
+ * The encoding of a version in a `history` row (HistoryVersion in storage.proto): etcd's KeyValue
+ * message plus links to two older versions. The codec is handwritten to avoid intermediate objects,
+ * because every write and every history read goes through it.
  */
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import { leaseId, NO_LEASE, revision } from '../../types.ts'
@@ -9,22 +9,22 @@ import type { Links, OlderVersions, Root, VersionRef } from '../model/older-vers
 import type { Version } from '../model/version.ts'
 
 /**
- * Lengths of the keys in etcd's bucket: main and sub revision with a separator; a tombstone's has
- * one byte more.
+ * The key lengths in etcd's `key` bucket: main revision, separator and sub revision, plus one byte
+ * for a tombstone.
  */
 export const KEY_BYTES = 17
 export const TOMBSTONE_KEY_BYTES = 18
 
 const NOTHING = new Uint8Array(0)
-/** The tag of one version in a row. */
+/** The protobuf tag of a version in a row. */
 const VERSION = (1 << 3) | BYTES
 
-/** Bytes of a number that `decimals` writes: it is a safe integer. */
+/** The width of a number written by `decimals`, which is enough for any safe integer. */
 export const DECIMAL_BYTES = 16
 
-/** No root takes more than three numbers of ten bytes. */
+/** The maximum size of a root: three varints of ten bytes. */
 const ROOT_BYTES = 30
-/** No version has more in front of its message. */
+/** The maximum size of the fields that precede a version's message. */
 const NUMBERS_BYTES = 100
 
 const Field = {
@@ -39,9 +39,9 @@ const Field = {
 } as const
 
 export interface StoredVersion extends VersionRef, Links {
-  /** etcd's KeyValue message; a tombstone's has the key alone. */
+  /** etcd's KeyValue message. For a tombstone, it has only the key. */
   readonly message: Uint8Array
-  /** All of it, as it stands in its row. */
+  /** The whole encoded record, as stored in its row. */
   readonly whole: Uint8Array
 }
 
@@ -51,31 +51,31 @@ function varintSize(n: number): number {
   return size
 }
 
-/** How many bytes `addOlder` writes at most. */
+/** Returns the maximum number of bytes that `addOlder` writes. */
 export function mostOlderBytes(older: OlderVersions): number {
   return older.length === 0 ? 0 : older.length * ROOT_BYTES + 4
 }
 
-/** Guards the versions of a row that is being written. */
+/** Encodes the versions of a row into a reusable buffer. */
 export class RecordWriter {
   #bytes = new Uint8Array(4096)
   length = 0
 
-  /** What was written, in a buffer of its own. */
+  /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
     const all = this.#bytes.slice(0, this.length)
     this.length = 0
     return all
   }
 
-  /** Bytes as they are: a version that another row held, or a key. */
+  /** Appends raw bytes, such as a key or a version from another row. */
   copy(whole: Uint8Array): void {
     this.#reserve(whole.length)
     this.#bytes.set(whole, this.length)
     this.length += whole.length
   }
 
-  /** Decimal digits, with zeros in front: SQL can make numbers of no other bytes. */
+  /** Appends zero-padded decimal digits, the only form of bytes that SQL can cast to a number. */
   decimals(...values: readonly number[]): void {
     this.#reserve(values.length * DECIMAL_BYTES)
     for (const value of values) {
@@ -85,7 +85,10 @@ export class RecordWriter {
     }
   }
 
-  /** Eight digits that end before `end`: small integers, which are divided fast. */
+  /**
+   * Writes eight digits that end at `end`. Eight digits fit in a small integer, which divides
+   * quickly.
+   */
   #digits(value: number, end: number): void {
     let rest = value | 0
     for (let at = end - 1; at >= end - DECIMAL_BYTES / 2; at--) {
@@ -95,7 +98,7 @@ export class RecordWriter {
     }
   }
 
-  /** The way to the older versions, as a key's row holds it (OlderVersions); nothing for none. */
+  /** Appends the OlderVersions message of a key's row. Writes nothing if the list is empty. */
   addOlder(older: OlderVersions): void {
     if (older.length === 0) return
     this.#reserve(mostOlderBytes(older))
@@ -145,13 +148,13 @@ export class RecordWriter {
     this.#bytes = grown
   }
 
-  /** Begins a part whose length is written by `#close`. */
+  /** Starts a length-delimited field. `#close` fills in the length. */
   #open(tag: number): number {
     this.#bytes[this.length++] = tag
     return this.length++
   }
 
-  /** One byte was left for the length: a longer one moves the part. */
+  /** Writes the length. Only one byte was reserved, so a longer varint shifts the contents. */
   #close(at: number): void {
     const length = this.length - at - 1
     const more = varintSize(length) - 1
@@ -162,7 +165,7 @@ export class RecordWriter {
     this.length = end
   }
 
-  /** As in proto3, an empty field is left out. */
+  /** As in proto3, an empty field is omitted. */
   #field(number: number, value: Uint8Array): void {
     if (value.length === 0) return
     this.#bytes[this.length++] = (number << 3) | BYTES
@@ -196,7 +199,7 @@ export class RecordWriter {
   }
 }
 
-/** A place's number within its revision, and whether it is a tombstone, as one number. */
+/** Packs a sub revision and the tombstone flag into one number. */
 function placed({ sub, deleted }: VersionRef): number {
   return sub * 2 + (deleted ? 1 : 0)
 }
@@ -206,7 +209,7 @@ function placeOf(rev: number, back: number, sub: number): VersionRef | null {
   return { rev: revision(rev - back + 1), sub: Math.floor(sub / 2), deleted: sub % 2 === 1 }
 }
 
-/** What `addOlder` has written. */
+/** Decodes the output of `addOlder`. */
 export function olderOfRecord(bytes: Uint8Array): OlderVersions {
   const reader = new WireReader(bytes)
   const older: Root[] = []
@@ -224,17 +227,17 @@ export function olderOfRecord(bytes: Uint8Array): OlderVersions {
 }
 
 /**
- * Guards a position in the versions of a row. Who goes through very many takes of each what it
- * needs, and there is no object for it.
+ * A cursor over the versions of a row. It exposes the current version's fields directly, so large
+ * scans allocate no object per version.
  */
 export class RecordReader implements VersionRef {
   rev = revision(0)
   sub = 0
   deleted = false
-  /** Where the version begins and ends, as it stands in its row. */
+  /** The start and end offsets of the version in its row. */
   begin = 0
   end = 0
-  /** etcd's KeyValue message within it, and how long that is. */
+  /** The offset and length of its KeyValue message. */
   messageAt = 0
   messageBytes = 0
   #prevBack = 0
@@ -243,12 +246,12 @@ export class RecordReader implements VersionRef {
   #jumpSub = 0
   readonly #reader: WireReader
 
-  /** `row` may be the beginning of a row that ends at `length`. */
+  /** `row` may be a prefix of a row whose full length is `length`. */
   constructor(row: Uint8Array, begin = 0, length = row.length) {
     this.#reader = new WireReader(row, begin, length)
   }
 
-  /** Goes on to the next version; false: there is none. */
+  /** Advances to the next version. Returns false at the end. */
   next(): boolean {
     const reader = this.#reader
     while (!reader.done) {
@@ -309,7 +312,7 @@ export class RecordReader implements VersionRef {
     this.end = end
   }
 
-  /** The version as an object, which stays when the reader goes on. */
+  /** Returns the current version as an object that stays valid after the reader advances. */
   stored(): StoredVersion {
     const { rev, sub, deleted, messageAt } = this
     const { buf } = this.#reader
@@ -325,7 +328,7 @@ export class RecordReader implements VersionRef {
   }
 }
 
-/** All versions of a row, in order. What they hold are views of the row. */
+/** Decodes all versions of a row, in order. Their bytes are views of the row. */
 export function recordsOf(row: Uint8Array): StoredVersion[] {
   const records: StoredVersion[] = []
   const record = new RecordReader(row)
@@ -334,9 +337,9 @@ export function recordsOf(row: Uint8Array): StoredVersion[] {
 }
 
 /**
- * The version of a row with this revision; null: it is not there. `row` may be the beginning of a
- * row of `length` bytes: then the message that is found may be cut short, and null means nothing.
- * It is looked for from position `begin` on.
+ * Searches a row from offset `begin` for the version at (rev, sub), and returns null if it is
+ * absent. `row` may be a prefix of a row of `length` bytes. In that case the returned message may
+ * be truncated, and null is inconclusive.
  */
 export function findRecord(
   row: Uint8Array,
@@ -355,7 +358,7 @@ export function findRecord(
       continue
     }
     const end = reader.submessage()
-    // The revision comes first, so the others are only stepped over.
+    // The revision is the first field, so other versions can be skipped without decoding them.
     if (reader.tag() === Field.Rev << 3 && reader.int64Clamped() === rev) {
       const record = new RecordReader(row, from, length)
       if (record.next() && record.sub === sub) return record.stored()
@@ -365,7 +368,7 @@ export function findRecord(
   return null
 }
 
-/** The version that etcd's message tells of. Key and value are views of it. */
+/** Decodes a record's KeyValue message. The key and value are views of it. */
 export function versionOfRecord({ rev, sub, deleted, message }: StoredVersion): Version {
   const reader = new WireReader(message)
   let key: Uint8Array = NOTHING
@@ -405,7 +408,7 @@ export function versionOfRecord({ rev, sub, deleted, message }: StoredVersion): 
   }
 }
 
-/** The key of the version in etcd's bucket `key`. */
+/** Returns the version's key in etcd's `key` bucket. */
 export function bucketKey({ rev, sub, deleted }: VersionRef): Uint8Array {
   const key = new Uint8Array(deleted ? TOMBSTONE_KEY_BYTES : KEY_BYTES)
   writeUint64(key, 0, rev)
@@ -415,7 +418,7 @@ export function bucketKey({ rev, sub, deleted }: VersionRef): Uint8Array {
   return key
 }
 
-/** Big-endian. A DataView and a BigInt would take ten times as long. */
+/** Writes a big-endian uint64. A DataView and a BigInt would be ten times slower. */
 function writeUint64(bytes: Uint8Array, at: number, value: number): void {
   const high = Math.floor(value / 2 ** 32)
   for (let i = 0; i < 4; i++) {

@@ -25,9 +25,9 @@ import { decodeKeyRow, isInline, type NewestVersion } from './key-table.ts'
 import { type At, type Versions, visible } from './versions.ts'
 
 const VERSION = `${SHORT_KEY}, rev, sub, create_rev, version, lease, size`
-/** The way to older versions is wanted only of keys that have changed since the state. */
+/** Older versions are needed only for keys that have changed since the read point. */
 const OLDER = 'CASE WHEN rev >= ? THEN older END'
-/** Whether a state sees a key's newest version. */
+/** Whether a key's newest version is visible at the read point. */
 export const SEEN = '(rev < ? OR (rev = ? AND sub < ?))'
 const COLUMNS = {
   value: `${VERSION}, value, ${OLDER}`,
@@ -39,16 +39,16 @@ type Mode = 'value' | 'meta'
 
 const NOTHING = new Uint8Array(0)
 
-/** After so many keys that are not live, those that surely are not are left out. */
+/** After this many consecutive non-live keys, the scan filters them out in SQL. */
 const BARREN_ROWS = 64
 
-/** A statement for a span with an end, and for one without. */
+/** The variants of a statement for a bounded and for an unbounded span. */
 interface Ranged {
   readonly bounded: string
   readonly unbounded: string
 }
 
-/** The statements of both directions, with the values and without. */
+/** Builds the statements for one scan direction, with and without values. */
 function statements(order: string) {
   const both = (select: (where: string) => string): Ranged => ({
     bounded: select('key >= +? AND key < +?'),
@@ -56,7 +56,7 @@ function statements(order: string) {
   })
   const select = (mode: keyof typeof COLUMNS) => (where: string) =>
     `SELECT ${COLUMNS[mode]} FROM key WHERE ${where} ORDER BY key ${order} LIMIT +?`
-  /** Without keys that a state surely does not see: to hand them out costs most. */
+  /** Omits keys that cannot be live at the read point, because returning rows is the main cost. */
   const present = (mode: Mode) => (where: string) =>
     select(mode)(`${where} AND CASE WHEN ${SEEN} THEN version > 0 ELSE older IS NOT NULL END`)
   return {
@@ -64,11 +64,11 @@ function statements(order: string) {
     meta: both(select('meta')),
     newest: both(select('newest')),
     present: { value: both(present('value')), meta: both(present('meta')) },
-    /** The next key that is not deleted now. */
+    /** Finds the next key that is currently live. */
     live: both(
       (where) => `SELECT key FROM key WHERE ${where} AND version > 0 ORDER BY key LIMIT 1`,
     ),
-    /** The key behind so many. */
+    /** Finds the key at a given offset. */
     behind: both(
       (where) => `SELECT key FROM key WHERE ${where} ORDER BY key ${order} LIMIT 1 OFFSET +?`,
     ),
@@ -78,19 +78,19 @@ function statements(order: string) {
 const FORWARD = statements('ASC')
 const BACKWARD = statements('DESC')
 
-/** Some keys, and what is left of the span behind them; null: nothing. */
+/** A page of keys and the remainder of the span, which is null at the end. */
 interface Page {
   readonly page: readonly NewestVersion[]
   readonly behind: Span | null
 }
 
-/** What a slice may still use; it is counted down by the code that works. */
+/** The remaining budget of a slice. The code that does the work decrements it. */
 export interface Budget {
   rows: number
   bytes: number
 }
 
-/** What the walks need of the store: its tables, with all that is in memory written to them. */
+/** The parts of the store that a scan needs. `flush` must be called before reading the tables. */
 export interface Scanned {
   readonly sql: Sql
   readonly versions: Versions
@@ -98,33 +98,30 @@ export interface Scanned {
 }
 
 /**
- * Guards the position of one walk over the live keys of a span in one state, in byte order or
- * against it. Its cost grows with the keys that it meets. A key that was changed after the state
- * costs a few rows of history more.
+ * Iterates over the live keys of a span at a read point, in ascending or descending order. The cost
+ * is proportional to the keys visited. A key that changed after the read point costs a few extra
+ * history rows.
  */
 export class Scan {
-  /** What is left of the span; null at the end. */
+  /** The remainder of the span, or null at the end. */
   #rest: Span | null
   readonly #store: Scanned
   readonly #at: At
   readonly #mode: Mode
   readonly #backward: boolean
-  /** How many rows the next page asks for. */
+  /** The row limit of the next query. */
   #page = SCAN_FIRST_ROWS
-  /** How many keys it has met since the last live one. */
+  /** The number of keys visited since the last live one. */
   #barren = 0
-  /**
-   * Bytes of the last value that was read: no more large values are read than the budget has room
-   * for.
-   */
+  /** The size of the last value read, used to estimate how many values fit in the budget. */
   #size = 0
   readonly #largest: number
-  /** The walk has met a value that is too large for it, and stands before it. */
+  /** Whether the scan has stopped before a value larger than `largest`. */
   metLarge = false
 
   /**
-   * `largest`: bytes of a key's newest value; a walk in byte order ends before a larger one, and
-   * does not read it.
+   * An ascending scan stops before a key whose newest value exceeds `largest` bytes, without
+   * reading that value.
    */
   constructor(
     store: Scanned,
@@ -141,15 +138,15 @@ export class Scan {
     this.#largest = largest
   }
 
-  /** The key from which a walk in byte order goes on; null at the end. */
+  /** The key at which an ascending scan resumes, or null at the end. */
   get from(): Uint8Array | null {
     return this.#rest?.start ?? null
   }
 
   /**
-   * Emits live versions until the end, until the budget's rows are used, or until `emit` returns
-   * false (the version that it got then counts as taken). `wanted`: about how many keys are of use.
-   * True: the end was reached.
+   * Emits live versions until the span ends, the row budget runs out or `emit` returns false. The
+   * version passed to that last call counts as consumed. `expected` estimates how many keys the
+   * caller needs. Returns true at the end of the span.
    */
   run(budget: Budget, wanted: number, emit: (version: Version) => boolean): boolean {
     if (this.#rest?.single === true) return this.#runSingle(this.#rest.start, budget, emit)
@@ -172,7 +169,7 @@ export class Scan {
     return true
   }
 
-  /** False: `emit` stopped the walk. */
+  /** Returns false if the scan was stopped by `emit` or by a large value. */
   #runPage(
     rest: Span,
     budget: Budget,
@@ -214,8 +211,9 @@ export class Scan {
   }
 
   /**
-   * What the state sees of some keys, to be asked in their order; null: nothing, or that they are
-   * deleted. What has to come from the history is read at once, up to the budget's bytes.
+   * Returns a function that resolves each key to its version at the read point, or to null if it
+   * was absent or deleted. It must be called in the order of `keys`. Versions in the history are
+   * prefetched together, up to the byte budget.
    */
   #versionsOf(
     keys: readonly NewestVersion[],
@@ -252,7 +250,10 @@ export class Scan {
     return this.#pageOf(rest, readKeyRows(sql, limit, ...over(text, [main], rest, [])), null)
   }
 
-  /** The same without keys that the state surely does not see, of the next rows only. */
+  /**
+   * Like `#read`, but omits keys that cannot be live at the read point, and examines a limited
+   * number of rows.
+   */
   #readPresent(rest: Span, limit: number, budget: Budget): Page {
     this.#store.flush()
     const { sql } = this.#store
@@ -265,14 +266,14 @@ export class Scan {
     return this.#pageOf(rest, readKeyRows(sql, limit, ...asked), behind)
   }
 
-  /** `next`: what follows when there are no more of these rows. */
+  /** `next` is the span to continue with once these rows are exhausted. */
   #pageOf(rest: Span, { rows, ended }: KeyRows, next: Span | null): Page {
     const page = newestIn(rows)
     const last = page.at(-1)
     return { page, behind: ended || last === undefined ? next : this.#restAfter(rest, last.key) }
   }
 
-  /** What comes before a key in this walk, and what begins with it. */
+  /** Splits a span into the part before `key` in scan order and the part that starts with it. */
   #split(rest: Span, key: Uint8Array): [Span, Span] {
     if (!this.#backward)
       return [
@@ -287,7 +288,10 @@ export class Scan {
   }
 }
 
-/** The statement for a span, and its values. `before` and `after`: those around the span's. */
+/**
+ * Returns the statement for a span and its parameters. `before` and `after` are the parameters that
+ * surround the span's bounds.
+ */
 function over(
   { bounded, unbounded }: Ranged,
   before: readonly SqlValue[],
@@ -309,8 +313,8 @@ function newestIn(rows: readonly SqlValue[][]): NewestVersion[] {
 }
 
 /**
- * Guards the position of a walk over the keys of a span, as they are now. It says all that the
- * next version of a key needs.
+ * Iterates over the current keys of a span, and returns the state needed to write each key's next
+ * version.
  */
 export class NewestScan {
   #from: Uint8Array | null
@@ -323,7 +327,10 @@ export class NewestScan {
     this.#from = span.start
   }
 
-  /** The next keys, deleted ones too: up to `limit`, fewer at the end or where they are long. */
+  /**
+   * Returns up to `limit` keys, including deleted ones. Returns fewer at the end or if the keys are
+   * long.
+   */
   next(limit: number): readonly KeyState[] {
     const { end } = this.#span
     const from = this.#from
@@ -347,7 +354,7 @@ export class NewestScan {
     return { keys: newestIn(rows), ended }
   }
 
-  /** Goes on from the next key that is not deleted, or from the end of the rows it looked at. */
+  /** Advances to the next live key, or past the examined rows if none of them is live. */
   skipDeleted(budget: Budget): void {
     const from = this.#from
     if (from === null || from.length > LONG_KEY_BYTES) return

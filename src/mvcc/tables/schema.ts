@@ -1,6 +1,6 @@
 /**
- * The tables of the store. Each row that is written is billed, and each index counts as one more
- * row. Only leases have a second index.
+ * The store's tables. Every row written is billed, and each index counts as another row, so only
+ * leases have a secondary index.
  */
 import { AUTH_TABLES } from '../../auth/index.ts'
 import { LEASE_TABLES } from '../../lease/index.ts'
@@ -9,7 +9,7 @@ import { HISTORY_TABLE } from './history-table.ts'
 import { KEY_TABLE } from './key-table.ts'
 import { readFormat, writeFormat } from './meta.ts'
 
-/** The format of tables and rows that this code writes and reads. */
+/** The storage format that this version reads and writes. */
 const STORE_FORMAT = 3
 
 const TABLES = [
@@ -20,7 +20,7 @@ const TABLES = [
   ...AUTH_TABLES,
 ]
 
-/** The tables by their names. A second set of them is in store/spare-tables.ts. */
+/** The table names. store/spare-tables.ts manages a second set of these tables. */
 export const STORE_TABLES = [
   'key',
   'history',
@@ -32,20 +32,20 @@ export const STORE_TABLES = [
   'auth_stage',
 ]
 
-/** The database is of a format that this code does not read. */
+/** Thrown if the database has an unsupported storage format. */
 export class StoreFormatError extends Error {
   constructor(format: number) {
     const [by, way] =
       format > STORE_FORMAT
         ? ['a newer', 'run that version']
-        : ['an older', 'take a snapshot with that version, and restore it into a new cluster']
-    super(`quorate: its data is of ${by} version (store format ${format}): ${way}`)
+        : ['an older', 'take a snapshot with that version and restore it into a new cluster']
+    super(`quorate: the data was written by ${by} version (store format ${format}): ${way}`)
     this.name = 'StoreFormatError'
   }
 }
 
 /**
- * Makes the tables in an empty database.
+ * Creates the tables if the database is empty, and otherwise checks its format.
  * @throws StoreFormatError
  */
 export function openTables(sql: Sql): void {
@@ -58,9 +58,7 @@ export function openTables(sql: Sql): void {
   writeFormat(sql, STORE_FORMAT)
 }
 
-/**
- * Removes the tables, whose rows are already gone: the database is as it was before `openTables`.
- */
+/** Drops the tables, which must already be empty. This undoes `openTables`. */
 export function dropTables(sql: Sql): void {
   for (const table of STORE_TABLES) sql.run(`DROP TABLE IF EXISTS ${table}`)
 }

@@ -40,8 +40,8 @@ import {
 import { RecordWriter, versionOfRecord } from './record.ts'
 
 /**
- * A state: everything written before revision `main`, and the changes of `main` with sub revisions
- * below `sub`.
+ * A point in the history. It includes all revisions before `main`, and the changes of `main` with a
+ * sub revision below `sub`.
  */
 export interface At {
   readonly main: Revision
@@ -52,12 +52,12 @@ const ALL = Number.MAX_SAFE_INTEGER
 const NOTHING = new Uint8Array(0)
 const NO_REVISION = revision(0)
 
-/** The state after the whole of revision `main`. */
+/** Returns the read point after all changes of revision `main`. */
 export function after(main: Revision): At {
   return { main, sub: ALL }
 }
 
-/** The state in the middle of revision `main`, before its change number `sub`. */
+/** Returns the read point just before change `sub` of revision `main`. */
 export function within(main: Revision, sub: number): At {
   return sub === 0 ? after(preceding(main)) : { main, sub }
 }
@@ -90,12 +90,12 @@ function byPlace(a: VersionRef, b: VersionRef): number {
 }
 
 function gone(): never {
-  failInvariant('a version that may be read is gone')
+  failInvariant('a readable version is missing')
 }
 
 /**
- * The version of a key that a state sees, if the key's row says where it is; else one that the
- * state does not see, from which the history leads there. Null: there is none.
+ * Returns the key's visible version if its row references it directly. Otherwise returns a newer
+ * version from which the history links lead to it. Returns null if there is none.
  */
 function seenOf(newest: KeyState, seen: (place: VersionRef) => boolean): VersionRef | null {
   const { rev, sub, version, older } = newest
@@ -109,36 +109,36 @@ function seenOf(newest: KeyState, seen: (place: VersionRef) => boolean): Version
   return unseen
 }
 
-/** What `Versions` must know of the store. */
+/** The parts of the store that `Versions` needs. */
 export interface VersionsHost {
-  /** No read asks for a state before this revision. */
+  /** No read uses a revision below this one. */
   readonly floor: Revision
   readonly appliedIndex: LogIndex
   readonly history: HistoryEnd
-  /** The open batch has written rows of an entry that is not in the tables as a whole. */
+  /** Whether the open batch has written rows for an entry that is not fully flushed. */
   wroteRows: boolean
-  /** Writes what only memory has. */
+  /** Writes buffered changes to the tables. */
   flush(): void
 }
 
 /**
- * Guards the versions of all keys: the tables `key` and `history`, and the versions that are not in
- * them yet. Besides, it remembers keys that were written or read lately, so that the next put or
- * get of one asks nothing.
+ * Provides access to all key versions, whether they are in the `key` and `history` tables or still
+ * buffered. It also caches recently used keys, so that the next put or get of such a key needs no
+ * query.
  */
 export class Versions {
   readonly #sql: Sql
   readonly #host: VersionsHost
-  /** Versions that are not in the tables yet, in their order, with what makes their links. */
+  /** Unflushed versions in revision order, with the older versions needed to build their links. */
   #unwritten: NewestVersion[] = []
   #unwrittenBytes = 0
-  /** The newest of them by key. */
+  /** The newest unflushed version of each key. */
   #newest = new Map<string, NewestVersion>()
   /**
-   * What is known of keys in the tables: the newest version, its value only where somebody has read
-   * it; null: there is none. Two generations: the younger fills up, then it becomes the older.
-   * Nothing is removed singly: a Map whose first entries are removed one by one is slow to find the
-   * next.
+   * Caches each key's newest stored version, or null if the key has none. The value is included
+   * only if it has been read. There are two generations: when the current one is full, it becomes
+   * the older one. Entries are not evicted individually, because a Map becomes slow at finding its
+   * first entry after many deletions from the front.
    */
   #known = new Map<string, NewestVersion | null>()
   #older = new Map<string, NewestVersion | null>()
@@ -150,22 +150,22 @@ export class Versions {
     this.#host = host
   }
 
-  /** Some versions are in memory alone. */
+  /** Whether any versions are unflushed. */
   get unwritten(): boolean {
     return this.#unwritten.length > 0
   }
 
-  /** Bytes of their keys and values. */
+  /** The total size of the unflushed keys and values. */
   get unwrittenBytes(): number {
     return this.#unwrittenBytes
   }
 
-  /** So many of them that it is time to write them. */
+  /** Whether the unflushed versions have reached a flush threshold. */
   get unwrittenMuch(): boolean {
     return this.#unwritten.length >= UNWRITTEN_VERSIONS || this.#unwrittenBytes >= UNWRITTEN_BYTES
   }
 
-  /** A key's newest version, maybe without its value; null: there is none. */
+  /** Returns a key's newest version, possibly without its value, or null if there is none. */
   newest(key: Uint8Array): NewestVersion | null {
     const known = this.#lately(byteString(key))
     if (known !== undefined) return known
@@ -173,7 +173,9 @@ export class Versions {
     return row === null ? null : decodeKeyRow(key, row)
   }
 
-  /** Learns what `newest` will say of these keys: many cost little more than one. */
+  /**
+   * Loads these keys into the cache for `newest`. One bulk query costs little more than one lookup.
+   */
   learn(keys: readonly Uint8Array[]): void {
     const unknown = new Map<string, Uint8Array>()
     for (const key of keys) {
@@ -189,7 +191,7 @@ export class Versions {
     for (const name of unknown.keys()) this.#know(name, null)
   }
 
-  /** Undefined: it is not known without asking. */
+  /** Returns undefined on a cache miss. */
   #lately(name: string): NewestVersion | null | undefined {
     const newest = this.#newest.get(name)
     if (newest !== undefined) return newest
@@ -197,7 +199,9 @@ export class Versions {
     return known === undefined ? this.#older.get(name) : known
   }
 
-  /** The newest version of a key in a state, even if it is a tombstone; null: there is none. */
+  /**
+   * Returns a key's version at a read point, which may be a tombstone, or null if there is none.
+   */
   at(key: Uint8Array, at: At, withValue: boolean): Version | null {
     const name = byteString(key)
     const unwritten = this.#newest.get(name)
@@ -213,7 +217,7 @@ export class Versions {
     return place.deleted ? tombstone(key, place.rev, place.sub) : this.of(place.rev, place.sub)
   }
 
-  /** What the key's row says, and remembers it. */
+  /** Returns the key's row from the cache, or reads and caches it. */
   #written(key: Uint8Array, name: string, withValue: boolean): NewestVersion | null {
     const known = this.#lately(name)
     if (known === null) return null
@@ -228,7 +232,7 @@ export class Versions {
     return newest
   }
 
-  /** The same version with its value, if the key's row does not have it. */
+  /** Returns the version with its value, reading the history if the value is not inline. */
   withValue(version: Version & { readonly size: number }): Version {
     if (version.version === 0 || isInline(version)) return version
     return (
@@ -236,17 +240,14 @@ export class Versions {
     )
   }
 
-  /** The version that one change made; null: compaction has removed it. */
+  /** Returns the version at (rev, sub), or null if it has been purged. */
   of(rev: Revision, sub: number): Version | null {
     if (this.unwritten) this.#host.flush()
     const record = new HistoryReader(this.#sql).find(rev, sub)
     return record === null ? null : versionOfRecord(record)
   }
 
-  /**
-   * The versions at these places, by place; it stops once it has `bytes` bytes of them. Each row of
-   * the history is read once.
-   */
+  /** Reads the referenced versions, stopping after `bytes` bytes. Each history row is read once. */
   some(places: readonly VersionRef[], bytes: number): Map<VersionRef, Version> {
     const found = new Map<VersionRef, Version>()
     const reader = new HistoryReader(this.#sql)
@@ -255,20 +256,21 @@ export class Versions {
       if (left <= 0) break
       const record = reader.find(place.rev, place.sub) ?? gone()
       left -= record.message.length
-      // Else each version that somebody keeps would keep the whole row with it.
+      // Copy the message, or each retained version would keep its whole row alive.
       found.set(place, versionOfRecord({ ...record, message: record.message.slice() }))
     }
     return found
   }
 
   /**
-   * Where the versions are that a state sees of some keys; null: it sees none, or it is compacted.
-   * The keys are gone back together, so that what lies together in the history is read once.
+   * Returns a reference to each key's version at a read point, or null if there is none or it has
+   * been compacted. The keys' links are followed in lockstep, so that nearby versions share row
+   * reads.
    */
   placesSeen(keys: readonly KeyState[], at: At): (VersionRef | null)[] {
     const seen = (place: VersionRef) => visible(place.rev, place.sub, at)
     const places: (VersionRef | null)[] = []
-    /** Of these keys, versions that the state does not see. */
+    /** The unresolved keys, each with a version that is still too new. */
     let unseen: { readonly key: number; from: VersionRef }[] = []
     keys.forEach((newest, key) => {
       const place = seenOf(newest, seen)
@@ -291,8 +293,8 @@ export class Versions {
   }
 
   /**
-   * Takes a key's next version. `before` is what `newest` says of the key. The version is read from
-   * here on, and is in the tables after the next flush.
+   * Buffers a key's next version. `before` is the result of `newest` for the key. The version is
+   * readable immediately, and is stored by the next flush.
    */
   write(version: Version, before: KeyState | null): void {
     this.#take({ ...version, size: version.value.length, older: this.#olderAfter(before) })
@@ -304,7 +306,7 @@ export class Versions {
     this.#newest.set(byteString(newest.key), newest)
   }
 
-  /** The older versions of what follows `before`. */
+  /** Returns the older versions of the version that follows `before`. */
   #olderAfter(before: KeyState | null): OlderVersions {
     if (before === null) return NO_OLDER
     const { rev, sub, version, older } = before
@@ -312,8 +314,8 @@ export class Versions {
   }
 
   /**
-   * Takes the deletion of live keys, in their order, as changes of revision `rev` from number `sub`
-   * on. Of many at once the tables hear at once.
+   * Deletes live keys in order, at revision `rev` and starting at sub revision `sub`. Large deletes
+   * are written to the tables immediately.
    */
   remove(keys: readonly KeyState[], rev: Revision, sub: number): readonly Version[] {
     const deleted = keys.map((before, i) =>
@@ -329,16 +331,16 @@ export class Versions {
     this.#unwritten = deleted
     this.flushHistory(MAX_REVISION, following(this.#host.appliedIndex), null)
     writeDeleted(this.#sql, deleted)
-    // The rest of the entry belongs to the same transaction.
+    // The rest of the entry's state must be written in the same transaction.
     this.#host.wroteRows = true
-    // To look for each of them among the known keys would take longer than to ask for those again.
+    // Invalidating each key would take longer than refilling the cache.
     this.clearCache()
   }
 
   /**
-   * Writes the versions up to revision `upTo` that are in memory alone; the last row gets the log
-   * entries, too. `index`: the log index of the rows. `end`: the revision of the last row, where
-   * that is not its last version's.
+   * Writes the buffered versions up to revision `upTo`, and stores `entries` in the last row.
+   * `index` is the log index of the rows. `end` overrides the last row's revision, which by default
+   * is that of its last version.
    */
   flushHistory(
     upTo: Revision,
@@ -358,7 +360,7 @@ export class Versions {
       if (!last && writer.length < history.remainingBytes(version.rev, index)) continue
       const rev = last && end !== null ? end : version.rev
       history.add(rev, {
-        // The number of a version of another revision would say that the row has some of this one.
+        // A sub revision from another revision would imply that the row has versions of this one.
         sub: rev === version.rev ? version.sub : 0,
         idx: index,
         entries: last ? entries : null,
@@ -371,7 +373,7 @@ export class Versions {
     if (!this.unwritten) this.#unwrittenBytes = 0
   }
 
-  /** Writes the rows of the keys whose newest version is in memory alone. */
+  /** Writes the key rows of all unflushed versions. */
   flushKeys(): void {
     const names = [...this.#newest.keys()].sort()
     writeNewest(
@@ -393,7 +395,7 @@ export class Versions {
     this.#knownBytes = 0
   }
 
-  /** The approximate memory of the known keys. */
+  /** The approximate memory use of the key cache. */
   get cacheBytes(): number {
     return this.#knownBytes + (this.#older.size > 0 ? KEY_CACHE_BYTES / 2 : 0)
   }
@@ -404,14 +406,14 @@ export class Versions {
     this.#knownBytes = 0
   }
 
-  /** The row of a key is gone, or another version is the newest again. */
+  /** Invalidates a key after its row was deleted or rolled back. */
   forgetKey(key: Uint8Array): void {
     const name = byteString(key)
     this.#known.delete(name)
     this.#older.delete(name)
   }
 
-  /** Other code has written the tables: forgets all. */
+  /** Drops all buffered and cached data after other code has written the tables. */
   forget(): void {
     this.#unwritten = []
     this.#unwrittenBytes = 0

@@ -5,27 +5,27 @@ import type { Store } from '../store/store.ts'
 import type { Watcher } from './watcher.ts'
 
 /**
- * Guards the history that watchers have yet to hear who were synced, and are behind only since
- * there was too much to tell at once. A compaction does not end them, as it would not in etcd: what
- * they miss stays on the disk until they have it.
+ * Pins the history needed by watchers that were synced and fell behind only because too many events
+ * arrived at once. As in etcd, a compaction does not cancel them. The events that they missed stay
+ * on disk until they catch up.
  */
 export class HistoryHold {
   readonly #store: Store
   readonly #now: () => number
   #pin: Pin | null = null
 
-  /** `now`: milliseconds, on the clock by which the store's pins end. */
+  /** `now` returns milliseconds on the clock that expires the store's pins. */
   constructor(store: Store, now: () => number) {
     this.#store = store
     this.#now = now
   }
 
-  /** Keeps what comes after `heard`, if nothing earlier is kept. */
+  /** Retains the history after `delivered`, unless an earlier revision is already pinned. */
   begin(heard: Revision): void {
     this.#pin ??= this.#store.pin(heard, this.#now() + PIN_MS)
   }
 
-  /** To be called in each turn: keeps no more than these watchers still need. */
+  /** Advances the pin to what these watchers still need. Call it in every turn. */
   settle(behind: Iterable<Watcher>): void {
     if (this.#pin === null) return
     let next = MAX_REVISION
@@ -35,12 +35,12 @@ export class HistoryHold {
     if (next < MAX_REVISION) this.begin(preceding(next))
   }
 
-  /** History below this must not be read. */
+  /** The lowest revision that may be read. */
   get from(): Revision {
     return this.#pin === null ? this.#store.compactRevision : this.#store.floor
   }
 
-  /** Whether history has not all from `next` on that this watcher is to hear. */
+  /** Reports whether the history that this watcher needs from `next` on has been compacted. */
   isTooLate(watcher: Watcher, next: Revision): boolean {
     const { floor, compactRevision } = this.#store
     return next < compactRevision && !(watcher.isHeld && next > floor)

@@ -1,8 +1,8 @@
 /**
- * Tells watchers what is applied, as etcd does. Synced watchers have heard all that the store
- * shows, and hear of each revision when it is applied. Unsynced watchers are behind, and share one
- * scan of history until they have, too. Stalled watchers have a client that takes nothing: they
- * wait, and cost no memory meanwhile.
+ * Delivers applied changes to watchers, as etcd does. Synced watchers are up to date and receive
+ * each revision as it is applied. Unsynced watchers are behind, and share one history scan until
+ * they catch up. Stalled watchers have a client that has stopped reading. They wait without
+ * buffering any events.
  */
 import { failInvariant } from '../../base/invariant.ts'
 import {
@@ -21,61 +21,63 @@ import { HistoryHold } from './history-hold.ts'
 import { WatchIndex } from './watch-index.ts'
 import { WatchEvent, type Watcher, type WatchOutlet, type WatchResponse } from './watcher.ts'
 
-/** One walk through history. All watchers that were unsynced when it began share it. */
+/** One scan of the history, shared by all watchers that were unsynced when it started. */
 interface Scan {
   readonly history: History
-  /** The store's number of states then: another state has other rows. */
+  /** `Store.states` at the start. If a snapshot replaces the state, the scan is invalid. */
   readonly states: number
   readonly from: Revision
-  /** The current revision when it began: its last revision. */
+  /** The last revision to scan, which was the current revision at the start. */
   readonly to: Revision
-  /** How far it has come: revisions below this are told. */
+  /** All revisions below this have been delivered. */
   at: Revision
-  /** Of the revisions from here on it has read nothing. */
+  /** The first revision of which the scan has read no events. */
   unread: Revision
-  /** The watchers that take part. */
+  /** The watchers that share this scan. */
   readonly takers: WatchIndex<Watcher>
-  /** How many events it has read that no watcher wanted. */
+  /** The number of scanned events that matched no watcher. */
   unwanted: number
 }
 
-/** Responses that are being gathered. */
+/** Responses that are still being built. */
 interface Gathered {
-  /** Whom they are for; some may have none any more. */
+  /** Their watchers. Some of these may no longer have a pending response. */
   watchers: Watcher[]
-  /** Bytes that they hold together. */
+  /** Their total size. */
   bytes: number
 }
 
-/** Guards the watchers of one member, and how far each has come. It is called only inside turns. */
+/** Tracks a member's watchers and their progress. It is called only within turns. */
 export class WatchHub {
   readonly #store: Store
   readonly #synced = new WatchIndex<Watcher>()
   readonly #unsynced = new Set<Watcher>()
   readonly #stalled = new Map<WatchOutlet, Set<Watcher>>()
-  /** Synced watchers have heard of everything up to here. */
+  /** Synced watchers have received everything up to this revision. */
   #syncedRevision: Revision
   readonly #isReadable: () => boolean
-  /** Of the revision that synced watchers are being told. */
+  /** Responses for the revision being delivered to synced watchers. */
   readonly #live: Gathered = { watchers: [], bytes: 0 }
-  /** Of what the scan has read; between two slices of a revision that is not whole yet. */
+  /** Responses for scanned events. They are kept between slices while a revision is incomplete. */
   readonly #past: Gathered = { watchers: [], bytes: 0 }
   #scan: Scan | null = null
   #scans = 0
   #unwanted = 0
-  /** Ends the subscription; null: no watcher is synced, so batches need not tell their changes. */
-  #unsubscribe: (() => void) | null = null
   /**
-   * How many events watchers were told in this life. An event counts once for each of its watchers.
+   * Ends the store subscription. Null if no watcher is synced, so that batches need not collect
+   * events.
    */
+  #unsubscribe: (() => void) | null = null
+  /** The number of events sent since the last restart, counted once per receiving watcher. */
   told = 0
-  /** A watcher wants revisions that are compacted. */
+  /** Whether some watcher needs compacted revisions. */
   #tooLate = false
   readonly #hold: HistoryHold
 
   /**
-   * `isReadable`: the store has a state, and not an older one than was shown. Until then watchers
-   * hear nothing. `now`: milliseconds, on the clock by which the store's pins end.
+   * `isReadable` reports whether the store has a state at least as new as any it has served. Until
+   * then, watchers receive nothing. `now` returns milliseconds on the clock that expires the
+   * store's pins.
    */
   constructor(store: Store, isReadable = () => !store.restoring, now = () => 0) {
     this.#store = store
@@ -84,27 +86,27 @@ export class WatchHub {
     this.#syncedRevision = isReadable() ? store.revision : revision(0)
   }
 
-  /** The revision up to which every synced watcher has been told all. */
+  /** The revision up to which every synced watcher has received all events. */
   get syncedRevision(): Revision {
     return this.#syncedRevision
   }
 
-  /** How many watchers there are, and how many of them are behind. */
+  /** The total number of watchers, and the number that are behind. */
   get census(): { readonly all: number; readonly slow: number } {
     let slow = this.#unsynced.size
     for (const waiting of this.#stalled.values()) slow += waiting.size
     return { all: this.#synced.members.size + slow, slow }
   }
 
-  /** Some watcher is behind. */
+  /** Whether any watcher is behind. */
   get behind(): boolean {
     return this.#unsynced.size > 0 || this.#stalled.size > 0
   }
 
-  /** Begins to watch, from spec.startRevision on. The store must be readable. */
+  /** Adds a watcher that starts at `spec.startRevision`. The store must be readable. */
   add(watcher: Watcher): void {
     if (this.#syncedRevision !== this.#store.revision)
-      failInvariant('a watcher is added where no turn has settled yet')
+      failInvariant('a watcher was added before the hub caught up with the store')
     const start = watcher.spec.startRevision
     watcher.next = start > 0 ? revision(start) : following(this.#syncedRevision)
     if (watcher.next > this.#syncedRevision) this.#sync(watcher)
@@ -112,8 +114,8 @@ export class WatchHub {
   }
 
   /**
-   * Resumes a watch of an earlier life, in which the watcher was told of everything below `next`
-   * that concerns it.
+   * Resumes a watch after a restart. The watcher has already received all of its events below
+   * `next`.
    */
   resume(watcher: Watcher, next: Revision): void {
     watcher.next = next
@@ -127,7 +129,7 @@ export class WatchHub {
     watcher.state = 'gone'
   }
 
-  /** The revision from which a watcher goes on; it was told everything it wants below that. */
+  /** Returns the watcher's next revision. It has received all of its events below that. */
   nextOf(watcher: Watcher): Revision {
     if (watcher.state === 'synced') return higher(watcher.next, following(this.#syncedRevision))
     const scan = this.#scan
@@ -141,14 +143,14 @@ export class WatchHub {
     return waiting.length
   }
 
-  /** Whether watchers of this outlet wait for it to take more. */
+  /** Reports whether any watchers are stalled on this outlet. */
   waitsFor(outlet: WatchOutlet): boolean {
     return this.#stalled.has(outlet)
   }
 
   /**
-   * Does some slices for the watchers that are behind, of one scan at most, at the end of a turn.
-   * True: some watcher is still behind.
+   * Runs up to `slices` slices of a single scan for the unsynced watchers, at the end of a turn.
+   * Returns true if any are still unsynced.
    */
   run(slices: number): boolean {
     if (!this.#isReadable()) {
@@ -160,8 +162,8 @@ export class WatchHub {
     if (this.#tooLate) this.#cancelTooLate()
     for (let n = 0; n < slices && this.#unsynced.size > 0; n++) {
       this.#slice()
-      // Watchers that came meanwhile share the next scan with later ones. The caller decides when
-      // that scan begins.
+      // Watchers that arrived during this scan share the next one with later arrivals. The caller
+      // decides when it starts.
       if (this.#scan === null) break
     }
     return this.#unsynced.size > 0
@@ -179,22 +181,22 @@ export class WatchHub {
     this.#syncedRevision = revision
   }
 
-  /** A scan has begun and has not ended. */
+  /** Whether a scan is in progress. */
   get scanning(): boolean {
     return this.#scan !== null
   }
 
-  /** How many scans have ended. */
+  /** The number of finished scans. */
   get scans(): number {
     return this.#scans
   }
 
-  /** How many events the last scan read that no watcher wanted. */
+  /** The number of events in the last scan that matched no watcher. */
   get unwanted(): number {
     return this.#unwanted
   }
 
-  // ---- groups of watchers ----
+  // ---- watcher groups ----
 
   #leave(watcher: Watcher): void {
     this.#drop(watcher)
@@ -235,7 +237,9 @@ export class WatchHub {
     watcher.outlet.moved(watcher)
   }
 
-  /** The client takes no more for now: the watcher goes on from `next` once the client does. */
+  /**
+   * Stalls a watcher whose client is not reading. It resumes from `next` when the outlet drains.
+   */
   #stall(watcher: Watcher, next: Revision): void {
     this.#leave(watcher)
     watcher.state = 'stalled'
@@ -246,7 +250,7 @@ export class WatchHub {
     watcher.outlet.moved(watcher)
   }
 
-  /** All synced watchers go on from history. */
+  /** Moves all synced watchers to the unsynced group, to catch up from the history. */
   #fallBehind(): void {
     const next = following(this.#syncedRevision)
     for (const watcher of [...this.#synced.members]) {
@@ -263,7 +267,7 @@ export class WatchHub {
     this.#syncedRevision = batch.last
   }
 
-  /** Each revision is one response to each watcher of one of its keys. */
+  /** Sends each revision as one response to every watcher that it matches. */
   #tellLive(events: readonly Event[]): void {
     for (let i = 0; i < events.length; ) {
       const revision = (events[i] as Event).kv.modRevision
@@ -275,10 +279,14 @@ export class WatchHub {
 
   // ---- responses ----
 
-  /** Gives an event to the watchers of a group that want it. Returns whether there were any. */
+  /**
+   * Adds an event to the responses of the matching watchers in a group. Returns whether any
+   * matched.
+   */
   #gather(group: WatchIndex<Watcher>, event: Event, to: Gathered): boolean {
     const revision = event.kv.modRevision
-    // Some may leave the group when they get it, which can't be while the group is visited.
+    // Collect the watchers first. Adding the event may remove one from the group, which is not
+    // allowed during `visit`.
     const wanting: Watcher[] = []
     group.visit(byteString(event.kv.key), (watcher) => {
       if (revision >= watcher.next && watcher.wants(event)) wanting.push(watcher)
@@ -290,9 +298,9 @@ export class WatchHub {
   }
 
   /**
-   * Adds an event to the response of a watcher. If there is no room for it, the watcher goes on
-   * from history later: what is gathered at a time is about as much as one turn tells, or all that
-   * one watcher is to get of a revision.
+   * Adds an event to a watcher's response. If there is no capacity, the watcher catches up from the
+   * history later. This limits the buffered data to about one turn's output, or to one watcher's
+   * events of a single revision.
    */
   #add(watcher: Watcher, event: WatchEvent, to: Gathered): void {
     const { outlet } = watcher
@@ -300,7 +308,7 @@ export class WatchHub {
     const before = watcher.response
     if (before !== null && modRevision !== before.last && isLarge(before))
       this.#tell(watcher, this.#store.revision)
-    // It was not told, or its stream has ended.
+    // The send failed, or the stream has ended.
     if (watcher.state === 'stalled' || watcher.state === 'gone') return
     let { response } = watcher
     if (response === null && outlet.full) {
@@ -324,7 +332,7 @@ export class WatchHub {
     else outlet.overflowed(watcher)
   }
 
-  /** Sends what is gathered for a watcher, if anything is. `revision` is the header's. */
+  /** Sends a watcher's pending response, if it has one. `revision` goes into the header. */
   #tell(watcher: Watcher, revision: Revision): void {
     const { response, outlet } = watcher
     if (response === null) return
@@ -345,7 +353,7 @@ export class WatchHub {
     gathered.bytes -= response.bytes
   }
 
-  // ---- watchers that are behind ----
+  // ---- unsynced watchers ----
 
   #join(watcher: Watcher): void {
     const scan = this.#scan
@@ -354,11 +362,12 @@ export class WatchHub {
   }
 
   /**
-   * Does one slice of the shared scan. At its end, watchers that have heard all become synced.
+   * Runs one slice of the shared scan. When the scan ends, watchers that have caught up become
+   * synced.
    */
   #slice(): void {
     const store = this.#store
-    // History of which something is gone must not be read, however far the scan has come.
+    // Never read partly purged history, however far the scan has advanced.
     const begun = this.#scan
     const isOver = (scan: Scan) => scan.from < this.#hold.from || scan.states !== store.states
     if (begun !== null && isOver(begun)) this.#endScan()
@@ -366,7 +375,8 @@ export class WatchHub {
     if (scan === null) return
     const { events, next } = scan.history.step(SLICE_ROWS, SLICE_BYTES)
     const isFurther = next > scan.at
-    // First: who has no room for an event goes on from a revision that this scan has read.
+    // Advance first. A watcher without capacity for an event resumes from a revision that this scan
+    // has already read, so it must not rejoin the scan.
     scan.at = next
     scan.unread = following(next)
     let i = 0
@@ -380,7 +390,7 @@ export class WatchHub {
     if (next > scan.to) this.#endScan()
   }
 
-  /** All that is gathered is of whole revisions. */
+  /** Sends the scan's pending responses, which contain only complete revisions at this point. */
   #tellPast(): void {
     for (const watcher of this.#past.watchers.splice(0)) {
       this.#tell(watcher, this.#store.revision)
@@ -388,7 +398,7 @@ export class WatchHub {
     }
   }
 
-  /** Cancels watchers that a compaction has overtaken, or that want what was compacted before. */
+  /** Cancels watchers whose next revision has been compacted. */
   #cancelTooLate(): void {
     const { compactRevision } = this.#store
     this.#tooLate = false
@@ -401,8 +411,8 @@ export class WatchHub {
   }
 
   /**
-   * Makes synced the watchers that have heard all, and begins a scan from the lowest place; null:
-   * no watcher is left.
+   * Syncs the watchers that have caught up, and starts a scan from the lowest revision that the
+   * others need. Returns null if no unsynced watchers remain.
    */
   #begin(): Scan | null {
     const store = this.#store
@@ -430,8 +440,8 @@ export class WatchHub {
   }
 
   /**
-   * Watchers that take part go on from where the scan has come to, what is gathered of a revision
-   * that is not whole left out. Those that have heard all become synced.
+   * Ends the scan. Its watchers continue from the scan's position, and the buffered events of an
+   * incomplete revision are dropped. Watchers that have caught up become synced.
    */
   #endScan(): void {
     const scan = this.#scan
@@ -452,7 +462,7 @@ export class WatchHub {
   }
 }
 
-/** The next revision is for another response. */
+/** Reports whether a response is full, so that the next revision needs a new one. */
 function isLarge({ revisions, bytes }: WatchResponse): boolean {
   return revisions >= WATCH_BATCH_REVISIONS || bytes >= WATCH_BUFFER_BYTES
 }

@@ -1,13 +1,10 @@
 /**
- * Finds the watchers of a key. Exact keys are in a map. Intervals are in a balanced tree (AVL) that
- * knows at every node the furthest end below it, so that the intervals around a key are found
- * without trying the others. Keys are byteString's.
+ * Finds the watchers of a key. Single-key watchers are in a map. Range watchers are in an AVL
+ * interval tree, in which each node stores the maximum end of its subtree so that lookups can skip
+ * subtrees. Keys are strings from `byteString`.
  */
 
-/**
- * The watched keys: one key, or the keys from `start` up to `end` (excluded); null: there is no
- * end.
- */
+/** A single key, or the keys in [start, end). A null `end` means unbounded. */
 export interface WatchSpan {
   readonly start: string
   readonly end: string | null
@@ -22,11 +19,11 @@ interface Node<T> {
   left: Node<T> | null
   right: Node<T> | null
   height: number
-  /** The furthest end in this subtree; null: one of them has no end. */
+  /** The maximum end in this subtree, or null if any interval is unbounded. */
   furthest: string | null
 }
 
-/** Guards the members of one group of watchers, by the keys that they watch. */
+/** A group of watchers, indexed by the keys that they watch. */
 export class WatchIndex<T extends { readonly span: WatchSpan }> {
   readonly #members = new Set<T>()
   readonly #exact = new Map<string, Set<T>>()
@@ -36,7 +33,7 @@ export class WatchIndex<T extends { readonly span: WatchSpan }> {
     return this.#members
   }
 
-  /** Levels of the tree: the cost of finding an interval. */
+  /** The height of the tree, which determines the cost of a lookup. */
   get height(): number {
     return heightOf(this.#root)
   }
@@ -67,7 +64,7 @@ export class WatchIndex<T extends { readonly span: WatchSpan }> {
     return true
   }
 
-  /** Calls `hit` for each member that watches the key. */
+  /** Calls `callback` for each member that watches the key. */
   visit(key: string, hit: (item: T) => void): void {
     const same = this.#exact.get(key)
     if (same !== undefined) for (const item of same) hit(item)
@@ -83,7 +80,7 @@ function stab<T>(node: Node<T>, key: string, hit: (item: T) => void): void {
   if (node.right !== null) stab(node.right, key, hit)
 }
 
-/** Whether an end is after the key. */
+/** Reports whether `end` is after the key. */
 function beyond(end: string | null, key: string): boolean {
   return end === null || key < end
 }
@@ -93,7 +90,7 @@ function later(a: string | null, b: string | null): string | null {
   return a < b ? b : a
 }
 
-/** The order of intervals: by start, then by end. */
+/** Compares intervals by start, then by end. */
 function order(
   start: string,
   end: string | null,
@@ -108,7 +105,7 @@ function heightOf(node: { readonly height: number } | null): number {
   return node === null ? 0 : node.height
 }
 
-/** Sets a node's height and furthest end from its children. */
+/** Recomputes a node's height and maximum end from its children. */
 function measure<T>(node: Node<T>): void {
   node.height = 1 + Math.max(heightOf(node.left), heightOf(node.right))
   let { end } = node
@@ -133,10 +130,7 @@ function rotateLeft<T>(node: Node<T>, right: Node<T>): Node<T> {
   return right
 }
 
-/**
- * The root of the same nodes, balanced. Its children were balanced before the height of one of them
- * changed by one.
- */
+/** Rebalances a subtree after one child's height changed by one. Returns the new root. */
 function balance<T>(node: Node<T>): Node<T> {
   const { left, right } = node
   const lean = heightOf(left) - heightOf(right)
@@ -185,7 +179,7 @@ function remove<T>(
   return balance(node)
 }
 
-/** Joins the two subtrees of a removed root: the next interval takes its place. */
+/** Joins the subtrees of a removed node, using its in-order successor as the new root. */
 function join<T>(left: Node<T> | null, right: Node<T> | null): Node<T> | null {
   if (right === null) return left
   const { first, rest } = takeFirst(right)
