@@ -1,14 +1,14 @@
 /** Direct access to the key versions on a member's disk, for tests that bypass the API. */
 import { equalBytes } from '../../src/base/bytes.ts'
 import type { Version } from '../../src/mvcc/model/version.ts'
-import { RecordWriter, recordsOf, versionOfRecord } from '../../src/mvcc/tables/record.ts'
+import { decodeRecords, RecordWriter, recordToVersion } from '../../src/mvcc/tables/record.ts'
 import { blob, type Sql } from '../../src/ports.ts'
 
 /** Returns all versions in the history, in revision order. */
 export function storedVersions(sql: Sql): Version[] {
   const versions: Version[] = []
   const rows = sql.query('SELECT versions FROM history WHERE versions IS NOT NULL ORDER BY id')
-  for (const [row] of rows) versions.push(...recordsOf(blob(row)).map(versionOfRecord))
+  for (const [row] of rows) versions.push(...decodeRecords(blob(row)).map(recordToVersion))
   return versions
 }
 
@@ -22,12 +22,12 @@ export function corruptValue(sql: Sql, key: Uint8Array, value: Uint8Array): numb
   const rows = sql.query('SELECT id, versions FROM history WHERE versions IS NOT NULL')
   for (const [id, row] of [...rows]) {
     const writer = new RecordWriter()
-    const records = recordsOf(blob(row))
+    const records = decodeRecords(blob(row))
     const target = records.find((r) => r.rev === newest.rev && r.sub === newest.sub)
     if (target === undefined) continue
     for (const record of records)
       if (record === target) writer.add({ ...newest, value }, target)
-      else writer.copy(record.whole)
+      else writer.copy(record.encoded)
     sql.run('UPDATE history SET versions = ? WHERE id = ?', writer.take(), id ?? null)
   }
   sql.run('UPDATE key SET value = ?, size = ? WHERE key = ?', value, value.length, key)

@@ -14,7 +14,7 @@ import {
   type RangeRequest,
 } from '../../src/mvcc/index.ts'
 import type { BackupPosition } from '../../src/mvcc/snapshot/backup.ts'
-import { recordsOf } from '../../src/mvcc/tables/record.ts'
+import { decodeRecords } from '../../src/mvcc/tables/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LogIndex, Revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
@@ -104,7 +104,7 @@ function backup(sizes: boolean): Kind {
         if (at === null) return true
         const { data, next } = state.chunk(at, sizes, rows, bytes)
         const chunk = storage.BackupChunk.decode(data)
-        for (const stretch of chunk.versions) all.versions.push(...recordsOf(stretch))
+        for (const stretch of chunk.versions) all.versions.push(...decodeRecords(stretch))
         all.sizes.push(...chunk.sizes)
         all.leases.push(...chunk.leases)
         all.auth.push(...chunk.auth)
@@ -135,7 +135,8 @@ function sent(full: boolean): Kind {
         if (cursor === null) return true
         const { data, next } = state.chunk(cursor, rows, bytes)
         const chunk = storage.SnapshotChunk.decode(data)
-        for (const row of chunk.rows) versions.push(...recordsOf(row.versions ?? new Uint8Array(0)))
+        for (const row of chunk.rows)
+          versions.push(...decodeRecords(row.versions ?? new Uint8Array(0)))
         for (const lease of chunk.leases) leases.add(JSON.stringify(lease))
         cursor = next
         return cursor === null

@@ -8,7 +8,7 @@ import {
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
 import type { BackupPosition } from '../../src/mvcc/snapshot/backup.ts'
-import { recordsOf, versionOfRecord } from '../../src/mvcc/tables/record.ts'
+import { decodeRecords, recordToVersion } from '../../src/mvcc/tables/record.ts'
 import { quorate } from '../../src/proto/generated/storage.js'
 import type { LeaseId, LogIndex } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
@@ -89,7 +89,7 @@ function backedUp(backup: Backup, rows: number, bytes: number): unknown {
   for (let at: BackupPosition | null = BACKUP_START; at !== null; ) {
     const { data, next } = backup.chunk(at, false, rows, bytes)
     const chunk = storage.BackupChunk.decode(data)
-    for (const stretch of chunk.versions) all.versions.push(...recordsOf(stretch))
+    for (const stretch of chunk.versions) all.versions.push(...decodeRecords(stretch))
     all.leases.push(...chunk.leases)
     all.auth.push(...chunk.auth)
     at = next
@@ -104,7 +104,7 @@ function exported(state: Export, rows: number, bytes: number): unknown {
     const { data, next } = state.chunk(cursor, rows, bytes)
     const chunk = storage.SnapshotChunk.decode(data)
     for (const { versions } of chunk.rows)
-      all.versions.push(...recordsOf(versions ?? new Uint8Array(0)).map(versionOfRecord))
+      all.versions.push(...decodeRecords(versions ?? new Uint8Array(0)).map(recordToVersion))
     // In any order: what was revoked meanwhile comes last.
     all.leases.push(...chunk.leases.map((lease) => JSON.stringify(lease)))
     all.leases.sort()

@@ -283,7 +283,7 @@ function storeFamilies({ store, counters }: Replica, size: number): Family[] {
 }
 
 function watchFamilies({ watches }: Replica): Family[] {
-  const { all: histograms, slow } = watches.hub.census
+  const { all: histograms, slow } = watches.hub.watcherCounts
   return [
     gauge('etcd_debugging_mvcc_watch_stream_total', 'Total number of watch streams.', watches.size),
     gauge('etcd_debugging_mvcc_watcher_total', 'Total number of watchers.', histograms),
@@ -295,7 +295,7 @@ function watchFamilies({ watches }: Replica): Family[] {
     counter(
       'etcd_debugging_mvcc_events_total',
       'Total number of events sent by this member.',
-      watches.hub.told,
+      watches.hub.eventsSent,
     ),
   ]
 }

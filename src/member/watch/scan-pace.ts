@@ -46,7 +46,7 @@ export class ScanPace {
     const behind = hub.run(hub.scanning || pause === 0 ? this.#takeSlices() : 0)
     if (hub.scans !== scans) {
       pause = Math.min(
-        WATCH_SCAN_PAUSE_MS + hub.unwanted / WATCH_SCAN_PAUSE_EVENTS,
+        WATCH_SCAN_PAUSE_MS + hub.unmatched / WATCH_SCAN_PAUSE_EVENTS,
         WATCH_SCAN_PAUSE_MAX_MS,
       )
       this.#nextScanAt = now + pause

@@ -31,7 +31,12 @@ import {
 } from '../tables/history-table.ts'
 import { removeKey } from '../tables/key-table.ts'
 import { writeCompact } from '../tables/meta.ts'
-import { RecordWriter, recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
+import {
+  decodeRecords,
+  RecordWriter,
+  recordToVersion,
+  type StoredVersion,
+} from '../tables/record.ts'
 import type { Budget } from '../tables/scan.ts'
 import { Superseded } from './superseded.ts'
 
@@ -192,13 +197,13 @@ class Purge implements PurgePass {
   #ifInRange(row: HistoryRow | null): HistoryRow | null {
     if (row === null || row.key.rev <= this.upTo) return row
     if (row.versions === null) return null
-    const first = recordsOf(blob(row.versions))[0]
+    const first = decodeRecords(blob(row.versions))[0]
     return first === undefined || first.rev > this.upTo ? null : row
   }
 
   #clean(row: HistoryRow, merger: RowMerger, budget: Budget): void {
     const versions = row.versions === null ? EMPTY : blob(row.versions)
-    const records = recordsOf(versions)
+    const records = decodeRecords(versions)
     // Use the row's sub revision, not that of its last remaining version. Later versions that were
     // already removed may still be in the superseded set.
     if (row.versions !== null || row.key.rev !== this.#at.rev) this.#sub = row.sub
@@ -217,9 +222,9 @@ class Purge implements PurgePass {
     if (this.#superseded.has(record)) return true
     if (!record.deleted || record.rev === this.upTo) return false
     const { sql, versions } = this.#store
-    const { key } = versionOfRecord(record)
+    const { key } = recordToVersion(record)
     removeKey(sql, key, record.rev, record.sub)
-    versions.forgetKey(key)
+    versions.invalidateKey(key)
     return true
   }
 }
@@ -251,7 +256,7 @@ class RowMerger {
     // A snapshot's receiver needs the deduplication window as of the snapshot's index.
     const recent = exports.size > 0 || row.idx > appliedIndex - window.size
     const entries = recent && row.entries !== null ? blob(row.entries) : null
-    const bytes = remaining.reduce((sum, { whole }) => sum + whole.length, 0)
+    const bytes = remaining.reduce((sum, { encoded: whole }) => sum + whole.length, 0)
     const entryBytes = entries?.length ?? 0
     if (Math.max(this.#writer.length + bytes, this.#entryBytes + entryBytes) > HISTORY_ROW_BYTES)
       this.finish()
@@ -260,7 +265,7 @@ class RowMerger {
     if (row.versions !== null || row.key.rev !== this.#rows.at(-1)?.key.rev) this.#sub = row.sub
     this.#rows.push({ key: row.key, sub: row.sub, idx: row.idx, entries: row.entries })
     this.#changed ||= remaining.length < originalCount
-    for (const { whole } of remaining) this.#writer.copy(whole)
+    for (const { encoded: whole } of remaining) this.#writer.copy(whole)
     if (entries !== null) this.#entries.push(...decodeEntries(entries))
     this.#entryBytes += entryBytes
   }

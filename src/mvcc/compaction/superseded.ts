@@ -3,8 +3,8 @@ import { following, preceding, type Revision, revision } from '../../types.ts'
 import { VERSIONS_PER_ROW } from '../model/limits.ts'
 import type { VersionRef } from '../model/older-versions.ts'
 import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from '../tables/history-table.ts'
-import { recordsOf, type StoredVersion } from '../tables/record.ts'
-import type { Budget, Scanned } from '../tables/scan.ts'
+import { decodeRecords, type StoredVersion } from '../tables/record.ts'
+import type { Budget, ScanSource } from '../tables/scan.ts'
 
 /** Versions are stored in runs of this size (512 KiB). A run is sorted when it is full. */
 const RUN_LENGTH = 65_536
@@ -33,7 +33,7 @@ function packRef({ rev, sub }: RevisionAndSub): bigint {
  * superseded version is still linked from its successor.
  */
 export class Superseded {
-  readonly #store: Scanned
+  readonly #store: ScanSource
   readonly #below: Revision
   #upTo: Revision
   #at: RowKey
@@ -46,7 +46,7 @@ export class Superseded {
   #last = revision(0)
 
   /** Everything superseded up to revision `purged` has already been removed. */
-  constructor(store: Scanned, purged: Revision, upTo: Revision, below = upTo) {
+  constructor(store: ScanSource, purged: Revision, upTo: Revision, below = upTo) {
     this.#store = store
     this.#below = below
     this.#upTo = upTo
@@ -103,7 +103,7 @@ export class Superseded {
     if (row === null) this.#end(this.#upTo)
     else {
       this.#at = row.key
-      if (row.versions !== null) this.#read(recordsOf(blob(row.versions)), budget, maxVersions)
+      if (row.versions !== null) this.#read(decodeRecords(blob(row.versions)), budget, maxVersions)
     }
   }
 

@@ -12,7 +12,7 @@ import { isExhausted, type Work, WorkJob } from '../state/work.ts'
 import { HistoryWalk } from '../tables/history-walk.ts'
 import { bucketKey } from '../tables/record.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
-import { after } from '../tables/versions.ts'
+import { afterRevision } from '../tables/versions.ts'
 import { crc32c } from './crc32c.ts'
 
 const BUCKET = new TextEncoder().encode('key')
@@ -80,7 +80,7 @@ function* anyLive(store: StoreState, at: Revision, budget: Budget): Work<boolean
   const scan = new Scan(
     store,
     { start: new Uint8Array(0), end: null, single: false },
-    after(at),
+    afterRevision(at),
     'meta',
   )
   let found = false

@@ -6,8 +6,8 @@ import type { Event, Job, KeyValue } from '../model/types.ts'
 import { eventOf, keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { HistoryWalk } from '../tables/history-walk.ts'
-import { type StoredVersion, versionOfRecord } from '../tables/record.ts'
-import { after } from '../tables/versions.ts'
+import { recordToVersion, type StoredVersion } from '../tables/record.ts'
+import { afterRevision } from '../tables/versions.ts'
 
 export interface EventPage {
   /**
@@ -55,7 +55,7 @@ export class History implements Job<EventPage> {
         this.#next = following(this.#to)
         break
       }
-      const version = versionOfRecord(record)
+      const version = recordToVersion(record)
       bytes -= version.key.length + version.value.length + 100
       events.push({ ...eventOf(version), before: record.prev })
       this.#next = version.rev
@@ -91,7 +91,7 @@ export function valueBefore(
   if (isKnown && (ref === null || ref.deleted)) return null
   const version =
     isKnown && ref !== null
-      ? versions.of(ref.rev, ref.sub)
-      : versions.at(key, after(preceding(revision)), true)
+      ? versions.get(ref.rev, ref.sub)
+      : versions.at(key, afterRevision(preceding(revision)), true)
   return version === null || version.version === 0 ? null : keyValueOf(version)
 }

@@ -19,7 +19,7 @@ import { keyValueOf } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
 import type { ResponseSize, Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
-import type { At } from '../tables/versions.ts'
+import type { ReadPoint } from '../tables/versions.ts'
 
 const EMPTY = new Uint8Array(0)
 /** The memory overhead of one key-value pair. */
@@ -106,7 +106,7 @@ export function chargeKeyValue(responseSize: ResponseSize, budget: Budget, kv: K
 export function* readWholeRange(
   store: StoreState,
   r: RangeRequest,
-  at: At,
+  at: ReadPoint,
   budget: Budget,
   responseSize: ResponseSize,
 ): Work<RangeResponse> {
@@ -130,7 +130,7 @@ function* rangeInOrder(
   store: StoreState,
   r: RangeRequest,
   span: Span,
-  at: At,
+  at: ReadPoint,
   budget: Budget,
   responseSize: ResponseSize,
 ): Work<RangeResponse> {
@@ -160,7 +160,7 @@ function* rangeDescending(
   store: StoreState,
   r: RangeRequest,
   span: Span,
-  at: At,
+  at: ReadPoint,
   budget: Budget,
   responseSize: ResponseSize,
 ): Work<RangeResponse> {
@@ -187,7 +187,7 @@ function* rangeFullScan(
   store: StoreState,
   r: RangeRequest,
   span: Span,
-  at: At,
+  at: ReadPoint,
   budget: Budget,
   responseSize: ResponseSize,
 ): Work<RangeResponse> {
@@ -231,7 +231,7 @@ function* rangeFullScan(
       kvs.push(kv)
       continue
     }
-    const { value } = store.versions.of(kv.modRevision, sub) ?? missingVersion()
+    const { value } = store.versions.get(kv.modRevision, sub) ?? missingVersion()
     budget.rows--
     kvs.push({ ...kv, value })
     chargeKeyValue(responseSize, budget, { ...kv, key: EMPTY, value })
@@ -261,7 +261,7 @@ export function isPageable(r: RangeRequest): boolean {
 export function* rangePage(
   store: StoreState,
   r: RangeRequest,
-  at: At,
+  at: ReadPoint,
   headerRevision: Revision,
   cursor: RangeCursor | null,
   pageBytes: number,
@@ -315,7 +315,7 @@ function* collect(
       return budget.bytes > 0 && kvs.length < limit && page < pageBytes
     })
     if (ended || scan.from === null) return null
-    if (kvs.length >= limit || page >= pageBytes || scan.metLarge) return scan.from
+    if (kvs.length >= limit || page >= pageBytes || scan.hitLargeValue) return scan.from
     yield* store.pause(budget)
   }
 }
@@ -327,7 +327,7 @@ function* collect(
 function* countRest(
   store: StoreState,
   span: Span,
-  at: At,
+  at: ReadPoint,
   collected: number,
   rest: Uint8Array | null,
   budget: Budget,

@@ -20,7 +20,7 @@ import { EXPORT_REVOKED_LEASES, VERSIONS_PER_ROW } from '../model/limits.ts'
 import type { ExportHold, Pin, StoreState } from '../state/store-state.ts'
 import { decodeEntries, encodeEntries, revisionBefore } from '../tables/entries.ts'
 import { BEFORE_ALL, LAST_PART, nextRow } from '../tables/history-table.ts'
-import { recordsOf, type StoredVersion } from '../tables/record.ts'
+import { decodeRecords, type StoredVersion } from '../tables/record.ts'
 import {
   decodePosition,
   type ExportPosition,
@@ -214,7 +214,7 @@ export class Exporter implements Export, ExportHold {
     const { index, revision } = this.header
     if (!this.#compacted.build(chunk)) return position
     const row = nextRow(this.#store.sql, position.row)
-    const stored = row === null || row.versions === null ? [] : recordsOf(blob(row.versions))
+    const stored = row === null || row.versions === null ? [] : decodeRecords(blob(row.versions))
     // After a merge, a row may also contain changes made after the snapshot started.
     if (row === null || (stored[0]?.rev ?? row.key.rev) > revision)
       return { ...position, stage: this.header.withKeys ? ExportStage.Keys : ExportStage.Leases }
@@ -228,7 +228,7 @@ export class Exporter implements Export, ExportHold {
     )
     const first = entries[0]
     if (sent.length > 0 || first !== undefined) {
-      const versions = concat(sent.map(({ whole }) => whole))
+      const versions = concat(sent.map(({ encoded: whole }) => whole))
       const keys = entries.at(-1)?.index === index ? this.#keys : null
       const encoded =
         first === undefined ? EMPTY : encodeEntries(revisionBefore(first), entries, keys)

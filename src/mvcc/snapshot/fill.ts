@@ -12,7 +12,12 @@ import { linksOf, NO_OLDER, pushVersion } from '../model/older-versions.ts'
 import type { StoreState } from '../state/store-state.ts'
 import type { RowContent } from '../tables/history-table.ts'
 import { type NewestVersion, readKeys, writeNewest } from '../tables/key-table.ts'
-import { RecordWriter, recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
+import {
+  decodeRecords,
+  RecordWriter,
+  recordToVersion,
+  type StoredVersion,
+} from '../tables/record.ts'
 
 /** A row of the sender's history. `sub` is set only if the snapshot includes keys. */
 export interface SentRow extends RowContent {
@@ -44,8 +49,8 @@ export function fillTables(
   /** Hashes of keys that may occur more than once, in these rows or earlier ones. */
   const repeated = new Set<number>()
   const sent = rows.map(({ versions }) =>
-    recordsOf(versions ?? new Uint8Array(0)).map((record): ReceivedVersion => {
-      const version = versionOfRecord(record)
+    decodeRecords(versions ?? new Uint8Array(0)).map((record): ReceivedVersion => {
+      const version = recordToVersion(record)
       const hash = hashKey(version.key)
       if (seenKeys?.add(hash) !== false) repeated.add(hash)
       return { record, newest: { ...version, size: version.value.length, older: NO_OLDER }, hash }

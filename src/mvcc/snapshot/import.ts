@@ -30,7 +30,7 @@ import {
   writeCompact,
   writeImport,
 } from '../tables/meta.ts'
-import { recordsOf, type StoredVersion, versionOfRecord } from '../tables/record.ts'
+import { decodeRecords, recordToVersion, type StoredVersion } from '../tables/record.ts'
 import { fillTables, type SentRow } from './fill.ts'
 import {
   decodeSnapshotMessage,
@@ -174,9 +174,9 @@ function decodeRow(row: quorate.storage.SnapshotRow.$Properties): SentRow {
 /** Appends the history rows of an incremental snapshot. */
 function appendRows({ versions, writer }: StoreState, rows: readonly SentRow[]): void {
   const sent = rows.map((row) =>
-    recordsOf(row.versions ?? EMPTY).map((record) => versionOfRecord(record)),
+    decodeRecords(row.versions ?? EMPTY).map((record) => recordToVersion(record)),
   )
-  versions.learn(sent.flat().map(({ key }) => key))
+  versions.prefetch(sent.flat().map(({ key }) => key))
   for (const [i, { rev, idx, entries }] of rows.entries()) {
     for (const version of sent[i] ?? []) writer.write(version, versions.newest(version.key))
     // Keep the row's revision even if its last versions were compacted, so that rows stay in order.
@@ -238,7 +238,7 @@ function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
     if (newest === null || newest.key.rev < fromRevision) return true
     if (newest.key.rev === fromRevision && newest.idx <= fromIndex) return true
     const row = rowAt(sql, newest.key)
-    const records = row.versions === null ? [] : recordsOf(blob(row.versions))
+    const records = row.versions === null ? [] : decodeRecords(blob(row.versions))
     for (const record of records.reverse()) undoVersion(store, record)
     removeRow(sql, newest.key)
     rows -= 1 + 2 * records.length
@@ -249,18 +249,18 @@ function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
 /** Rolls back a version, so that its predecessor is the key's newest version again. */
 function undoVersion(store: StoreState, record: StoredVersion): void {
   const { sql, versions } = store
-  const { key, lease } = versionOfRecord(record)
-  versions.forgetKey(key)
+  const { key, lease } = recordToVersion(record)
+  versions.invalidateKey(key)
   const before = record.prev === null ? null : storedVersion(sql, record.prev.rev, record.prev.sub)
   if (before === null) removeKey(sql, key, record.rev, record.sub)
   else {
-    const version = versionOfRecord(before)
+    const version = recordToVersion(before)
     // The skew-list roots are lost, so lookups have to follow the links in the history.
     const older = before.prev === null ? NO_OLDER : [{ ...before.prev, weight: 1 }]
     writeNewest(sql, [{ ...version, size: version.value.length, older }])
     if (version.lease !== NO_LEASE) attach(sql, version.lease, key)
   }
-  if (lease !== NO_LEASE && lease !== (before === null ? NO_LEASE : versionOfRecord(before).lease))
+  if (lease !== NO_LEASE && lease !== (before === null ? NO_LEASE : recordToVersion(before).lease))
     detach(sql, lease, key)
 }
 

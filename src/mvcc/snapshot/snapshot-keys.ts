@@ -12,8 +12,8 @@ import type { StoreState } from '../state/store-state.ts'
 import { storedVersion } from '../tables/history-table.ts'
 import { MAX_FULL_PAGE_ROWS, readFullPage } from '../tables/key-pages.ts'
 import { decodeKeyRow, isInline, type NewestVersion, writeNewest } from '../tables/key-table.ts'
-import { RecordWriter, recordsOf, versionOfRecord } from '../tables/record.ts'
-import { type At, after, visible } from '../tables/versions.ts'
+import { decodeRecords, RecordWriter, recordToVersion } from '../tables/record.ts'
+import { afterRevision, isVisibleAt, type ReadPoint } from '../tables/versions.ts'
 import type { SnapshotHeader } from './format.ts'
 
 type SentKeys = quorate.storage.SnapshotKeys.$Properties
@@ -43,7 +43,7 @@ export function readKeysPage(
     Math.min(MAX_FULL_PAGE_ROWS, Math.ceil(budget.rows * KEYS_PER_ROW)),
   )
   const { page, ended } = readKeysAfter(store.sql, from, limit)
-  const resolve = asOf(store, page, after(revision))
+  const resolve = asOf(store, page, afterRevision(revision))
   const writer = new RecordWriter()
   const sizes: number[] = []
   const older: quorate.storage.OlderVersions.$Properties[] = []
@@ -88,18 +88,18 @@ function readKeysAfter(
 function asOf(
   store: StoreState,
   page: readonly NewestVersion[],
-  at: At,
+  at: ReadPoint,
 ): (newest: NewestVersion) => NewestVersion | null {
-  const changed = page.filter(({ rev, sub }) => !visible(rev, sub, at))
+  const changed = page.filter(({ rev, sub }) => !isVisibleAt(rev, sub, at))
   if (changed.length === 0) return (newest) => newest
-  const refs = store.versions.placesSeen(changed, at)
+  const refs = store.versions.refsAt(changed, at)
   const before = new Map(changed.map((newest, i) => [newest, refs[i] ?? null]))
   return (newest) => {
     const ref = before.get(newest)
     if (ref === undefined) return newest
     const record = ref === null ? null : storedVersion(store.sql, ref.rev, ref.sub)
     if (record === null) return null
-    const version = versionOfRecord(record)
+    const version = recordToVersion(record)
     // Earlier versions are reachable through the links in the history.
     const older = record.prev === null ? NO_OLDER : [{ ...record.prev, weight: 1 }]
     return { ...version, size: version.value.length, older }
@@ -108,10 +108,10 @@ function asOf(
 
 /** Writes a page of received keys, which are in key order. */
 export function importKeys(sql: Sql, { versions, sizes, older }: SentKeys): void {
-  const keys = recordsOf(versions ?? EMPTY).map((record, i): NewestVersion => {
+  const keys = decodeRecords(versions ?? EMPTY).map((record, i): NewestVersion => {
     const refs = older?.[i]?.positions ?? []
     return {
-      ...versionOfRecord(record),
+      ...recordToVersion(record),
       size: sizes?.[i] ?? 0,
       older: refs.length === 0 ? NO_OLDER : unflattenOlder(refs.map(toNumber)),
     }

@@ -1,8 +1,8 @@
 import { successor } from '../../base/bytes.ts'
 import { blob, firstRow, rowCost, rowLimitAfter } from '../../ports.ts'
 import type { Span } from '../model/keys.ts'
-import { type Budget, NewestScan, type Scanned, SEEN } from '../tables/scan.ts'
-import type { At } from '../tables/versions.ts'
+import { type Budget, NewestScan, type ScanSource, SEEN } from '../tables/scan.ts'
+import type { ReadPoint } from '../tables/versions.ts'
 
 const PAGE = `SELECT count(*), total(seen AND version > 0), total(NOT seen), max(key) FROM (
     SELECT key, version, ${SEEN} AS seen FROM key WHERE key >= +?`
@@ -24,11 +24,11 @@ export class KeyCounter {
   /** The remainder of a page that contains changed keys. */
   #changed: NewestScan | null = null
   #pageRows = MIN_PAGE_ROWS
-  readonly #store: Scanned
+  readonly #store: ScanSource
   readonly #span: Span
-  readonly #at: At
+  readonly #at: ReadPoint
 
-  constructor(store: Scanned, span: Span, at: At) {
+  constructor(store: ScanSource, span: Span, at: ReadPoint) {
     this.#store = store
     this.#span = span
     this.#at = at
@@ -78,7 +78,7 @@ export class KeyCounter {
   #runChanged(scan: NewestScan, budget: Budget): void {
     const keys = scan.next(Math.min(MIN_PAGE_ROWS, budget.rows))
     for (const { key } of keys) budget.rows -= rowCost(key)
-    for (const ref of this.#store.versions.placesSeen(keys, this.#at))
+    for (const ref of this.#store.versions.refsAt(keys, this.#at))
       if (ref?.deleted === false) this.total++
     if (scan.ended) this.#changed = null
   }

@@ -32,9 +32,9 @@ import {
   readImport,
   readJob,
 } from '../tables/meta.ts'
-import type { Budget, Scanned } from '../tables/scan.ts'
+import type { Budget, ScanSource } from '../tables/scan.ts'
 import { openTables } from '../tables/schema.ts'
-import { type At, after, Versions } from '../tables/versions.ts'
+import { afterRevision, type ReadPoint, Versions } from '../tables/versions.ts'
 import { CountCache, type CountInProgress, countCacheKey } from './count-cache.ts'
 import { KeyCounter } from './key-counter.ts'
 import { packEntries } from './pack-entries.ts'
@@ -87,7 +87,7 @@ export interface PurgePass {
  * The in-memory state shared by all parts of the store: a few counters loaded at startup, caches,
  * and the pins and exports.
  */
-export class StoreState implements Scanned {
+export class StoreState implements ScanSource {
   readonly sql: Sql
   readonly history: HistoryEnd
   readonly versions: Versions
@@ -188,7 +188,7 @@ export class StoreState implements Scanned {
 
   /** Whether the buffered changes have reached a flush threshold. */
   get shouldFlush(): boolean {
-    if (this.versions.unwrittenMuch || this.unwrittenRows >= UNWRITTEN_ROWS) return true
+    if (this.versions.shouldFlush || this.unwrittenRows >= UNWRITTEN_ROWS) return true
     return this.entries.count >= UNWRITTEN_ENTRIES
   }
 
@@ -242,7 +242,7 @@ export class StoreState implements Scanned {
   }
 
   /** Counts the live keys of a span at a read point, using a cached count if possible. */
-  *count(span: Span, at: At, budget: Budget): Work<number> {
+  *count(span: Span, at: ReadPoint, budget: Budget): Work<number> {
     const cached = this.cachedCount(span, at)
     if (cached !== null) return cached
     const name = isCacheable(span, at) ? countCacheKey(span, at.main) : null
@@ -281,7 +281,7 @@ export class StoreState implements Scanned {
     }
   }
 
-  cachedCount(span: Span, at: At): number | null {
+  cachedCount(span: Span, at: ReadPoint): number | null {
     if (at.sub !== Number.MAX_SAFE_INTEGER) return null
     if (this.keys !== null && this.#isCurrent(at) && coversAllKeys(span)) return this.keys
     return (
@@ -291,14 +291,14 @@ export class StoreState implements Scanned {
   }
 
   /** Caches a count if it was expensive to compute. */
-  cacheCount(span: Span, at: At, count: number): void {
+  cacheCount(span: Span, at: ReadPoint, count: number): void {
     if (this.#isCurrent(at) && coversAllKeys(span)) this.keys = count
     if (count < MIN_CACHED_COUNT || !isCacheable(span, at)) return
     if (this.#isCurrent(at)) this.counts.setCurrent(span, count)
     this.counts.setAt(span, at.main, count)
   }
 
-  #isCurrent(at: At): boolean {
+  #isCurrent(at: ReadPoint): boolean {
     return at.main === this.revision && at.sub === Number.MAX_SAFE_INTEGER
   }
 
@@ -311,7 +311,7 @@ export class StoreState implements Scanned {
   reload(): void {
     this.counts.clear()
     this.#counting.clear()
-    this.versions.forget()
+    this.versions.reset()
     this.history.invalidate()
     this.purge = null
     this.window.invalidate()
@@ -324,7 +324,7 @@ export class StoreState implements Scanned {
     this.#replaced = true
     for (const hold of this.exports) hold.close()
     // The tables now belong to the new state, so discard the buffered changes.
-    this.versions.forget()
+    this.versions.reset()
     this.entries.take(null)
   }
 
@@ -335,8 +335,8 @@ export class StoreState implements Scanned {
     this.removed = previous.removed
   }
 
-  now(): At {
-    return after(this.revision)
+  now(): ReadPoint {
+    return afterRevision(this.revision)
   }
 }
 
@@ -344,7 +344,7 @@ export class StoreState implements Scanned {
  * Reports whether a count can be cached. It must be for a whole revision and have a small cache
  * key.
  */
-function isCacheable({ start, end }: Span, at: At): boolean {
+function isCacheable({ start, end }: Span, at: ReadPoint): boolean {
   if (at.sub !== Number.MAX_SAFE_INTEGER) return false
   return start.length + (end?.length ?? 0) <= COUNTED_SPAN_BYTES
 }

@@ -4,7 +4,7 @@ import { NO_LEASE, type Revision } from '../../types.ts'
 import type { PutRequest } from '../model/types.ts'
 import type { Version } from '../model/version.ts'
 import type { KeyState } from '../tables/key-pages.ts'
-import { after, type Versions } from '../tables/versions.ts'
+import { afterRevision, type Versions } from '../tables/versions.ts'
 
 const EMPTY = new Uint8Array(0)
 
@@ -42,7 +42,7 @@ export class Writer {
       version: exists ? before.version + 1 : 1,
       lease: op.ignoreLease ? (before?.lease ?? NO_LEASE) : op.lease,
       value: op.ignoreValue
-        ? (this.#store.versions.at(op.key, after(main), true)?.value ?? EMPTY)
+        ? (this.#store.versions.at(op.key, afterRevision(main), true)?.value ?? EMPTY)
         : op.value,
     }
     this.write(version, before)

@@ -40,7 +40,7 @@ import type { SnapshotHeader } from '../snapshot/format.ts'
 import { chunkCursors, type ImportState } from '../snapshot/import.ts'
 import type { Pin, StoreState } from '../state/store-state.ts'
 import { WorkJob } from '../state/work.ts'
-import { after } from '../tables/versions.ts'
+import { afterRevision } from '../tables/versions.ts'
 import { type Batch, SlicedWrite } from '../write/batch.ts'
 import { type Answered, answerJob, readTxnJob, recoverJob } from '../write/response.ts'
 import { StateManager } from './active-state.ts'
@@ -194,7 +194,16 @@ export class Store {
     const header = cursor?.headerRevision ?? state.revision
     const check = () => state.checkReadable(revision)
     return new WorkJob(revision, check, (budget, gathered) =>
-      rangePage(state, request, after(revision), header, cursor, pageBytes, budget, gathered),
+      rangePage(
+        state,
+        request,
+        afterRevision(revision),
+        header,
+        cursor,
+        pageBytes,
+        budget,
+        gathered,
+      ),
     )
   }
 

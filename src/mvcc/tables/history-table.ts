@@ -144,7 +144,7 @@ export class HistoryReader {
   find(rev: number, sub: number): StoredVersion | null {
     if (rev > this.#rev || (rev === this.#rev && sub > this.#sub)) this.#read(rev, sub)
     const record = findRecord(this.#row, rev, sub, this.#length, this.#at)
-    if (record !== null) this.#at = record.whole.byteOffset - this.#row.byteOffset
+    if (record !== null) this.#at = record.encoded.byteOffset - this.#row.byteOffset
     else if (this.#length > this.#row.length) return storedVersion(this.#sql, rev, sub)
     return record
   }

@@ -1,22 +1,22 @@
 import { blob } from '../../ports.ts'
 import { preceding, type Revision, revision } from '../../types.ts'
 import { BEFORE_ALL, LAST_PART, nextRow, type RowKey } from './history-table.ts'
-import { recordsOf, type StoredVersion } from './record.ts'
-import type { Scanned } from './scan.ts'
+import { decodeRecords, type StoredVersion } from './record.ts'
+import type { ScanSource } from './scan.ts'
 
 /**
  * Iterates over the history row by row, in revision order. It returns each version once, even if
  * rows are merged in the meantime. Compaction may have removed some versions.
  */
 export class HistoryWalk {
-  readonly #store: Scanned
+  readonly #store: ScanSource
   readonly #to: Revision
   #row: RowKey
   #main: Revision
   #sub = -1
 
   /** `from` and `to` are inclusive. */
-  constructor(store: Scanned, from: Revision, to: Revision) {
+  constructor(store: ScanSource, from: Revision, to: Revision) {
     this.#store = store
     this.#to = to
     this.#row = from <= 0 ? BEFORE_ALL : { rev: preceding(from), part: LAST_PART }
@@ -30,7 +30,7 @@ export class HistoryWalk {
     if (row === null) return null
     this.#row = row.key
     if (row.versions === null) return []
-    const records = recordsOf(blob(row.versions))
+    const records = decodeRecords(blob(row.versions))
     const first = records[0]
     if (first !== undefined && first.rev > this.#to) return null
     const fresh = records.filter(

@@ -7,7 +7,7 @@ import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
 import { NO_OLDER } from '../model/older-versions.ts'
 import { type NewestVersion, writeNewest } from './key-table.ts'
-import { mostOlderBytes, olderOfRecord, RecordWriter } from './record.ts'
+import { decodeOlder, maxOlderBytes, RecordWriter } from './record.ts'
 
 /** The fields of a key's newest version that are needed to write the next one. */
 export type KeyState = Pick<NewestVersion, 'key' | 'rev' | 'sub' | 'version' | 'lease' | 'older'>
@@ -116,7 +116,7 @@ function decodePage(row: SqlValue[]): KeyState[] | null {
       older:
         olderLength === 0
           ? NO_OLDER
-          : olderOfRecord(older.subarray(olderEnd - olderLength, olderEnd)),
+          : decodeOlder(older.subarray(olderEnd - olderLength, olderEnd)),
     })
   }
   return page
@@ -142,7 +142,7 @@ export function writeDeleted(sql: Sql, deleted: readonly NewestVersion[]): void 
     writeNewest(sql, deleted)
     return
   }
-  const slotBytes = Math.max(...deleted.map(({ key, older }) => key.length + mostOlderBytes(older)))
+  const slotBytes = Math.max(...deleted.map(({ key, older }) => key.length + maxOlderBytes(older)))
   const lengths = deleted.map(({ key, older }, i) => {
     writer.length = i * slotBytes
     writer.copy(key)

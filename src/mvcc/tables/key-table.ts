@@ -8,7 +8,7 @@ import { NO_LEASE, type Revision, revision } from '../../types.ts'
 import { INLINE_VALUE_BYTES } from '../model/limits.ts'
 import { NO_OLDER, type OlderVersions } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
-import { DECIMAL_BYTES, olderOfRecord, RecordWriter } from './record.ts'
+import { DECIMAL_BYTES, decodeOlder, RecordWriter } from './record.ts'
 
 const EMPTY = new Uint8Array(0)
 
@@ -77,7 +77,7 @@ export function decodeKeyRow(key: Uint8Array, row: SqlValue[], from = 0): Newest
   const older = row[from + 7]
   return {
     ...decodeVersion(key, row, from),
-    older: older === null || older === undefined ? NO_OLDER : olderOfRecord(blob(older)),
+    older: older === null || older === undefined ? NO_OLDER : decodeOlder(blob(older)),
   }
 }
 

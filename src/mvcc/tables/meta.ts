@@ -69,10 +69,10 @@ function remove(sql: Sql, name: string): void {
 }
 
 /** Throws if a newer version wrote the row in an unsupported format. */
-export function checkFormat(what: string, format: number): void {
+export function checkFormat(subject: string, format: number): void {
   if (format > 1)
     throw new Error(
-      `${what} was written by a newer version: format ${format}, this version supports up to 1`,
+      `${subject} was written by a newer version: format ${format}, this version supports up to 1`,
     )
 }
 

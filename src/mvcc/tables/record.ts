@@ -15,7 +15,7 @@ import type { Version } from '../model/version.ts'
 export const KEY_BYTES = 17
 export const TOMBSTONE_KEY_BYTES = 18
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The protobuf tag of a version in a row. */
 const VERSION = (1 << 3) | BYTES
 
@@ -42,7 +42,7 @@ export interface StoredVersion extends VersionRef, Links {
   /** etcd's KeyValue message. For a tombstone, it has only the key. */
   readonly message: Uint8Array
   /** The whole encoded record, as stored in its row. */
-  readonly whole: Uint8Array
+  readonly encoded: Uint8Array
 }
 
 function varintSize(n: number): number {
@@ -52,7 +52,7 @@ function varintSize(n: number): number {
 }
 
 /** Returns the maximum number of bytes that `addOlder` writes. */
-export function mostOlderBytes(older: OlderVersions): number {
+export function maxOlderBytes(older: OlderVersions): number {
   return older.length === 0 ? 0 : older.length * ROOT_BYTES + 4
 }
 
@@ -63,9 +63,9 @@ export class RecordWriter {
 
   /** Returns a copy of the written bytes and resets the writer. */
   take(): Uint8Array {
-    const all = this.#bytes.slice(0, this.length)
+    const bytes = this.#bytes.slice(0, this.length)
     this.length = 0
-    return all
+    return bytes
   }
 
   /** Appends raw bytes, such as a key or a version from another row. */
@@ -101,14 +101,14 @@ export class RecordWriter {
   /** Appends the OlderVersions message of a key's row. Writes nothing if the list is empty. */
   addOlder(older: OlderVersions): void {
     if (older.length === 0) return
-    this.#reserve(mostOlderBytes(older))
-    const places = this.#open((1 << 3) | BYTES)
+    this.#reserve(maxOlderBytes(older))
+    const positions = this.#open((1 << 3) | BYTES)
     for (const root of older) {
       this.#varint(root.weight)
       this.#varint(root.rev)
-      this.#varint(placed(root))
+      this.#varint(packSub(root))
     }
-    this.#close(places)
+    this.#close(positions)
   }
 
   add(v: Version, { prev, jump }: Links): void {
@@ -119,11 +119,11 @@ export class RecordWriter {
     if (v.version === 0) this.#number(Field.Deleted, 1)
     if (prev !== null) {
       this.#number(Field.PrevBack, v.rev - prev.rev + 1)
-      this.#number(Field.PrevSub, placed(prev))
+      this.#number(Field.PrevSub, packSub(prev))
     }
     if (jump !== null) {
       this.#number(Field.JumpBack, v.rev - jump.rev + 1)
-      this.#number(Field.JumpSub, placed(jump))
+      this.#number(Field.JumpSub, packSub(jump))
     }
     const message = this.#open((Field.Message << 3) | BYTES)
     this.#field(1, v.key)
@@ -157,9 +157,9 @@ export class RecordWriter {
   /** Writes the length. Only one byte was reserved, so a longer varint shifts the contents. */
   #close(at: number): void {
     const length = this.length - at - 1
-    const more = varintSize(length) - 1
-    if (more > 0) this.#bytes.copyWithin(at + 1 + more, at + 1, this.length)
-    const end = this.length + more
+    const extra = varintSize(length) - 1
+    if (extra > 0) this.#bytes.copyWithin(at + 1 + extra, at + 1, this.length)
+    const end = this.length + extra
     this.length = at
     this.#varint(length)
     this.length = end
@@ -200,17 +200,17 @@ export class RecordWriter {
 }
 
 /** Packs a sub revision and the tombstone flag into one number. */
-function placed({ sub, deleted }: VersionRef): number {
+function packSub({ sub, deleted }: VersionRef): number {
   return sub * 2 + (deleted ? 1 : 0)
 }
 
-function placeOf(rev: number, back: number, sub: number): VersionRef | null {
+function decodeLink(rev: number, back: number, sub: number): VersionRef | null {
   if (back === 0) return null
   return { rev: revision(rev - back + 1), sub: Math.floor(sub / 2), deleted: sub % 2 === 1 }
 }
 
 /** Decodes the output of `addOlder`. */
-export function olderOfRecord(bytes: Uint8Array): OlderVersions {
+export function decodeOlder(bytes: Uint8Array): OlderVersions {
   const reader = new WireReader(bytes)
   const older: Root[] = []
   while (!reader.done) {
@@ -320,16 +320,16 @@ export class RecordReader implements VersionRef {
       rev,
       sub,
       deleted,
-      prev: placeOf(rev, this.#prevBack, this.#prevSub),
-      jump: placeOf(rev, this.#jumpBack, this.#jumpSub),
+      prev: decodeLink(rev, this.#prevBack, this.#prevSub),
+      jump: decodeLink(rev, this.#jumpBack, this.#jumpSub),
       message: buf.subarray(messageAt, messageAt + this.messageBytes),
-      whole: buf.subarray(this.begin, this.end),
+      encoded: buf.subarray(this.begin, this.end),
     }
   }
 }
 
 /** Decodes all versions of a row, in order. Their bytes are views of the row. */
-export function recordsOf(row: Uint8Array): StoredVersion[] {
+export function decodeRecords(row: Uint8Array): StoredVersion[] {
   const records: StoredVersion[] = []
   const record = new RecordReader(row)
   while (record.next()) records.push(record.stored())
@@ -369,10 +369,10 @@ export function findRecord(
 }
 
 /** Decodes a record's KeyValue message. The key and value are views of it. */
-export function versionOfRecord({ rev, sub, deleted, message }: StoredVersion): Version {
+export function recordToVersion({ rev, sub, deleted, message }: StoredVersion): Version {
   const reader = new WireReader(message)
-  let key: Uint8Array = NOTHING
-  let value: Uint8Array = NOTHING
+  let key: Uint8Array = EMPTY
+  let value: Uint8Array = EMPTY
   let lease = NO_LEASE
   let [createRev, version] = [0, 0]
   while (!reader.done) {

@@ -22,7 +22,7 @@ import type { VersionRef } from '../model/older-versions.ts'
 import type { Version } from '../model/version.ts'
 import { type KeyState, readPage } from './key-pages.ts'
 import { decodeKeyRow, isInline, type NewestVersion } from './key-table.ts'
-import { type At, type Versions, visible } from './versions.ts'
+import { isVisibleAt, type ReadPoint, type Versions } from './versions.ts'
 
 const VERSION = `${SHORT_KEY}, rev, sub, create_rev, version, lease, size`
 /** Older versions are needed only for keys that have changed since the read point. */
@@ -37,20 +37,20 @@ const COLUMNS = {
 
 type Mode = 'value' | 'meta'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** After this many consecutive non-live keys, the scan filters them out in SQL. */
-const BARREN_ROWS = 64
+const DEAD_ROWS_THRESHOLD = 64
 
 /** The variants of a statement for a bounded and for an unbounded span. */
-interface Ranged {
+interface SpanStatements {
   readonly bounded: string
   readonly unbounded: string
 }
 
 /** Builds the statements for one scan direction, with and without values. */
 function statements(order: string) {
-  const both = (select: (where: string) => string): Ranged => ({
+  const both = (select: (where: string) => string): SpanStatements => ({
     bounded: select('key >= +? AND key < +?'),
     unbounded: select('key >= +?'),
   })
@@ -69,7 +69,7 @@ function statements(order: string) {
       (where) => `SELECT key FROM key WHERE ${where} AND version > 0 ORDER BY key LIMIT 1`,
     ),
     /** Finds the key at a given offset. */
-    behind: both(
+    atOffset: both(
       (where) => `SELECT key FROM key WHERE ${where} ORDER BY key ${order} LIMIT 1 OFFSET +?`,
     ),
   }
@@ -81,7 +81,7 @@ const BACKWARD = statements('DESC')
 /** A page of keys and the remainder of the span, which is null at the end. */
 interface Page {
   readonly page: readonly NewestVersion[]
-  readonly behind: Span | null
+  readonly remainder: Span | null
 }
 
 /** The remaining budget of a slice. The code that does the work decrements it. */
@@ -91,7 +91,7 @@ export interface Budget {
 }
 
 /** The parts of the store that a scan needs. `flush` must be called before reading the tables. */
-export interface Scanned {
+export interface ScanSource {
   readonly sql: Sql
   readonly versions: Versions
   flush(): void
@@ -105,28 +105,28 @@ export interface Scanned {
 export class Scan {
   /** The remainder of the span, or null at the end. */
   #rest: Span | null
-  readonly #store: Scanned
-  readonly #at: At
+  readonly #store: ScanSource
+  readonly #at: ReadPoint
   readonly #mode: Mode
   readonly #backward: boolean
   /** The row limit of the next query. */
   #page = SCAN_FIRST_ROWS
   /** The number of keys visited since the last live one. */
-  #barren = 0
+  #deadRows = 0
   /** The size of the last value read, used to estimate how many values fit in the budget. */
   #size = 0
   readonly #largest: number
   /** Whether the scan has stopped before a value larger than `largest`. */
-  metLarge = false
+  hitLargeValue = false
 
   /**
    * An ascending scan stops before a key whose newest value exceeds `largest` bytes, without
    * reading that value.
    */
   constructor(
-    store: Scanned,
+    store: ScanSource,
     span: Span,
-    at: At,
+    at: ReadPoint,
     mode: Mode,
     { backward = false, largest = Number.POSITIVE_INFINITY } = {},
   ) {
@@ -148,15 +148,15 @@ export class Scan {
    * version passed to that last call counts as consumed. `expected` estimates how many keys the
    * caller needs. Returns true at the end of the span.
    */
-  run(budget: Budget, wanted: number, emit: (version: Version) => boolean): boolean {
+  run(budget: Budget, expected: number, emit: (version: Version) => boolean): boolean {
     if (this.#rest?.single === true) return this.#runSingle(this.#rest.start, budget, emit)
-    let left = wanted
+    let left = expected
     while (this.#rest !== null && budget.rows > 0) {
-      const goesOn = this.#runPage(this.#rest, budget, left, (version) => {
+      const shouldContinue = this.#runPage(this.#rest, budget, left, (version) => {
         left--
         return emit(version)
       })
-      if (!goesOn) return false
+      if (!shouldContinue) return false
     }
     return this.#rest === null
   }
@@ -173,28 +173,28 @@ export class Scan {
   #runPage(
     rest: Span,
     budget: Budget,
-    wanted: number,
+    expected: number,
     emit: (version: Version) => boolean,
   ): boolean {
-    const useful = Math.max(Math.ceil(wanted * 1.25), this.#barren)
-    const most = Math.max(1, Math.min(this.#page, budget.rows, useful))
-    const room = Math.ceil((2 * Math.max(0, budget.bytes)) / (this.#size + 1))
-    const from = (this.#backward ? rest.end : rest.start) ?? NOTHING
-    const limit = rowLimitAfter(from, Math.max(1, Math.min(most, room)))
+    const useful = Math.max(Math.ceil(expected * 1.25), this.#deadRows)
+    const maxRows = Math.max(1, Math.min(this.#page, budget.rows, useful))
+    const rowsThatFit = Math.ceil((2 * Math.max(0, budget.bytes)) / (this.#size + 1))
+    const from = (this.#backward ? rest.end : rest.start) ?? EMPTY
+    const limit = rowLimitAfter(from, Math.max(1, Math.min(maxRows, rowsThatFit)))
     this.#page = Math.min(SCAN_PAGE_ROWS, this.#page * 4)
-    const { page, behind } =
-      this.#barren >= BARREN_ROWS && from.length <= LONG_KEY_BYTES
+    const { page, remainder } =
+      this.#deadRows >= DEAD_ROWS_THRESHOLD && from.length <= LONG_KEY_BYTES
         ? this.#readPresent(rest, limit, budget)
         : this.#read(rest, limit)
     const large = this.#mode === 'meta' ? -1 : page.findIndex(({ size }) => size > this.#largest)
     const keys = large < 0 ? page : page.slice(0, large)
-    const versions = this.#versionsOf(keys, budget)
+    const versions = this.#resolveVersions(keys, budget)
     for (const newest of keys) {
       budget.rows -= rowCost(newest.key)
-      this.#barren++
+      this.#deadRows++
       const version = versions(newest)
       if (version === null) continue
-      this.#barren = 0
+      this.#deadRows = 0
       this.#size = version.value.length
       if (emit(version)) continue
       this.#rest = this.#restAfter(rest, newest.key)
@@ -203,10 +203,10 @@ export class Scan {
     const before = page[large]
     if (before !== undefined) {
       this.#rest = { ...rest, start: before.key }
-      this.metLarge = true
+      this.hitLargeValue = true
       return false
     }
-    this.#rest = behind
+    this.#rest = remainder
     return true
   }
 
@@ -215,26 +215,24 @@ export class Scan {
    * was absent or deleted. It must be called in the order of `keys`. Versions in the history are
    * prefetched together, up to the byte budget.
    */
-  #versionsOf(
+  #resolveVersions(
     keys: readonly NewestVersion[],
     budget: Budget,
   ): (newest: NewestVersion) => Version | null {
     const { versions } = this.#store
     const isInRow = (newest: NewestVersion): boolean =>
-      visible(newest.rev, newest.sub, this.#at) &&
+      isVisibleAt(newest.rev, newest.sub, this.#at) &&
       (newest.version === 0 || this.#mode === 'meta' || isInline(newest))
     const others = keys.filter((newest) => !isInRow(newest))
-    const places = others.length === 0 ? [] : versions.placesSeen(others, this.#at)
-    const stored = places.filter((place) => place?.deleted === false) as VersionRef[]
-    const read = stored.length === 0 ? null : versions.some(stored, budget.bytes)
+    const refs = others.length === 0 ? [] : versions.refsAt(others, this.#at)
+    const stored = refs.filter((ref) => ref?.deleted === false) as VersionRef[]
+    const read = stored.length === 0 ? null : versions.readMany(stored, budget.bytes)
     budget.rows -= stored.length
     let next = 0
     return (newest) => {
       if (isInRow(newest)) return newest.version === 0 ? null : newest
-      const place = places[next++] as VersionRef | null
-      return place === null || place.deleted
-        ? null
-        : (read?.get(place) ?? versions.of(place.rev, place.sub))
+      const ref = refs[next++] as VersionRef | null
+      return ref === null || ref.deleted ? null : (read?.get(ref) ?? versions.get(ref.rev, ref.sub))
     }
   }
 
@@ -247,7 +245,7 @@ export class Scan {
     const { sql } = this.#store
     const { main } = this.#at
     const text = (this.#backward ? BACKWARD : FORWARD)[this.#mode]
-    return this.#pageOf(rest, readKeyRows(sql, limit, ...over(text, [main], rest, [])), null)
+    return this.#toPage(rest, readKeyRows(sql, limit, ...bindSpan(text, [main], rest, [])), null)
   }
 
   /**
@@ -258,19 +256,19 @@ export class Scan {
     this.#store.flush()
     const { sql } = this.#store
     const { main, sub } = this.#at
-    const { present, behind: next } = this.#backward ? BACKWARD : FORWARD
-    const key = firstKey(sql.query(...over(next, [], rest, [SCAN_SKIPPED_ROWS])))
+    const { present, atOffset: next } = this.#backward ? BACKWARD : FORWARD
+    const key = firstKey(sql.query(...bindSpan(next, [], rest, [SCAN_SKIPPED_ROWS])))
     budget.rows -= SCAN_SKIPPED_ROWS / SKIPPED_PER_ROW
-    const [near, behind] = key === null ? [rest, null] : this.#split(rest, key)
-    const asked = over(present[this.#mode], [main], near, [main, main, sub])
-    return this.#pageOf(rest, readKeyRows(sql, limit, ...asked), behind)
+    const [near, remainder] = key === null ? [rest, null] : this.#split(rest, key)
+    const query = bindSpan(present[this.#mode], [main], near, [main, main, sub])
+    return this.#toPage(rest, readKeyRows(sql, limit, ...query), remainder)
   }
 
   /** `next` is the span to continue with once these rows are exhausted. */
-  #pageOf(rest: Span, { rows, ended }: KeyRows, next: Span | null): Page {
-    const page = newestIn(rows)
+  #toPage(rest: Span, { rows, ended }: KeyRows, next: Span | null): Page {
+    const page = decodeKeyRows(rows)
     const last = page.at(-1)
-    return { page, behind: ended || last === undefined ? next : this.#restAfter(rest, last.key) }
+    return { page, remainder: ended || last === undefined ? next : this.#restAfter(rest, last.key) }
   }
 
   /** Splits a span into the part before `key` in scan order and the part that starts with it. */
@@ -292,8 +290,8 @@ export class Scan {
  * Returns the statement for a span and its parameters. `before` and `after` are the parameters that
  * surround the span's bounds.
  */
-function over(
-  { bounded, unbounded }: Ranged,
+function bindSpan(
+  { bounded, unbounded }: SpanStatements,
   before: readonly SqlValue[],
   { start, end }: Pick<Span, 'start' | 'end'>,
   after: readonly SqlValue[],
@@ -308,7 +306,7 @@ function firstKey(rows: Iterable<SqlValue[]>): Uint8Array | null {
   return row === null ? null : blob(row[0])
 }
 
-function newestIn(rows: readonly SqlValue[][]): NewestVersion[] {
+function decodeKeyRows(rows: readonly SqlValue[][]): NewestVersion[] {
   return rows.map((row) => decodeKeyRow(blob(row[0]), row, 1))
 }
 
@@ -318,10 +316,10 @@ function newestIn(rows: readonly SqlValue[][]): NewestVersion[] {
  */
 export class NewestScan {
   #from: Uint8Array | null
-  readonly #store: Scanned
+  readonly #store: ScanSource
   readonly #span: Span
 
-  constructor(store: Scanned, span: Span) {
+  constructor(store: ScanSource, span: Span) {
     this.#store = store
     this.#span = span
     this.#from = span.start
@@ -350,8 +348,12 @@ export class NewestScan {
     const { sql } = this.#store
     const keys = readPage(sql, start, end, limit)
     if (keys !== null) return { keys, ended: keys.length < limit }
-    const { rows, ended } = readKeyRows(sql, limit, ...over(FORWARD.newest, [], { start, end }, []))
-    return { keys: newestIn(rows), ended }
+    const { rows, ended } = readKeyRows(
+      sql,
+      limit,
+      ...bindSpan(FORWARD.newest, [], { start, end }, []),
+    )
+    return { keys: decodeKeyRows(rows), ended }
   }
 
   /** Advances to the next live key, or past the examined rows if none of them is live. */
@@ -362,11 +364,11 @@ export class NewestScan {
     const { sql } = this.#store
     const { end } = this.#span
     const next = firstKey(
-      sql.query(...over(FORWARD.behind, [], { start: from, end }, [SCAN_SKIPPED_ROWS])),
+      sql.query(...bindSpan(FORWARD.atOffset, [], { start: from, end }, [SCAN_SKIPPED_ROWS])),
     )
     budget.rows -= SCAN_SKIPPED_ROWS / SKIPPED_PER_ROW
     const near = { start: from, end: next ?? end }
-    this.#from = firstKey(sql.query(...over(FORWARD.live, [], near, []))) ?? next
+    this.#from = firstKey(sql.query(...bindSpan(FORWARD.live, [], near, []))) ?? next
   }
 
   get ended(): boolean {

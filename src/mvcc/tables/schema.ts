@@ -35,11 +35,11 @@ export const STORE_TABLES = [
 /** Thrown if the database has an unsupported storage format. */
 export class StoreFormatError extends Error {
   constructor(format: number) {
-    const [by, way] =
+    const [origin, advice] =
       format > STORE_FORMAT
         ? ['a newer', 'run that version']
         : ['an older', 'take a snapshot with that version and restore it into a new cluster']
-    super(`quorate: the data was written by ${by} version (store format ${format}): ${way}`)
+    super(`quorate: the data was written by ${origin} version (store format ${format}): ${advice}`)
     this.name = 'StoreFormatError'
   }
 }

@@ -37,32 +37,32 @@ import {
   readKeys,
   writeNewest,
 } from './key-table.ts'
-import { RecordWriter, versionOfRecord } from './record.ts'
+import { RecordWriter, recordToVersion } from './record.ts'
 
 /**
  * A point in the history. It includes all revisions before `main`, and the changes of `main` with a
  * sub revision below `sub`.
  */
-export interface At {
+export interface ReadPoint {
   readonly main: Revision
   readonly sub: number
 }
 
 const ALL = Number.MAX_SAFE_INTEGER
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const NO_REVISION = revision(0)
 
 /** Returns the read point after all changes of revision `main`. */
-export function after(main: Revision): At {
+export function afterRevision(main: Revision): ReadPoint {
   return { main, sub: ALL }
 }
 
 /** Returns the read point just before change `sub` of revision `main`. */
-export function within(main: Revision, sub: number): At {
-  return sub === 0 ? after(preceding(main)) : { main, sub }
+export function beforeChange(main: Revision, sub: number): ReadPoint {
+  return sub === 0 ? afterRevision(preceding(main)) : { main, sub }
 }
 
-export function visible(rev: Revision, sub: number, at: At): boolean {
+export function isVisibleAt(rev: Revision, sub: number, at: ReadPoint): boolean {
   return rev < at.main || (rev === at.main && sub < at.sub)
 }
 
@@ -79,17 +79,17 @@ function tombstone(
     createRev: NO_REVISION,
     version: 0,
     lease: NO_LEASE,
-    value: NOTHING,
+    value: EMPTY,
     size: 0,
     older,
   }
 }
 
-function byPlace(a: VersionRef, b: VersionRef): number {
+function compareRefs(a: VersionRef, b: VersionRef): number {
   return a.rev - b.rev || a.sub - b.sub
 }
 
-function gone(): never {
+function missingVersion(): never {
   failInvariant('a readable version is missing')
 }
 
@@ -97,16 +97,16 @@ function gone(): never {
  * Returns the key's visible version if its row references it directly. Otherwise returns a newer
  * version from which the history links lead to it. Returns null if there is none.
  */
-function seenOf(newest: KeyState, seen: (place: VersionRef) => boolean): VersionRef | null {
+function nearestRef(newest: KeyState, isVisible: (ref: VersionRef) => boolean): VersionRef | null {
   const { rev, sub, version, older } = newest
-  const place = { rev, sub, deleted: version === 0 }
-  if (seen(place)) return place
-  let unseen: Root | null = null
+  const ref = { rev, sub, deleted: version === 0 }
+  if (isVisible(ref)) return ref
+  let tooNew: Root | null = null
   for (const root of older) {
-    if (!seen(root)) unseen = root
-    else return unseen === null || unseen.weight === 1 ? root : unseen
+    if (!isVisible(root)) tooNew = root
+    else return tooNew === null || tooNew.weight === 1 ? root : tooNew
   }
-  return unseen
+  return tooNew
 }
 
 /** The parts of the store that `Versions` needs. */
@@ -140,9 +140,9 @@ export class Versions {
    * the older one. Entries are not evicted individually, because a Map becomes slow at finding its
    * first entry after many deletions from the front.
    */
-  #known = new Map<string, NewestVersion | null>()
+  #cache = new Map<string, NewestVersion | null>()
   #older = new Map<string, NewestVersion | null>()
-  #knownBytes = 0
+  #cacheBytes = 0
   readonly #writer = new RecordWriter()
 
   constructor(sql: Sql, host: VersionsHost) {
@@ -161,14 +161,14 @@ export class Versions {
   }
 
   /** Whether the unflushed versions have reached a flush threshold. */
-  get unwrittenMuch(): boolean {
+  get shouldFlush(): boolean {
     return this.#unwritten.length >= UNWRITTEN_VERSIONS || this.#unwrittenBytes >= UNWRITTEN_BYTES
   }
 
   /** Returns a key's newest version, possibly without its value, or null if there is none. */
   newest(key: Uint8Array): NewestVersion | null {
-    const known = this.#lately(byteString(key))
-    if (known !== undefined) return known
+    const cached = this.#lookUpCached(byteString(key))
+    if (cached !== undefined) return cached
     const row = readKey(this.#sql, key, false)
     return row === null ? null : decodeKeyRow(key, row)
   }
@@ -176,59 +176,59 @@ export class Versions {
   /**
    * Loads these keys into the cache for `newest`. One bulk query costs little more than one lookup.
    */
-  learn(keys: readonly Uint8Array[]): void {
-    const unknown = new Map<string, Uint8Array>()
+  prefetch(keys: readonly Uint8Array[]): void {
+    const missing = new Map<string, Uint8Array>()
     for (const key of keys) {
       const name = byteString(key)
-      if (this.#lately(name) === undefined) unknown.set(name, key)
+      if (this.#lookUpCached(name) === undefined) missing.set(name, key)
     }
-    if (unknown.size < 2) return
-    for (const newest of readKeys(this.#sql, [...unknown.values()])) {
+    if (missing.size < 2) return
+    for (const newest of readKeys(this.#sql, [...missing.values()])) {
       const name = byteString(newest.key)
-      this.#know(name, newest)
-      unknown.delete(name)
+      this.#addToCache(name, newest)
+      missing.delete(name)
     }
-    for (const name of unknown.keys()) this.#know(name, null)
+    for (const name of missing.keys()) this.#addToCache(name, null)
   }
 
   /** Returns undefined on a cache miss. */
-  #lately(name: string): NewestVersion | null | undefined {
+  #lookUpCached(name: string): NewestVersion | null | undefined {
     const newest = this.#newest.get(name)
     if (newest !== undefined) return newest
-    const known = this.#known.get(name)
-    return known === undefined ? this.#older.get(name) : known
+    const cached = this.#cache.get(name)
+    return cached === undefined ? this.#older.get(name) : cached
   }
 
   /**
    * Returns a key's version at a read point, which may be a tombstone, or null if there is none.
    */
-  at(key: Uint8Array, at: At, withValue: boolean): Version | null {
+  at(key: Uint8Array, at: ReadPoint, withValue: boolean): Version | null {
     const name = byteString(key)
     const unwritten = this.#newest.get(name)
     if (unwritten !== undefined) {
-      if (visible(unwritten.rev, unwritten.sub, at)) return unwritten
+      if (isVisibleAt(unwritten.rev, unwritten.sub, at)) return unwritten
       this.#host.flush()
     }
-    const newest = this.#written(key, name, withValue)
+    const newest = this.#readRow(key, name, withValue)
     if (newest === null) return null
-    if (visible(newest.rev, newest.sub, at)) return withValue ? this.withValue(newest) : newest
-    const [place] = this.placesSeen([newest], at)
-    if (place === null || place === undefined) return null
-    return place.deleted ? tombstone(key, place.rev, place.sub) : this.of(place.rev, place.sub)
+    if (isVisibleAt(newest.rev, newest.sub, at)) return withValue ? this.withValue(newest) : newest
+    const [ref] = this.refsAt([newest], at)
+    if (ref === null || ref === undefined) return null
+    return ref.deleted ? tombstone(key, ref.rev, ref.sub) : this.get(ref.rev, ref.sub)
   }
 
   /** Returns the key's row from the cache, or reads and caches it. */
-  #written(key: Uint8Array, name: string, withValue: boolean): NewestVersion | null {
-    const known = this.#lately(name)
-    if (known === null) return null
+  #readRow(key: Uint8Array, name: string, withValue: boolean): NewestVersion | null {
+    const cached = this.#lookUpCached(name)
+    if (cached === null) return null
     if (
-      known !== undefined &&
-      (!withValue || !isInline(known) || known.value.length === known.size)
+      cached !== undefined &&
+      (!withValue || !isInline(cached) || cached.value.length === cached.size)
     )
-      return { ...known, key }
+      return { ...cached, key }
     const row = readKey(this.#sql, key, withValue)
     const newest = row === null ? null : decodeKeyRow(key, row)
-    this.#know(name, newest, newest?.value)
+    this.#addToCache(name, newest, newest?.value)
     return newest
   }
 
@@ -236,28 +236,29 @@ export class Versions {
   withValue(version: Version & { readonly size: number }): Version {
     if (version.version === 0 || isInline(version)) return version
     return (
-      this.of(version.rev, version.sub) ?? failInvariant('the newest version is not in the history')
+      this.get(version.rev, version.sub) ??
+      failInvariant('the newest version is not in the history')
     )
   }
 
   /** Returns the version at (rev, sub), or null if it has been purged. */
-  of(rev: Revision, sub: number): Version | null {
+  get(rev: Revision, sub: number): Version | null {
     if (this.unwritten) this.#host.flush()
     const record = new HistoryReader(this.#sql).find(rev, sub)
-    return record === null ? null : versionOfRecord(record)
+    return record === null ? null : recordToVersion(record)
   }
 
   /** Reads the referenced versions, stopping after `bytes` bytes. Each history row is read once. */
-  some(places: readonly VersionRef[], bytes: number): Map<VersionRef, Version> {
+  readMany(refs: readonly VersionRef[], bytes: number): Map<VersionRef, Version> {
     const found = new Map<VersionRef, Version>()
     const reader = new HistoryReader(this.#sql)
     let left = bytes
-    for (const place of [...places].sort(byPlace)) {
+    for (const ref of [...refs].sort(compareRefs)) {
       if (left <= 0) break
-      const record = reader.find(place.rev, place.sub) ?? gone()
+      const record = reader.find(ref.rev, ref.sub) ?? missingVersion()
       left -= record.message.length
       // Copy the message, or each retained version would keep its whole row alive.
-      found.set(place, versionOfRecord({ ...record, message: record.message.slice() }))
+      found.set(ref, recordToVersion({ ...record, message: record.message.slice() }))
     }
     return found
   }
@@ -267,29 +268,29 @@ export class Versions {
    * been compacted. The keys' links are followed in lockstep, so that nearby versions share row
    * reads.
    */
-  placesSeen(keys: readonly KeyState[], at: At): (VersionRef | null)[] {
-    const seen = (place: VersionRef) => visible(place.rev, place.sub, at)
-    const places: (VersionRef | null)[] = []
+  refsAt(keys: readonly KeyState[], at: ReadPoint): (VersionRef | null)[] {
+    const isVisible = (ref: VersionRef) => isVisibleAt(ref.rev, ref.sub, at)
+    const refs: (VersionRef | null)[] = []
     /** The unresolved keys, each with a version that is still too new. */
-    let unseen: { readonly key: number; from: VersionRef }[] = []
+    let tooNew: { readonly key: number; from: VersionRef }[] = []
     keys.forEach((newest, key) => {
-      const place = seenOf(newest, seen)
-      if (place !== null && !seen(place)) unseen.push({ key, from: place })
-      places.push(place)
+      const ref = nearestRef(newest, isVisible)
+      if (ref !== null && !isVisible(ref)) tooNew.push({ key, from: ref })
+      refs.push(ref)
     })
-    while (unseen.length > 0) {
+    while (tooNew.length > 0) {
       const reader = new HistoryReader(this.#sql, true)
-      unseen = unseen
-        .sort((a, b) => byPlace(a.from, b.from))
-        .filter((one) => {
-          const { prev, jump } = reader.find(one.from.rev, one.from.sub) ?? gone()
-          places[one.key] = prev
-          if (prev === null || seen(prev)) return false
-          one.from = jump === null || seen(jump) ? prev : jump
+      tooNew = tooNew
+        .sort((a, b) => compareRefs(a.from, b.from))
+        .filter((item) => {
+          const { prev, jump } = reader.find(item.from.rev, item.from.sub) ?? missingVersion()
+          refs[item.key] = prev
+          if (prev === null || isVisible(prev)) return false
+          item.from = jump === null || isVisible(jump) ? prev : jump
           return true
         })
     }
-    return places
+    return refs
   }
 
   /**
@@ -297,10 +298,10 @@ export class Versions {
    * readable immediately, and is stored by the next flush.
    */
   write(version: Version, before: KeyState | null): void {
-    this.#take({ ...version, size: version.value.length, older: this.#olderAfter(before) })
+    this.#buffer({ ...version, size: version.value.length, older: this.#olderAfter(before) })
   }
 
-  #take(newest: NewestVersion): void {
+  #buffer(newest: NewestVersion): void {
     this.#unwritten.push(newest)
     this.#unwrittenBytes += newest.key.length + newest.value.length
     this.#newest.set(byteString(newest.key), newest)
@@ -321,7 +322,7 @@ export class Versions {
     const deleted = keys.map((before, i) =>
       tombstone(before.key, rev, sub + i, this.#olderAfter(before)),
     )
-    if (deleted.length < BULK_DELETE_KEYS) for (const newest of deleted) this.#take(newest)
+    if (deleted.length < BULK_DELETE_KEYS) for (const newest of deleted) this.#buffer(newest)
     else this.#writeDeleted(deleted)
     return deleted
   }
@@ -380,41 +381,41 @@ export class Versions {
       this.#sql,
       names.map((name) => this.#newest.get(name) as NewestVersion),
     )
-    for (const [name, newest] of this.#newest) this.#know(name, newest)
+    for (const [name, newest] of this.#newest) this.#addToCache(name, newest)
     this.#newest = new Map()
   }
 
-  #know(name: string, newest: NewestVersion | null, value: Uint8Array = NOTHING): void {
+  #addToCache(name: string, newest: NewestVersion | null, value: Uint8Array = EMPTY): void {
     if (name.length > MAX_CACHED_KEY_BYTES) return
-    this.#known.set(name, newest === null ? null : { ...newest, key: NOTHING, value })
-    this.#knownBytes += 200 + name.length + 50 * (newest?.older.length ?? 0)
-    if (value.length > 0) this.#knownBytes += 300 + value.length
-    if (this.#knownBytes < KEY_CACHE_BYTES / 2) return
-    this.#older = this.#known
-    this.#known = new Map()
-    this.#knownBytes = 0
+    this.#cache.set(name, newest === null ? null : { ...newest, key: EMPTY, value })
+    this.#cacheBytes += 200 + name.length + 50 * (newest?.older.length ?? 0)
+    if (value.length > 0) this.#cacheBytes += 300 + value.length
+    if (this.#cacheBytes < KEY_CACHE_BYTES / 2) return
+    this.#older = this.#cache
+    this.#cache = new Map()
+    this.#cacheBytes = 0
   }
 
   /** The approximate memory use of the key cache. */
   get cacheBytes(): number {
-    return this.#knownBytes + (this.#older.size > 0 ? KEY_CACHE_BYTES / 2 : 0)
+    return this.#cacheBytes + (this.#older.size > 0 ? KEY_CACHE_BYTES / 2 : 0)
   }
 
   clearCache(): void {
-    this.#known = new Map()
+    this.#cache = new Map()
     this.#older = new Map()
-    this.#knownBytes = 0
+    this.#cacheBytes = 0
   }
 
   /** Invalidates a key after its row was deleted or rolled back. */
-  forgetKey(key: Uint8Array): void {
+  invalidateKey(key: Uint8Array): void {
     const name = byteString(key)
-    this.#known.delete(name)
+    this.#cache.delete(name)
     this.#older.delete(name)
   }
 
   /** Drops all buffered and cached data after other code has written the tables. */
-  forget(): void {
+  reset(): void {
     this.#unwritten = []
     this.#unwrittenBytes = 0
     this.#newest = new Map()

@@ -21,15 +21,15 @@ export class HistoryHold {
   }
 
   /** Retains the history after `delivered`, unless an earlier revision is already pinned. */
-  begin(heard: Revision): void {
-    this.#pin ??= this.#store.pin(heard, this.#now() + PIN_MS)
+  begin(delivered: Revision): void {
+    this.#pin ??= this.#store.pin(delivered, this.#now() + PIN_MS)
   }
 
   /** Advances the pin to what these watchers still need. Call it in every turn. */
-  settle(behind: Iterable<Watcher>): void {
+  settle(unsynced: Iterable<Watcher>): void {
     if (this.#pin === null) return
     let next = MAX_REVISION
-    for (const watcher of behind) if (watcher.isHeld) next = lower(next, watcher.next)
+    for (const watcher of unsynced) if (watcher.isHeld) next = lower(next, watcher.next)
     this.#store.unpin(this.#pin)
     this.#pin = null
     if (next < MAX_REVISION) this.begin(preceding(next))
@@ -41,7 +41,7 @@ export class HistoryHold {
   }
 
   /** Reports whether the history that this watcher needs from `next` on has been compacted. */
-  isTooLate(watcher: Watcher, next: Revision): boolean {
+  isCompacted(watcher: Watcher, next: Revision): boolean {
     const { floor, compactRevision } = this.#store
     return next < compactRevision && !(watcher.isHeld && next > floor)
   }

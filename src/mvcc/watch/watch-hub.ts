@@ -34,13 +34,13 @@ interface Scan {
   /** The first revision of which the scan has read no events. */
   unread: Revision
   /** The watchers that share this scan. */
-  readonly takers: WatchIndex<Watcher>
+  readonly watchers: WatchIndex<Watcher>
   /** The number of scanned events that matched no watcher. */
-  unwanted: number
+  unmatched: number
 }
 
 /** Responses that are still being built. */
-interface Gathered {
+interface PendingResponses {
   /** Their watchers. Some of these may no longer have a pending response. */
   watchers: Watcher[]
   /** Their total size. */
@@ -57,21 +57,21 @@ export class WatchHub {
   #syncedRevision: Revision
   readonly #isReadable: () => boolean
   /** Responses for the revision being delivered to synced watchers. */
-  readonly #live: Gathered = { watchers: [], bytes: 0 }
+  readonly #live: PendingResponses = { watchers: [], bytes: 0 }
   /** Responses for scanned events. They are kept between slices while a revision is incomplete. */
-  readonly #past: Gathered = { watchers: [], bytes: 0 }
+  readonly #past: PendingResponses = { watchers: [], bytes: 0 }
   #scan: Scan | null = null
   #scans = 0
-  #unwanted = 0
+  #unmatched = 0
   /**
    * Ends the store subscription. Null if no watcher is synced, so that batches need not collect
    * events.
    */
   #unsubscribe: (() => void) | null = null
   /** The number of events sent since the last restart, counted once per receiving watcher. */
-  told = 0
+  eventsSent = 0
   /** Whether some watcher needs compacted revisions. */
-  #tooLate = false
+  #hasCompactedWatcher = false
   readonly #hold: HistoryHold
 
   /**
@@ -92,7 +92,7 @@ export class WatchHub {
   }
 
   /** The total number of watchers, and the number that are behind. */
-  get census(): { readonly all: number; readonly slow: number } {
+  get watcherCounts(): { readonly all: number; readonly slow: number } {
     let slow = this.#unsynced.size
     for (const waiting of this.#stalled.values()) slow += waiting.size
     return { all: this.#synced.members.size + slow, slow }
@@ -133,7 +133,7 @@ export class WatchHub {
   nextOf(watcher: Watcher): Revision {
     if (watcher.state === 'synced') return higher(watcher.next, following(this.#syncedRevision))
     const scan = this.#scan
-    return scan?.takers.members.has(watcher) ? higher(watcher.next, scan.at) : watcher.next
+    return scan?.watchers.members.has(watcher) ? higher(watcher.next, scan.at) : watcher.next
   }
 
   /** Resumes the stalled watchers of an outlet that has capacity again. Returns their number. */
@@ -159,7 +159,7 @@ export class WatchHub {
     }
     this.followStore()
     this.#hold.settle(this.#unsynced)
-    if (this.#tooLate) this.#cancelTooLate()
+    if (this.#hasCompactedWatcher) this.#cancelCompacted()
     for (let n = 0; n < slices && this.#unsynced.size > 0; n++) {
       this.#slice()
       // Watchers that arrived during this scan share the next one with later arrivals. The caller
@@ -192,8 +192,8 @@ export class WatchHub {
   }
 
   /** The number of events in the last scan that matched no watcher. */
-  get unwanted(): number {
-    return this.#unwanted
+  get unmatched(): number {
+    return this.#unmatched
   }
 
   // ---- watcher groups ----
@@ -213,7 +213,7 @@ export class WatchHub {
       if (waiting?.size === 0) this.#stalled.delete(watcher.outlet)
     }
     const scan = this.#scan
-    if (scan?.takers.delete(watcher) && scan.takers.members.size === 0) this.#closeScan(scan)
+    if (scan?.watchers.delete(watcher) && scan.watchers.members.size === 0) this.#closeScan(scan)
   }
 
   #sync(watcher: Watcher): void {
@@ -232,7 +232,7 @@ export class WatchHub {
     watcher.isHeld = isHeld
     this.#unsynced.add(watcher)
     if (wasSynced) this.#hold.begin(this.#syncedRevision)
-    this.#tooLate ||= this.#hold.isTooLate(watcher, watcher.next)
+    this.#hasCompactedWatcher ||= this.#hold.isCompacted(watcher, watcher.next)
     this.#join(watcher)
     watcher.outlet.moved(watcher)
   }
@@ -263,17 +263,17 @@ export class WatchHub {
 
   #applied(batch: AppliedBatch): void {
     if (batch.first !== this.#syncedRevision + 1 || batch.events === null) this.#fallBehind()
-    else if (this.#synced.members.size > 0) this.#tellLive(batch.events)
+    else if (this.#synced.members.size > 0) this.#sendLive(batch.events)
     this.#syncedRevision = batch.last
   }
 
   /** Sends each revision as one response to every watcher that it matches. */
-  #tellLive(events: readonly Event[]): void {
+  #sendLive(events: readonly Event[]): void {
     for (let i = 0; i < events.length; ) {
       const revision = (events[i] as Event).kv.modRevision
       for (; events[i]?.kv.modRevision === revision; i++)
-        this.#gather(this.#synced, events[i] as Event, this.#live)
-      for (const watcher of this.#live.watchers.splice(0)) this.#tell(watcher, revision)
+        this.#dispatch(this.#synced, events[i] as Event, this.#live)
+      for (const watcher of this.#live.watchers.splice(0)) this.#send(watcher, revision)
     }
   }
 
@@ -283,17 +283,17 @@ export class WatchHub {
    * Adds an event to the responses of the matching watchers in a group. Returns whether any
    * matched.
    */
-  #gather(group: WatchIndex<Watcher>, event: Event, to: Gathered): boolean {
+  #dispatch(group: WatchIndex<Watcher>, event: Event, to: PendingResponses): boolean {
     const revision = event.kv.modRevision
     // Collect the watchers first. Adding the event may remove one from the group, which is not
     // allowed during `visit`.
-    const wanting: Watcher[] = []
+    const matching: Watcher[] = []
     group.visit(byteString(event.kv.key), (watcher) => {
-      if (revision >= watcher.next && watcher.wants(event)) wanting.push(watcher)
+      if (revision >= watcher.next && watcher.wants(event)) matching.push(watcher)
     })
-    if (wanting.length === 0) return false
-    const told = new WatchEvent(this.#store, event, this.#hold.from)
-    for (const watcher of wanting) this.#add(watcher, told, to)
+    if (matching.length === 0) return false
+    const shared = new WatchEvent(this.#store, event, this.#hold.from)
+    for (const watcher of matching) this.#add(watcher, shared, to)
     return true
   }
 
@@ -302,12 +302,12 @@ export class WatchHub {
    * history later. This limits the buffered data to about one turn's output, or to one watcher's
    * events of a single revision.
    */
-  #add(watcher: Watcher, event: WatchEvent, to: Gathered): void {
+  #add(watcher: Watcher, event: WatchEvent, to: PendingResponses): void {
     const { outlet } = watcher
     const { modRevision } = event.event.kv
     const before = watcher.response
     if (before !== null && modRevision !== before.last && isLarge(before))
-      this.#tell(watcher, this.#store.revision)
+      this.#send(watcher, this.#store.revision)
     // The send failed, or the stream has ended.
     if (watcher.state === 'stalled' || watcher.state === 'gone') return
     let { response } = watcher
@@ -333,13 +333,13 @@ export class WatchHub {
   }
 
   /** Sends a watcher's pending response, if it has one. `revision` goes into the header. */
-  #tell(watcher: Watcher, revision: Revision): void {
+  #send(watcher: Watcher, revision: Revision): void {
     const { response, outlet } = watcher
     if (response === null) return
     if (outlet.full) this.#stall(watcher, response.from)
     else {
       this.#drop(watcher)
-      this.told += response.events
+      this.eventsSent += response.events
       outlet.tell(watcher, response, revision)
     }
   }
@@ -358,7 +358,7 @@ export class WatchHub {
   #join(watcher: Watcher): void {
     const scan = this.#scan
     if (scan === null || watcher.next < scan.unread) return
-    scan.takers.add(watcher)
+    scan.watchers.add(watcher)
   }
 
   /**
@@ -368,42 +368,42 @@ export class WatchHub {
   #slice(): void {
     const store = this.#store
     // Never read partly purged history, however far the scan has advanced.
-    const begun = this.#scan
-    const isOver = (scan: Scan) => scan.from < this.#hold.from || scan.states !== store.states
-    if (begun !== null && isOver(begun)) this.#endScan()
-    const scan = this.#scan ?? this.#begin()
+    const running = this.#scan
+    const isInvalid = (scan: Scan) => scan.from < this.#hold.from || scan.states !== store.states
+    if (running !== null && isInvalid(running)) this.#endScan()
+    const scan = this.#scan ?? this.#startScan()
     if (scan === null) return
     const { events, next } = scan.history.step(SLICE_ROWS, SLICE_BYTES)
-    const isFurther = next > scan.at
+    const advanced = next > scan.at
     // Advance first. A watcher without capacity for an event resumes from a revision that this scan
     // has already read, so it must not rejoin the scan.
     scan.at = next
     scan.unread = following(next)
     let i = 0
-    const gatherBelow = (end: Revision): void => {
+    const dispatchBelow = (end: Revision): void => {
       for (; i < events.length && (events[i] as Event).kv.modRevision < end; i++)
-        if (!this.#gather(scan.takers, events[i] as Event, this.#past)) scan.unwanted++
+        if (!this.#dispatch(scan.watchers, events[i] as Event, this.#past)) scan.unmatched++
     }
-    gatherBelow(next)
-    if (isFurther) this.#tellPast()
-    gatherBelow(scan.unread)
+    dispatchBelow(next)
+    if (advanced) this.#sendPast()
+    dispatchBelow(scan.unread)
     if (next > scan.to) this.#endScan()
   }
 
   /** Sends the scan's pending responses, which contain only complete revisions at this point. */
-  #tellPast(): void {
+  #sendPast(): void {
     for (const watcher of this.#past.watchers.splice(0)) {
-      this.#tell(watcher, this.#store.revision)
+      this.#send(watcher, this.#store.revision)
       if (watcher.state === 'unsynced') watcher.outlet.moved(watcher)
     }
   }
 
   /** Cancels watchers whose next revision has been compacted. */
-  #cancelTooLate(): void {
+  #cancelCompacted(): void {
     const { compactRevision } = this.#store
-    this.#tooLate = false
+    this.#hasCompactedWatcher = false
     for (const watcher of [...this.#unsynced]) {
-      if (watcher.state !== 'unsynced' || !this.#hold.isTooLate(watcher, this.nextOf(watcher)))
+      if (watcher.state !== 'unsynced' || !this.#hold.isCompacted(watcher, this.nextOf(watcher)))
         continue
       this.remove(watcher)
       watcher.outlet.compacted(watcher, compactRevision)
@@ -414,9 +414,9 @@ export class WatchHub {
    * Syncs the watchers that have caught up, and starts a scan from the lowest revision that the
    * others need. Returns null if no unsynced watchers remain.
    */
-  #begin(): Scan | null {
+  #startScan(): Scan | null {
     const store = this.#store
-    this.#cancelTooLate()
+    this.#cancelCompacted()
     let from = MAX_REVISION
     for (const watcher of [...this.#unsynced]) {
       if (watcher.next > store.revision) this.#sync(watcher)
@@ -431,8 +431,8 @@ export class WatchHub {
       to,
       at: from,
       unread: from,
-      takers: new WatchIndex(),
-      unwanted: 0,
+      watchers: new WatchIndex(),
+      unmatched: 0,
     }
     this.#scan = scan
     for (const watcher of this.#unsynced) this.#join(watcher)
@@ -447,7 +447,7 @@ export class WatchHub {
     const scan = this.#scan
     if (scan === null) return
     this.#closeScan(scan)
-    for (const watcher of scan.takers.members) {
+    for (const watcher of scan.watchers.members) {
       this.#drop(watcher)
       watcher.next = higher(watcher.next, scan.at)
       if (watcher.next > this.#syncedRevision && this.#isReadable()) this.#sync(watcher)
@@ -457,7 +457,7 @@ export class WatchHub {
   #closeScan(scan: Scan): void {
     this.#scan = null
     this.#scans++
-    this.#unwanted = scan.unwanted
+    this.#unmatched = scan.unmatched
     this.#past.watchers = []
   }
 }

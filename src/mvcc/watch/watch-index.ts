@@ -20,7 +20,7 @@ interface Node<T> {
   right: Node<T> | null
   height: number
   /** The maximum end in this subtree, or null if any interval is unbounded. */
-  furthest: string | null
+  maxEnd: string | null
 }
 
 /** A group of watchers, indexed by the keys that they watch. */
@@ -46,9 +46,9 @@ export class WatchIndex<T extends { readonly span: WatchSpan }> {
       this.#root = insert(this.#root, span.start, span.end, item)
       return
     }
-    const same = this.#exact.get(span.start)
-    if (same === undefined) this.#exact.set(span.start, new Set([item]))
-    else same.add(item)
+    const items = this.#exact.get(span.start)
+    if (items === undefined) this.#exact.set(span.start, new Set([item]))
+    else items.add(item)
   }
 
   delete(item: T): boolean {
@@ -58,40 +58,40 @@ export class WatchIndex<T extends { readonly span: WatchSpan }> {
       this.#root = remove(this.#root, span.start, span.end, item)
       return true
     }
-    const same = this.#exact.get(span.start)
-    same?.delete(item)
-    if (same?.size === 0) this.#exact.delete(span.start)
+    const items = this.#exact.get(span.start)
+    items?.delete(item)
+    if (items?.size === 0) this.#exact.delete(span.start)
     return true
   }
 
   /** Calls `callback` for each member that watches the key. */
-  visit(key: string, hit: (item: T) => void): void {
-    const same = this.#exact.get(key)
-    if (same !== undefined) for (const item of same) hit(item)
-    if (this.#root !== null) stab(this.#root, key, hit)
+  visit(key: string, callback: (item: T) => void): void {
+    const items = this.#exact.get(key)
+    if (items !== undefined) for (const item of items) callback(item)
+    if (this.#root !== null) stab(this.#root, key, callback)
   }
 }
 
-function stab<T>(node: Node<T>, key: string, hit: (item: T) => void): void {
-  if (!beyond(node.furthest, key)) return
-  if (node.left !== null) stab(node.left, key, hit)
+function stab<T>(node: Node<T>, key: string, callback: (item: T) => void): void {
+  if (!endsAfter(node.maxEnd, key)) return
+  if (node.left !== null) stab(node.left, key, callback)
   if (node.start > key) return
-  if (beyond(node.end, key)) for (const item of node.items) hit(item)
-  if (node.right !== null) stab(node.right, key, hit)
+  if (endsAfter(node.end, key)) for (const item of node.items) callback(item)
+  if (node.right !== null) stab(node.right, key, callback)
 }
 
 /** Reports whether `end` is after the key. */
-function beyond(end: string | null, key: string): boolean {
+function endsAfter(end: string | null, key: string): boolean {
   return end === null || key < end
 }
 
-function later(a: string | null, b: string | null): string | null {
+function laterEnd(a: string | null, b: string | null): string | null {
   if (a === null || b === null) return null
   return a < b ? b : a
 }
 
 /** Compares intervals by start, then by end. */
-function order(
+function compareIntervals(
   start: string,
   end: string | null,
   node: { readonly start: string; readonly end: string | null },
@@ -106,52 +106,52 @@ function heightOf(node: { readonly height: number } | null): number {
 }
 
 /** Recomputes a node's height and maximum end from its children. */
-function measure<T>(node: Node<T>): void {
+function updateNode<T>(node: Node<T>): void {
   node.height = 1 + Math.max(heightOf(node.left), heightOf(node.right))
   let { end } = node
-  if (node.left !== null) end = later(end, node.left.furthest)
-  if (node.right !== null) end = later(end, node.right.furthest)
-  node.furthest = end
+  if (node.left !== null) end = laterEnd(end, node.left.maxEnd)
+  if (node.right !== null) end = laterEnd(end, node.right.maxEnd)
+  node.maxEnd = end
 }
 
 function rotateRight<T>(node: Node<T>, left: Node<T>): Node<T> {
   node.left = left.right
   left.right = node
-  measure(node)
-  measure(left)
+  updateNode(node)
+  updateNode(left)
   return left
 }
 
 function rotateLeft<T>(node: Node<T>, right: Node<T>): Node<T> {
   node.right = right.left
   right.left = node
-  measure(node)
-  measure(right)
+  updateNode(node)
+  updateNode(right)
   return right
 }
 
 /** Rebalances a subtree after one child's height changed by one. Returns the new root. */
 function balance<T>(node: Node<T>): Node<T> {
   const { left, right } = node
-  const lean = heightOf(left) - heightOf(right)
-  if (lean > 1 && left !== null) {
+  const balanceFactor = heightOf(left) - heightOf(right)
+  if (balanceFactor > 1 && left !== null) {
     if (left.right !== null && heightOf(left.right) > heightOf(left.left))
       node.left = rotateLeft(left, left.right)
     return rotateRight(node, node.left as Node<T>)
   }
-  if (lean < -1 && right !== null) {
+  if (balanceFactor < -1 && right !== null) {
     if (right.left !== null && heightOf(right.left) > heightOf(right.right))
       node.right = rotateRight(right, right.left)
     return rotateLeft(node, node.right as Node<T>)
   }
-  measure(node)
+  updateNode(node)
   return node
 }
 
 function insert<T>(node: Node<T> | null, start: string, end: string | null, item: T): Node<T> {
   if (node === null)
-    return { start, end, items: new Set([item]), left: null, right: null, height: 1, furthest: end }
-  const side = order(start, end, node)
+    return { start, end, items: new Set([item]), left: null, right: null, height: 1, maxEnd: end }
+  const side = compareIntervals(start, end, node)
   if (side === 0) {
     node.items.add(item)
     return node
@@ -168,7 +168,7 @@ function remove<T>(
   item: T,
 ): Node<T> | null {
   if (node === null) return null
-  const side = order(start, end, node)
+  const side = compareIntervals(start, end, node)
   if (side < 0) node.left = remove(node.left, start, end, item)
   else if (side > 0) node.right = remove(node.right, start, end, item)
   else {

@@ -28,7 +28,7 @@ import type { Work } from '../state/work.ts'
 import { trimEntries } from '../tables/history-table.ts'
 import { type JobState, removeJob, writeCompact, writeJob } from '../tables/meta.ts'
 import type { Budget } from '../tables/scan.ts'
-import { after } from '../tables/versions.ts'
+import { afterRevision } from '../tables/versions.ts'
 import { type Executed, execute, type KeyRequest } from './execute.ts'
 import { checkPut } from './plan.ts'
 
@@ -369,7 +369,7 @@ class ApplyBatch implements Batch {
   #put(requestId: RequestId | null, request: PutRequest): WriteStep {
     const store = this.#store
     if (request.lease !== NO_LEASE || request.ignoreLease) {
-      const result = checkPut(store, request, after(store.revision))
+      const result = checkPut(store, request, afterRevision(store.revision))
       if (result !== Result.Ok) return this.#plain(requestId, result)
     }
     store.writer.put(request, following(store.revision), 0, this)

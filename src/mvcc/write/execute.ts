@@ -19,7 +19,7 @@ import type { ChangeSink } from '../state/writer.ts'
 import type { KeyState } from '../tables/key-pages.ts'
 import type { JobState } from '../tables/meta.ts'
 import { type Budget, NewestScan } from '../tables/scan.ts'
-import { after } from '../tables/versions.ts'
+import { afterRevision } from '../tables/versions.ts'
 import { branchesOf, checkLeaves, checkPut, leavesOf } from './plan.ts'
 
 /** A write that changes keys. */
@@ -72,7 +72,7 @@ export function* execute(x: Execution, request: KeyRequest, budget: Budget): Wor
   if (budget.bytes <= 0) yield
   switch (request.kind) {
     case 'put': {
-      const result = checkPut(x.store, request, after(preceding(x.job.revision)))
+      const result = checkPut(x.store, request, afterRevision(preceding(x.job.revision)))
       if (result !== Result.Ok) return refused(result)
       put(x, request, 0, budget)
       return done(NO_BRANCH, x.job.changed)
@@ -90,14 +90,14 @@ export function* execute(x: Execution, request: KeyRequest, budget: Budget): Wor
 function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Executed> {
   const { store, job } = x
   const current = preceding(job.revision)
-  const before = after(current)
+  const before = afterRevision(current)
   const branches = yield* branchesOf(store, request, before, budget)
   const leaves = leavesOf(request, branches)
   if (!x.resumed) {
     const result = checkLeaves(store, leaves, before, current)
     if (result !== Result.Ok) return refused(result)
   }
-  store.versions.learn(leaves.flatMap((op) => (op.kind === 'put' ? [op.key] : [])))
+  store.versions.prefetch(leaves.flatMap((op) => (op.kind === 'put' ? [op.key] : [])))
   for (let i = job.op; i < leaves.length; i++) {
     const op = leaves[i]
     if (isExhausted(budget)) yield
@@ -183,7 +183,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     const { keys } = listKeys(sql, request.id, last, limit)
     const end = keys.at(-1)
     if (end === undefined) break
-    store.versions.learn(keys)
+    store.versions.prefetch(keys)
     const held = keys.map((key) => {
       const newest = store.versions.newest(key)
       if (newest === null || newest.version === 0)

@@ -21,7 +21,7 @@ import type { Version } from '../model/version.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { isExhausted, type Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
-import type { At } from '../tables/versions.ts'
+import type { ReadPoint } from '../tables/versions.ts'
 
 /** An op that is executed itself: neither a transaction nor empty. */
 export type LeafOp = RangeRequest | PutRequest | DeleteRangeRequest
@@ -33,7 +33,7 @@ export type LeafOp = RangeRequest | PutRequest | DeleteRangeRequest
 export function* branchesOf(
   store: StoreState,
   txn: TxnRequest,
-  at: At,
+  at: ReadPoint,
   budget: Budget,
   branches: boolean[] = [],
 ): Work<readonly boolean[]> {
@@ -61,7 +61,7 @@ export function leavesOf(txn: TxnRequest, branches: readonly boolean[]): LeafOp[
 function* comparesHold(
   store: StoreState,
   compares: readonly Compare[],
-  at: At,
+  at: ReadPoint,
   budget: Budget,
 ): Work<boolean> {
   for (const compare of compares)
@@ -69,7 +69,12 @@ function* comparesHold(
   return true
 }
 
-function* compareHolds(store: StoreState, c: Compare, at: At, budget: Budget): Work<boolean> {
+function* compareHolds(
+  store: StoreState,
+  c: Compare,
+  at: ReadPoint,
+  budget: Budget,
+): Work<boolean> {
   if (budget.bytes <= 0) yield
   const scan = new Scan(
     store,
@@ -145,7 +150,7 @@ function compareNumbers(a: bigint, b: bigint | Uint8Array): number {
 export function checkLeaves(
   store: StoreState,
   leaves: readonly LeafOp[],
-  at: At,
+  at: ReadPoint,
   current: Revision,
 ): Result {
   for (const op of leaves) {
@@ -168,7 +173,7 @@ function checkRange(op: RangeRequest, current: Revision, compacted: Revision): R
 }
 
 /** etcd's checkPut: the lease first, then the key that ignore_value or ignore_lease needs. */
-export function checkPut(store: StoreState, op: PutRequest, at: At): Result {
+export function checkPut(store: StoreState, op: PutRequest, at: ReadPoint): Result {
   if (op.lease !== NO_LEASE && findLease(store.sql, op.lease) === null) return Result.LeaseNotFound
   if (!op.ignoreValue && !op.ignoreLease) return Result.Ok
   const version = store.versions.at(op.key, at, false)

@@ -27,7 +27,7 @@ import { chargeKeyValue, readWholeRange } from '../read/range.ts'
 import type { StoreState } from '../state/store-state.ts'
 import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
-import { type At, after, within } from '../tables/versions.ts'
+import { afterRevision, beforeChange, type ReadPoint } from '../tables/versions.ts'
 import { branchesOf, checkLeaves, type LeafOp, leavesOf } from './plan.ts'
 
 /** An answer and the revision of its header. */
@@ -47,8 +47,8 @@ interface Source {
 }
 
 /** The state that an op saw. */
-function seenBy(outcome: ApplyOutcome, op: OpOutcome): At {
-  return outcome.wrote ? within(outcome.revision, op.sub) : after(outcome.revision)
+function seenBy(outcome: ApplyOutcome, op: OpOutcome): ReadPoint {
+  return outcome.wrote ? beforeChange(outcome.revision, op.sub) : afterRevision(outcome.revision)
 }
 
 /**
@@ -117,7 +117,7 @@ function* answerTxn(
 }
 
 function* answerNestedRange(s: Source, op: RangeRequest, did: OpOutcome) {
-  const at = op.revision > 0 ? after(revision(op.revision)) : seenBy(s.outcome, did)
+  const at = op.revision > 0 ? afterRevision(revision(op.revision)) : seenBy(s.outcome, did)
   return yield* readWholeRange(s.store, op, at, s.budget, s.gathered)
 }
 
@@ -188,7 +188,7 @@ export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered
     lowest,
     () => store.checkReadable(lowest),
     function* (budget, gathered): Work<Answered<WriteResponse>> {
-      const at = after(current)
+      const at = afterRevision(current)
       const branches = yield* branchesOf(store, request, at, budget)
       const leaves = leavesOf(request, branches)
       const error = resultToError(checkLeaves(store, leaves, at, current))
@@ -249,7 +249,7 @@ export function recoverJob(
         case 'deleteRange':
           return { outcome: { ...base, ops: yield* replay(store, [request], recent, budget) } }
         case 'txn': {
-          const branches = yield* branchesOf(store, request, after(before), budget)
+          const branches = yield* branchesOf(store, request, afterRevision(before), budget)
           const ops = yield* replay(store, leavesOf(request, branches), recent, budget)
           return { outcome: { ...base, branches, ops } }
         }
@@ -278,7 +278,7 @@ function* replay(
   for (const op of leaves) {
     let changed = op.kind === 'put' ? 1 : 0
     if (op.kind === 'deleteRange' && recent.wrote) {
-      changed = yield* countKeys(store, op, within(recent.revision, sub), budget)
+      changed = yield* countKeys(store, op, beforeChange(recent.revision, sub), budget)
     }
     ops.push({ sub, changed })
     sub += changed
@@ -289,7 +289,7 @@ function* replay(
 function* countKeys(
   store: StoreState,
   op: DeleteRangeRequest,
-  at: At,
+  at: ReadPoint,
   budget: Budget,
 ): Work<number> {
   const scan = new Scan(store, spanOf(op.key, op.rangeEnd), at, 'meta')
