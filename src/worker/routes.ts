@@ -130,8 +130,8 @@ function noRoute({ request, headers, path }: Context, pages: Pages): Response {
   if (page !== null) return page
   const isRoot = path === '/' && fullPath.endsWith('/')
   const isBrowser = request.method === 'GET' && headers.get('accept')?.includes('text/html')
-  // The location is relative so that it keeps a cluster's prefix, and so that it omits the prefix
-  // that a member's own port adds to the path.
+  // The location is relative so that it keeps a cluster's prefix, and omits the prefix that a
+  // member's own gRPC proxy adds to the path.
   if (isRoot && isBrowser && Object.hasOwn(pages, '/ui')) return redirect('./ui')
   const { search } = new URL(request.url)
   const clean = cleanPath(fullPath)
@@ -149,7 +149,7 @@ function version(): Response {
   return jsonResponse(versions, { 'quorate-version': QUORATE_VERSION })
 }
 
-/** Restricts a handler to the deployment's owner (owner/proof.ts). */
+/** Restricts a handler to the deployment's admin (admin/authorize.ts). */
 function ownerOnly(call: OwnersCall, serve: Handler): Handler {
   return async (context) => {
     const owner = await ownerOf(call, context)

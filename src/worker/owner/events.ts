@@ -1,6 +1,6 @@
 /**
- * `GET /members/<name>/events`: what has happened to the cluster, as that member remembers it. For
- * root alone where auth is on, which the member checks.
+ * `GET /members/<name>/events`: the cluster's recent events, as recorded by that member. If auth is
+ * enabled, the member requires root.
  */
 
 import { EtcdError } from '../../errors.ts'
@@ -32,10 +32,10 @@ export async function events<E extends IdentityEnv>(context: RequestContext<E>):
 
 function shown({ leaders, changes }: quorate.member.Events): object {
   return {
-    leaders: leaders.map(({ time, term, cause: why, member }) => ({
+    leaders: leaders.map(({ time, term, cause, member }) => ({
       time: timeOf(time),
       term: String(term),
-      why: LeaderEvent.Cause[why ?? 0]?.toLowerCase(),
+      why: LeaderEvent.Cause[cause ?? 0]?.toLowerCase(),
       ...(member ? { member } : {}),
     })),
     changes: changes.map(({ time, user, change, unknown }) => ({

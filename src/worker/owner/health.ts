@@ -1,6 +1,6 @@
 /**
- * `/health`, `/livez` and `/readyz`, with etcd's checks, words and codes. Each check is asked of
- * the member by its name.
+ * `/health`, `/livez` and `/readyz`, with etcd's checks, messages and status codes. The member runs
+ * each check by name.
  */
 
 import { Code, type EtcdError } from '../../errors.ts'
@@ -18,7 +18,7 @@ import { healthResponse, textResponse } from '../http/response.ts'
 import { queryOf } from '../http/target.ts'
 import { callMember, errorOf } from '../service/members.ts'
 
-/** The checks of each kind, in the order of the answer. */
+/** The checks of each endpoint, in response order. */
 export const CHECKS = {
   livez: ['serializable_read'],
   readyz: ['data_corruption', 'serializable_read', 'linearizable_read', 'non_learner'],
@@ -39,7 +39,7 @@ async function check(client: MemberClient, name: string): Promise<EtcdError | nu
   }
 }
 
-/** Names of the alarms that are raised; none if no member can be asked. */
+/** Returns the names of the active alarms, or none if no member responds. */
 async function raisedAlarms(client: MemberClient): Promise<readonly string[]> {
   const nobody = (): CallResponse => ({})
   const { code, body } = await callMember(client, checkNamed('alarms'), false).catch(nobody)
@@ -47,7 +47,7 @@ async function raisedAlarms(client: MemberClient): Promise<readonly string[]> {
   return quorate.member.Flags.decode(body).alarms.map(({ type }) => alarmTypeName(type ?? 0))
 }
 
-/** The words of etcd's own check. */
+/** Returns the message that etcd reports for a failed check. */
 function words(name: string, error: EtcdError): string {
   if (name === 'non_learner' && error.code === Code.FailedPrecondition)
     return 'not supported for learner'
@@ -55,8 +55,8 @@ function words(name: string, error: EtcdError): string {
 }
 
 /**
- * `/health`, the older path: it checks that there is no alarm but the excluded ones, and a leader,
- * and that a read succeeds. The read is linearizable unless the caller asks otherwise.
+ * Serves the legacy `/health` endpoint. It checks that no alarm is active except the excluded ones,
+ * that there is a leader, and that a read succeeds. The read is linearizable by default.
  */
 export async function health<E>(context: RequestContext<E>): Promise<Response> {
   const query = queryOf(context.request.url)
@@ -70,14 +70,14 @@ export async function health<E>(context: RequestContext<E>): Promise<Response> {
   if (alarm !== undefined) return healthResponse(`ALARM ${alarm}`)
   if ((await leader) != null) {
     const error = await leader
-    // Another error, such as that no member was reached, says more than that no leader is known.
+    // For any other error, such as an unreachable member, the read's error is more informative.
     if (error?.reason === 'noLeader') return healthResponse('RAFT NO LEADER')
   }
   const error = await read
   return healthResponse(error === null ? '' : `RANGE ERROR:${error.message}`)
 }
 
-/** `/livez` or `/readyz`: all checks but the excluded ones, or only the check `only`. */
+/** Serves `/livez` or `/readyz`. Runs the check named `only`, or else all that are not excluded. */
 export async function checks<E>(
   context: RequestContext<E>,
   kind: keyof typeof CHECKS,

@@ -1,4 +1,4 @@
-/** `/metrics` of the member that the caller names, or of the nearest. */
+/** Serves `/metrics` from the member in the path, or else from the nearest member. */
 
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Method } from '../context/contract.ts'

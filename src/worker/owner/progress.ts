@@ -1,23 +1,23 @@
-/** An answer that tells how far its work is, for who waits long and wants to see it. */
+/** Streams progress reports during a long-running request. */
 import { streamError } from '../../base/status.ts'
 import { EtcdError } from '../../errors.ts'
 import { streamResponse } from '../http/response.ts'
 import { brokenOff } from '../service/broken.ts'
 
-/** What is told: a line of JSON. */
+/** Sends one progress report as a line of JSON. */
 export type Report = (progress: Readonly<Record<string, string>>) => void
 
 /**
- * The work's own answer, as the last line after those that it has reported. Work that reports
- * nothing is answered as ever. By the first report the status has left, so a refusal from then on
- * is the last line, in the form of a stream's.
+ * Runs `work` and streams its reports, followed by its response as the last line. If it reports
+ * nothing, its response is returned unchanged. The first report commits the HTTP status, so a later
+ * error is sent as the last line, in the format of a stream error.
  */
 export function withReports(work: (report: Report) => Promise<Response>): Promise<Response> {
   const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>()
   const writer = writable.getWriter()
   const response = Promise.withResolvers<Response>()
   let hasBegun = false
-  // Whoever is gone reads none of it. The work hears of that by itself.
+  // Writes fail after a disconnect. That is ignored here, because `work` detects it itself.
   const say = (line: string) => writer.write(new TextEncoder().encode(line)).catch(() => {})
   const end = async (): Promise<void> => {
     try {

@@ -1,8 +1,8 @@
 /**
- * The calls that only the deployment's owner may make. If the deployment has an owner, the root
- * password proves who that is. If it has none (open, or a developer's machine), root may make them
- * wherever auth is on: for the list of clusters the default cluster's root, for a cluster its own
- * root as well.
+ * Authorizes calls to the admin API. If the deployment has a root password, it identifies the
+ * admin. If not (an open deployment, or local development), clusters with auth enabled require
+ * root: the default cluster's root for the list of clusters, and either that user or the cluster's
+ * own root for a single cluster.
  */
 
 import { textOf } from '../../base/bytes.ts'
@@ -20,54 +20,52 @@ import { type AuthMethod, authMethodOf } from '../logging/audit.ts'
 import { authIsOn, isOwnersCredential } from '../service/authenticate.ts'
 import { admission, errorOf } from '../service/members.ts'
 
-/** The cluster whose root may make the call, where no password tells who the owner is. */
+/** Which root user may make a call if the deployment has no root password. */
 type Root =
-  /** Of the default cluster. */
-  | 'home'
-  /** Of the cluster that it is about, or of the default one. */
+  /** The default cluster's root. */
+  | 'default'
+  /** The root of the target cluster or of the default cluster. */
   | 'either'
-  /** Any caller that gets this far; the member checks the rest. */
-  | 'anybody'
+  /** Any caller. The member performs any further checks. */
+  | 'anyone'
 
-/** All owner-only calls. `POST /backup` is not one: like a snapshot, it accepts root's token. */
+/** All admin calls. `POST /backup` is not one: like a snapshot, it accepts root's token. */
 const OWNERS = {
-  'GET /clusters': 'home',
+  'GET /clusters': 'default',
   'GET /clusters/<name>': 'either',
-  'POST /clusters/<name>': 'home',
+  'POST /clusters/<name>': 'default',
   'DELETE /clusters/<name>': 'either',
-  'POST /restore': 'home',
+  'POST /restore': 'default',
   'GET /backups': 'either',
-  // The member that begins anew checks for root itself: no other member can be asked any more.
-  'POST /recover': 'anybody',
-  'GET /health': 'anybody',
-  'GET /metrics': 'anybody',
-  'GET /readyz': 'anybody',
-  'GET /livez': 'anybody',
+  // The recovering member checks for root itself, because there is no quorum to consult.
+  'POST /recover': 'anyone',
+  'GET /health': 'anyone',
+  'GET /metrics': 'anyone',
+  'GET /readyz': 'anyone',
+  'GET /livez': 'anyone',
 } as const satisfies Readonly<Record<string, Root>>
 
 export type OwnersCall = keyof typeof OWNERS
 
 /**
- * The calls that a closed deployment takes from a cluster's root too: they tell no more than root
- * may read there anyway.
+ * The calls that also accept a cluster's root if the deployment requires authentication. They
+ * reveal nothing that root could not read anyway.
  */
 const ROOTS_TOO: readonly OwnersCall[] = ['GET /metrics', 'GET /backups']
 
-/** A caller that may make the call. */
+/** A caller that is authorized to make an admin call. */
 export interface Owner {
-  /** How the caller has shown who it is. */
+  /** How the caller authenticated. */
   readonly proof: AuthMethod
-  /**
-   * The same caller, as a cluster's members name it: a request's name is unique among one asker's.
-   */
+  /** The caller's identity as members see it. Idempotency keys are scoped to this identity. */
   readonly asker: OriginalCaller
 }
 
-/** The owner, known by the root password. It is a user of no cluster. */
+/** The admin who authenticated with the root password, and is not a user of any cluster. */
 const BY_PASSWORD: Owner = { proof: 'root password', asker: { cluster: '', user: 'root' } }
 const ANYBODY: Owner = { proof: 'open', asker: { cluster: '', user: '' } }
 
-/** The owner that asks; or the refusal of anybody else. */
+/** Returns the authorized caller, or the error response for an unauthorized one. */
 export async function ownerOf<E extends GateEnv & IdentityEnv>(
   call: OwnersCall,
   context: RequestContext<E>,
@@ -77,12 +75,12 @@ export async function ownerOf<E extends GateEnv & IdentityEnv>(
   if (context.authRequired)
     return ROOTS_TOO.includes(call) && (await isRootThere(context)) ? ANYBODY : adminChallenge()
   const root: Root = OWNERS[call]
-  if (root === 'anybody') return ANYBODY
+  if (root === 'anyone') return ANYBODY
   try {
     const options = await readCallOptions(context)
     const verdict = await verdictIn(root, context, options)
     if (verdict instanceof EtcdError) return errorResponse(verdict)
-    return verdict === 'auth is off' ? ANYBODY : { proof: authMethodOf(options), asker: verdict }
+    return verdict === 'authDisabled' ? ANYBODY : { proof: authMethodOf(options), asker: verdict }
   } catch (e) {
     if (e instanceof EtcdError) return errorResponse(e)
     throw e
@@ -90,8 +88,7 @@ export async function ownerOf<E extends GateEnv & IdentityEnv>(
 }
 
 /**
- * Whether the caller has a token of root in the cluster that it asks about. No member is asked
- * unless there is a token.
+ * Reports whether the caller is root in the target cluster. Anonymous callers never reach a member.
  */
 async function isRootThere<E extends IdentityEnv>(context: RequestContext<E>): Promise<boolean> {
   try {
@@ -103,12 +100,12 @@ async function isRootThere<E extends IdentityEnv>(context: RequestContext<E>): P
   }
 }
 
-/** What a cluster says about the caller. */
+/** The result of asking a cluster whether the caller is its root. */
 type Verdict =
-  /** The cluster checks nobody. */
-  'auth is off' | RootUser | EtcdError
+  /** Auth is disabled, the caller is root, or the caller was rejected. */
+  'authDisabled' | RootUser | EtcdError
 
-/** The caller may do everything there. */
+/** A caller with the root role. */
 type RootUser = OriginalCaller
 
 async function verdictIn<E>(
@@ -118,14 +115,14 @@ async function verdictIn<E>(
 ): Promise<Verdict> {
   const { cluster } = context.target
   const home = await verdictOf(DEFAULT_CLUSTER, context, options)
-  if (isRoot(home) || root === 'home' || cluster === DEFAULT_CLUSTER) return home
-  // The default cluster with auth off does not outweigh the cluster's own auth.
+  if (isRoot(home) || root === 'default' || cluster === DEFAULT_CLUSTER) return home
+  // If the default cluster has auth disabled, the target cluster's own auth still applies.
   const own = await verdictOf(cluster, context, options)
-  return own === 'auth is off' ? home : own
+  return own === 'authDisabled' ? home : own
 }
 
 function isRoot(verdict: Verdict): verdict is RootUser {
-  return verdict !== 'auth is off' && !(verdict instanceof EtcdError)
+  return verdict !== 'authDisabled' && !(verdict instanceof EtcdError)
 }
 
 async function verdictOf<E>(
@@ -133,20 +130,20 @@ async function verdictOf<E>(
   context: RequestContext<E>,
   options: CallOptions,
 ): Promise<Verdict> {
-  // Asking must not make the cluster, since a cluster that is to be restored is new.
+  // This check must not auto-create the cluster, because a restore needs a new one.
   const asked = { ...context, autoCreate: false, target: { cluster, member: null } }
   try {
-    if (!(await authIsOn(asked))) return 'auth is off'
+    if (!(await authIsOn(asked))) return 'authDisabled'
     const response = await admission('root', context.ports.client(asked.target, asked), options)
     const key = textOf(response.body ?? new Uint8Array(0))
     return errorOf(response) ?? { cluster: key, user: response.user ?? '' }
   } catch (e) {
     if (!(e instanceof EtcdError)) throw e
-    return hasNoUsers(e) ? 'auth is off' : e
+    return hasNoUsers(e) ? 'authDisabled' : e
   }
 }
 
-/** The cluster does not exist, is not ready, or has lost all its data: it has no root. */
+/** Reports whether the cluster is missing, not ready, or has lost its data, and so has no root. */
 function hasNoUsers(error: EtcdError): boolean {
   return (
     error.code === Code.NotFound ||
@@ -157,8 +154,8 @@ function hasNoUsers(error: EtcdError): boolean {
 }
 
 /**
- * Whether the request has the owner's name and password (`Authorization: Basic`). A browser resends
- * them by itself, so they do not count from a page of another origin.
+ * Reports whether the request has the root password in `Authorization: Basic`. Browsers resend
+ * these credentials automatically, so they are ignored in cross-origin requests.
  */
 export async function isOwner(context: RequestContext, password: string): Promise<boolean> {
   const header = context.headers.get('authorization') ?? ''

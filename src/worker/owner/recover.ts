@@ -1,8 +1,8 @@
 /**
- * `POST /members/<name>/recover`: a majority is lost for good, and the cluster begins anew with
- * that member's data. The path is a member's and not the cluster's, because the caller must say
- * whose data to use. Whoever may make a cluster may recover one: the owner of a closed deployment,
- * else root where auth is on.
+ * `POST /members/<name>/recover`: forms a new cluster from one member's data after a majority has
+ * been permanently lost. The path addresses a member because the caller must choose whose data to
+ * use. It requires the root password if the deployment requires authentication, and otherwise root
+ * if auth is enabled.
  */
 
 import { Code, Errors, EtcdError } from '../../errors.ts'
@@ -19,13 +19,13 @@ import type { AuthEnv } from '../service/authenticate.ts'
 import { callMember, callOf, errorOf } from '../service/members.ts'
 import { ownerOf } from './proof.ts'
 
-/** Milliseconds within which a member that lives says so. */
+/** How long a member has to respond before it is considered down, in milliseconds. */
 const RESPONSE_MS = 3000
 
 const LOST =
-  'whatever the lost members had acknowledged and this one did not hold is lost, and revisions above this one may be given again; ' +
-  'entries it was not sure of are done. The lost members are none any more: they forget their data once they hear of this. ' +
-  'Add new ones by /v3/cluster/member/add; restart what keeps state by revision'
+  'Acknowledged writes that had not reached this member are lost, and higher revisions may be reused. ' +
+  'Its unconfirmed entries were applied. The lost members were removed, and will erase their data if they reconnect. ' +
+  'Add new members with /v3/cluster/member/add, and restart clients that track revisions.'
 
 export async function recover<E extends GateEnv & AuthEnv>(
   context: RequestContext<E>,
@@ -37,7 +37,7 @@ export async function recover<E extends GateEnv & AuthEnv>(
   const { proof } = owner
   const force = readForce(await readBody(context))
   const body = quorate.member.RecoverRequest.encode({ force }).finish()
-  // The edge accepts the owner here. The member checks everybody else.
+  // The edge has already verified the root password. The member checks all other callers.
   const who =
     proof === 'root password'
       ? { ...callOptions(new Headers()), authRequired: true }
@@ -46,15 +46,15 @@ export async function recover<E extends GateEnv & AuthEnv>(
   const call = callOf(Method.RECOVER, body, false, who)
   const by = proof === 'open' ? authMethodOf(who) : proof
   const response = await audit(context, change, by, async (told) => {
-    // The owner may look up a member that this isolate does not know yet, such as an added one.
-    // Other callers must first be admitted by the cluster, where the owner is not a user.
+    // The admin may look up a member that this isolate does not know yet, such as a new one. Other
+    // callers must first be admitted by the cluster, in which the admin is not a user.
     const caller = proof === 'root password' ? { ...context, authRequired: false } : context
     const client = context.ports.client(context.target, caller)
     const rejection = force ? null : await majorityLives(name, context)
     if (rejection === null) return callMember(client, { ...call, ...told }, false)
     if (proof === 'root password') return rejection.fields
-    // Only who may recover hears how many live. Root alone may read the member's events, and the
-    // member checks that by itself; AUTH_ADMIT would need a quorum.
+    // Only a caller that may recover should learn how many members are alive. EVENTS checks for
+    // root on the member alone, whereas AUTH_ADMIT would need a quorum.
     const events = callOf(Method.EVENTS, new Uint8Array(0), false, who)
     const checked = await callMember(client, { ...events, audited: true }, false)
     return errorOf(checked) === null ? { ...rejection.fields, user: checked.user ?? '' } : checked
@@ -79,10 +79,11 @@ export async function recover<E extends GateEnv & AuthEnv>(
 }
 
 /**
- * A member that is only cut off from the others takes them for lost. They would forget their data
- * when they hear of it again, so the edge looks for them as well. Returns the refusal where a
- * majority of voters answers it; else null. Throws an EtcdError where the member does not say who
- * the voters are: it may wake a moment later, and begin anew with nobody looked for.
+ * Returns an error if a majority of voters is reachable from the edge, or else null.
+ *
+ * A member that is merely partitioned believes that the others are lost, and recovering it would
+ * make them erase their data. So the edge probes them too. Throws an EtcdError if the member does
+ * not return the list of voters: it could wake a moment later and recover without this check.
  */
 async function majorityLives<E>(
   member: string,
@@ -102,13 +103,13 @@ async function majorityLives<E>(
   }
   const voters = await membersAsSeenBy(member)
   const others = voters.filter((name) => name !== member)
-  // Who was removed answers too, and is not on his own list.
+  // A removed member also responds, but is missing from its own list.
   const lives = await Promise.all(
     others.map(async (name) =>
       (await membersAsSeenBy(name).catch((): string[] => [])).includes(name),
     ),
   )
-  // The cluster may have begun anew at an earlier try of this call.
+  // An earlier attempt of this call may already have recovered the cluster.
   if (others.length === 0) return null
   const live = lives.filter((one) => one).length + (voters.length - others.length)
   return live * 2 > voters.length ? Errors.majorityAlive(live, voters.length) : null
@@ -121,7 +122,7 @@ function readForce(body: Uint8Array): boolean {
     const { force, ...rest } = JSON.parse(text) as { readonly force?: unknown }
     if (typeof force === 'boolean' && Object.keys(rest).length === 0) return force
   } catch {
-    // Refused below.
+    // Fall through to the error below.
   }
-  throw new EtcdError(Code.InvalidArgument, 'quorate: the body is empty, or {"force":true}')
+  throw new EtcdError(Code.InvalidArgument, 'quorate: the body must be empty or {"force":true}')
 }

@@ -1,10 +1,10 @@
 /**
- * `POST /clusters/<name>/restore`: makes a cluster that begins with the state of a snapshot, of
- * etcd's or of Quorate's. The whole file is checked before anything is read from it. Then the edge
- * walks its tree and sends the contents to the first founder in chunks. The founder stays blank
- * until the last chunk makes the cluster. So a restore that is interrupted leaves only what the
- * next try removes. Otherwise this is a creation like any other (worker/owner/cluster-making.ts):
- * any cluster but the default one is first put on record, and at last marked ready.
+ * `POST /clusters/<name>/restore`: creates a cluster from an etcd or Quorate snapshot.
+ *
+ * The edge first verifies the whole file. It then walks the file's tree and sends the contents to
+ * the first initial member in chunks. That member stays uninitialized until the last chunk
+ * bootstraps the cluster, so an interrupted restore leaves only data that the next attempt deletes.
+ * The other steps are the same as for any new cluster (cluster-provisioning.ts).
  */
 import {
   type RestoreOptions,
@@ -45,18 +45,18 @@ type Step = quorate.member.IRestoreStep
 
 const NOTHING = new Uint8Array(0)
 
-/** A founder may take so many milliseconds for one step. */
+/** The timeout for one step on the initial member, in milliseconds. */
 const STEP_TIMEOUT_MS = 20_000
 
-/** The revisions at which a cluster begins. */
+/** The state that a restored cluster starts with. */
 interface Begins {
   readonly revision: number
   readonly compacted: number
-  /** SHA-256 of the database that it was restored from; empty: unknown. */
+  /** The SHA-256 of the database that it was restored from. Empty if unknown. */
   readonly sum: Uint8Array
 }
 
-/** Guards one restore: its id, and the client of the founder. */
+/** One restore attempt. It sends its steps to the first initial member under a random ID. */
 class Restore<E> {
   readonly #id = crypto.getRandomValues(new Uint8Array(16))
   readonly #context: RequestContext<E>
@@ -81,7 +81,7 @@ class Restore<E> {
     return response.body ?? new Uint8Array(0)
   }
 
-  /** Repeats a step that removes data slice by slice, until nothing is left. */
+  /** Repeats a step that deletes data one slice at a time until it is done. */
   async #until(step: Step): Promise<quorate.member.RestoreProgress> {
     for (;;) {
       const progress = quorate.member.RestoreProgress.decode(await this.#step(step))
@@ -89,7 +89,10 @@ class Restore<E> {
     }
   }
 
-  /** Where the cluster began, if an earlier restore has made it; else null. */
+  /**
+   * Starts the restore. Returns the cluster's initial state if an earlier attempt created it, or
+   * null.
+   */
   async begin(): Promise<Begins | null> {
     const {
       created: made,
@@ -103,7 +106,7 @@ class Restore<E> {
     return made ? { revision: toNumber(revision), compacted: toNumber(compacted), sum } : null
   }
 
-  /** Makes the cluster, or only introduces the members that were not introduced yet. */
+  /** Creates the cluster. If it exists, initializes the members that are still uninitialized. */
   async make(restored?: quorate.member.IRestored): Promise<void> {
     throwIfError(await this.#context.ports.create(this.#record, this.#context, restored))
   }
@@ -116,7 +119,7 @@ class Restore<E> {
     return this.#step({ read: number })
   }
 
-  /** Brings everything in the file into the cluster, and makes it. */
+  /** Imports the file's contents and creates the cluster. */
   async import(
     { read, size, sum }: File,
     options: RestoreOptions,
@@ -131,7 +134,7 @@ class Restore<E> {
         await this.#step({ chunk: data })
         restored += data.length
         report({ restored: String(restored), size: String(size) })
-        // On one thread, members and edge would else talk to each other alone until the end.
+        // Yield, because the edge and members on one thread would otherwise starve other requests.
         await pause(0)
         continue
       }
@@ -139,11 +142,11 @@ class Restore<E> {
       await this.make({ id: this.#id, chunk: data, flags: state.flags, sum })
       return { revision: state.revision, compacted: state.compacted, sum }
     }
-    throw new Error('a snapshot ends with its last chunk')
+    throw new Error('the snapshot ended without a last chunk')
   }
 }
 
-/** Throws an EtcdError for a file that is no snapshot, and where a founder refuses. */
+/** Serves a restore. Throws an EtcdError if the file is not a snapshot or a member rejects it. */
 export async function restore<E extends BucketEnv & ClustersEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
@@ -153,7 +156,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   const bump = bumpOf(query)
   const skipHashCheck = query.get('skip-hash-check') === 'true'
   const from = query.get('from')
-  // A refusal at this point leaves nothing on record.
+  // Validate first, so that an invalid request leaves no entry in the list of clusters.
   const wish = specFromQuery(query)
   resolveInitialMembers(wish, context.env)
   const source =
@@ -190,8 +193,8 @@ type Source =
   | { readonly bucket: Bucket; readonly key: string }
 
 /**
- * Where a cluster began that is ready already, made by this very request. It is this request only
- * if it brings the same file. Throws an EtcdError where it does not.
+ * Returns the initial state of a cluster that an earlier attempt of this request completed. Throws
+ * an EtcdError if the uploaded file differs, because then it is not the same request.
  */
 async function createdBefore<E>(
   work: Restore<E>,
@@ -199,13 +202,17 @@ async function createdBefore<E>(
   { name }: ClusterRecord,
 ): Promise<Omit<Begins, 'sum'>> {
   const before = (await work.begin()) ?? { revision: 0, compacted: 0, sum: NOTHING }
-  // Which object of a bucket it was, the request's name stands for.
+  // For a backup in the bucket, the idempotency key already covers which object was used.
   if ('upload' in source && !(await isOf(source, before)))
-    throw new EtcdError(Code.AlreadyExists, `quorate: cluster ${name} exists`, 'clusterExists')
+    throw new EtcdError(
+      Code.AlreadyExists,
+      `quorate: cluster ${name} already exists`,
+      'clusterExists',
+    )
   return before
 }
 
-/** Whether a cluster began with this very file; true where it is unknown with which. */
+/** Reports whether a cluster was restored from this file. Returns true if its hash is unknown. */
 async function isOf(source: Source, { sum }: Begins): Promise<boolean> {
   if (sum.length === 0) return true
   const { bucket } = source
@@ -215,18 +222,18 @@ async function isOf(source: Source, { sum }: Begins): Promise<boolean> {
   return equalBytes(checks.sum, sum)
 }
 
-/** What is to be restored. */
+/** The parameters of a restore. */
 interface What {
   readonly source: Source
   readonly bump: number
   readonly skipHashCheck: boolean
-  /** Hears how many bytes of the state the founder has. */
+  /** Receives the number of bytes that the initial member has imported. */
   readonly report: Report
 }
 
 /**
- * Brings the state to the founder of cluster `name`, unless an earlier call has brought it. Throws
- * an EtcdError where that was another state.
+ * Sends the snapshot to the initial member of cluster `name`, unless an earlier attempt did. Throws
+ * an EtcdError if that attempt used a different snapshot.
  */
 async function bring<E>(work: Restore<E>, name: string, what: What): Promise<Begins> {
   const { source, bump, skipHashCheck, report } = what
@@ -240,8 +247,11 @@ async function bring<E>(work: Restore<E>, name: string, what: What): Promise<Beg
   const before = await work.begin()
   if (before !== null) {
     if (!(await isOf(source, before))) {
-      const why = `cluster ${name} has begun with another file`
-      throw new EtcdError(Code.AlreadyExists, `quorate: ${why}: delete it, or restore that one`)
+      const why = `cluster ${name} is being restored from a different snapshot`
+      throw new EtcdError(
+        Code.AlreadyExists,
+        `quorate: ${why}. Delete the cluster, or retry with that snapshot`,
+      )
     }
     await work.make()
     return before
@@ -262,18 +272,18 @@ async function bring<E>(work: Restore<E>, name: string, what: What): Promise<Beg
 /** A file that can be read at any offset. */
 interface File {
   readonly size: number
-  /** SHA-256 of the database in it. */
+  /** The SHA-256 of the database in the file. */
   readonly sum: Uint8Array
   readonly read: ReadAt
 }
 
-/** The body, if it begins as a snapshot does. Throws an EtcdError where it does not. */
+/** Returns the request body. Throws an EtcdError if it does not start like a snapshot. */
 async function upload(
   { body, headers }: Request,
   skipHashCheck: boolean,
 ): Promise<AsyncIterable<Uint8Array>> {
   if (body === null)
-    throw new EtcdError(Code.InvalidArgument, 'quorate: the body is to be the snapshot')
+    throw new EtcdError(Code.InvalidArgument, 'quorate: the request body must contain the snapshot')
   const { head, all, cancel } = await withBodyTimeout(begun(body, SIGNATURE_BYTES))
   const declared = headers.get('content-length')
   try {
@@ -285,9 +295,7 @@ async function upload(
   return all
 }
 
-/**
- * A backup in the bucket, if it begins as a snapshot does. Throws an EtcdError where it does not.
- */
+/** Looks up a backup in the bucket. Throws an EtcdError if it does not start like a snapshot. */
 async function backup(
   bucket: Bucket,
   key: string,
@@ -305,7 +313,7 @@ async function openKept(bucket: Bucket, key: string): Promise<AsyncIterable<Uint
 }
 
 function noBackup(key: string): EtcdError {
-  return new EtcdError(Code.NotFound, `quorate: there is no backup ${key}`)
+  return new EtcdError(Code.NotFound, `quorate: backup ${key} does not exist`)
 }
 
 async function storeUpload<E>(
@@ -324,8 +332,7 @@ async function storeUpload<E>(
 }
 
 /**
- * A file in the bucket stays there. It is read once as a whole, for its sum, and then where its
- * tree leads.
+ * Opens a backup in place. It is read once in full to verify its hash, and then by random access.
  */
 async function kept(bucket: Bucket, key: string, skipHashCheck: boolean): Promise<File> {
   const checks = await checkUpload(
@@ -341,19 +348,19 @@ async function kept(bucket: Bucket, key: string, skipHashCheck: boolean): Promis
   }
 }
 
-/** etcdutl takes both options or none. */
+/** Parses `bump-revision`. As in etcdutl, it must be used together with `mark-compacted`. */
 function bumpOf(query: URLSearchParams): number {
   const text = query.get('bump-revision') ?? '0'
   const bump = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   if (!Number.isSafeInteger(bump))
     throw new EtcdError(
       Code.InvalidArgument,
-      'quorate: bump-revision must be a number of revisions',
+      'quorate: bump-revision must be a non-negative integer',
     )
   if (bump > 0 !== (query.get('mark-compacted') === 'true')) {
     throw new EtcdError(
       Code.InvalidArgument,
-      'quorate: bump-revision and mark-compacted=true go together',
+      'quorate: bump-revision and mark-compacted=true must be used together',
     )
   }
   return bump

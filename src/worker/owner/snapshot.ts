@@ -1,4 +1,4 @@
-/** `GET …/snapshot`: the snapshot as a file, as `etcdctl snapshot save` writes it. */
+/** `GET …/snapshot`: downloads a snapshot in the format of `etcdctl snapshot save`. */
 
 import { EtcdError } from '../../errors.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
@@ -9,7 +9,7 @@ import type { JwtEnv } from '../identity/jwt.ts'
 import { FILE_CHUNK_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
 import { brokenOff, withLength } from '../service/broken.ts'
 
-/** The file: the database, then its SHA-256. */
+/** Returns the snapshot file: the database followed by its SHA-256. */
 export async function snapshotFile<E extends JwtEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
@@ -31,8 +31,8 @@ export async function snapshotFile<E extends JwtEnv>(
 }
 
 /**
- * Makes one piece at a time, when the piece before has left. A file that can't be finished is cut
- * off, so that it does not look whole.
+ * Produces each chunk only after the previous one was sent. On an error, the response is aborted so
+ * that the file does not look complete.
  */
 function streamOf(chunks: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array> {
   return new ReadableStream<Uint8Array>(

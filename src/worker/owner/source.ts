@@ -1,6 +1,6 @@
 /**
- * The file that a cluster is restored from: an upload, which the founder meanwhile keeps in blocks,
- * or an object in a bucket.
+ * Reads the file that a cluster is restored from. It is either an upload, which the initial member
+ * stores temporarily in blocks, or an object in a bucket.
  */
 
 import { concat, equalBytes } from '../../base/bytes.ts'
@@ -10,15 +10,12 @@ import { RESTORE_BLOCK_BYTES, RESTORE_CACHE_BLOCKS } from '../../limits.ts'
 import { Sha256 } from '../service/sha256.ts'
 
 const SHA_BYTES = 32
-/**
- * etcd tells a file with a sum at its end from one without by this: databases are whole sectors.
- */
+/** A database is a whole number of sectors, which is how etcd detects a trailing hash. */
 const SECTOR = 512
 
 /**
- * Reads from blocks of one size, one read at a time. The blocks used last stay in memory. Their
- * buffers are used again, because buffers that grow old before they are let go would pile up until
- * the isolate is full.
+ * Returns a reader over fixed-size blocks with an LRU cache. Reads must not overlap. Buffers are
+ * reused, because long-lived buffers are collected late and would fill the isolate's memory.
  */
 export function cacheBlock(block: (number: number) => Promise<Uint8Array>): ReadAt {
   const blocks = new Map<number, { readonly buffer: Uint8Array; readonly length: number }>()
@@ -49,7 +46,7 @@ export function cacheBlock(block: (number: number) => Promise<Uint8Array>): Read
   }
 }
 
-/** Takes out the block that was used longest ago; null: there is room for one more. */
+/** Removes and returns the least recently used block, or returns null if the cache is not full. */
 function oldest<B>(blocks: Map<number, B>): B | null {
   if (blocks.size < RESTORE_CACHE_BLOCKS) return null
   for (const [number, block] of blocks) {
@@ -59,16 +56,16 @@ function oldest<B>(blocks: Map<number, B>): B | null {
   return null
 }
 
-/** A body whose first bytes have been read: `all` still has them. */
+/** A body whose first bytes have been inspected. `all` still includes them. */
 export interface Begun {
-  /** The first bytes: as many as were asked for, or all if there are fewer. */
+  /** The requested number of leading bytes, or the whole body if it is shorter. */
   readonly head: Uint8Array
   readonly all: AsyncIterable<Uint8Array>
-  /** Nobody wants the rest. */
+  /** Discards the rest of the body. */
   cancel(): void
 }
 
-/** Reading throws an EtcdError where the caller's connection is cut. */
+/** Reads the first `bytes` bytes of a body. Reads throw an EtcdError if the client disconnects. */
 export async function begun(file: ReadableStream<Uint8Array>, bytes: number): Promise<Begun> {
   const reader = file.getReader()
   const read = () =>
@@ -95,40 +92,39 @@ export async function begun(file: ReadableStream<Uint8Array>, bytes: number): Pr
 }
 
 /**
- * Throws an EtcdError where a file with these first bytes is no snapshot, whatever follows.
- * `length`: the file's bytes; null: unknown.
+ * Throws an EtcdError if a file with these first bytes cannot be a snapshot. `length` is the file's
+ * size in bytes, or null if unknown.
  */
 export function refuseForeign(
   head: Uint8Array,
   length: number | null,
   skipHashCheck: boolean,
 ): void {
-  if (!isDatabase(head)) throw notASnapshot('it is no database of etcd (bbolt)')
+  if (!isDatabase(head)) throw notASnapshot('it is not an etcd (bbolt) database')
   if (length !== null) refuseLength(length, skipHashCheck)
 }
 
-/** Whether a file of that length ends with a sum: a database is whole sectors. */
+/** Reports whether a file of this length ends with a hash. */
 export function hasSum(length: number): boolean {
   return length % SECTOR === SHA_BYTES
 }
 
 function refuseLength(length: number, skipHashCheck: boolean): void {
   if (skipHashCheck || hasSum(length)) return
-  if (length % SECTOR !== 0) throw notASnapshot('it was cut off')
+  if (length % SECTOR !== 0) throw notASnapshot('it is truncated')
   throw new EtcdError(
     Code.InvalidArgument,
-    'quorate: the snapshot has no hash; skip-hash-check=true takes it without',
+    'quorate: the snapshot has no hash. Set skip-hash-check=true to restore it anyway',
   )
 }
 
 function notASnapshot(why: string): EtcdError {
-  return new EtcdError(Code.InvalidArgument, `quorate: this file is no snapshot: ${why}`)
+  return new EtcdError(Code.InvalidArgument, `quorate: invalid snapshot: ${why}`)
 }
 
 /**
- * Hands a whole file on in blocks, and checks the sum at its end. Returns the bytes of the database
- * in it, and its sum. Throws an EtcdError for a file that is too large, has no sum, or has one that
- * does not fit.
+ * Passes a file to `onBlock` in blocks and verifies its trailing hash. Returns the size and hash of
+ * the database. Throws an EtcdError if the file is too large, or its hash is missing or wrong.
  */
 export async function checkUpload(
   file: AsyncIterable<Uint8Array>,
@@ -137,7 +133,7 @@ export async function checkUpload(
 ): Promise<{ readonly size: number; readonly sum: Uint8Array }> {
   const sha = new Sha256()
   let [block, filled, number, total] = [new Uint8Array(RESTORE_BLOCK_BYTES), 0, 0, 0]
-  /** The last bytes so far: they are the sum if the file ends here. */
+  /** The last bytes read so far, which are the hash if the file ends here. */
   let tail: Uint8Array = new Uint8Array(0)
   for await (const chunk of file) {
     total += chunk.length
@@ -170,12 +166,15 @@ export async function checkUpload(
   if (has && !options.skipHashCheck && !equalBytes(sum, tail))
     throw new EtcdError(
       Code.DataLoss,
-      "quorate: the snapshot's hash does not fit: it was damaged or cut off",
+      'quorate: snapshot hash mismatch: the file is corrupt or truncated',
     )
   return { size: has ? total - SHA_BYTES : total, sum }
 }
 
-/** Adds the bytes that can't be the sum; returns those that still can. */
+/**
+ * Hashes all but the last SHA_BYTES bytes, and returns those, because they may be the trailing
+ * hash.
+ */
 async function addToSum(sha: Sha256, tail: Uint8Array, block: Uint8Array): Promise<Uint8Array> {
   const all = new Uint8Array(tail.length + block.length)
   all.set(tail)

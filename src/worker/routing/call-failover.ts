@@ -1,6 +1,6 @@
 /**
- * One call at several members. A write goes to another member with the same request id, marked as a
- * second try, so it is done once. If its outcome stays unknown, the answer says so.
+ * Fails a call over from one member to the next. A write is resent with the same request ID and
+ * marked as a retry, so it is applied at most once. The response reports an unknown outcome.
  */
 import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -20,21 +20,21 @@ const MAX_AGE_MS = 2 ** 32 - 1
 const TIMEOUT: CallResponse = Errors.timeout().fields
 const UNKNOWN: CallResult = { response: { ...TIMEOUT, unknown: true } }
 
-/** What came of a call. */
+/** The result of a call after failover. */
 export interface CallResult {
   readonly response: CallResponse
   readonly address?: MemberAddress
-  /** Every member said that it is blank. */
+  /** Whether every member reported that it is uninitialized. */
   readonly notCreated?: boolean
-  /** Every member that was asked said that it has stopped. */
+  /** Whether every member that was tried reported that it has stopped. */
   readonly gone?: boolean
-  /** A member that was asked before may have done the call. */
+  /** Whether an earlier attempt may have been applied. */
   readonly maybeDone?: boolean
 }
 
 /**
- * Asks one member after the other until one says how the call ended. `firstSentAt`: when it may
- * first have been sent, milliseconds since the epoch.
+ * Tries the members in order until one returns a definite result. `firstSentAt` is the earliest
+ * time at which the call may have been sent, in milliseconds since the epoch.
  */
 export async function tryEach(
   call: Call,
@@ -49,8 +49,8 @@ export async function tryEach(
   const result = await tryInTurn(addresses, RETRIES, time, async (one) => {
     const { address, losses } = one
     const budget = budgetOf(one)
-    // From the third try on, the call travels in a list of its own: if it breaks the member, other
-    // calls are not lost with it.
+    // From the third attempt on, the call is sent in its own batch. If it crashes the member, it
+    // does not take other calls with it.
     const outcome = await sendToMember(
       tries.callFor(budget),
       address,
@@ -59,7 +59,7 @@ export async function tryEach(
       caller,
       losses >= 2,
     )
-    // The time that a member was at work does not count, so the next member has time to begin.
+    // Time that a member spent working on the call does not count, so the next one gets a chance.
     if ('worked' in outcome && outcome.worked) {
       time.deadline = Math.max(time.deadline, Date.now() + PROPOSAL_TIMEOUT_MS)
     }
@@ -69,15 +69,15 @@ export async function tryEach(
 }
 
 /**
- * Milliseconds for one try: the other members get a share of the time that is left. A call that is
- * under way when they are over is waited for all the same (worker/transport/continuation.ts).
+ * Returns the timeout of one attempt in milliseconds, leaving a share for the remaining members. A
+ * call that is still running at the timeout is awaited anyway (transport/continuation.ts).
  */
 function budgetOf({ left, waiting }: Try): number {
   const most = Math.min(left, MAX_CALL_TIMEOUT_MS)
   return waiting === 0 ? most : Math.min(most, Math.max(SHORTEST_TRY_MS, most / (waiting + 1)))
 }
 
-/** Guards what the tries of one call have come to. */
+/** Tracks the attempts of one call and decides whether to fail over. */
 class CallTries {
   readonly #call: Call
   readonly #firstSentAt: number
@@ -97,7 +97,7 @@ class CallTries {
     this.#isWrite = (call.requestId?.length ?? 0) > 0
   }
 
-  /** The call as the next try sends it. */
+  /** Returns the call to send in the next attempt. */
   callFor(budget: number): Call {
     const { retry, clientAssignedId: named } = this.#call
     // A caller that chose the request ID may retry through another edge while this one fails over.
@@ -127,10 +127,9 @@ class CallTries {
     const reason = reasonOf(response)
     if (reason === 'writeTooOld') return this.#onTooLate(response, address)
     if (response.unknown) this.#maybeDone = true
-    // A member that refuses a second try before it looks at it does not know about the first.
+    // This error precedes deduplication, so it says nothing about the earlier attempt.
     else if (this.#isWrite && this.#maybeDone && isTurnedAway(response)) return UNKNOWN
-    // A token that this isolate has not seen to be good may be known to another member, which made
-    // it just now.
+    // Another member may know a token that is new to this isolate, because it has just issued it.
     else if (response.code === Code.Unauthenticated && isUnknown(this.#call))
       this.#rejection = response
     // The member was promoted but has not applied that entry yet, or this edge's list is stale.
@@ -157,9 +156,7 @@ class CallTries {
     return 'lost'
   }
 
-  /**
-   * The result when no member said how the call ended; `asked`: how many members were to be asked.
-   */
+  /** Returns the result if none of the `memberCount` members gave a definite one. */
   inVain(asked: number): CallResult {
     const gone = this.#stopped === asked
     if (this.#tooLate !== undefined) return { response: this.#tooLate, maybeDone: true }
@@ -168,12 +165,12 @@ class CallTries {
   }
 }
 
-/** Whether nobody here knows yet that the call's token was ever given to anybody. */
+/** Reports whether the call has a token that this isolate has never seen a member accept. */
 function isUnknown({ token, authRequired: closed, tokenSeen: seen }: Call): boolean {
   return (token ?? '') !== '' && closed === true && seen !== true
 }
 
-/** Whether a member may return this error without proposing the write. */
+/** Reports whether a member may return this error without proposing the write. */
 function isTurnedAway(response: CallResponse): boolean {
   const { code } = response
   const reason = reasonOf(response)

@@ -1,44 +1,43 @@
 /**
- * What this isolate remembers of members that failed. They are asked last, for longer after each
- * failure. Then one call tries whether the member is back, while the other calls still go
- * elsewhere. So a member that hangs costs one caller its time now and then, and not every caller
- * each second.
+ * A per-isolate circuit breaker for members. A member that failed is tried last, with exponential
+ * backoff. After the backoff, a single call probes it while other calls still go elsewhere. A hung
+ * member therefore delays an occasional caller instead of all of them.
  */
 
 import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 
 /**
- * How long a member is asked last after its first failure, in milliseconds. Each further failure
- * doubles that.
+ * How long a member is tried last after its first failure, in milliseconds. Each further failure
+ * doubles it.
  */
 const FIRST_MS = 1000
 const LONGEST_MS = 30_000
-/** How long other calls go elsewhere while one call tries the member, in milliseconds. */
+/** How long other calls avoid a member while one call probes it, in milliseconds. */
 const LOOK_MS = 3500
-/** So many milliseconds after the outage a failure is forgotten. */
+/** How long after the end of its backoff a failure is forgotten, in milliseconds. */
 const FORGET_MS = 120_000
 
 interface Outage {
-  /** Milliseconds since the epoch. */
+  /** The end of the backoff, in milliseconds since the epoch. */
   readonly until: number
   readonly failures: number
-  /** One call is trying whether the member is back. */
+  /** Whether a call is probing the member. */
   readonly looking: boolean
 }
 
-/** Guards the outages by key: an object, or an object and a lane. */
+/** Tracks failures by key, which is an object's name with or without a lane. */
 export class CircuitBreaker {
   readonly #known = new Map<string, Outage>()
 
-  /** No failure is remembered. */
+  /** Whether no failures are recorded. */
   get isClosed(): boolean {
     return this.#known.size === 0
   }
 
-  /** The member gave no answer. */
+  /** Records that the member did not respond. */
   onFailure(key: string, now: number): void {
     const known = this.#known.get(key)
-    // Calls that were out together fail together: they count as one failure.
+    // Concurrent calls fail together, and count as one failure.
     if (known !== undefined && known.until > now && !known.looking) return
     if (known === undefined && this.#known.size >= MAX_ROUTING_CACHE_ENTRIES) this.#known.clear()
     const failures = (known?.failures ?? 0) + 1
@@ -50,7 +49,7 @@ export class CircuitBreaker {
     if (this.#known.size > 0) this.#known.delete(key)
   }
 
-  /** Whether others should be asked before it. */
+  /** Reports whether other members should be tried first. */
   isOpen(key: string, now: number): boolean {
     const known = this.#known.get(key)
     if (known === undefined) return false
@@ -58,7 +57,10 @@ export class CircuitBreaker {
     return known.until > now
   }
 
-  /** The next call asks it first. The others go elsewhere until its outcome is known. */
+  /**
+   * Starts a probe if the backoff has ended. Other calls avoid the member until its result is
+   * known.
+   */
   tryHalfOpen(key: string, now: number): void {
     const known = this.#known.get(key)
     if (known !== undefined && known.until <= now)
