@@ -35,8 +35,8 @@ import { cluster, clusters } from './owner/clusters.ts'
 import { events } from './owner/events.ts'
 import { CHECKS, checks, health } from './owner/health.ts'
 import { metrics } from './owner/metrics.ts'
-import type { OwnersCall } from './owner/proof.ts'
-import { ownerOf } from './owner/proof.ts'
+import type { AdminCall } from './owner/proof.ts'
+import { authorizeAdmin } from './owner/proof.ts'
 import { recover } from './owner/recover.ts'
 import { restore } from './owner/restore.ts'
 import { snapshotFile } from './owner/snapshot.ts'
@@ -66,12 +66,12 @@ const POST_ROUTES: Readonly<Record<string, Handler>> = {
 }
 
 const GET_ROUTES: Readonly<Record<string, Handler>> = {
-  '/backups': ownerOnly('GET /backups', listBackups),
+  '/backups': adminOnly('GET /backups', listBackups),
   '/events': events,
   '/snapshot': snapshotFile,
   '/version': version,
-  '/health': ownerOnly('GET /health', health),
-  '/metrics': ownerOnly('GET /metrics', metrics),
+  '/health': adminOnly('GET /health', health),
+  '/metrics': adminOnly('GET /metrics', metrics),
   ...checkRoutes('livez'),
   ...checkRoutes('readyz'),
 }
@@ -150,10 +150,10 @@ function version(): Response {
 }
 
 /** Restricts a handler to the deployment's admin (admin/authorize.ts). */
-function ownerOnly(call: OwnersCall, serve: Handler): Handler {
+function adminOnly(call: AdminCall, serve: Handler): Handler {
   return async (context) => {
-    const owner = await ownerOf(call, context)
-    return owner instanceof Response ? owner : serve(context)
+    const admin = await authorizeAdmin(call, context)
+    return admin instanceof Response ? admin : serve(context)
   }
 }
 
@@ -166,7 +166,7 @@ function checkRoutes(kind: keyof typeof CHECKS): Record<string, Handler> {
       // Anyone may check that the deployment is alive. Which clusters and members exist is secret.
       const { cluster, member } = context.target
       const isPublic = kind === 'livez' && cluster === DEFAULT_CLUSTER && member === null
-      return isPublic ? serve(context) : ownerOnly(`GET /${kind}`, serve)(context)
+      return isPublic ? serve(context) : adminOnly(`GET /${kind}`, serve)(context)
     }
   }
   return routes

@@ -32,8 +32,8 @@ import {
   SHA_BYTES,
 } from '../service/backup.ts'
 import { type Bucket, type BucketEnv, backupBucket } from './bucket.ts'
-import { isOwner } from './proof.ts'
-import { hasSum } from './source.ts'
+import { presentsRootPassword } from './proof.ts'
+import { hasTrailingHash } from './source.ts'
 
 export interface BackupsEnv extends BucketEnv {
   /** The number of backups to keep per cluster. "0" keeps all of them. */
@@ -146,7 +146,7 @@ async function backUp(
     .filter((key) => BACKUP_NAME.test(key) && key.endsWith(CLUSTER_ADMIN_SUFFIX) === byClusterAdmin)
     .sort(byAge)
   const newest = existing.at(-1)
-  const isTruncated = newest !== undefined && !hasSum((await bucket.size(newest)) ?? 0)
+  const isTruncated = newest !== undefined && !hasTrailingHash((await bucket.size(newest)) ?? 0)
   if (newest !== undefined && !isTruncated) {
     const [, , lastRevision = '', index, clusterHex] = BACKUP_NAME.exec(newest) ?? []
     const state = { index: logIndex(Number(index)), cluster: BigInt(`0x${clusterHex}`) }
@@ -188,7 +188,7 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
 ): Promise<Response> {
   try {
     const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
-    const byDeploymentAdmin = password !== '' && (await isOwner(context, password))
+    const byDeploymentAdmin = password !== '' && (await presentsRootPassword(context, password))
     const options = byDeploymentAdmin ? AS_ADMIN : await readCallOptions(context)
     const { cluster } = context.target
     const clientOf = (member: string | null) => context.ports.client({ cluster, member }, context)

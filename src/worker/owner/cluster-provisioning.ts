@@ -22,7 +22,7 @@ import {
   sameInitialMembers,
 } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
-import type { Owner } from './proof.ts'
+import type { Admin } from './proof.ts'
 
 export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
 
@@ -33,7 +33,7 @@ export interface CreationPlan<T> {
   readonly method: typeof Method.CREATE | typeof Method.RESTORE
   readonly spec: ClusterSpec
   /** The caller that creates the cluster. */
-  readonly admin: Owner
+  readonly admin: Admin
   /**
    * Parameters that are not stored in the list. Different parameters make it a different request.
    */
@@ -108,7 +108,7 @@ function defaultClusterRecord<E extends ClustersEnv>(
 
 async function registerCluster<E extends ClustersEnv>(
   context: RequestContext<E>,
-  { method, spec, admin: { asker: caller }, extraParams }: Omit<CreationPlan<unknown>, 'create'>,
+  { method, spec, admin: { caller }, extraParams }: Omit<CreationPlan<unknown>, 'create'>,
 ): Promise<ClusterRecord> {
   const name = context.target.cluster
   const restored = method === Method.RESTORE

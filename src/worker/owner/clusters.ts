@@ -19,7 +19,7 @@ import { callMember } from '../service/members.ts'
 import { clusterToJSON, deletedClusterToJSON, specFromJSON } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
-import { type Owner, ownerOf } from './proof.ts'
+import { type Admin, authorizeAdmin } from './proof.ts'
 
 const EMPTY = new Uint8Array(0)
 
@@ -28,7 +28,7 @@ export async function clusters<E extends ClustersEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
   if (context.request.method !== 'GET') return gatewayError(Code.Unimplemented)
-  const admin = await ownerOf('GET /clusters', context)
+  const admin = await authorizeAdmin('GET /clusters', context)
   if (admin instanceof Response) return admin
   const list = await findClusters(context, '')
   return jsonResponse({
@@ -43,7 +43,7 @@ export async function cluster<E extends ClustersEnv>(
   const { method } = context.request
   if (method !== 'GET' && method !== 'POST' && method !== 'DELETE')
     return gatewayError(Code.Unimplemented)
-  const admin = await ownerOf(`${method} /clusters/<name>`, context)
+  const admin = await authorizeAdmin(`${method} /clusters/<name>`, context)
   if (admin instanceof Response) return admin
   if (method === 'POST') return post(context, admin)
   return method === 'GET' ? get(context) : remove(context, admin)
@@ -92,7 +92,7 @@ async function get<E extends ClustersEnv>(context: RequestContext<E>): Promise<R
 
 async function post<E extends ClustersEnv>(
   context: RequestContext<E>,
-  admin: Owner,
+  admin: Admin,
 ): Promise<Response> {
   const wish = specFromJSON(await readBody(context))
   const { record } = await provisionCluster(context, {
@@ -108,7 +108,7 @@ async function post<E extends ClustersEnv>(
 
 async function remove<E extends ClustersEnv>(
   context: RequestContext<E>,
-  { proof, asker: caller }: Owner,
+  { proof, caller }: Admin,
 ): Promise<Response> {
   const name = context.target.cluster
   if (name === DEFAULT_CLUSTER) {

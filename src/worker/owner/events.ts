@@ -14,15 +14,15 @@ import type { IdentityEnv } from '../identity/identity.ts'
 import { callMember, callOf, errorOf } from '../service/members.ts'
 
 const { Events, LeaderEvent } = quorate.member
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 export async function events<E extends IdentityEnv>(context: RequestContext<E>): Promise<Response> {
   try {
-    const call = callOf(Method.EVENTS, NOTHING, false, await readCallOptions(context))
+    const call = callOf(Method.EVENTS, EMPTY, false, await readCallOptions(context))
     const response = await callMember(context.ports.client(context.target, context), call, false)
     const error = errorOf(response)
     return error === null
-      ? jsonResponse(shown(Events.decode(response.body ?? NOTHING)))
+      ? jsonResponse(eventsToJSON(Events.decode(response.body ?? EMPTY)))
       : errorResponse(error)
   } catch (e) {
     if (e instanceof EtcdError) return errorResponse(e)
@@ -30,16 +30,16 @@ export async function events<E extends IdentityEnv>(context: RequestContext<E>):
   }
 }
 
-function shown({ leaders, changes }: quorate.member.Events): object {
+function eventsToJSON({ leaders, changes }: quorate.member.Events): object {
   return {
     leaders: leaders.map(({ time, term, cause, member }) => ({
-      time: timeOf(time),
+      time: isoTime(time),
       term: String(term),
       why: LeaderEvent.Cause[cause ?? 0]?.toLowerCase(),
       ...(member ? { member } : {}),
     })),
     changes: changes.map(({ time, user, change, unknown }) => ({
-      time: timeOf(time),
+      time: isoTime(time),
       user,
       ...JSON.parse(change ?? '{}'),
       ...(unknown ? { outcome: 'unknown' } : {}),
@@ -47,6 +47,6 @@ function shown({ leaders, changes }: quorate.member.Events): object {
   }
 }
 
-function timeOf(time: Parameters<typeof toNumber>[0]): string {
+function isoTime(time: Parameters<typeof toNumber>[0]): string {
   return new Date(toNumber(time)).toISOString()
 }

@@ -26,29 +26,29 @@ export const CHECKS = {
 
 const encoder = new TextEncoder()
 
-function checkNamed(name: string): ClientCall {
+function checkCall(name: string): ClientCall {
   const body = encoder.encode(name)
   return { method: Method.CHECK, body, timeoutMs: PROPOSAL_TIMEOUT_MS, minRevision: 0 }
 }
 
 async function check(client: MemberClient, name: string): Promise<EtcdError | null> {
   try {
-    return errorOf(await callMember(client, checkNamed(name), false))
+    return errorOf(await callMember(client, checkCall(name), false))
   } catch (e) {
     return e as EtcdError
   }
 }
 
 /** Returns the names of the active alarms, or none if no member responds. */
-async function raisedAlarms(client: MemberClient): Promise<readonly string[]> {
-  const nobody = (): CallResponse => ({})
-  const { code, body } = await callMember(client, checkNamed('alarms'), false).catch(nobody)
+async function activeAlarms(client: MemberClient): Promise<readonly string[]> {
+  const noResponse = (): CallResponse => ({})
+  const { code, body } = await callMember(client, checkCall('alarms'), false).catch(noResponse)
   if (code !== Code.FailedPrecondition || !body) return []
   return quorate.member.Flags.decode(body).alarms.map(({ type }) => alarmTypeName(type ?? 0))
 }
 
 /** Returns the message that etcd reports for a failed check. */
-function words(name: string, error: EtcdError): string {
+function failureMessage(name: string, error: EtcdError): string {
   if (name === 'non_learner' && error.code === Code.FailedPrecondition)
     return 'not supported for learner'
   return error.message
@@ -62,7 +62,7 @@ export async function health<E>(context: RequestContext<E>): Promise<Response> {
   const query = queryOf(context.request.url)
   const serializable = query.get('serializable') === 'true'
   const client = context.ports.client(context.target, context)
-  const alarms = raisedAlarms(client)
+  const alarms = activeAlarms(client)
   const read = check(client, serializable ? 'serializable_read' : 'linearizable_read')
   const leader = serializable ? null : check(client, 'leader')
   const excluded = query.getAll('exclude')
@@ -90,7 +90,7 @@ export async function checks<E>(
   const errors = await Promise.all(names.map((name) => check(client, name)))
   const lines = names.map((name, i) => {
     const error = errors[i]
-    return error ? `[-]${name} failed: ${words(name, error)}\n` : `[+]${name} ok\n`
+    return error ? `[-]${name} failed: ${failureMessage(name, error)}\n` : `[+]${name} ok\n`
   })
   if (errors.some((error) => error !== null)) return textResponse(`${lines.join('')}\n`, 503)
   return textResponse(query.has('verbose') ? `${lines.join('')}ok\n` : 'ok\n')

@@ -16,8 +16,8 @@ export async function metrics<E>(context: RequestContext<E>): Promise<Response> 
   const response = await callMember(context.ports.client(context.target, context), call, false)
   const error = errorOf(response)
   if (error !== null) return errorResponse(error)
-  const own = new TextDecoder().decode(response.body ?? new Uint8Array(0))
-  return textResponse(own + (await processMetrics(context.env as ProcessEnv)))
+  const memberMetrics = new TextDecoder().decode(response.body ?? new Uint8Array(0))
+  return textResponse(memberMetrics + (await processMetrics(context.env as ProcessEnv)))
 }
 
 interface ProcessEnv {
@@ -25,9 +25,9 @@ interface ProcessEnv {
   readonly PROCESS_METRICS?: { fetch(url: string): Promise<Response> }
 }
 
-async function processMetrics({ PROCESS_METRICS: starter }: ProcessEnv): Promise<string> {
+async function processMetrics({ PROCESS_METRICS: launcher }: ProcessEnv): Promise<string> {
   try {
-    return (await (await starter?.fetch('http://starter/'))?.text()) ?? ''
+    return (await (await launcher?.fetch('http://starter/'))?.text()) ?? ''
   } catch {
     // The member's metrics are still worth returning.
     return ''

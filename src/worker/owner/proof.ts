@@ -21,7 +21,7 @@ import { authIsOn, isOwnersCredential } from '../service/authenticate.ts'
 import { admission, errorOf } from '../service/members.ts'
 
 /** Which root user may make a call if the deployment has no root password. */
-type Root =
+type RequiredRoot =
   /** The default cluster's root. */
   | 'default'
   /** The root of the target cluster or of the default cluster. */
@@ -30,7 +30,7 @@ type Root =
   | 'anyone'
 
 /** All admin calls. `POST /backup` is not one: like a snapshot, it accepts root's token. */
-const OWNERS = {
+const ADMIN_CALLS = {
   'GET /clusters': 'default',
   'GET /clusters/<name>': 'either',
   'POST /clusters/<name>': 'default',
@@ -43,44 +43,46 @@ const OWNERS = {
   'GET /metrics': 'anyone',
   'GET /readyz': 'anyone',
   'GET /livez': 'anyone',
-} as const satisfies Readonly<Record<string, Root>>
+} as const satisfies Readonly<Record<string, RequiredRoot>>
 
-export type OwnersCall = keyof typeof OWNERS
+export type AdminCall = keyof typeof ADMIN_CALLS
 
 /**
  * The calls that also accept a cluster's root if the deployment requires authentication. They
  * reveal nothing that root could not read anyway.
  */
-const ROOTS_TOO: readonly OwnersCall[] = ['GET /metrics', 'GET /backups']
+const CLUSTER_ROOT_CALLS: readonly AdminCall[] = ['GET /metrics', 'GET /backups']
 
 /** A caller that is authorized to make an admin call. */
-export interface Owner {
+export interface Admin {
   /** How the caller authenticated. */
   readonly proof: AuthMethod
   /** The caller's identity as members see it. Idempotency keys are scoped to this identity. */
-  readonly asker: OriginalCaller
+  readonly caller: OriginalCaller
 }
 
 /** The admin who authenticated with the root password, and is not a user of any cluster. */
-const BY_PASSWORD: Owner = { proof: 'root password', asker: { cluster: '', user: 'root' } }
-const ANYBODY: Owner = { proof: 'open', asker: { cluster: '', user: '' } }
+const PASSWORD_ADMIN: Admin = { proof: 'root password', caller: { cluster: '', user: 'root' } }
+const ANONYMOUS: Admin = { proof: 'open', caller: { cluster: '', user: '' } }
 
 /** Returns the authorized caller, or the error response for an unauthorized one. */
-export async function ownerOf<E extends GateEnv & IdentityEnv>(
-  call: OwnersCall,
+export async function authorizeAdmin<E extends GateEnv & IdentityEnv>(
+  call: AdminCall,
   context: RequestContext<E>,
-): Promise<Owner | Response> {
+): Promise<Admin | Response> {
   const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
-  if (password !== '' && (await isOwner(context, password))) return BY_PASSWORD
+  if (password !== '' && (await presentsRootPassword(context, password))) return PASSWORD_ADMIN
   if (context.authRequired)
-    return ROOTS_TOO.includes(call) && (await isRootThere(context)) ? ANYBODY : adminChallenge()
-  const root: Root = OWNERS[call]
-  if (root === 'anyone') return ANYBODY
+    return CLUSTER_ROOT_CALLS.includes(call) && (await isClusterRoot(context))
+      ? ANONYMOUS
+      : adminChallenge()
+  const root: RequiredRoot = ADMIN_CALLS[call]
+  if (root === 'anyone') return ANONYMOUS
   try {
     const options = await readCallOptions(context)
-    const verdict = await verdictIn(root, context, options)
-    if (verdict instanceof EtcdError) return errorResponse(verdict)
-    return verdict === 'authDisabled' ? ANYBODY : { proof: authMethodOf(options), asker: verdict }
+    const result = await checkRequiredRoot(root, context, options)
+    if (result instanceof EtcdError) return errorResponse(result)
+    return result === 'authDisabled' ? ANONYMOUS : { proof: authMethodOf(options), caller: result }
   } catch (e) {
     if (e instanceof EtcdError) return errorResponse(e)
     throw e
@@ -90,10 +92,10 @@ export async function ownerOf<E extends GateEnv & IdentityEnv>(
 /**
  * Reports whether the caller is root in the target cluster. Anonymous callers never reach a member.
  */
-async function isRootThere<E extends IdentityEnv>(context: RequestContext<E>): Promise<boolean> {
+async function isClusterRoot<E extends IdentityEnv>(context: RequestContext<E>): Promise<boolean> {
   try {
     const options = await readCallOptions(context)
-    return isRoot(await verdictOf(context.target.cluster, context, options))
+    return isRoot(await checkRoot(context.target.cluster, context, options))
   } catch (e) {
     if (e instanceof EtcdError) return false
     throw e
@@ -101,40 +103,40 @@ async function isRootThere<E extends IdentityEnv>(context: RequestContext<E>): P
 }
 
 /** The result of asking a cluster whether the caller is its root. */
-type Verdict =
+type RootCheck =
   /** Auth is disabled, the caller is root, or the caller was rejected. */
   'authDisabled' | RootUser | EtcdError
 
 /** A caller with the root role. */
 type RootUser = OriginalCaller
 
-async function verdictIn<E>(
-  root: Root,
+async function checkRequiredRoot<E>(
+  root: RequiredRoot,
   context: RequestContext<E>,
   options: CallOptions,
-): Promise<Verdict> {
+): Promise<RootCheck> {
   const { cluster } = context.target
-  const home = await verdictOf(DEFAULT_CLUSTER, context, options)
-  if (isRoot(home) || root === 'default' || cluster === DEFAULT_CLUSTER) return home
+  const inDefault = await checkRoot(DEFAULT_CLUSTER, context, options)
+  if (isRoot(inDefault) || root === 'default' || cluster === DEFAULT_CLUSTER) return inDefault
   // If the default cluster has auth disabled, the target cluster's own auth still applies.
-  const own = await verdictOf(cluster, context, options)
-  return own === 'authDisabled' ? home : own
+  const inTarget = await checkRoot(cluster, context, options)
+  return inTarget === 'authDisabled' ? inDefault : inTarget
 }
 
-function isRoot(verdict: Verdict): verdict is RootUser {
-  return verdict !== 'authDisabled' && !(verdict instanceof EtcdError)
+function isRoot(result: RootCheck): result is RootUser {
+  return result !== 'authDisabled' && !(result instanceof EtcdError)
 }
 
-async function verdictOf<E>(
+async function checkRoot<E>(
   cluster: string,
   context: RequestContext<E>,
   options: CallOptions,
-): Promise<Verdict> {
+): Promise<RootCheck> {
   // This check must not auto-create the cluster, because a restore needs a new one.
-  const asked = { ...context, autoCreate: false, target: { cluster, member: null } }
+  const scope = { ...context, autoCreate: false, target: { cluster, member: null } }
   try {
-    if (!(await authIsOn(asked))) return 'authDisabled'
-    const response = await admission('root', context.ports.client(asked.target, asked), options)
+    if (!(await authIsOn(scope))) return 'authDisabled'
+    const response = await admission('root', context.ports.client(scope.target, scope), options)
     const key = textOf(response.body ?? new Uint8Array(0))
     return errorOf(response) ?? { cluster: key, user: response.user ?? '' }
   } catch (e) {
@@ -157,7 +159,10 @@ function hasNoUsers(error: EtcdError): boolean {
  * Reports whether the request has the root password in `Authorization: Basic`. Browsers resend
  * these credentials automatically, so they are ignored in cross-origin requests.
  */
-export async function isOwner(context: RequestContext, password: string): Promise<boolean> {
+export async function presentsRootPassword(
+  context: RequestContext,
+  password: string,
+): Promise<boolean> {
   const header = context.headers.get('authorization') ?? ''
   const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(header)?.[1]
   if (sent === undefined || isCrossOrigin(context)) return false

@@ -17,12 +17,12 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import type { AuthEnv } from '../service/authenticate.ts'
 import { callMember, callOf, errorOf } from '../service/members.ts'
-import { ownerOf } from './proof.ts'
+import { authorizeAdmin } from './proof.ts'
 
 /** How long a member has to respond before it is considered down, in milliseconds. */
-const RESPONSE_MS = 3000
+const PROBE_TIMEOUT_MS = 3000
 
-const LOST =
+const DATA_LOSS_WARNING =
   'Acknowledged writes that had not reached this member are lost, and higher revisions may be reused. ' +
   'Its unconfirmed entries were applied. The lost members were removed, and will erase their data if they reconnect. ' +
   'Add new members with /v3/cluster/member/add, and restart clients that track revisions.'
@@ -32,49 +32,45 @@ export async function recover<E extends GateEnv & AuthEnv>(
 ): Promise<Response> {
   const { member: name } = context.target
   if (name === null) return pageNotFound()
-  const owner = await ownerOf('POST /recover', context)
-  if (owner instanceof Response) return owner
-  const { proof } = owner
+  const admin = await authorizeAdmin('POST /recover', context)
+  if (admin instanceof Response) return admin
+  const { proof } = admin
   const force = readForce(await readBody(context))
   const body = quorate.member.RecoverRequest.encode({ force }).finish()
   // The edge has already verified the root password. The member checks all other callers.
-  const who =
+  const options =
     proof === 'root password'
       ? { ...callOptions(new Headers()), authRequired: true }
       : await readCallOptions(context)
   const change = { ...describeChange(Method.RECOVER, body), name }
-  const call = callOf(Method.RECOVER, body, false, who)
-  const by = proof === 'open' ? authMethodOf(who) : proof
-  const response = await audit(context, change, by, async (told) => {
+  const call = callOf(Method.RECOVER, body, false, options)
+  const authMethod = proof === 'open' ? authMethodOf(options) : proof
+  const response = await audit(context, change, authMethod, async (auditFields) => {
     // The admin may look up a member that this isolate does not know yet, such as a new one. Other
     // callers must first be admitted by the cluster, in which the admin is not a user.
     const caller = proof === 'root password' ? { ...context, authRequired: false } : context
     const client = context.ports.client(context.target, caller)
-    const rejection = force ? null : await majorityLives(name, context)
-    if (rejection === null) return callMember(client, { ...call, ...told }, false)
+    const rejection = force ? null : await checkMajorityLost(name, context)
+    if (rejection === null) return callMember(client, { ...call, ...auditFields }, false)
     if (proof === 'root password') return rejection.fields
     // Only a caller that may recover should learn how many members are alive. EVENTS checks for
     // root on the member alone, whereas AUTH_ADMIT would need a quorum.
-    const events = callOf(Method.EVENTS, new Uint8Array(0), false, who)
+    const events = callOf(Method.EVENTS, new Uint8Array(0), false, options)
     const checked = await callMember(client, { ...events, audited: true }, false)
     return errorOf(checked) === null ? { ...rejection.fields, user: checked.user ?? '' } : checked
   })
   const error = errorOf(response)
   if (error !== null) return errorResponse(error, response.unknown ?? false)
-  const {
-    cluster,
-    member,
-    revision,
-    unconfirmedEntries: unsure,
-    lost,
-  } = quorate.member.Recovered.decode(response.body ?? new Uint8Array(0))
+  const { cluster, member, revision, unconfirmedEntries, lost } = quorate.member.Recovered.decode(
+    response.body ?? new Uint8Array(0),
+  )
   return jsonResponse({
     cluster_id: String(cluster),
     member_id: String(member),
     revision: String(revision),
-    unsure_entries: String(unsure),
+    unsure_entries: String(unconfirmedEntries),
     lost_members: lost,
-    warning: LOST,
+    warning: DATA_LOSS_WARNING,
   })
 }
 
@@ -85,14 +81,14 @@ export async function recover<E extends GateEnv & AuthEnv>(
  * make them erase their data. So the edge probes them too. Throws an EtcdError if the member does
  * not return the list of voters: it could wake a moment later and recover without this check.
  */
-async function majorityLives<E>(
+async function checkMajorityLost<E>(
   member: string,
   context: RequestContext<E>,
 ): Promise<EtcdError | null> {
   const membersAsSeenBy = async (name: string): Promise<readonly string[]> => {
     const call = callOf(Method.MEMBER_ADDRESSES, new Uint8Array(0), false, {
       ...callOptions(new Headers()),
-      timeoutMs: RESPONSE_MS,
+      timeoutMs: PROBE_TIMEOUT_MS,
     })
     const target = { ...context.target, member: name }
     const response = await callMember(context.ports.client(target, context), call, true)
@@ -104,14 +100,14 @@ async function majorityLives<E>(
   const voters = await membersAsSeenBy(member)
   const others = voters.filter((name) => name !== member)
   // A removed member also responds, but is missing from its own list.
-  const lives = await Promise.all(
+  const alive = await Promise.all(
     others.map(async (name) =>
       (await membersAsSeenBy(name).catch((): string[] => [])).includes(name),
     ),
   )
   // An earlier attempt of this call may already have recovered the cluster.
   if (others.length === 0) return null
-  const live = lives.filter((one) => one).length + (voters.length - others.length)
+  const live = alive.filter((isAlive) => isAlive).length + (voters.length - others.length)
   return live * 2 > voters.length ? Errors.majorityAlive(live, voters.length) : null
 }
 

@@ -37,19 +37,19 @@ import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './buc
 import { resolveInitialMembers, specFromQuery } from './cluster-json.ts'
 import { throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
-import { type Report, withReports } from './progress.ts'
-import { ownerOf } from './proof.ts'
-import { begun, cacheBlock, checkUpload, refuseForeign } from './source.ts'
+import { type ProgressReporter, withProgress } from './progress.ts'
+import { authorizeAdmin } from './proof.ts'
+import { cachedBlockReader, checkSnapshotHeader, checkUpload, peekBody } from './source.ts'
 
 type Step = quorate.member.IRestoreStep
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** The timeout for one step on the initial member, in milliseconds. */
 const STEP_TIMEOUT_MS = 20_000
 
 /** The state that a restored cluster starts with. */
-interface Begins {
+interface InitialState {
   readonly revision: number
   readonly compacted: number
   /** The SHA-256 of the database that it was restored from. Empty if unknown. */
@@ -82,7 +82,7 @@ class Restore<E> {
   }
 
   /** Repeats a step that deletes data one slice at a time until it is done. */
-  async #until(step: Step): Promise<quorate.member.RestoreProgress> {
+  async #repeatStep(step: Step): Promise<quorate.member.RestoreProgress> {
     for (;;) {
       const progress = quorate.member.RestoreProgress.decode(await this.#step(step))
       if (!progress.more) return progress
@@ -93,21 +93,16 @@ class Restore<E> {
    * Starts the restore. Returns the cluster's initial state if an earlier attempt created it, or
    * null.
    */
-  async begin(): Promise<Begins | null> {
-    const {
-      created: made,
-      revision,
-      compacted,
-      sum,
-    } = await this.#until({
+  async start(): Promise<InitialState | null> {
+    const { created, revision, compacted, sum } = await this.#repeatStep({
       start: true,
       cluster: fromU64(this.#record.id),
     })
-    return made ? { revision: toNumber(revision), compacted: toNumber(compacted), sum } : null
+    return created ? { revision: toNumber(revision), compacted: toNumber(compacted), sum } : null
   }
 
   /** Creates the cluster. If it exists, initializes the members that are still uninitialized. */
-  async make(restored?: quorate.member.IRestored): Promise<void> {
+  async createCluster(restored?: quorate.member.IRestored): Promise<void> {
     throwIfError(await this.#context.ports.create(this.#record, this.#context, restored))
   }
 
@@ -121,14 +116,14 @@ class Restore<E> {
 
   /** Imports the file's contents and creates the cluster. */
   async import(
-    { read, size, sum }: File,
+    { read, size, sum }: SnapshotFile,
     options: RestoreOptions,
-    report: Report,
-  ): Promise<Begins> {
+    report: ProgressReporter,
+  ): Promise<InitialState> {
     let restored = 0
     const reader = await Reader.open(read, size)
     const state = await readRestoredState(reader, options)
-    await this.#until({ header: state.header })
+    await this.#repeatStep({ header: state.header })
     for await (const { data, last } of restoreChunks(reader, state, options)) {
       if (!last) {
         await this.#step({ chunk: data })
@@ -138,8 +133,8 @@ class Restore<E> {
         await pause(0)
         continue
       }
-      await this.#until({ drop: true })
-      await this.make({ id: this.#id, chunk: data, flags: state.flags, sum })
+      await this.#repeatStep({ drop: true })
+      await this.createCluster({ id: this.#id, chunk: data, flags: state.flags, sum })
       return { revision: state.revision, compacted: state.compacted, sum }
     }
     throw new Error('the snapshot ended without a last chunk')
@@ -150,42 +145,42 @@ class Restore<E> {
 export async function restore<E extends BucketEnv & ClustersEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
-  const owner = await ownerOf('POST /restore', context)
-  if (owner instanceof Response) return owner
+  const admin = await authorizeAdmin('POST /restore', context)
+  if (admin instanceof Response) return admin
   const query = queryOf(context.request.url)
-  const bump = bumpOf(query)
+  const bump = parseBump(query)
   const skipHashCheck = query.get('skip-hash-check') === 'true'
   const from = query.get('from')
   // Validate first, so that an invalid request leaves no entry in the list of clusters.
-  const wish = specFromQuery(query)
-  resolveInitialMembers(wish, context.env)
+  const spec = specFromQuery(query)
+  resolveInitialMembers(spec, context.env)
   const source =
     from === null
-      ? { upload: await upload(context.request, skipHashCheck) }
-      : await backup(backupBucket(context.env), checkBackupKey(from))
+      ? { upload: await openUpload(context.request, skipHashCheck) }
+      : await findBackup(backupBucket(context.env), checkBackupKey(from))
   const { cluster } = context.target
-  const work = async (report: Report): Promise<Response> => {
-    const what = { source, bump, skipHashCheck, report }
+  const work = async (report: ProgressReporter): Promise<Response> => {
+    const request = { source, bump, skipHashCheck, report }
     const { record, created } = await provisionCluster(context, {
       method: Method.RESTORE,
-      admin: owner,
-      spec: wish,
+      admin,
+      spec,
       extraParams: JSON.stringify({ from, bump, skipHashCheck }),
-      create: async (begun) => {
+      create: async (pending) => {
         const account = { memory: context.memory, owner: { cluster, principal: 'restore' } }
         const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
-        return bring(new Restore(context, begun), cluster, what).finally(release)
+        return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
       },
     })
     const { revision, compacted } =
-      created ?? (await createdBefore(new Restore(context, record), source, record))
+      created ?? (await earlierResult(new Restore(context, record), source, record))
     return jsonResponse({
       cluster,
       revision: String(revision),
       compact_revision: String(compacted),
     })
   }
-  return query.get('progress') === 'true' ? withReports(work) : work(() => {})
+  return query.get('progress') === 'true' ? withProgress(work) : work(() => {})
 }
 
 type Source =
@@ -196,14 +191,14 @@ type Source =
  * Returns the initial state of a cluster that an earlier attempt of this request completed. Throws
  * an EtcdError if the uploaded file differs, because then it is not the same request.
  */
-async function createdBefore<E>(
-  work: Restore<E>,
+async function earlierResult<E>(
+  attempt: Restore<E>,
   source: Source,
   { name }: ClusterRecord,
-): Promise<Omit<Begins, 'sum'>> {
-  const before = (await work.begin()) ?? { revision: 0, compacted: 0, sum: NOTHING }
+): Promise<Omit<InitialState, 'sum'>> {
+  const before = (await attempt.start()) ?? { revision: 0, compacted: 0, sum: EMPTY }
   // For a backup in the bucket, the idempotency key already covers which object was used.
-  if ('upload' in source && !(await isOf(source, before)))
+  if ('upload' in source && !(await isSameSnapshot(source, before)))
     throw new EtcdError(
       Code.AlreadyExists,
       `quorate: cluster ${name} already exists`,
@@ -213,30 +208,34 @@ async function createdBefore<E>(
 }
 
 /** Reports whether a cluster was restored from this file. Returns true if its hash is unknown. */
-async function isOf(source: Source, { sum }: Begins): Promise<boolean> {
+async function isSameSnapshot(source: Source, { sum }: InitialState): Promise<boolean> {
   if (sum.length === 0) return true
   const { bucket } = source
-  const file = bucket === undefined ? source.upload : await openKept(bucket, source.key)
+  const file = bucket === undefined ? source.upload : await readBackup(bucket, source.key)
   const bytes = bucket === undefined ? RESTORE_MAX_BYTES : Number.MAX_SAFE_INTEGER
   const checks = await checkUpload(file, { maxBytes: bytes, skipHashCheck: true }, async () => {})
   return equalBytes(checks.sum, sum)
 }
 
 /** The parameters of a restore. */
-interface What {
+interface RestoreRequest {
   readonly source: Source
   readonly bump: number
   readonly skipHashCheck: boolean
   /** Receives the number of bytes that the initial member has imported. */
-  readonly report: Report
+  readonly report: ProgressReporter
 }
 
 /**
  * Sends the snapshot to the initial member of cluster `name`, unless an earlier attempt did. Throws
  * an EtcdError if that attempt used a different snapshot.
  */
-async function bring<E>(work: Restore<E>, name: string, what: What): Promise<Begins> {
-  const { source, bump, skipHashCheck, report } = what
+async function importSnapshot<E>(
+  attempt: Restore<E>,
+  name: string,
+  request: RestoreRequest,
+): Promise<InitialState> {
+  const { source, bump, skipHashCheck, report } = request
   const options = {
     bump,
     storageVersion: ETCD_STORAGE_VERSION,
@@ -244,24 +243,24 @@ async function bring<E>(work: Restore<E>, name: string, what: What): Promise<Beg
     chunkRows: RESTORE_CHUNK_ROWS,
     chunkBytes: RESTORE_CHUNK_BYTES,
   }
-  const before = await work.begin()
+  const before = await attempt.start()
   if (before !== null) {
-    if (!(await isOf(source, before))) {
-      const why = `cluster ${name} is being restored from a different snapshot`
+    if (!(await isSameSnapshot(source, before))) {
+      const problem = `cluster ${name} is being restored from a different snapshot`
       throw new EtcdError(
         Code.AlreadyExists,
-        `quorate: ${why}. Delete the cluster, or retry with that snapshot`,
+        `quorate: ${problem}. Delete the cluster, or retry with that snapshot`,
       )
     }
-    await work.make()
+    await attempt.createCluster()
     return before
   }
   const file =
     'upload' in source
-      ? await storeUpload(source.upload, work, skipHashCheck)
-      : await kept(source.bucket, source.key, skipHashCheck)
+      ? await storeUpload(source.upload, attempt, skipHashCheck)
+      : await verifyBackup(source.bucket, source.key, skipHashCheck)
   try {
-    return await work.import(file, options, report)
+    return await attempt.import(file, options, report)
   } catch (e) {
     if (e instanceof FormatError || e instanceof SnapshotError)
       throw new EtcdError(Code.InvalidArgument, `quorate: ${e.message}`)
@@ -270,7 +269,7 @@ async function bring<E>(work: Restore<E>, name: string, what: What): Promise<Beg
 }
 
 /** A file that can be read at any offset. */
-interface File {
+interface SnapshotFile {
   readonly size: number
   /** The SHA-256 of the database in the file. */
   readonly sum: Uint8Array
@@ -278,16 +277,16 @@ interface File {
 }
 
 /** Returns the request body. Throws an EtcdError if it does not start like a snapshot. */
-async function upload(
+async function openUpload(
   { body, headers }: Request,
   skipHashCheck: boolean,
 ): Promise<AsyncIterable<Uint8Array>> {
   if (body === null)
     throw new EtcdError(Code.InvalidArgument, 'quorate: the request body must contain the snapshot')
-  const { head, all, cancel } = await withBodyTimeout(begun(body, SIGNATURE_BYTES))
+  const { head, all, cancel } = await withBodyTimeout(peekBody(body, SIGNATURE_BYTES))
   const declared = headers.get('content-length')
   try {
-    refuseForeign(head, declared === null ? null : Number(declared), skipHashCheck)
+    checkSnapshotHeader(head, declared === null ? null : Number(declared), skipHashCheck)
   } catch (e) {
     cancel()
     throw e
@@ -296,60 +295,64 @@ async function upload(
 }
 
 /** Looks up a backup in the bucket. Throws an EtcdError if it does not start like a snapshot. */
-async function backup(
+async function findBackup(
   bucket: Bucket,
   key: string,
 ): Promise<{ readonly bucket: Bucket; readonly key: string }> {
   const head = await bucket.read(key, 0, SIGNATURE_BYTES)
-  if (head.length === 0) throw noBackup(key)
-  refuseForeign(head, null, true)
+  if (head.length === 0) throw backupNotFound(key)
+  checkSnapshotHeader(head, null, true)
   return { bucket, key }
 }
 
-async function openKept(bucket: Bucket, key: string): Promise<AsyncIterable<Uint8Array>> {
+async function readBackup(bucket: Bucket, key: string): Promise<AsyncIterable<Uint8Array>> {
   const file = await bucket.open(key)
-  if (file === null) throw noBackup(key)
+  if (file === null) throw backupNotFound(key)
   return file
 }
 
-function noBackup(key: string): EtcdError {
+function backupNotFound(key: string): EtcdError {
   return new EtcdError(Code.NotFound, `quorate: backup ${key} does not exist`)
 }
 
 async function storeUpload<E>(
   file: AsyncIterable<Uint8Array>,
-  work: Restore<E>,
+  attempt: Restore<E>,
   skipHashCheck: boolean,
-): Promise<File> {
+): Promise<SnapshotFile> {
   const checks = await checkUpload(
     file,
     { maxBytes: RESTORE_MAX_BYTES, skipHashCheck },
     async (number, block) => {
-      await work.write(number, block)
+      await attempt.write(number, block)
     },
   )
-  return { ...checks, read: cacheBlock((number) => work.read(number)) }
+  return { ...checks, read: cachedBlockReader((number) => attempt.read(number)) }
 }
 
 /**
  * Opens a backup in place. It is read once in full to verify its hash, and then by random access.
  */
-async function kept(bucket: Bucket, key: string, skipHashCheck: boolean): Promise<File> {
+async function verifyBackup(
+  bucket: Bucket,
+  key: string,
+  skipHashCheck: boolean,
+): Promise<SnapshotFile> {
   const checks = await checkUpload(
-    await openKept(bucket, key),
+    await readBackup(bucket, key),
     { maxBytes: Number.MAX_SAFE_INTEGER, skipHashCheck },
     async () => {},
   )
   return {
     ...checks,
-    read: cacheBlock((number) =>
+    read: cachedBlockReader((number) =>
       bucket.read(key, number * RESTORE_BLOCK_BYTES, RESTORE_BLOCK_BYTES),
     ),
   }
 }
 
 /** Parses `bump-revision`. As in etcdutl, it must be used together with `mark-compacted`. */
-function bumpOf(query: URLSearchParams): number {
+function parseBump(query: URLSearchParams): number {
   const text = query.get('bump-revision') ?? '0'
   const bump = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
   if (!Number.isSafeInteger(bump))

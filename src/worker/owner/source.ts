@@ -17,18 +17,18 @@ const SECTOR = 512
  * Returns a reader over fixed-size blocks with an LRU cache. Reads must not overlap. Buffers are
  * reused, because long-lived buffers are collected late and would fill the isolate's memory.
  */
-export function cacheBlock(block: (number: number) => Promise<Uint8Array>): ReadAt {
+export function cachedBlockReader(block: (number: number) => Promise<Uint8Array>): ReadAt {
   const blocks = new Map<number, { readonly buffer: Uint8Array; readonly length: number }>()
   const blockAt = async (number: number): Promise<Uint8Array> => {
-    let known = blocks.get(number)
-    if (known === undefined) {
+    let cached = blocks.get(number)
+    if (cached === undefined) {
       const bytes = await block(number)
-      const { buffer } = oldest(blocks) ?? { buffer: new Uint8Array(RESTORE_BLOCK_BYTES) }
+      const { buffer } = evictOldest(blocks) ?? { buffer: new Uint8Array(RESTORE_BLOCK_BYTES) }
       buffer.set(bytes)
-      known = { buffer, length: bytes.length }
+      cached = { buffer, length: bytes.length }
     } else blocks.delete(number)
-    blocks.set(number, known)
-    return known.buffer.subarray(0, known.length)
+    blocks.set(number, cached)
+    return cached.buffer.subarray(0, cached.length)
   }
   return async (offset, length) => {
     const bytes = new Uint8Array(length)
@@ -47,7 +47,7 @@ export function cacheBlock(block: (number: number) => Promise<Uint8Array>): Read
 }
 
 /** Removes and returns the least recently used block, or returns null if the cache is not full. */
-function oldest<B>(blocks: Map<number, B>): B | null {
+function evictOldest<B>(blocks: Map<number, B>): B | null {
   if (blocks.size < RESTORE_CACHE_BLOCKS) return null
   for (const [number, block] of blocks) {
     blocks.delete(number)
@@ -57,7 +57,7 @@ function oldest<B>(blocks: Map<number, B>): B | null {
 }
 
 /** A body whose first bytes have been inspected. `all` still includes them. */
-export interface Begun {
+export interface PeekedBody {
   /** The requested number of leading bytes, or the whole body if it is shorter. */
   readonly head: Uint8Array
   readonly all: AsyncIterable<Uint8Array>
@@ -66,7 +66,10 @@ export interface Begun {
 }
 
 /** Reads the first `bytes` bytes of a body. Reads throw an EtcdError if the client disconnects. */
-export async function begun(file: ReadableStream<Uint8Array>, bytes: number): Promise<Begun> {
+export async function peekBody(
+  file: ReadableStream<Uint8Array>,
+  bytes: number,
+): Promise<PeekedBody> {
   const reader = file.getReader()
   const read = () =>
     reader.read().catch(() => {
@@ -95,22 +98,22 @@ export async function begun(file: ReadableStream<Uint8Array>, bytes: number): Pr
  * Throws an EtcdError if a file with these first bytes cannot be a snapshot. `length` is the file's
  * size in bytes, or null if unknown.
  */
-export function refuseForeign(
+export function checkSnapshotHeader(
   head: Uint8Array,
   length: number | null,
   skipHashCheck: boolean,
 ): void {
   if (!isDatabase(head)) throw notASnapshot('it is not an etcd (bbolt) database')
-  if (length !== null) refuseLength(length, skipHashCheck)
+  if (length !== null) checkSnapshotLength(length, skipHashCheck)
 }
 
 /** Reports whether a file of this length ends with a hash. */
-export function hasSum(length: number): boolean {
+export function hasTrailingHash(length: number): boolean {
   return length % SECTOR === SHA_BYTES
 }
 
-function refuseLength(length: number, skipHashCheck: boolean): void {
-  if (skipHashCheck || hasSum(length)) return
+function checkSnapshotLength(length: number, skipHashCheck: boolean): void {
+  if (skipHashCheck || hasTrailingHash(length)) return
   if (length % SECTOR !== 0) throw notASnapshot('it is truncated')
   throw new EtcdError(
     Code.InvalidArgument,
@@ -118,8 +121,8 @@ function refuseLength(length: number, skipHashCheck: boolean): void {
   )
 }
 
-function notASnapshot(why: string): EtcdError {
-  return new EtcdError(Code.InvalidArgument, `quorate: invalid snapshot: ${why}`)
+function notASnapshot(problem: string): EtcdError {
+  return new EtcdError(Code.InvalidArgument, `quorate: invalid snapshot: ${problem}`)
 }
 
 /**
@@ -129,7 +132,7 @@ function notASnapshot(why: string): EtcdError {
 export async function checkUpload(
   file: AsyncIterable<Uint8Array>,
   options: { readonly maxBytes: number; readonly skipHashCheck: boolean },
-  take: (number: number, block: Uint8Array) => Promise<void>,
+  onBlock: (number: number, block: Uint8Array) => Promise<void>,
 ): Promise<{ readonly size: number; readonly sum: Uint8Array }> {
   const sha = new Sha256()
   let [block, filled, number, total] = [new Uint8Array(RESTORE_BLOCK_BYTES), 0, 0, 0]
@@ -148,34 +151,38 @@ export async function checkUpload(
       filled += part.length
       at += part.length
       if (filled < block.length) continue
-      tail = await addToSum(sha, tail, block)
-      await take(number++, block)
+      tail = await hashAllButTail(sha, tail, block)
+      await onBlock(number++, block)
       block = new Uint8Array(RESTORE_BLOCK_BYTES)
       filled = 0
     }
   }
   if (filled > 0) {
     const rest = block.subarray(0, filled)
-    tail = await addToSum(sha, tail, rest)
-    await take(number, rest)
+    tail = await hashAllButTail(sha, tail, rest)
+    await onBlock(number, rest)
   }
-  const has = hasSum(total)
-  if (!has) await sha.update(tail)
+  const hasHash = hasTrailingHash(total)
+  if (!hasHash) await sha.update(tail)
   const sum = await sha.digest()
-  refuseLength(total, options.skipHashCheck)
-  if (has && !options.skipHashCheck && !equalBytes(sum, tail))
+  checkSnapshotLength(total, options.skipHashCheck)
+  if (hasHash && !options.skipHashCheck && !equalBytes(sum, tail))
     throw new EtcdError(
       Code.DataLoss,
       'quorate: snapshot hash mismatch: the file is corrupt or truncated',
     )
-  return { size: has ? total - SHA_BYTES : total, sum }
+  return { size: hasHash ? total - SHA_BYTES : total, sum }
 }
 
 /**
  * Hashes all but the last SHA_BYTES bytes, and returns those, because they may be the trailing
  * hash.
  */
-async function addToSum(sha: Sha256, tail: Uint8Array, block: Uint8Array): Promise<Uint8Array> {
+async function hashAllButTail(
+  sha: Sha256,
+  tail: Uint8Array,
+  block: Uint8Array,
+): Promise<Uint8Array> {
   const all = new Uint8Array(tail.length + block.length)
   all.set(tail)
   all.set(block, tail.length)

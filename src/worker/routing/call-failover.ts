@@ -18,41 +18,41 @@ const RETRIES: Retries = { triesAtOne: 4, pauseMs: backoffMs }
 const MAX_AGE_MS = 2 ** 32 - 1
 
 const TIMEOUT: CallResponse = Errors.timeout().fields
-const UNKNOWN: CallResult = { response: { ...TIMEOUT, unknown: true } }
+const UNKNOWN: FailoverResult = { response: { ...TIMEOUT, unknown: true } }
 
 /** The result of a call after failover. */
-export interface CallResult {
+export interface FailoverResult {
   readonly response: CallResponse
   readonly address?: MemberAddress
   /** Whether every member reported that it is uninitialized. */
   readonly notCreated?: boolean
   /** Whether every member that was tried reported that it has stopped. */
-  readonly gone?: boolean
+  readonly allStopped?: boolean
   /** Whether an earlier attempt may have been applied. */
-  readonly maybeDone?: boolean
+  readonly maybeApplied?: boolean
 }
 
 /**
  * Tries the members in order until one returns a definite result. `firstSentAt` is the earliest
  * time at which the call may have been sent, in milliseconds since the epoch.
  */
-export async function tryEach(
+export async function callWithFailover(
   call: Call,
   addresses: readonly MemberAddress[],
   deadline: number,
   location: ClusterLocation,
   caller: Caller,
   firstSentAt = Date.now(),
-): Promise<CallResult> {
-  const tries = new CallTries(call, firstSentAt)
+): Promise<FailoverResult> {
+  const attempts = new CallAttempts(call, firstSentAt)
   const time = { deadline, caller }
-  const result = await tryInTurn(addresses, RETRIES, time, async (one) => {
-    const { address, losses } = one
-    const budget = budgetOf(one)
+  const result = await tryInTurn(addresses, RETRIES, time, async (attempt) => {
+    const { address, losses } = attempt
+    const budget = attemptTimeout(attempt)
     // From the third attempt on, the call is sent in its own batch. If it crashes the member, it
     // does not take other calls with it.
     const outcome = await sendToMember(
-      tries.callFor(budget),
+      attempts.callFor(budget),
       address,
       location,
       Date.now() + budget,
@@ -63,32 +63,32 @@ export async function tryEach(
     if ('worked' in outcome && outcome.worked) {
       time.deadline = Math.max(time.deadline, Date.now() + PROPOSAL_TIMEOUT_MS)
     }
-    return tries.onOutcome(outcome, address)
+    return attempts.onOutcome(outcome, address)
   })
-  return result ?? tries.inVain(addresses.length)
+  return result ?? attempts.finalResult(addresses.length)
 }
 
 /**
  * Returns the timeout of one attempt in milliseconds, leaving a share for the remaining members. A
  * call that is still running at the timeout is awaited anyway (transport/continuation.ts).
  */
-function budgetOf({ left, waiting }: Try): number {
-  const most = Math.min(left, MAX_CALL_TIMEOUT_MS)
-  return waiting === 0 ? most : Math.min(most, Math.max(SHORTEST_TRY_MS, most / (waiting + 1)))
+function attemptTimeout({ left, waiting }: Try): number {
+  const limit = Math.min(left, MAX_CALL_TIMEOUT_MS)
+  return waiting === 0 ? limit : Math.min(limit, Math.max(SHORTEST_TRY_MS, limit / (waiting + 1)))
 }
 
 /** Tracks the attempts of one call and decides whether to fail over. */
-class CallTries {
+class CallAttempts {
   readonly #call: Call
   readonly #firstSentAt: number
   readonly #isWrite: boolean
   #uninitialized = 0
   #stopped = 0
-  #maybeDone = false
+  #maybeApplied = false
   #rejection: CallResponse | undefined
-  #tooLate: CallResponse | undefined
+  #tooOld: CallResponse | undefined
   /** The members that have rejected an attempt as too old. */
-  #tooLateAt: readonly MemberAddress[] = []
+  #tooOldAt: readonly MemberAddress[] = []
   #attempts = 0
 
   constructor(call: Call, firstSentAt: number) {
@@ -99,11 +99,15 @@ class CallTries {
 
   /** Returns the call to send in the next attempt. */
   callFor(budget: number): Call {
-    const { retry, clientAssignedId: named } = this.#call
+    const { retry, clientAssignedId } = this.#call
     // A caller that chose the request ID may retry through another edge while this one fails over.
-    const isRetry = retry || this.#maybeDone || (named && this.#attempts > 0)
+    const isRetry = retry || this.#maybeApplied || (clientAssignedId && this.#attempts > 0)
     this.#attempts++
-    const next = { ...this.#call, timeoutMs: Math.ceil(budget), retry: Boolean(isRetry || named) }
+    const next = {
+      ...this.#call,
+      timeoutMs: Math.ceil(budget),
+      retry: Boolean(isRetry || clientAssignedId),
+    }
     // The age of a first attempt starts when it leaves the queue. Otherwise a long queue would make
     // every write in it too old.
     if (!isRetry) return next
@@ -111,32 +115,32 @@ class CallTries {
     return { ...next, sentAt, ageMs: Math.min(Math.max(0, sentAt - this.#firstSentAt), MAX_AGE_MS) }
   }
 
-  onOutcome(outcome: Outcome, address: MemberAddress): CallResult | 'lost' | 'next' {
+  onOutcome(outcome: Outcome, address: MemberAddress): FailoverResult | 'lost' | 'next' {
     if (outcome.kind === 'answered') return this.#onResponse(outcome.response, address)
     if (outcome.kind === 'refused') {
-      return this.#isWrite && this.#maybeDone
+      return this.#isWrite && this.#maybeApplied
         ? UNKNOWN
         : { response: Errors.tooManyRequests().fields }
     }
     if (outcome.kind === 'unsent') return 'next'
-    this.#maybeDone = true
+    this.#maybeApplied = true
     return 'lost'
   }
 
-  #onResponse(response: CallResponse, address: MemberAddress): CallResult | 'lost' | 'next' {
+  #onResponse(response: CallResponse, address: MemberAddress): FailoverResult | 'lost' | 'next' {
     const reason = reasonOf(response)
-    if (reason === 'writeTooOld') return this.#onTooLate(response, address)
-    if (response.unknown) this.#maybeDone = true
+    if (reason === 'writeTooOld') return this.#onTooOld(response, address)
+    if (response.unknown) this.#maybeApplied = true
     // This error precedes deduplication, so it says nothing about the earlier attempt.
-    else if (this.#isWrite && this.#maybeDone && isTurnedAway(response)) return UNKNOWN
+    else if (this.#isWrite && this.#maybeApplied && mayPrecedeProposal(response)) return UNKNOWN
     // Another member may know a token that is new to this isolate, because it has just issued it.
-    else if (response.code === Code.Unauthenticated && isUnknown(this.#call))
+    else if (response.code === Code.Unauthenticated && hasUnverifiedToken(this.#call))
       this.#rejection = response
     // The member was promoted but has not applied that entry yet, or this edge's list is stale.
     else if (reason === 'learnerNotSupported') this.#rejection = response
     // Passing an overloaded member's calls on to the others would multiply the load.
     else if (response.code !== Code.Unavailable || reason === 'tooManyRequests')
-      return { response, address, maybeDone: this.#maybeDone }
+      return { response, address, maybeApplied: this.#maybeApplied }
     else if (reason === 'uninitialized') this.#uninitialized++
     if (reason === 'stopped') this.#stopped++
     if (!response.unknown) this.#rejection = response
@@ -148,30 +152,34 @@ class CallTries {
    * first sent. This member also gets one more attempt, because the cause may be clock skew, which
    * the edge has just measured from the response.
    */
-  #onTooLate(response: CallResponse, address: MemberAddress): 'lost' | 'next' {
-    this.#tooLate = response
-    this.#maybeDone = true
-    if (this.#tooLateAt.includes(address)) return 'next'
-    this.#tooLateAt = [...this.#tooLateAt, address]
+  #onTooOld(response: CallResponse, address: MemberAddress): 'lost' | 'next' {
+    this.#tooOld = response
+    this.#maybeApplied = true
+    if (this.#tooOldAt.includes(address)) return 'next'
+    this.#tooOldAt = [...this.#tooOldAt, address]
     return 'lost'
   }
 
   /** Returns the result if none of the `memberCount` members gave a definite one. */
-  inVain(asked: number): CallResult {
-    const gone = this.#stopped === asked
-    if (this.#tooLate !== undefined) return { response: this.#tooLate, maybeDone: true }
-    if (this.#isWrite && this.#maybeDone) return { ...UNKNOWN, gone }
-    return { response: this.#rejection ?? TIMEOUT, notCreated: this.#uninitialized === asked, gone }
+  finalResult(memberCount: number): FailoverResult {
+    const allStopped = this.#stopped === memberCount
+    if (this.#tooOld !== undefined) return { response: this.#tooOld, maybeApplied: true }
+    if (this.#isWrite && this.#maybeApplied) return { ...UNKNOWN, allStopped }
+    return {
+      response: this.#rejection ?? TIMEOUT,
+      notCreated: this.#uninitialized === memberCount,
+      allStopped,
+    }
   }
 }
 
 /** Reports whether the call has a token that this isolate has never seen a member accept. */
-function isUnknown({ token, authRequired: closed, tokenSeen: seen }: Call): boolean {
-  return (token ?? '') !== '' && closed === true && seen !== true
+function hasUnverifiedToken({ token, authRequired, tokenSeen }: Call): boolean {
+  return (token ?? '') !== '' && authRequired === true && tokenSeen !== true
 }
 
 /** Reports whether a member may return this error without proposing the write. */
-function isTurnedAway(response: CallResponse): boolean {
+function mayPrecedeProposal(response: CallResponse): boolean {
   const { code } = response
   const reason = reasonOf(response)
   return (

@@ -10,10 +10,10 @@ import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
  * How long a member is tried last after its first failure, in milliseconds. Each further failure
  * doubles it.
  */
-const FIRST_MS = 1000
-const LONGEST_MS = 30_000
+const INITIAL_BACKOFF_MS = 1000
+const MAX_BACKOFF_MS = 30_000
 /** How long other calls avoid a member while one call probes it, in milliseconds. */
-const LOOK_MS = 3500
+const PROBE_MS = 3500
 /** How long after the end of its backoff a failure is forgotten, in milliseconds. */
 const FORGET_MS = 120_000
 
@@ -22,39 +22,40 @@ interface Outage {
   readonly until: number
   readonly failures: number
   /** Whether a call is probing the member. */
-  readonly looking: boolean
+  readonly isProbing: boolean
 }
 
 /** Tracks failures by key, which is an object's name with or without a lane. */
 export class CircuitBreaker {
-  readonly #known = new Map<string, Outage>()
+  readonly #outages = new Map<string, Outage>()
 
   /** Whether no failures are recorded. */
   get isClosed(): boolean {
-    return this.#known.size === 0
+    return this.#outages.size === 0
   }
 
   /** Records that the member did not respond. */
   onFailure(key: string, now: number): void {
-    const known = this.#known.get(key)
+    const outage = this.#outages.get(key)
     // Concurrent calls fail together, and count as one failure.
-    if (known !== undefined && known.until > now && !known.looking) return
-    if (known === undefined && this.#known.size >= MAX_ROUTING_CACHE_ENTRIES) this.#known.clear()
-    const failures = (known?.failures ?? 0) + 1
-    const ms = Math.min(FIRST_MS * 2 ** (failures - 1), LONGEST_MS)
-    this.#known.set(key, { until: now + ms, failures, looking: false })
+    if (outage !== undefined && outage.until > now && !outage.isProbing) return
+    if (outage === undefined && this.#outages.size >= MAX_ROUTING_CACHE_ENTRIES)
+      this.#outages.clear()
+    const failures = (outage?.failures ?? 0) + 1
+    const ms = Math.min(INITIAL_BACKOFF_MS * 2 ** (failures - 1), MAX_BACKOFF_MS)
+    this.#outages.set(key, { until: now + ms, failures, isProbing: false })
   }
 
   onSuccess(key: string): void {
-    if (this.#known.size > 0) this.#known.delete(key)
+    if (this.#outages.size > 0) this.#outages.delete(key)
   }
 
   /** Reports whether other members should be tried first. */
   isOpen(key: string, now: number): boolean {
-    const known = this.#known.get(key)
-    if (known === undefined) return false
-    if (now - known.until > FORGET_MS) this.#known.delete(key)
-    return known.until > now
+    const outage = this.#outages.get(key)
+    if (outage === undefined) return false
+    if (now - outage.until > FORGET_MS) this.#outages.delete(key)
+    return outage.until > now
   }
 
   /**
@@ -62,8 +63,8 @@ export class CircuitBreaker {
    * known.
    */
   tryHalfOpen(key: string, now: number): void {
-    const known = this.#known.get(key)
-    if (known !== undefined && known.until <= now)
-      this.#known.set(key, { ...known, until: now + LOOK_MS, looking: true })
+    const outage = this.#outages.get(key)
+    if (outage !== undefined && outage.until <= now)
+      this.#outages.set(key, { ...outage, until: now + PROBE_MS, isProbing: true })
   }
 }

@@ -22,7 +22,7 @@ import {
 } from '../identity/token-rate-limit.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf, servedAlone } from '../transport/lanes.ts'
-import { type CallResult, tryEach } from './call-failover.ts'
+import { callWithFailover, type FailoverResult } from './call-failover.ts'
 import type { Caller } from './caller.ts'
 import { CREATION_POLL_MS, createDefaultCluster, notCreated } from './cluster-creation.ts'
 import {
@@ -218,13 +218,13 @@ class ClusterCall {
     const order = this.#continues
       ? continuing(call.method ?? Method.METHOD_UNSPECIFIED, way.last, addresses, place.key, point)
       : inOrder(addresses, place.key, point, laneOf(call))
-    const result = await tryEach(call, order, deadline, place, caller, firstSentAt)
+    const result = await callWithFailover(call, order, deadline, place, caller, firstSentAt)
     if (result.address) way.last = result.address
     return this.#after(place, version, result)
   }
 
   /** `version`: how new this isolate's knowledge of the members was when they were asked. */
-  async #after(place: ClusterLocation, version: number, result: CallResult): Promise<Step> {
+  async #after(place: ClusterLocation, version: number, result: FailoverResult): Promise<Step> {
     const { cluster } = this.#target
     const { response } = result
     const deleted = reasonOf(response) === 'clusterDeleted'
@@ -232,7 +232,7 @@ class ClusterCall {
       return this.#afterMove(place, deleted, result)
     // None of the members that were asked is a member any more, and one of them knew the new
     // members.
-    const { gone } = result
+    const { allStopped: gone } = result
     if (gone && (await refreshIfOlder(place, version, this.#caller)) && this.#hasTime) {
       if (response.unknown) this.#call.retry = true
       return { next: place }
@@ -246,12 +246,17 @@ class ClusterCall {
     return Date.now() < this.#deadline
   }
 
-  async #afterMove(place: ClusterLocation, deleted: boolean, result: CallResult): Promise<Step> {
+  async #afterMove(
+    place: ClusterLocation,
+    deleted: boolean,
+    result: FailoverResult,
+  ): Promise<Step> {
     const { cluster } = this.#target
     forgetLocation(cluster, place)
     // The old cluster is gone, and the write with it. The caller did not ask for the write to be
     // done in another cluster.
-    if (result.maybeDone && this.#call.requestId) return { response: { ...TIMEOUT, unknown: true } }
+    if (result.maybeApplied && this.#call.requestId)
+      return { response: { ...TIMEOUT, unknown: true } }
     const next = await this.#find(place)
     if (next instanceof EtcdError || next.key !== place.key) return { next }
     if (this.#isHidden) return { response: await this.#pretend() }

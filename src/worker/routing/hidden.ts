@@ -11,7 +11,7 @@ import { quorate } from '../../proto/generated/member.js'
 import type { VerifiedUser } from '../context/contract.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf } from '../transport/lanes.ts'
-import { tryEach } from './call-failover.ts'
+import { callWithFailover } from './call-failover.ts'
 import type { Caller } from './caller.ts'
 import {
   type ClusterLocation,
@@ -124,7 +124,13 @@ export async function rejectionOf(
   }
   if (verified) call.verified = verifiedAt(where, verified)
   const [nearest] = inOrder(presentMembers(where), where.key, pointOf(caller.cf), laneOf(call))
-  const { response } = await tryEach(call, nearest ? [nearest] : [], deadline, where, caller)
+  const { response } = await callWithFailover(
+    call,
+    nearest ? [nearest] : [],
+    deadline,
+    where,
+    caller,
+  )
   return response.code ? response : null
 }
 
@@ -149,7 +155,9 @@ export async function pretend(
   const addresses =
     home === null ? [] : inOrder(presentMembers(home), home.key, pointOf(caller.cf), laneOf(call))
   const response =
-    home === null ? TIMEOUT : (await tryEach(call, addresses, deadline, home, caller)).response
+    home === null
+      ? TIMEOUT
+      : (await callWithFailover(call, addresses, deadline, home, caller)).response
   if (password) return response.code ? { body: NOTHING } : response
   return Errors.invalidAuthToken().fields
 }

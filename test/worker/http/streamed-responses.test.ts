@@ -1,6 +1,6 @@
 /** `wrangler dev` compresses JSON without flushing, unless the response opts out. */
 import { expect, test } from 'vitest'
-import { withReports } from '../../../src/worker/owner/progress.ts'
+import { withProgress } from '../../../src/worker/owner/progress.ts'
 import { edge } from '../fake.ts'
 
 test.each([
@@ -14,7 +14,7 @@ test.each([
 })
 
 test('progress reports opt out of compression', async () => {
-  const response = await withReports(async (report) => {
+  const response = await withProgress(async (report) => {
     report({ restored: '1' })
     return new Response('{}')
   })

@@ -5,7 +5,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
-import { withReports } from '../../../src/worker/owner/progress.ts'
+import { withProgress } from '../../../src/worker/owner/progress.ts'
 import '../../harness/digest.ts'
 import { b64, bytes } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -130,7 +130,7 @@ describe('a restore into a cluster of its own', () => {
   })
 
   test('that is refused on its way says so in the last line', async () => {
-    const response = await withReports(async (report) => {
+    const response = await withProgress(async (report) => {
       report({ restored: '1' })
       throw Errors.noSpace()
     })
