@@ -31,8 +31,8 @@ import {
   layOut,
   SHA_BYTES,
 } from '../service/backup.ts'
+import { presentsRootPassword } from './authorize.ts'
 import { type Bucket, type BucketEnv, backupBucket } from './bucket.ts'
-import { presentsRootPassword } from './proof.ts'
 import { hasTrailingHash } from './source.ts'
 
 export interface BackupsEnv extends BucketEnv {

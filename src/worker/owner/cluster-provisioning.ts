@@ -15,6 +15,7 @@ import type { PasswordEnv } from '../identity/password.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
 import { homeRecord, type InitialMembersEnv } from '../routing/cluster-locations.ts'
 import { authIsOn, bootstrap, removeOwnersHash } from '../service/authenticate.ts'
+import type { Admin } from './authorize.ts'
 import {
   type ClusterSpec,
   invalidSpec,
@@ -22,7 +23,6 @@ import {
   sameInitialMembers,
 } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
-import type { Admin } from './proof.ts'
 
 export type ClustersEnv = GateEnv & IdentityEnv & PasswordEnv & InitialMembersEnv
 

@@ -16,10 +16,10 @@ import type { RequestContext } from '../http/request-context.ts'
 import { gatewayError, jsonResponse } from '../http/response.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
 import { callMember } from '../service/members.ts'
+import { type Admin, authorizeAdmin } from './authorize.ts'
 import { clusterToJSON, deletedClusterToJSON, specFromJSON } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
-import { type Admin, authorizeAdmin } from './proof.ts'
 
 const EMPTY = new Uint8Array(0)
 

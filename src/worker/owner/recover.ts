@@ -17,7 +17,7 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import type { AuthEnv } from '../service/authenticate.ts'
 import { callMember, callOf, errorOf } from '../service/members.ts'
-import { authorizeAdmin } from './proof.ts'
+import { authorizeAdmin } from './authorize.ts'
 
 /** How long a member has to respond before it is considered down, in milliseconds. */
 const PROBE_TIMEOUT_MS = 3000

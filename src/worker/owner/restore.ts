@@ -33,12 +33,12 @@ import { jsonResponse } from '../http/response.ts'
 import { queryOf } from '../http/target.ts'
 import { holdMemory } from '../service/hold-memory.ts'
 import { pause } from '../transport/pause.ts'
+import { authorizeAdmin } from './authorize.ts'
 import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './bucket.ts'
 import { resolveInitialMembers, specFromQuery } from './cluster-json.ts'
 import { throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 import { type ProgressReporter, withProgress } from './progress.ts'
-import { authorizeAdmin } from './proof.ts'
 import { cachedBlockReader, checkSnapshotHeader, checkUpload, peekBody } from './source.ts'
 
 type Step = quorate.member.IRestoreStep
