@@ -1,4 +1,4 @@
-/** The page: who is there, and which part of the cluster they look at. */
+/** The dashboard shell: login, navigation and the current tab. */
 import { useEffect, useState } from 'preact/hooks'
 import { AccessView } from './access/access-view.tsx'
 import { ClusterView } from './cluster/cluster-view.tsx'
@@ -25,7 +25,7 @@ function viewOf(hash: string): ViewName {
   return name in VIEWS ? (name as ViewName) : 'keys'
 }
 
-/** The part that the address names, so that it can be linked to and gone back to. */
+/** Returns the tab named in the URL fragment, so that links and the back button work. */
 function useView(): ViewName {
   const [view, setView] = useState(() => viewOf(location.hash))
   useEffect(() => {
@@ -37,7 +37,7 @@ function useView(): ViewName {
 }
 
 export function App() {
-  /** Undefined: not known yet. Null: somebody has to log in. */
+  /** Undefined while loading. Null if the user must log in. */
   const [session, setSession] = useState<Session | null | undefined>(undefined)
   const [error, setError] = useState<string | null>(null)
   const name = useView()
@@ -74,7 +74,7 @@ function Page({ session, name, onEnd }: PageProps) {
   const { title: current, View } = VIEWS[name]
   useEffect(() => {
     document.title = `${current}, ${clusterName} – Quorate`
-    // On a phone there is no room for all parts.
+    // On a phone, not all tabs fit on the screen.
     document.querySelector('nav [aria-current]')?.scrollIntoView({ inline: 'nearest' })
   }, [current])
   useEffect(() => {
@@ -86,7 +86,7 @@ function Page({ session, name, onEnd }: PageProps) {
       <header class="top">
         <b>Quorate</b>
         <span class="hint">{clusterName}</span>
-        <nav aria-label="Parts">
+        <nav aria-label="Main">
           {Object.entries(VIEWS)
             .filter(([view]) => view !== 'operations' || session.isRoot)
             .map(([view, { title }]) => (
@@ -132,7 +132,7 @@ function Login({ onSession }: { readonly onSession: (session: Session | null) =>
       <form class="login" onSubmit={submit}>
         <h1>Log in to {clusterName}</h1>
         <label>
-          User
+          Username
           <input name="name" autocomplete="username" required />
         </label>
         <label>

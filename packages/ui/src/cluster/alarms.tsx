@@ -1,4 +1,4 @@
-/** Alarms, with the way out of each. */
+/** Shows active alarms and how to clear them. */
 
 import { Alarm, type AlarmMember, Compact } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
@@ -19,7 +19,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
   const [alarms, setAlarms] = useState<readonly AlarmMember[]>([])
   const [error, setError] = useState<string | null>(null)
   const [chosen, setChosen] = useState<AlarmMember | null>(null)
-  // The members name alarms in each look. They are asked for more only where there are any.
+  // Every status response lists the alarms as text. Fetch the details only if there are any.
   const named = look.members.flatMap(({ status }) => status?.errors ?? [])
   const sign = named.filter((text) => text.includes('alarm:')).join()
   useEffect(() => {
@@ -33,24 +33,26 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
   const nameOf = (id: bigint) => look.members.find((member) => member.id === id)?.name ?? `${id}`
   return (
     <>
-      {error !== null && sign !== '' && <Failure>An alarm is raised. {error}</Failure>}
+      {error !== null && sign !== '' && <Failure>An alarm is active. {error}</Failure>}
       {alarms.map((alarm) => (
         <section key={`${alarm.alarm} ${alarm.memberID}`} class="alarm" role="alert">
-          <h2>{alarm.alarm === 'NOSPACE' ? 'The database is full' : 'Members differ'}</h2>
+          <h2>{alarm.alarm === 'NOSPACE' ? 'The database is full' : 'Data corruption detected'}</h2>
           <p>
             {alarm.alarm === 'NOSPACE'
-              ? `${nameOf(alarm.memberID)} has reached its quota. What would add bytes is refused; reads and deletes go on. Delete what nobody needs, then make room.`
-              : `${alarm.memberID === 0n ? 'Nobody can say which member is right' : `${nameOf(alarm.memberID)} holds other data than the rest`}. Writes are refused. Take a snapshot, replace that member, then disarm (docs/guides/operations.md).`}
+              ? `${nameOf(alarm.memberID)} has reached its storage quota. Writes that add data are rejected, but reads and deletes still work. Delete unused keys, then free up space.`
+              : `${alarm.memberID === 0n ? 'The members have different data, and it is unclear which one is correct' : `${nameOf(alarm.memberID)} has different data from the other members`}. Writes are rejected. Take a snapshot, replace the affected member, then disarm the alarm (see docs/guides/operations.md).`}
           </p>
           <button type="button" onClick={() => setChosen(alarm)}>
-            {alarm.alarm === 'NOSPACE' ? 'Make room and disarm' : 'Disarm'}
+            {alarm.alarm === 'NOSPACE' ? 'Free space and disarm' : 'Disarm'}
           </button>
         </section>
       ))}
       {chosen !== null && (
         <Question
-          title={chosen.alarm === 'NOSPACE' ? 'Make room and disarm?' : 'Disarm the alarm?'}
-          action="Do it"
+          title={
+            chosen.alarm === 'NOSPACE' ? 'Free space and disarm the alarm?' : 'Disarm the alarm?'
+          }
+          action="Confirm"
           isDangerous
           onResponse={async () => {
             if (chosen.alarm === 'NOSPACE') await makeRoom(session, look)
@@ -62,8 +64,8 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
         >
           <p>
             {chosen.alarm === 'NOSPACE'
-              ? `All history up to revision ${look.revision} is dropped on every member, then writes are let in again. If the database is still too large, the next write raises the alarm anew.`
-              : 'Writes are let in again. Do it only when the member that differs has been replaced.'}
+              ? `This discards all history up to revision ${look.revision} on every member and allows writes again. If the database is still over its quota, the next write raises the alarm again.`
+              : 'This allows writes again. Do this only after you have replaced the corrupted member.'}
           </p>
         </Question>
       )}
@@ -76,7 +78,7 @@ async function makeRoom(session: Session, look: Look): Promise<void> {
   try {
     await session.client.call(Compact, { revision, physical: true })
   } catch (error) {
-    // Somebody has done it already.
+    // Another client has already compacted this revision.
     if (!hasReason(error, 'compacted')) throw error
   }
   await defragment(session, look)

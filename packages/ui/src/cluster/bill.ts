@@ -1,11 +1,13 @@
-/** What members do that Cloudflare bills, while somebody looks. */
+/** Estimates the members' billable usage while the dashboard is open. */
 
 import type { Usage, Vitals } from './vitals.ts'
 
 const NONE: Usage = { requests: 0, awakeSeconds: 0, rowsRead: 0, rowsWritten: 0 }
-/** An object is billed by a flat 128 MB. */
+/** Cloudflare bills every Durable Object for 128 MB of memory. */
 export const GB = 0.128
-/** Dollars for a million, of a paid plan beyond what it includes: docs/reference/pricing.md. */
+/**
+ * Dollars per million units beyond the paid plan's included usage. See docs/reference/pricing.md.
+ */
 export const PRICES = { requests: 0.15, gbSeconds: 12.5, rowsRead: 0.001, rowsWritten: 1 } as const
 
 export function dollarsOf({ requests, awakeSeconds, rowsRead, rowsWritten }: Usage): number {
@@ -26,14 +28,14 @@ const each = (of: (key: keyof Usage) => number): Usage => ({
 })
 
 export interface Bill {
-  /** Milliseconds that it covers. */
+  /** The period covered, in milliseconds. */
   readonly ms: number
   readonly usage: Usage
-  /** Times that a member woke, by what woke it; the most frequent first. */
+  /** The number of wake-ups by cause, most frequent first. */
   readonly wakes: readonly (readonly [why: string, times: number])[]
 }
 
-/** What a look at the members has to tell. */
+/** The part of a poll that the meter needs. */
 interface Counted {
   readonly atMs: number
   readonly members: readonly { readonly id: bigint; readonly vitals: Vitals | null }[]
@@ -41,26 +43,29 @@ interface Counted {
 
 const HOUR_MS = 3_600_000
 
-/** Guards what the members have counted since the first look, for an hour back. */
+/** Accumulates the members' usage counters over a sliding window of one hour. */
 export class Meter {
   readonly #last = new Map<bigint, Vitals>()
   #total = NONE
   readonly #wakes = new Map<string, number>()
-  /** How far it had come at each look. */
+  /** The running totals after each poll. */
   #past: { readonly atMs: number; readonly total: Usage; readonly wakes: Vitals['wakes'] }[] = []
 
-  /** Null: there is nothing to compare with yet. */
+  /**
+   * Records a poll and returns the usage in the window, or null until there are two data points.
+   */
   add({ atMs, members }: Counted): Bill | null {
     let isNew = false
     for (const { id, vitals } of members) {
       const last = this.#last.get(id)
-      // They are not read for each look.
+      // Metrics are not fetched on every poll.
       if (vitals === null || vitals === last) continue
       isNew = true
       this.#last.set(id, vitals)
       if (last === undefined) continue
       const { boot, usage, wakes } = vitals
-      // A new life counts from zero. What the old one did after the last look, nobody knows.
+      // Counters reset when a member restarts. Its usage between the last poll and the restart is
+      // lost.
       const before = last.boot === boot ? last : { usage: NONE, wakes: new Map<string, number>() }
       const total = this.#total
       this.#total = each((key) => total[key] + usage[key] - before.usage[key])

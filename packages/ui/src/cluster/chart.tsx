@@ -1,9 +1,9 @@
-/** How many writes there were, as a line: its shape matters, not its numbers. */
+/** A sparkline of the write rate. */
 import type { Look } from './look.ts'
 
 const [WIDTH, HEIGHT] = [240, 36]
 
-/** Revisions a second between each look and the one before it. */
+/** Returns the revisions per second between consecutive polls. */
 export function ratesOf(looks: readonly Look[]): readonly number[] {
   return looks.slice(1).map(({ atMs, revision }, i) => {
     const before = looks[i] as Look
@@ -24,7 +24,7 @@ export function Chart({ rates }: { readonly rates: readonly number[] }) {
       class="chart"
       viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
       role="img"
-      aria-label={`Writes in the last minutes, ${Math.round(most)} a second at most`}
+      aria-label={`Recent write rate, peaking at ${Math.round(most)} per second`}
     >
       <polyline points={points.join(' ')} />
     </svg>

@@ -1,4 +1,4 @@
-/** The members, and how they are. */
+/** The Cluster tab: member health, locations and cost. */
 import { Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
 import type { Session } from '../session.ts'
@@ -17,19 +17,19 @@ export function ClusterView({ session }: { readonly session: Session }) {
     <div class="page">
       {error !== null && <Failure>{error}</Failure>}
       {look === undefined ? (
-        error === null && <p class="hint">Asking the members…</p>
+        error === null && <p class="hint">Loading cluster status…</p>
       ) : (
         <>
           <Summary looks={looks} look={look} />
           <Alarms session={session} look={look} onDone={again} />
           <div class="world">
             <section>
-              <h2>Where the members are</h2>
+              <h2>Member locations</h2>
               <WorldMap look={look} />
             </section>
             {look.members.some(({ vitals }) => vitals !== null) && (
               <section>
-                <h2>What it costs</h2>
+                <h2>Estimated cost</h2>
                 <Spending bill={look.bill} />
               </section>
             )}
@@ -53,9 +53,9 @@ function Summary({ looks, look }: { readonly looks: readonly Look[]; readonly lo
   const rates = ratesOf(looks)
   const health =
     reached * 2 <= voters.length
-      ? 'No majority: writes wait until more members answer.'
+      ? 'No quorum. Writes are blocked until a majority of the voters is reachable.'
       : leader === null
-        ? 'Nobody leads: the members are electing.'
+        ? 'No leader. An election is in progress.'
         : null
   return (
     <section aria-label="Summary">
@@ -63,11 +63,11 @@ function Summary({ looks, look }: { readonly looks: readonly Look[]; readonly lo
         <Facts
           facts={[
             ['Leader', leader?.name ?? 'none'],
-            ['Voters that answer', `${reached} of ${voters.length}`],
+            ['Reachable voters', `${reached} of ${voters.length}`],
             ['Term', term],
             ['Revision', revision],
-            ['Writes', `${(rates.at(-1) ?? 0).toFixed(1)} a second`],
-            ['Version', leader?.status?.version ?? 'unknown'],
+            ['Writes', `${(rates.at(-1) ?? 0).toFixed(1)}/s`],
+            ['etcd API version', leader?.status?.version ?? 'unknown'],
           ]}
         />
         <Chart rates={rates} />

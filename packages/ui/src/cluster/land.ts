@@ -1,12 +1,12 @@
-/** The land of the world, from Natural Earth's outlines (in the public domain). */
+/** A coarse world map, derived from Natural Earth's public domain outlines. */
 
-/** Degrees of a dot. */
+/** The size of one dot, in degrees. */
 export const STEP = 4
-/** Degrees north of the first row's upper edge, and of the last one's lower edge. */
+/** The latitudes of the top and bottom edges of the map. */
 export const NORTH = 76
 export const SOUTH = -52
 
-/** A row for each STEP from north to south, a character for each from 180° west to 180° east. */
+/** One row per STEP degrees from north to south, and one character per STEP from 180°W to 180°E. */
 export const land = `
 ..............#####.#####......#########..........................#########.#...#
 ....######..#######..#######...########...........###.......#.#########################.#

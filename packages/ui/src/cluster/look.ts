@@ -1,4 +1,4 @@
-/** What the members say of themselves, again and again while somebody looks. */
+/** Polls the status of every member while the page is visible. */
 import type { Client } from '@quorate/client'
 import { MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
@@ -7,52 +7,52 @@ import type { Session } from '../session.ts'
 import { type Bill, Meter } from './bill.ts'
 import { type Vitals, vitalsOf } from './vitals.ts'
 
-/** Milliseconds between two looks. Neither of the calls wakes a member that sleeps. */
+/** The poll interval. Neither MemberList nor Status wakes a sleeping member. */
 const EVERY_MS = 3000
-/** Who does not answer by then is shown as out of reach. */
+/** A member that does not respond within this time is shown as unreachable. */
 const TIMEOUT_MS = 2500
-/** Milliseconds between two looks at what a member counts, which is much more to send. */
+/** Metrics are polled less often, because they are much larger than a status. */
 const VITALS_EVERY_MS = 9000
-/** Looks that are kept, to show how it goes: five minutes. */
+/** The number of polls kept for the chart, which covers five minutes. */
 const KEPT = 100
 
-/** `joining`: it was added, and has not got the data yet. */
+/** A `joining` member has been added but has not received the data yet. */
 export type State = 'leader' | 'follower' | 'learner' | 'joining' | 'unreachable'
 
 export interface MemberLook {
   readonly id: bigint
   readonly name: string
-  /** Where it was placed; empty: the cluster does not say. */
+  /** The member's region, or an empty string if it is unknown. */
   readonly region: string
   readonly isLearner: boolean
   readonly state: State
-  /** Null: it does not answer. */
+  /** Null if the member is unreachable. */
   readonly status: StatusResponse | null
-  /** Milliseconds until it had answered. */
+  /** The latency of the status call, in milliseconds. */
   readonly tookMs: number
-  /** Null: it does not answer, or the user may not know. */
+  /** Null if the member is unreachable or the user may not read metrics. */
   readonly vitals: Vitals | null
 }
 
 export interface Look {
   readonly atMs: number
   readonly members: readonly MemberLook[]
-  /** The member that leads, as those of the newest term say; null: none, or it does not answer. */
+  /** The leader according to the highest term. Null if there is none or it is unreachable. */
   readonly leader: MemberLook | null
   readonly revision: bigint
-  /** Null: nobody can say yet, or may know. */
+  /** Null until there is enough data, or if the user may not read metrics. */
   readonly bill: Bill | null
 }
 
-/** A member that is looked at again and again. */
+/** The per-member state that is kept between polls. */
 interface Watched {
   readonly client: Client
   vitals: Vitals | null
-  /** When they were read, by `performance.now()`. */
+  /** When the metrics were last fetched, from `performance.now()`. */
   readAtMs: number
 }
 
-/** For as long as the page is open, also while another part of it is shown. */
+/** Meters outlive the view, so that switching tabs does not reset them. */
 const meters = new WeakMap<Session, Meter>()
 
 const PEER_URL = /^http:\/\/([^.:/]+)\.([a-z-]+):/
@@ -61,7 +61,7 @@ async function lookAt(session: Session, watched: Map<string, Watched>): Promise<
   const options = { timeout: TIMEOUT_MS }
   const { members } = await session.client.call(MemberList, { linearizable: false })
   const asked = members.map(async ({ ID: id, name: known, peerURLs, isLearner }) => {
-    // One that is joining has no name yet but that in its URL.
+    // A joining member has no name yet, so take it from the peer URL.
     const [, own = '', region = ''] = PEER_URL.exec(peerURLs[0] ?? '') ?? []
     const name = known || own
     const member = watched.get(name) ?? { client: session.member(name), vitals: null, readAtMs: 0 }
@@ -112,7 +112,7 @@ function max(a: bigint, b: bigint): bigint {
   return a > b ? a : b
 }
 
-/** The looks of the last minutes, the newest last. `again` looks at once. */
+/** Returns the recent polls, oldest first. `refresh` polls immediately. */
 export function useLooks(session: Session) {
   const [looks, setLooks] = useState<readonly Look[]>([])
   const [error, setError] = useState<string | null>(null)

@@ -1,13 +1,13 @@
-/** The members on a map of the world, with how long the leader waits for each. */
+/** Shows the members on a world map, with the leader's round-trip time to each. */
 import { land, NORTH, SOUTH, STEP } from './land.ts'
 import type { Look, MemberLook } from './look.ts'
 import { placeOf } from './places.ts'
 
 const [WIDTH, HEIGHT] = [360, NORTH - SOUTH]
-/** Degrees between members that are in one place. */
+/** The spacing between members at the same location, in degrees. */
 const APART = 9
 
-/** A dot for each piece of land: lines without length, with round ends. */
+/** One dot per land cell, drawn as a zero-length line with round caps. */
 const DOTS = land
   .flatMap((row, y) =>
     Array.from(row, (one, x) => (one === '#' ? `M${(x + 0.5) * STEP} ${(y + 0.5) * STEP}h0` : '')),
@@ -70,18 +70,18 @@ export function WorldMap({ look: { members, leader } }: { readonly look: Look })
         ))}
       </ul>
       {missing.length > 0 && (
-        <p class="hint">Nobody knows where {missing.map(({ name }) => name).join(', ')} is.</p>
+        <p class="hint">Location unknown: {missing.map(({ name }) => name).join(', ')}</p>
       )}
     </div>
   )
 }
 
-/** In words that are classes of the style as well. */
+/** Returns the member's state labels, which double as CSS class names. */
 export function statesOf({ state, vitals }: MemberLook): readonly string[] {
   return vitals?.isAwake === false ? [state, 'asleep'] : [state]
 }
 
-/** Milliseconds that the leader waits for an answer of a member; undefined: it has not asked. */
+/** Returns the leader's round-trip time to a member in milliseconds, or undefined if unmeasured. */
 export function distance(member: MemberLook, leader: MemberLook | null): number | undefined {
   return leader?.vitals?.roundTrips.get(member.name)
 }

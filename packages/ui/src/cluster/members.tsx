@@ -1,4 +1,4 @@
-/** The members as a table, with what can be done for each. */
+/** The members table and its actions. */
 import { MemberAdd, MemberPromote, MemberRemove, MoveLeader } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { sizeOf } from '../keys/value.ts'
@@ -35,7 +35,7 @@ export function Members({ session, look, onDone }: MembersProps) {
       <Table
         items={look.members}
         keyOf={({ id }) => id}
-        empty="There are no members."
+        empty="No members."
         columns={columnsFor(look)}
         tasks={
           session.isRoot
@@ -84,17 +84,17 @@ function columnsFor({ leader }: Look): readonly Column<MemberLook>[] {
       ),
     },
     {
-      title: 'Behind',
+      title: 'Lag',
       look: 'number',
       cell: ({ status }) => {
         if (status === null) return ''
-        // They were not asked in the same moment.
+        // The lag can be negative, because the members are not polled at the same instant.
         const behind = applied - status.raftAppliedIndex
         return behind > 0n ? `${behind} entries` : '0'
       },
     },
     {
-      title: 'From here',
+      title: 'RTT from browser',
       look: 'number',
       cell: ({ status, tookMs }) => (status === null ? '' : ms(tookMs)),
     },
@@ -102,7 +102,7 @@ function columnsFor({ leader }: Look): readonly Column<MemberLook>[] {
       ? []
       : [
           {
-            title: 'From the leader',
+            title: 'RTT from leader',
             look: 'number',
             cell: (member: MemberLook) => (member === leader ? '' : ms(distance(member, leader))),
           },
@@ -120,7 +120,7 @@ function Database({ size, quota }: { readonly size: bigint; readonly quota: bigi
   const share = Number(size) / Number(quota)
   return (
     <span class="database">
-      <meter value={share} high={0.8} optimum={0} aria-label="Share of the quota" />
+      <meter value={share} high={0.8} optimum={0} aria-label="Quota usage" />
       {sizeOf(Number(size))} of {sizeOf(Number(quota))}
     </span>
   )
@@ -141,9 +141,10 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
     return (
       <Question
         title={`Make ${name} the leader?`}
-        action="Move the leader"
+        action="Transfer leadership"
         onResponse={async () => {
-          if (leader === null) throw new Error('Nobody leads now. Try again in a moment.')
+          if (leader === null)
+            throw new Error('There is no leader right now. Try again in a moment.')
           const at = session.member(leader.name)
           await at.call(MoveLeader, { targetID: ID }).finally(() => at.close())
           onDone()
@@ -151,8 +152,8 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
         onClose={onClose}
       >
         <p>
-          {leader?.name ?? 'The leader'} hands over to {name} as soon as {name} has all that it has.
-          Writes wait for that moment. Where the cluster moves its leader by itself, it may move on
+          {leader?.name ?? 'The leader'} transfers leadership to {name} once {name} has caught up.
+          Writes pause briefly. If automatic leader placement is enabled, leadership may move again
           later.
         </p>
       </Question>
@@ -160,7 +161,7 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
   if (task === 'promote')
     return (
       <Question
-        title={`Give ${name} a vote?`}
+        title={`Promote ${name} to a voter?`}
         action="Promote"
         onResponse={async () => {
           await client.call(MemberPromote, { ID })
@@ -169,7 +170,7 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
         onClose={onClose}
       >
         <p>
-          From then on {name} counts in every majority. {bears(voters + 1)}
+          Once promoted, {name} counts toward the quorum. {bears(voters + 1)}
         </p>
       </Question>
     )
@@ -185,22 +186,23 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
       onClose={onClose}
     >
       <p>
-        {name} forgets all its data; the others keep theirs.
-        {member === leader && ' It leads now: writes wait about a second until another does.'}
+        {name} deletes its copy of the data. The other members keep theirs.
+        {member === leader &&
+          ' It is the current leader, so writes pause for about a second during the election.'}
       </p>
       {!member.isLearner && <p>{bears(voters - 1)}</p>}
     </Question>
   )
 }
 
-/** What so many voters can stand. */
+/** Describes the fault tolerance of a cluster with this many voters. */
 function bears(voters: number): string {
   const lost = Math.floor((voters - 1) / 2)
   const many = `With ${voters} ${voters === 1 ? 'voter' : 'voters'}`
   if (lost === 0)
-    return `${many} nothing can be written while ${voters === 1 ? 'it' : 'one'} is away.`
+    return `${many}, writes stop if ${voters === 1 ? 'it' : 'either one'} is unavailable.`
   const isEven = voters % 2 === 0
-  return `${many} the cluster goes on when ${lost} ${lost === 1 ? 'is' : 'are'} lost${isEven ? `, as with ${voters - 1}` : ''}.`
+  return `${many}, the cluster tolerates ${lost} ${lost === 1 ? 'failure' : 'failures'}${isEven ? `, the same as with ${voters - 1}` : ''}.`
 }
 
 interface AddProps extends MembersProps {
@@ -215,7 +217,7 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
   const voters = members.filter((member) => !member.isLearner).length
   return (
     <Question
-      title="Add a member"
+      title="Add member"
       action="Add"
       isReady={/^[a-z\d-]{1,63}$/.test(name)}
       onResponse={async () => {
@@ -226,7 +228,7 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
       onClose={onClose}
     >
       <label>
-        Name, of a–z, 0–9 and -
+        Name (a–z, 0–9 and -)
         <input
           value={name}
           spellcheck={false}
@@ -236,7 +238,7 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
       <label>
         Region
         <select value={region} onChange={(event) => setRegion(event.currentTarget.value)}>
-          <option value="auto">Near whoever calls</option>
+          <option value="auto">Automatic (near the caller)</option>
           {Object.entries(REGIONS).map(([code, { title }]) => (
             <option key={code} value={code}>
               {title} ({code})
@@ -250,19 +252,19 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
           checked={isLearner}
           onChange={(event) => setLearner(event.currentTarget.checked)}
         />
-        As a learner: it has no vote until you promote it
+        Add as a non-voting learner
       </label>
       <p>
-        The cluster makes the member and gives it all the data.{' '}
+        The cluster creates the member and replicates all data to it.{' '}
         {isLearner
-          ? 'It answers reads that need not be the newest, and counts in no majority.'
-          : `As soon as it has them, it votes. ${bears(voters + 1)}`}
+          ? 'A learner serves only serializable reads and does not count toward the quorum.'
+          : `It starts voting once it has caught up. ${bears(voters + 1)}`}
       </p>
     </Question>
   )
 }
 
-/** m4 after m1, m2 and m3. */
+/** Suggests the next member name, such as m4 after m1, m2 and m3. */
 function nextName(members: readonly MemberLook[]): string {
   const taken = members.map(({ name }) => Number(/^m(\d+)$/.exec(name)?.[1] ?? 0))
   return `m${Math.max(0, ...taken) + 1}`

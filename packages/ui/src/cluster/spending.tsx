@@ -1,4 +1,4 @@
-/** What the cluster did, and costs, while the page was open. */
+/** Shows the cluster's usage and estimated cost since the page was opened. */
 import { Facts } from '../parts/facts.tsx'
 import { type Bill, dollarsOf, GB } from './bill.ts'
 
@@ -6,7 +6,7 @@ const MINUTE_MS = 60_000
 const MONTH_MS = 730 * 60 * MINUTE_MS
 
 export function Spending({ bill }: { readonly bill: Bill | null }) {
-  if (bill === null) return <p class="hint">Counting what the members do…</p>
+  if (bill === null) return <p class="hint">Measuring usage…</p>
   const { ms, usage, wakes } = bill
   const dollars = dollarsOf(usage)
   const minutes = Math.max(1, Math.round(ms / MINUTE_MS))
@@ -16,7 +16,7 @@ export function Spending({ bill }: { readonly bill: Bill | null }) {
       <p>
         <b class="price">{inDollars(dollars)}</b>{' '}
         {minutes === 1 ? 'in the last minute' : `in the last ${minutes} minutes`}
-        {ms > MINUTE_MS && `; ${inDollars((dollars * MONTH_MS) / ms)} a month if it goes on so`}
+        {ms > MINUTE_MS && `; ${inDollars((dollars * MONTH_MS) / ms)} per month at this rate`}
       </p>
       <Facts
         facts={[
@@ -24,16 +24,16 @@ export function Spending({ bill }: { readonly bill: Bill | null }) {
           ['GB-seconds', count(usage.awakeSeconds * GB)],
           ['Rows written', count(usage.rowsWritten)],
           ['Rows read', count(usage.rowsRead)],
-          ['Wakes', count(wakes.reduce((sum, [, times]) => sum + times, 0))],
+          ['Wake-ups', count(wakes.reduce((sum, [, times]) => sum + times, 0))],
         ]}
       />
       {wakes.length > 0 && (
-        <p>Why they woke: {wakes.map(([why, times]) => `${why} (${count(times)})`).join(', ')}.</p>
+        <p>Wake-up causes: {wakes.map(([why, times]) => `${why} (${count(times)})`).join(', ')}.</p>
       )}
       <p class="hint">
-        What the members have counted since this page was opened, an hour at most, at Cloudflare's
-        prices beyond what a plan includes. What this page asks is in it; the Worker in front and
-        storage are not.
+        Based on member usage since this page was opened (up to one hour), at Cloudflare's rates
+        beyond a plan's included usage. Includes this page's own requests. Excludes the edge Worker
+        and storage.
       </p>
     </>
   )

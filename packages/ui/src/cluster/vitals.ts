@@ -1,4 +1,4 @@
-/** What a member counts for `/metrics`, as far as it is shown here. */
+/** Extracts the values that the dashboard shows from a member's `/metrics`. */
 
 export interface Usage {
   readonly requests: number
@@ -8,19 +8,19 @@ export interface Usage {
 }
 
 export interface Vitals {
-  /** Another one: the member has lost its memory meanwhile, and counts from zero again. */
+  /** Identifies the incarnation. It changes when the member restarts and its counters reset. */
   readonly boot: string
   readonly isAwake: boolean
-  /** Times that it woke, by what woke it. */
+  /** The number of wake-ups by cause. */
   readonly wakes: ReadonlyMap<string, number>
-  /** The data centre that it is in, such as AMS; empty: it has not found out. */
+  /** The member's data center, such as AMS, or an empty string if it is not known yet. */
   readonly colo: string
   readonly usage: Usage
-  /** Milliseconds until another member has answered it, on average. */
+  /** The average round-trip time to each peer, in milliseconds. */
   readonly roundTrips: ReadonlyMap<string, number>
 }
 
-/** WebSocket messages that make one request on the bill. */
+/** The number of WebSocket messages that are billed as one request. */
 const MESSAGES_PER_REQUEST = 20
 
 export function vitalsOf(text: string, name: string): Vitals {
@@ -56,7 +56,7 @@ export function vitalsOf(text: string, name: string): Vitals {
   }
 }
 
-/** All samples of a family, in Prometheus' text format. */
+/** Returns all samples of a metric from Prometheus text. */
 function samplesOf(text: string, family: string) {
   const lines = text.matchAll(new RegExp(`^${family}(?:\\{(.*)\\})? (\\S+)$`, 'gm'))
   return Array.from(lines, ([, list = '', value]) => ({

@@ -1,4 +1,4 @@
-/** What becomes of keys, as it happens. */
+/** A live feed of key changes. */
 import type { Change } from '@quorate/client'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
@@ -8,9 +8,9 @@ import { endOf, type Raw, show, showStart, toRaw } from './raw.ts'
 import { follow } from './reading.ts'
 import { sizeOf } from './value.ts'
 
-/** Changes that are kept. */
+/** The maximum number of changes kept. */
 const MOST = 500
-/** Bytes of a value that are shown. */
+/** The maximum number of bytes shown per value. */
 const MOST_VALUE = 200
 
 interface Seen {
@@ -23,7 +23,7 @@ export interface ChangesProps {
   readonly raw: Raw
 }
 
-/** The newest first. While it is paused it stands still, and nothing is missed. */
+/** Lists changes, newest first. Pausing freezes the display but keeps collecting changes. */
 export function Changes({ session, raw }: ChangesProps) {
   const [shown, setShown] = useState<readonly Seen[]>([])
   const [isPaused, setPaused] = useState(false)
@@ -63,14 +63,14 @@ export function Changes({ session, raw }: ChangesProps) {
     <>
       <div class="bar">
         <button type="button" onClick={pause}>
-          {isPaused ? 'Go on' : 'Pause'}
+          {isPaused ? 'Resume' : 'Pause'}
         </button>
         <span class="hint">
           {isPaused
-            ? `Paused. ${waiting} more since.`
+            ? `Paused. New changes: ${waiting}`
             : shown.length === 0
               ? 'Waiting for changes…'
-              : `The newest first, ${MOST} at most.`}
+              : `Showing up to ${MOST} changes, newest first.`}
         </span>
       </div>
       {error !== null && <Failure>{error}</Failure>}

@@ -1,18 +1,18 @@
 /**
- * Messages by a descriptor set, as protoc writes it. They are read by reflection: the page may make
- * no code. It comes with the first value that somebody wants to see so.
+ * Decodes protobuf messages with a descriptor set from protoc. It uses reflection, because the page
+ * is not allowed to generate code. This module is loaded on first use.
  */
 import { createFileRegistry, fromBinary, toJsonString } from '@bufbuild/protobuf'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
 
 export interface Descriptors {
-  /** Full names of all messages, in their order. */
+  /** The full names of all message types, sorted. */
   readonly types: readonly string[]
-  /** The value as JSON. Throws where it is no such message. */
+  /** Returns the value as JSON. Throws if it is not a message of this type. */
   show(type: string, value: Uint8Array): string
 }
 
-/** Throws where the file is no descriptor set, or lacks what its files import. */
+/** Throws if the file is not a descriptor set or is missing imported files. */
 export function readDescriptors(file: Uint8Array): Descriptors {
   const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, file))
   const messages = [...registry].filter(({ kind }) => kind === 'message')
@@ -20,7 +20,7 @@ export function readDescriptors(file: Uint8Array): Descriptors {
     types: messages.map(({ typeName }) => typeName).sort(),
     show: (type, value) => {
       const schema = registry.getMessage(type)
-      if (schema === undefined) throw new Error(`There is no message ${type}.`)
+      if (schema === undefined) throw new Error(`Unknown message type ${type}.`)
       return toJsonString(schema, fromBinary(schema, value), { registry, prettySpaces: 2 })
     },
   }

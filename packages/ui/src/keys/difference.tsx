@@ -1,12 +1,12 @@
-/** What has changed from one value to another, line by line. */
+/** A line diff between two values. */
 import { diffLines } from 'diff'
 import { type Format, format, formatsOf } from './value.ts'
 
-/** Beyond so many characters a comparison would hold the page up. */
+/** Comparing more characters than this would freeze the page. */
 const MOST_COMPARED = 200_000
 /**
- * Lines taken out and put in, beyond which one value counts as replaced by the other. The time it
- * takes to match them grows with their square: seconds for two lists of 8000 numbers.
+ * Beyond this many added and removed lines, the whole value is shown as replaced. Diff time grows
+ * quadratically with them: two lists of 8000 numbers take seconds.
  */
 const MOST_CHANGED = 500
 
@@ -20,8 +20,8 @@ export function Difference({ from, to }: DifferenceProps) {
   const as: Format = formatsOf(to).find((one) => formats.includes(one)) ?? 'hex'
   const [before, after] = [format(from, as), format(to, as)]
   if (before.length + after.length > MOST_COMPARED)
-    return <p class="hint">These values are too long to be compared here.</p>
-  if (before === after) return <p class="hint">The value is the same.</p>
+    return <p class="hint">These values are too large to compare.</p>
+  if (before === after) return <p class="hint">The values are identical.</p>
   const parts = diffLines(`${before}\n`, `${after}\n`, { maxEditLength: MOST_CHANGED }) ?? [
     { value: before, removed: true, added: false },
     { value: after, removed: false, added: true },

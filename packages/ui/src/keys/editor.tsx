@@ -1,4 +1,4 @@
-/** Writes a value, unless somebody else has written the key meanwhile. */
+/** The value editor. It saves with compare-and-swap, so it never overwrites a concurrent change. */
 import { type Entry, op } from '@quorate/client'
 import { useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
@@ -10,12 +10,12 @@ import { FORMATS, type Format, format, formatsOf, parse } from './value.ts'
 export interface EditorProps {
   readonly session: Session
   readonly keyBytes: Uint8Array
-  /** What is there; null: nothing, and the key is to be made. */
+  /** The entry being edited, or null for a new key. */
   readonly base: Entry | null
-  /** What the editing begins with. */
+  /** The initial value. */
   readonly value: Uint8Array
   readonly as: Format
-  /** What somebody has made of it already. */
+  /** The text of an unsaved draft to resume. */
   readonly text?: string
   readonly onWrite?: (text: string) => void
   readonly onDone: (isSaved: boolean) => void
@@ -102,30 +102,30 @@ function ConflictView(props: ConflictProps) {
   const { theirs, mine, isBusy, error, onSave, onDiscard, onBack } = props
   return (
     <div class="conflict" role="alert">
-      <h3>Not saved: the key has changed meanwhile</h3>
+      <h3>Not saved: the key changed while you were editing</h3>
       <p>
         {theirs === null
-          ? 'Somebody has deleted it.'
-          : `Somebody has written it at revision ${theirs.revision}. What your value would change:`}
+          ? 'Another client deleted it.'
+          : `Another client updated it at revision ${theirs.revision}. Saving your value would make these changes:`}
       </p>
       {theirs !== null && <Difference from={theirs.value} to={mine} />}
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
         <button type="button" class="danger" disabled={isBusy} onClick={onSave}>
-          {theirs === null ? 'Create it anew' : 'Save mine in its place'}
+          {theirs === null ? 'Recreate key' : 'Overwrite'}
         </button>
         <button type="button" onClick={onBack}>
           Back to editing
         </button>
         <button type="button" onClick={onDiscard}>
-          Discard mine
+          Discard my changes
         </button>
       </div>
     </div>
   )
 }
 
-/** The ways in which a value can be written; of a new one all. */
+/** Returns the formats in which a value can be edited. An empty value allows all of them. */
 export function writable(value: Uint8Array): readonly Format[] {
   return value.length === 0 ? FORMATS : formatsOf(value)
 }

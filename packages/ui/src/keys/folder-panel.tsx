@@ -1,4 +1,4 @@
-/** All keys that begin alike; of the beginning that is empty, all keys. */
+/** The panel for all keys with a prefix. An empty prefix selects every key. */
 import { useEffect, useState } from 'preact/hooks'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
@@ -22,7 +22,7 @@ interface Found {
 
 interface Import {
   readonly differences: readonly Difference[]
-  /** Keys that have their value already. */
+  /** The number of keys that already have the imported value. */
   readonly same: number
 }
 
@@ -54,7 +54,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
         setTold(`${manyKeys(read)} read…`),
       )
       save(file, `${clusterName}-${stamp()}.json`)
-      const rest = leftOut === 0 ? '' : ` ${manyKeys(leftOut)} with a lease left out.`
+      const rest = leftOut === 0 ? '' : ` Skipped ${manyKeys(leftOut)} with a lease.`
       setTold(`${manyKeys(count)} exported.${rest}`)
     })
   const compare = (file: File | undefined) =>
@@ -89,7 +89,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
             accept=".json,application/json"
             onChange={({ currentTarget: input }) => {
               void compare(input.files?.[0])
-              // So that the same file can be chosen again.
+              // Reset the input so that the same file can be selected again.
               input.value = ''
             }}
           />
@@ -101,7 +101,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
             disabled={!found?.count}
             onClick={() => setAsked('delete')}
           >
-            Delete all of them
+            Delete folder
           </button>
         )}
       </div>
@@ -122,7 +122,7 @@ interface ImportProps extends Import {
   readonly onClose: () => void
 }
 
-/** Keys that are named before an import. */
+/** The maximum number of keys listed in the import preview. */
 const MOST_NAMED = 8
 
 function ImportQuestion({ session, differences, same, onDone, onClose }: ImportProps) {
@@ -137,7 +137,7 @@ function ImportQuestion({ session, differences, same, onDone, onClose }: ImportP
       isReady={differences.length > 0}
       onResponse={async () => {
         const done = await importKeys(session, differences, controller.signal, (put) =>
-          setProgress(`${manyKeys(put)} put…`),
+          setProgress(`${manyKeys(put)} written…`),
         )
         onDone(`${manyKeys(done)} imported.`)
       }}
@@ -145,7 +145,7 @@ function ImportQuestion({ session, differences, same, onDone, onClose }: ImportP
     >
       <p role="status">
         {progress ??
-          `${created} new, ${differences.length - created} with another value than now, ${same} as they are already. Keys that are not in the file stay.`}
+          `${created} new, ${differences.length - created} changed, ${same} unchanged. Keys that are not in the file are kept.`}
       </p>
       <ul class="named mono">
         {differences.slice(0, MOST_NAMED).map(({ key, entry }) => (
@@ -177,11 +177,11 @@ function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
       onClose={onClose}
     >
       <p>
-        Every key that begins with <b class="mono break">{name}</b> is deleted at one revision, also
-        those that are written until then. Whoever watches them is told at once.
+        All keys that start with <b class="mono break">{name}</b> will be deleted atomically,
+        including any that were added since this count. Watchers are notified immediately.
       </p>
       <label>
-        Type the beginning to confirm
+        Type the prefix to confirm
         <input
           value={typed}
           spellcheck={false}

@@ -1,4 +1,4 @@
-/** What a key was before: as far back as the cluster has not compacted it. */
+/** Shows the previous versions of a key, back to the last compaction. */
 
 import type { Entry } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
@@ -9,24 +9,24 @@ import type { Session } from '../session.ts'
 import { Difference } from './difference.tsx'
 import { sizeOf } from './value.ts'
 
-/** Versions of one look: each is a call. */
+/** The number of versions loaded at a time. Each takes one request. */
 const PAGE = 10
 
 interface Past {
-  /** The newest first. */
+  /** Newest first. */
   readonly versions: readonly Entry[]
-  /** What is before the oldest of them; null: nobody has asked yet. */
+  /** Why there are no older versions, or null if more may be loaded. */
   readonly end: string | null
 }
 
-/** The version before another; or, in words, why there is none. */
+/** Returns the previous version, or a message that explains why there is none. */
 async function before(session: Session, { keyBytes, revision, version }: Entry) {
   if (version === 1) return `Created at revision ${revision}.`
   try {
     const older = await session.client.get(keyBytes, { revision: revision - 1n })
     return older ?? `Created at revision ${revision}.`
   } catch (error) {
-    if (hasReason(error, 'compacted')) return 'What was before has been compacted away.'
+    if (hasReason(error, 'compacted')) return 'Older versions have been compacted.'
     throw error
   }
 }
@@ -50,7 +50,10 @@ export interface HistoryProps {
 export function History({ session, entry, onRestore }: HistoryProps) {
   const [past, setPast] = useState<Past | null>(null)
   const [error, setError] = useState<string | null>(null)
-  /** The revision that all others are compared with; null: each with the one before it. */
+  /**
+   * The revision that all versions are compared with. If null, each is compared with its
+   * predecessor.
+   */
   const [base, setBase] = useState<bigint | null>(null)
   const read = (versions: readonly Entry[]) =>
     readOn(session, versions).then(setPast, (thrown) => setError(explain(thrown)))
@@ -58,7 +61,7 @@ export function History({ session, entry, onRestore }: HistoryProps) {
     void read([entry])
   }, [entry])
   if (error !== null) return <Failure>{error}</Failure>
-  if (past === null) return <p class="hint">Reading…</p>
+  if (past === null) return <p class="hint">Loading…</p>
   const { versions } = past
   const chosen = versions.find(({ revision }) => revision === base)
   return (
@@ -72,7 +75,7 @@ export function History({ session, entry, onRestore }: HistoryProps) {
               setBase(value === '' ? null : BigInt(value))
             }
           >
-            <option value="">the one before it</option>
+            <option value="">the previous version</option>
             {versions.map(({ revision }) => (
               <option key={revision} value={String(revision)}>
                 revision {String(revision)}
@@ -103,7 +106,7 @@ export function History({ session, entry, onRestore }: HistoryProps) {
 
 interface VersionProps {
   readonly version: Entry
-  /** What it is compared with; undefined: nothing was there. */
+  /** The version to compare with, or undefined if there is none. */
   readonly other: Entry | undefined
   readonly isNow: boolean
   readonly onRestore: () => void
@@ -111,7 +114,7 @@ interface VersionProps {
 
 function Version({ version, other, isNow, onRestore }: VersionProps) {
   const empty = new Uint8Array(0)
-  // What is green is in the newer one, whichever was chosen.
+  // Always diff from older to newer, whichever version is the base.
   const isOlder = other !== undefined && other.revision > version.revision
   const [from, to] = isOlder ? [version, other] : [other, version]
   return (
@@ -120,11 +123,11 @@ function Version({ version, other, isNow, onRestore }: VersionProps) {
         <span class="mono">Revision {String(version.revision)}</span>
         <span class="hint">
           version {version.version}, {sizeOf(version.value.length)}
-          {isNow && ', now'}
+          {isNow && ', current'}
         </span>
       </summary>
       {other === version ? (
-        <p class="hint">The others are compared with this one.</p>
+        <p class="hint">Other versions are compared with this one.</p>
       ) : (
         <>
           {from !== undefined && (
