@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { dollarsOf, Meter, PRICES } from '../src/cluster/bill.ts'
-import { vitalsOf } from '../src/cluster/vitals.ts'
+import { costInDollars, Meter, PRICES } from '../src/cluster/bill.ts'
+import { parseVitals } from '../src/cluster/vitals.ts'
 
 const metrics = (boot: string, rows: number) => `# TYPE quorate_info gauge
 quorate_info{version="0.1.0",cluster="default",member="m1",boot="${boot}"} 1
@@ -21,7 +21,7 @@ quorate_peer_request_duration_seconds_count{peer="m3"} 0
 `
 
 test('reads what a member has counted', () => {
-  expect(vitalsOf(metrics('a', 7), 'm1')).toMatchObject({
+  expect(parseVitals(metrics('a', 7), 'm1')).toMatchObject({
     boot: 'a',
     isAwake: true,
     wakes: new Map([
@@ -37,7 +37,7 @@ test('reads what a member has counted', () => {
 test('adds up what members do, also of one that has begun to count anew', () => {
   const meter = new Meter()
   const look = (atMs: number, boot: string, rows: number) =>
-    meter.add({ atMs, members: [{ id: 1n, vitals: vitalsOf(metrics(boot, rows), 'm1') }] })
+    meter.add({ atMs, members: [{ id: 1n, vitals: parseVitals(metrics(boot, rows), 'm1') }] })
   expect(look(0, 'a', 100)).toBeNull()
   expect(look(1000, 'a', 150)).toMatchObject({ ms: 1000, usage: { rowsWritten: 50 }, wakes: [] })
   expect(look(2000, 'b', 30)).toMatchObject({
@@ -63,5 +63,5 @@ test('knows the prices that docs/reference/pricing.md has', () => {
     rowsWritten: priceOf('Rows written'),
   })
   const usage = { requests: 0, awakeSeconds: 1e6, rowsRead: 0, rowsWritten: 1e6 }
-  expect(dollarsOf(usage)).toBeCloseTo(2.6)
+  expect(costInDollars(usage)).toBeCloseTo(2.6)
 })

@@ -7,33 +7,33 @@ import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
-import type { Look } from './look.ts'
+import type { ClusterInfo } from './look.ts'
 
 export interface AlarmsProps {
   readonly session: Session
-  readonly look: Look
+  readonly look: ClusterInfo
   readonly onDone: () => void
 }
 
 export function Alarms({ session, look, onDone }: AlarmsProps) {
   const [alarms, setAlarms] = useState<readonly AlarmMember[]>([])
   const [error, setError] = useState<string | null>(null)
-  const [chosen, setChosen] = useState<AlarmMember | null>(null)
+  const [selected, setSelected] = useState<AlarmMember | null>(null)
   // Every status response lists the alarms as text. Fetch the details only if there are any.
-  const named = look.members.flatMap(({ status }) => status?.errors ?? [])
-  const sign = named.filter((text) => text.includes('alarm:')).join()
+  const errors = look.members.flatMap(({ status }) => status?.errors ?? [])
+  const alarmKey = errors.filter((text) => text.includes('alarm:')).join()
   useEffect(() => {
-    if (sign === '') setAlarms([])
+    if (alarmKey === '') setAlarms([])
     else
       session.client.call(Alarm, { action: 'GET' }).then(
         (response) => setAlarms(response.alarms),
         (thrown) => setError(explain(thrown)),
       )
-  }, [session, sign])
+  }, [session, alarmKey])
   const nameOf = (id: bigint) => look.members.find((member) => member.id === id)?.name ?? `${id}`
   return (
     <>
-      {error !== null && sign !== '' && <Failure>An alarm is active. {error}</Failure>}
+      {error !== null && alarmKey !== '' && <Failure>An alarm is active. {error}</Failure>}
       {alarms.map((alarm) => (
         <section key={`${alarm.alarm} ${alarm.memberID}`} class="alarm" role="alert">
           <h2>{alarm.alarm === 'NOSPACE' ? 'The database is full' : 'Data corruption detected'}</h2>
@@ -42,28 +42,28 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
               ? `${nameOf(alarm.memberID)} has reached its storage quota. Writes that add data are rejected, but reads and deletes still work. Delete unused keys, then free up space.`
               : `${alarm.memberID === 0n ? 'The members have different data, and it is unclear which one is correct' : `${nameOf(alarm.memberID)} has different data from the other members`}. Writes are rejected. Take a snapshot, replace the affected member, then disarm the alarm (see docs/guides/operations.md).`}
           </p>
-          <button type="button" onClick={() => setChosen(alarm)}>
+          <button type="button" onClick={() => setSelected(alarm)}>
             {alarm.alarm === 'NOSPACE' ? 'Free space and disarm' : 'Disarm'}
           </button>
         </section>
       ))}
-      {chosen !== null && (
+      {selected !== null && (
         <Question
           title={
-            chosen.alarm === 'NOSPACE' ? 'Free space and disarm the alarm?' : 'Disarm the alarm?'
+            selected.alarm === 'NOSPACE' ? 'Free space and disarm the alarm?' : 'Disarm the alarm?'
           }
           action="Confirm"
           isDangerous
           onResponse={async () => {
-            if (chosen.alarm === 'NOSPACE') await makeRoom(session, look)
-            const { memberID, alarm } = chosen
+            if (selected.alarm === 'NOSPACE') await freeSpace(session, look)
+            const { memberID, alarm } = selected
             await session.client.call(Alarm, { action: 'DEACTIVATE', memberID, alarm })
             onDone()
           }}
-          onClose={() => setChosen(null)}
+          onClose={() => setSelected(null)}
         >
           <p>
-            {chosen.alarm === 'NOSPACE'
+            {selected.alarm === 'NOSPACE'
               ? `This discards all history up to revision ${look.revision} on every member and allows writes again. If the database is still over its quota, the next write raises the alarm again.`
               : 'This allows writes again. Do this only after you have replaced the corrupted member.'}
           </p>
@@ -73,7 +73,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
   )
 }
 
-async function makeRoom(session: Session, look: Look): Promise<void> {
+async function freeSpace(session: Session, look: ClusterInfo): Promise<void> {
   const { revision } = look
   try {
     await session.client.call(Compact, { revision, physical: true })

@@ -2,7 +2,7 @@
 
 import type { Usage, Vitals } from './vitals.ts'
 
-const NONE: Usage = { requests: 0, awakeSeconds: 0, rowsRead: 0, rowsWritten: 0 }
+const ZERO_USAGE: Usage = { requests: 0, awakeSeconds: 0, rowsRead: 0, rowsWritten: 0 }
 /** Cloudflare bills every Durable Object for 128 MB of memory. */
 export const GB = 0.128
 /**
@@ -10,7 +10,7 @@ export const GB = 0.128
  */
 export const PRICES = { requests: 0.15, gbSeconds: 12.5, rowsRead: 0.001, rowsWritten: 1 } as const
 
-export function dollarsOf({ requests, awakeSeconds, rowsRead, rowsWritten }: Usage): number {
+export function costInDollars({ requests, awakeSeconds, rowsRead, rowsWritten }: Usage): number {
   return (
     (requests * PRICES.requests +
       awakeSeconds * GB * PRICES.gbSeconds +
@@ -20,7 +20,7 @@ export function dollarsOf({ requests, awakeSeconds, rowsRead, rowsWritten }: Usa
   )
 }
 
-const each = (of: (key: keyof Usage) => number): Usage => ({
+const mapUsage = (of: (key: keyof Usage) => number): Usage => ({
   requests: of('requests'),
   awakeSeconds: of('awakeSeconds'),
   rowsRead: of('rowsRead'),
@@ -36,7 +36,7 @@ export interface Bill {
 }
 
 /** The part of a poll that the meter needs. */
-interface Counted {
+interface MeterInput {
   readonly atMs: number
   readonly members: readonly { readonly id: bigint; readonly vitals: Vitals | null }[]
 }
@@ -46,7 +46,7 @@ const HOUR_MS = 3_600_000
 /** Accumulates the members' usage counters over a sliding window of one hour. */
 export class Meter {
   readonly #last = new Map<bigint, Vitals>()
-  #total = NONE
+  #total = ZERO_USAGE
   readonly #wakes = new Map<string, number>()
   /** The running totals after each poll. */
   #past: { readonly atMs: number; readonly total: Usage; readonly wakes: Vitals['wakes'] }[] = []
@@ -54,7 +54,7 @@ export class Meter {
   /**
    * Records a poll and returns the usage in the window, or null until there are two data points.
    */
-  add({ atMs, members }: Counted): Bill | null {
+  add({ atMs, members }: MeterInput): Bill | null {
     let isNew = false
     for (const { id, vitals } of members) {
       const last = this.#last.get(id)
@@ -66,27 +66,31 @@ export class Meter {
       const { boot, usage, wakes } = vitals
       // Counters reset when a member restarts. Its usage between the last poll and the restart is
       // lost.
-      const before = last.boot === boot ? last : { usage: NONE, wakes: new Map<string, number>() }
+      const before =
+        last.boot === boot ? last : { usage: ZERO_USAGE, wakes: new Map<string, number>() }
       const total = this.#total
-      this.#total = each((key) => total[key] + usage[key] - before.usage[key])
-      for (const [why, times] of wakes)
-        this.#wakes.set(why, (this.#wakes.get(why) ?? 0) + times - (before.wakes.get(why) ?? 0))
+      this.#total = mapUsage((key) => total[key] + usage[key] - before.usage[key])
+      for (const [cause, count] of wakes)
+        this.#wakes.set(
+          cause,
+          (this.#wakes.get(cause) ?? 0) + count - (before.wakes.get(cause) ?? 0),
+        )
     }
     if (isNew) {
       const point = { atMs, total: this.#total, wakes: new Map(this.#wakes) }
-      this.#past = [...this.#past.filter((one) => one.atMs > atMs - HOUR_MS), point]
+      this.#past = [...this.#past.filter((point) => point.atMs > atMs - HOUR_MS), point]
     }
     const [first] = this.#past
-    const now = this.#past.at(-1)
-    if (first === undefined || now === undefined || first === now) return null
+    const latest = this.#past.at(-1)
+    if (first === undefined || latest === undefined || first === latest) return null
     return {
-      ms: now.atMs - first.atMs,
-      usage: each((key) => now.total[key] - first.total[key]),
+      ms: latest.atMs - first.atMs,
+      usage: mapUsage((key) => latest.total[key] - first.total[key]),
       wakes: Array.from(
-        now.wakes,
-        ([why, times]) => [why, times - (first.wakes.get(why) ?? 0)] as const,
+        latest.wakes,
+        ([cause, count]) => [cause, count - (first.wakes.get(cause) ?? 0)] as const,
       )
-        .filter(([, times]) => times > 0)
+        .filter(([, count]) => count > 0)
         .sort(([, a], [, b]) => b - a),
     }
   }

@@ -1,30 +1,30 @@
 /** A sparkline of the write rate. */
-import type { Look } from './look.ts'
+import type { ClusterInfo } from './look.ts'
 
 const [WIDTH, HEIGHT] = [240, 36]
 
 /** Returns the revisions per second between consecutive polls. */
-export function ratesOf(looks: readonly Look[]): readonly number[] {
+export function writeRates(looks: readonly ClusterInfo[]): readonly number[] {
   return looks.slice(1).map(({ atMs, revision }, i) => {
-    const before = looks[i] as Look
+    const before = looks[i] as ClusterInfo
     return Math.max(0, Number(revision - before.revision) / ((atMs - before.atMs) / 1000))
   })
 }
 
 export function Chart({ rates }: { readonly rates: readonly number[] }) {
-  const most = Math.max(1, ...rates)
+  const peak = Math.max(1, ...rates)
   const step = WIDTH / Math.max(20, rates.length - 1)
-  const begin = WIDTH - step * (rates.length - 1)
+  const startX = WIDTH - step * (rates.length - 1)
   const points = rates.map(
     (rate, i) =>
-      `${(begin + i * step).toFixed(1)},${(HEIGHT - 2 - (rate / most) * (HEIGHT - 4)).toFixed(1)}`,
+      `${(startX + i * step).toFixed(1)},${(HEIGHT - 2 - (rate / peak) * (HEIGHT - 4)).toFixed(1)}`,
   )
   return (
     <svg
       class="chart"
       viewBox={`0 0 ${WIDTH} ${HEIGHT}`}
       role="img"
-      aria-label={`Recent write rate, peaking at ${Math.round(most)} per second`}
+      aria-label={`Recent write rate, peaking at ${Math.round(peak)} per second`}
     >
       <polyline points={points.join(' ')} />
     </svg>

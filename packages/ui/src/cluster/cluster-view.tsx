@@ -3,15 +3,15 @@ import { Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
 import type { Session } from '../session.ts'
 import { Alarms } from './alarms.tsx'
-import { Chart, ratesOf } from './chart.tsx'
+import { Chart, writeRates } from './chart.tsx'
 import { LeaderChanges } from './leader-changes.tsx'
-import { type Look, useLooks } from './look.ts'
+import { type ClusterInfo, useClusterPolls } from './look.ts'
 import { WorldMap } from './map.tsx'
 import { Members } from './members.tsx'
 import { Spending } from './spending.tsx'
 
 export function ClusterView({ session }: { readonly session: Session }) {
-  const { looks, error, again } = useLooks(session)
+  const { looks, error, again } = useClusterPolls(session)
   const look = looks.at(-1)
   return (
     <div class="page">
@@ -42,17 +42,20 @@ export function ClusterView({ session }: { readonly session: Session }) {
   )
 }
 
-function Summary({ looks, look }: { readonly looks: readonly Look[]; readonly look: Look }) {
+function Summary({
+  looks,
+  look,
+}: {
+  readonly looks: readonly ClusterInfo[]
+  readonly look: ClusterInfo
+}) {
   const { members, leader, revision } = look
   const voters = members.filter(({ isLearner }) => !isLearner)
-  const reached = voters.filter(({ status }) => status !== null).length
-  const term = members.reduce(
-    (most, { status }) => Math.max(most, Number(status?.raftTerm ?? 0)),
-    0,
-  )
-  const rates = ratesOf(looks)
-  const health =
-    reached * 2 <= voters.length
+  const reachable = voters.filter(({ status }) => status !== null).length
+  const term = members.reduce((max, { status }) => Math.max(max, Number(status?.raftTerm ?? 0)), 0)
+  const rates = writeRates(looks)
+  const warning =
+    reachable * 2 <= voters.length
       ? 'No quorum. Writes are blocked until a majority of the voters is reachable.'
       : leader === null
         ? 'No leader. An election is in progress.'
@@ -63,7 +66,7 @@ function Summary({ looks, look }: { readonly looks: readonly Look[]; readonly lo
         <Facts
           facts={[
             ['Leader', leader?.name ?? 'none'],
-            ['Reachable voters', `${reached} of ${voters.length}`],
+            ['Reachable voters', `${reachable} of ${voters.length}`],
             ['Term', term],
             ['Revision', revision],
             ['Writes', `${(rates.at(-1) ?? 0).toFixed(1)}/s`],
@@ -72,7 +75,7 @@ function Summary({ looks, look }: { readonly looks: readonly Look[]; readonly lo
         />
         <Chart rates={rates} />
       </div>
-      {health !== null && <Failure>{health}</Failure>}
+      {warning !== null && <Failure>{warning}</Failure>}
     </section>
   )
 }

@@ -3,14 +3,14 @@ import { useEffect, useState } from 'preact/hooks'
 import { type LeaderChange, readLeaderChanges } from '../operations/events.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
-import type { Look } from './look.ts'
+import type { ClusterInfo } from './look.ts'
 
 /** The maximum number of changes shown. */
-const MOST = 5
+const MAX_CHANGES = 5
 
 export interface LeaderChangesProps {
   readonly session: Session
-  readonly look: Look
+  readonly look: ClusterInfo
 }
 
 export function LeaderChanges({ session, look }: LeaderChangesProps) {
@@ -25,7 +25,7 @@ export function LeaderChanges({ session, look }: LeaderChangesProps) {
     <section>
       <h2>Leader changes</h2>
       <Table
-        items={changes.slice(0, MOST)}
+        items={changes.slice(0, MAX_CHANGES)}
         keyOf={({ at, term }) => `${Number(at)} ${term}`}
         empty="No recent leader changes."
         columns={[

@@ -1,40 +1,42 @@
 /** Shows the members on a world map, with the leader's round-trip time to each. */
 import { land, NORTH, SOUTH, STEP } from './land.ts'
-import type { Look, MemberLook } from './look.ts'
-import { placeOf } from './places.ts'
+import type { ClusterInfo, MemberInfo } from './look.ts'
+import { memberCoordinates } from './places.ts'
 
 const [WIDTH, HEIGHT] = [360, NORTH - SOUTH]
 /** The spacing between members at the same location, in degrees. */
-const APART = 9
+const PIN_SPACING = 9
 
 /** One dot per land cell, drawn as a zero-length line with round caps. */
 const DOTS = land
   .flatMap((row, y) =>
-    Array.from(row, (one, x) => (one === '#' ? `M${(x + 0.5) * STEP} ${(y + 0.5) * STEP}h0` : '')),
+    Array.from(row, (cell, x) =>
+      cell === '#' ? `M${(x + 0.5) * STEP} ${(y + 0.5) * STEP}h0` : '',
+    ),
   )
   .join('')
 
 interface Pin {
-  readonly member: MemberLook
+  readonly member: MemberInfo
   readonly x: number
   readonly y: number
 }
 
-function pinsOf(members: readonly MemberLook[]): readonly Pin[] {
+function pinsOf(members: readonly MemberInfo[]): readonly Pin[] {
   const pins: Pin[] = []
   for (const member of members) {
-    const place = placeOf(member)
-    if (place === null) continue
-    const [north, east] = place
+    const position = memberCoordinates(member)
+    if (position === null) continue
+    const [north, east] = position
     const pin = { member, x: east + 180, y: NORTH - north }
-    while (pins.some(({ x, y }) => Math.abs(x - pin.x) < 25 && Math.abs(y - pin.y) < APART))
-      pin.y += APART
+    while (pins.some(({ x, y }) => Math.abs(x - pin.x) < 25 && Math.abs(y - pin.y) < PIN_SPACING))
+      pin.y += PIN_SPACING
     pins.push(pin)
   }
   return pins
 }
 
-export function WorldMap({ look: { members, leader } }: { readonly look: Look }) {
+export function WorldMap({ look: { members, leader } }: { readonly look: ClusterInfo }) {
   const pins = pinsOf(members)
   const center = pins.find(({ member }) => member === leader)
   const missing = members.filter((member) => !pins.some((pin) => pin.member === member))
@@ -46,7 +48,7 @@ export function WorldMap({ look: { members, leader } }: { readonly look: Look })
           pins.map(({ member, x, y }) => (
             <line
               key={member.id}
-              class={statesOf(member).join(' ')}
+              class={stateLabels(member).join(' ')}
               x1={center.x}
               y1={center.y}
               x2={x}
@@ -61,9 +63,9 @@ export function WorldMap({ look: { members, leader } }: { readonly look: Look })
             class={`pin ${x > WIDTH * 0.75 ? 'at-edge' : ''}`}
             style={{ left: `${(x / WIDTH) * 100}%`, top: `${(y / HEIGHT) * 100}%` }}
           >
-            <span class={`state ${statesOf(member).join(' ')}`}>
+            <span class={`state ${stateLabels(member).join(' ')}`}>
               <span>
-                {member.name} <span class="hint">{told(member, leader)}</span>
+                {member.name} <span class="hint">{pinLabel(member, leader)}</span>
               </span>
             </span>
           </li>
@@ -77,17 +79,17 @@ export function WorldMap({ look: { members, leader } }: { readonly look: Look })
 }
 
 /** Returns the member's state labels, which double as CSS class names. */
-export function statesOf({ state, vitals }: MemberLook): readonly string[] {
+export function stateLabels({ state, vitals }: MemberInfo): readonly string[] {
   return vitals?.isAwake === false ? [state, 'asleep'] : [state]
 }
 
 /** Returns the leader's round-trip time to a member in milliseconds, or undefined if unmeasured. */
-export function distance(member: MemberLook, leader: MemberLook | null): number | undefined {
+export function leaderRtt(member: MemberInfo, leader: MemberInfo | null): number | undefined {
   return leader?.vitals?.roundTrips.get(member.name)
 }
 
-function told(member: MemberLook, leader: MemberLook | null): string {
-  const ms = distance(member, leader)
+function pinLabel(member: MemberInfo, leader: MemberInfo | null): string {
+  const ms = leaderRtt(member, leader)
   const colo = member.vitals?.colo ?? ''
   const what =
     member.state === 'follower' && ms !== undefined ? `${Math.round(ms)} ms` : member.state

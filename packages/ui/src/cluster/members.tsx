@@ -5,13 +5,13 @@ import { sizeOf } from '../keys/value.ts'
 import { Question } from '../parts/dialog.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
-import type { Look, MemberLook } from './look.ts'
-import { distance, statesOf } from './map.tsx'
+import type { ClusterInfo, MemberInfo } from './look.ts'
+import { leaderRtt, stateLabels } from './map.tsx'
 import { REGIONS } from './regions.ts'
 
 export interface MembersProps {
   readonly session: Session
-  readonly look: Look
+  readonly look: ClusterInfo
   readonly onDone: () => void
 }
 
@@ -19,15 +19,15 @@ const TASKS = { lead: 'Make leader', promote: 'Promote', remove: 'Remove' } as c
 type Task = keyof typeof TASKS
 
 export function Members({ session, look, onDone }: MembersProps) {
-  const [chosen, setChosen] = useState<{ task: Task; member: MemberLook } | 'add' | null>(null)
-  const close = () => setChosen(null)
+  const [selected, setSelected] = useState<{ task: Task; member: MemberInfo } | 'add' | null>(null)
+  const close = () => setSelected(null)
   return (
     <section>
       <header class="bar">
         <h2>Members</h2>
         <span class="space" />
         {session.isRoot && (
-          <button type="button" onClick={() => setChosen('add')}>
+          <button type="button" onClick={() => setSelected('add')}>
             Add member
           </button>
         )}
@@ -44,22 +44,22 @@ export function Members({ session, look, onDone }: MembersProps) {
                   title: TASKS[task],
                   label: `${TASKS[task]}: ${member.name}`,
                   isDangerous: task === 'remove',
-                  onClick: () => setChosen({ task, member }),
+                  onClick: () => setSelected({ task, member }),
                 }))
             : null
         }
       />
-      {chosen === 'add' && (
+      {selected === 'add' && (
         <AddMember session={session} look={look} onDone={onDone} onClose={close} />
       )}
-      {chosen !== null && chosen !== 'add' && (
-        <TaskQuestion {...chosen} session={session} look={look} onDone={onDone} onClose={close} />
+      {selected !== null && selected !== 'add' && (
+        <TaskDialog {...selected} session={session} look={look} onDone={onDone} onClose={close} />
       )}
     </section>
   )
 }
 
-function tasksFor(member: MemberLook, { members, leader }: Look): readonly Task[] {
+function tasksFor(member: MemberInfo, { members, leader }: ClusterInfo): readonly Task[] {
   const tasks: Task[] = []
   if (member.state === 'learner') tasks.push('promote')
   if (member.state === 'follower' && leader !== null) tasks.push('lead')
@@ -67,7 +67,7 @@ function tasksFor(member: MemberLook, { members, leader }: Look): readonly Task[
   return tasks
 }
 
-function columnsFor({ leader }: Look): readonly Column<MemberLook>[] {
+function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
   const applied = leader?.status?.raftAppliedIndex ?? 0n
   const ms = (time: number | undefined) => (time === undefined ? '' : `${Math.round(time)} ms`)
   return [
@@ -80,7 +80,9 @@ function columnsFor({ leader }: Look): readonly Column<MemberLook>[] {
     {
       title: 'State',
       cell: (member) => (
-        <span class={`state ${statesOf(member).join(' ')}`}>{statesOf(member).join(', ')}</span>
+        <span class={`state ${stateLabels(member).join(' ')}`}>
+          {stateLabels(member).join(', ')}
+        </span>
       ),
     },
     {
@@ -89,14 +91,14 @@ function columnsFor({ leader }: Look): readonly Column<MemberLook>[] {
       cell: ({ status }) => {
         if (status === null) return ''
         // The lag can be negative, because the members are not polled at the same instant.
-        const behind = applied - status.raftAppliedIndex
-        return behind > 0n ? `${behind} entries` : '0'
+        const lag = applied - status.raftAppliedIndex
+        return lag > 0n ? `${lag} entries` : '0'
       },
     },
     {
       title: 'RTT from browser',
       look: 'number',
-      cell: ({ status, tookMs }) => (status === null ? '' : ms(tookMs)),
+      cell: ({ status, latencyMs: tookMs }) => (status === null ? '' : ms(tookMs)),
     },
     ...(leader?.vitals == null
       ? []
@@ -104,7 +106,7 @@ function columnsFor({ leader }: Look): readonly Column<MemberLook>[] {
           {
             title: 'RTT from leader',
             look: 'number',
-            cell: (member: MemberLook) => (member === leader ? '' : ms(distance(member, leader))),
+            cell: (member: MemberInfo) => (member === leader ? '' : ms(leaderRtt(member, leader))),
           },
         ]),
     {
@@ -128,11 +130,11 @@ function Database({ size, quota }: { readonly size: bigint; readonly quota: bigi
 
 interface TaskProps extends MembersProps {
   readonly task: Task
-  readonly member: MemberLook
+  readonly member: MemberInfo
   readonly onClose: () => void
 }
 
-function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProps) {
+function TaskDialog({ session, look, task, member, onDone, onClose }: TaskProps) {
   const { id: ID, name } = member
   const { client } = session
   const { leader } = look
@@ -170,7 +172,7 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
         onClose={onClose}
       >
         <p>
-          Once promoted, {name} counts toward the quorum. {bears(voters + 1)}
+          Once promoted, {name} counts toward the quorum. {describeTolerance(voters + 1)}
         </p>
       </Question>
     )
@@ -190,19 +192,19 @@ function TaskQuestion({ session, look, task, member, onDone, onClose }: TaskProp
         {member === leader &&
           ' It is the current leader, so writes pause for about a second during the election.'}
       </p>
-      {!member.isLearner && <p>{bears(voters - 1)}</p>}
+      {!member.isLearner && <p>{describeTolerance(voters - 1)}</p>}
     </Question>
   )
 }
 
 /** Describes the fault tolerance of a cluster with this many voters. */
-function bears(voters: number): string {
-  const lost = Math.floor((voters - 1) / 2)
-  const many = `With ${voters} ${voters === 1 ? 'voter' : 'voters'}`
-  if (lost === 0)
-    return `${many}, writes stop if ${voters === 1 ? 'it' : 'either one'} is unavailable.`
+function describeTolerance(voters: number): string {
+  const tolerated = Math.floor((voters - 1) / 2)
+  const subject = `With ${voters} ${voters === 1 ? 'voter' : 'voters'}`
+  if (tolerated === 0)
+    return `${subject}, writes stop if ${voters === 1 ? 'it' : 'either one'} is unavailable.`
   const isEven = voters % 2 === 0
-  return `${many}, the cluster tolerates ${lost} ${lost === 1 ? 'failure' : 'failures'}${isEven ? `, the same as with ${voters - 1}` : ''}.`
+  return `${subject}, the cluster tolerates ${tolerated} ${tolerated === 1 ? 'failure' : 'failures'}${isEven ? `, the same as with ${voters - 1}` : ''}.`
 }
 
 interface AddProps extends MembersProps {
@@ -258,14 +260,14 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
         The cluster creates the member and replicates all data to it.{' '}
         {isLearner
           ? 'A learner serves only serializable reads and does not count toward the quorum.'
-          : `It starts voting once it has caught up. ${bears(voters + 1)}`}
+          : `It starts voting once it has caught up. ${describeTolerance(voters + 1)}`}
       </p>
     </Question>
   )
 }
 
 /** Suggests the next member name, such as m4 after m1, m2 and m3. */
-function nextName(members: readonly MemberLook[]): string {
-  const taken = members.map(({ name }) => Number(/^m(\d+)$/.exec(name)?.[1] ?? 0))
-  return `m${Math.max(0, ...taken) + 1}`
+function nextName(members: readonly MemberInfo[]): string {
+  const numbers = members.map(({ name }) => Number(/^m(\d+)$/.exec(name)?.[1] ?? 0))
+  return `m${Math.max(0, ...numbers) + 1}`
 }

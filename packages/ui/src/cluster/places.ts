@@ -1,5 +1,5 @@
 /** Locates members on the map. */
-import type { MemberLook } from './look.ts'
+import type { MemberInfo } from './look.ts'
 import { REGIONS } from './regions.ts'
 
 /** The data centers that host Durable Objects: airport code, latitude and longitude. */
@@ -11,7 +11,10 @@ OSL 60 11,PRG 50 14,SCL -33 -71,SEA 47 -122,SIN 1 104,SJC 37 -122,SYD -34 151,TP
 WAW 52 21,YYZ 44 -80,ZRH 47 9`
 
 /** Returns a member's latitude and longitude, or null if they are unknown. */
-export function placeOf({ vitals, region }: MemberLook): readonly [number, number] | null {
+export function memberCoordinates({
+  vitals,
+  region,
+}: MemberInfo): readonly [number, number] | null {
   const colo = vitals?.colo || 'none'
   const [, north, east] = new RegExp(`${colo} (\\S+) (-?\\d+)`).exec(COLOS) ?? []
   if (north !== undefined) return [Number(north), Number(east)]

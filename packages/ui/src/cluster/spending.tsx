@@ -1,6 +1,6 @@
 /** Shows the cluster's usage and estimated cost since the page was opened. */
 import { Facts } from '../parts/facts.tsx'
-import { type Bill, dollarsOf, GB } from './bill.ts'
+import { type Bill, costInDollars, GB } from './bill.ts'
 
 const MINUTE_MS = 60_000
 const MONTH_MS = 730 * 60 * MINUTE_MS
@@ -8,7 +8,7 @@ const MONTH_MS = 730 * 60 * MINUTE_MS
 export function Spending({ bill }: { readonly bill: Bill | null }) {
   if (bill === null) return <p class="hint">Measuring usage…</p>
   const { ms, usage, wakes } = bill
-  const dollars = dollarsOf(usage)
+  const dollars = costInDollars(usage)
   const minutes = Math.max(1, Math.round(ms / MINUTE_MS))
   const count = (number: number) => Math.round(number).toLocaleString('en')
   return (

@@ -23,7 +23,7 @@ export interface Vitals {
 /** The number of WebSocket messages that are billed as one request. */
 const MESSAGES_PER_REQUEST = 20
 
-export function vitalsOf(text: string, name: string): Vitals {
+export function parseVitals(text: string, name: string): Vitals {
   const sum = (family: string): number =>
     samplesOf(text, family).reduce((total, { value }) => total + value, 0)
   const byPeer = (family: string) =>

@@ -9,11 +9,11 @@ import { follow } from './reading.ts'
 import { sizeOf } from './value.ts'
 
 /** The maximum number of changes kept. */
-const MOST = 500
+const MAX_CHANGES = 500
 /** The maximum number of bytes shown per value. */
-const MOST_VALUE = 200
+const MAX_VALUE_BYTES = 200
 
-interface Seen {
+interface ReceivedChange {
   readonly at: Date
   readonly change: Change
 }
@@ -25,11 +25,11 @@ export interface ChangesProps {
 
 /** Lists changes, newest first. Pausing freezes the display but keeps collecting changes. */
 export function Changes({ session, raw }: ChangesProps) {
-  const [shown, setShown] = useState<readonly Seen[]>([])
+  const [shown, setShown] = useState<readonly ReceivedChange[]>([])
   const [isPaused, setPaused] = useState(false)
   const [error, setError] = useState<string | null>(null)
   const [waiting, setWaiting] = useState(0)
-  const seen = useRef<readonly Seen[]>([])
+  const seen = useRef<readonly ReceivedChange[]>([])
   const paused = useRef(false)
   useEffect(() => {
     const controller = new AbortController()
@@ -43,9 +43,9 @@ export function Changes({ session, raw }: ChangesProps) {
     }
     follow(session, { from: raw, to: endOf(raw) }, { signal: controller.signal }, (changes) => {
       const at = new Date()
-      const news = changes.map((change) => ({ at, change })).reverse()
-      seen.current = [...news, ...seen.current].slice(0, MOST)
-      count += news.length
+      const received = changes.map((change) => ({ at, change })).reverse()
+      seen.current = [...received, ...seen.current].slice(0, MAX_CHANGES)
+      count += received.length
       frame ||= requestAnimationFrame(draw)
     }).catch((thrown) => controller.signal.aborted || setError(explain(thrown)))
     return () => {
@@ -70,7 +70,7 @@ export function Changes({ session, raw }: ChangesProps) {
             ? `Paused. New changes: ${waiting}`
             : shown.length === 0
               ? 'Waiting for changes…'
-              : `Showing up to ${MOST} changes, newest first.`}
+              : `Showing up to ${MAX_CHANGES} changes, newest first.`}
         </span>
       </div>
       {error !== null && <Failure>{error}</Failure>}
@@ -82,7 +82,8 @@ export function Changes({ session, raw }: ChangesProps) {
             <span class="mono break">{show(toRaw(change.keyBytes))}</span>
             {change.entry !== null && (
               <span class="mono hint cut">
-                {showStart(change.entry.value, MOST_VALUE) || sizeOf(change.entry.value.length)}
+                {showStart(change.entry.value, MAX_VALUE_BYTES) ||
+                  sizeOf(change.entry.value.length)}
               </span>
             )}
           </li>

@@ -3,26 +3,26 @@ import { diffLines } from 'diff'
 import { type Format, format, formatsOf } from './value.ts'
 
 /** Comparing more characters than this would freeze the page. */
-const MOST_COMPARED = 200_000
+const MAX_DIFF_CHARS = 200_000
 /**
  * Beyond this many added and removed lines, the whole value is shown as replaced. Diff time grows
  * quadratically with them: two lists of 8000 numbers take seconds.
  */
-const MOST_CHANGED = 500
+const MAX_EDIT_LENGTH = 500
 
-export interface DifferenceProps {
+export interface DiffProps {
   readonly from: Uint8Array
   readonly to: Uint8Array
 }
 
-export function Difference({ from, to }: DifferenceProps) {
+export function Diff({ from, to }: DiffProps) {
   const formats = formatsOf(from)
-  const as: Format = formatsOf(to).find((one) => formats.includes(one)) ?? 'hex'
+  const as: Format = formatsOf(to).find((candidate) => formats.includes(candidate)) ?? 'hex'
   const [before, after] = [format(from, as), format(to, as)]
-  if (before.length + after.length > MOST_COMPARED)
+  if (before.length + after.length > MAX_DIFF_CHARS)
     return <p class="hint">These values are too large to compare.</p>
   if (before === after) return <p class="hint">The values are identical.</p>
-  const parts = diffLines(`${before}\n`, `${after}\n`, { maxEditLength: MOST_CHANGED }) ?? [
+  const parts = diffLines(`${before}\n`, `${after}\n`, { maxEditLength: MAX_EDIT_LENGTH }) ?? [
     { value: before, removed: true, added: false },
     { value: after, removed: false, added: true },
   ]

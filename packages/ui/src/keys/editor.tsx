@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
-import { Difference } from './difference.tsx'
+import { Diff } from './difference.tsx'
 import { FORMATS, type Format, format, formatsOf, parse } from './value.ts'
 
 export interface EditorProps {
@@ -32,14 +32,14 @@ export function Editor(props: EditorProps) {
   const [conflict, setConflict] = useState<Conflict | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [isBusy, setBusy] = useState(false)
-  const save = async (over: Entry | null) => {
+  const save = async (expected: Entry | null) => {
     setBusy(true)
     setError(null)
     try {
       const mine = parse(text, as, value)
       const { succeeded, results } = await session.client
-        .if(keyBytes, 'mod', '==', over?.revision ?? 0n)
-        .then(op.put(keyBytes, mine, { lease: over?.lease }))
+        .if(keyBytes, 'mod', '==', expected?.revision ?? 0n)
+        .then(op.put(keyBytes, mine, { lease: expected?.lease }))
         .else(op.get(keyBytes))
         .commit()
       if (succeeded) onDone(true)
@@ -108,7 +108,7 @@ function ConflictView(props: ConflictProps) {
           ? 'Another client deleted it.'
           : `Another client updated it at revision ${theirs.revision}. Saving your value would make these changes:`}
       </p>
-      {theirs !== null && <Difference from={theirs.value} to={mine} />}
+      {theirs !== null && <Diff from={theirs.value} to={mine} />}
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
         <button type="button" class="danger" disabled={isBusy} onClick={onSave}>
@@ -126,6 +126,6 @@ function ConflictView(props: ConflictProps) {
 }
 
 /** Returns the formats in which a value can be edited. An empty value allows all of them. */
-export function writable(value: Uint8Array): readonly Format[] {
+export function editableFormats(value: Uint8Array): readonly Format[] {
   return value.length === 0 ? FORMATS : formatsOf(value)
 }

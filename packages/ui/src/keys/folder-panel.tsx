@@ -15,64 +15,64 @@ export interface FolderPanelProps {
   readonly raw: Raw
 }
 
-interface Found {
+interface KeyCount {
   readonly count: number
   readonly revision: bigint
 }
 
-interface Import {
+interface ImportPreview {
   readonly differences: readonly Difference[]
   /** The number of keys that already have the imported value. */
   readonly same: number
 }
 
 export function FolderPanel({ session, raw }: FolderPanelProps) {
-  const [found, setFound] = useState<Found | null>(null)
+  const [total, setTotal] = useState<KeyCount | null>(null)
   const [error, setError] = useState<string | null>(null)
-  const [told, setTold] = useState<string | null>(null)
+  const [status, setStatus] = useState<string | null>(null)
   const [isFollowing, setFollowing] = useState(false)
-  const [asked, setAsked] = useState<Import | 'delete' | null>(null)
+  const [dialog, setDialog] = useState<ImportPreview | 'delete' | null>(null)
   const attempt = async (work: () => Promise<void>) => {
     setError(null)
     await work().catch((thrown) => {
-      setTold(null)
+      setStatus(null)
       setError(explain(thrown))
     })
   }
   const count = () =>
-    attempt(async () => setFound(await countKeys(session, { from: raw, to: endOf(raw) })))
+    attempt(async () => setTotal(await countKeys(session, { from: raw, to: endOf(raw) })))
   useEffect(() => {
     void count()
   }, [session])
   const close = () => {
-    setAsked(null)
+    setDialog(null)
     void count()
   }
   const download = () =>
     attempt(async () => {
       const { file, count, leftOut } = await exportKeys(session, raw, (read) =>
-        setTold(`${manyKeys(read)} read…`),
+        setStatus(`${manyKeys(read)} read…`),
       )
       save(file, `${clusterName}-${stamp()}.json`)
       const rest = leftOut === 0 ? '' : ` Skipped ${manyKeys(leftOut)} with a lease.`
-      setTold(`${manyKeys(count)} exported.${rest}`)
+      setStatus(`${manyKeys(count)} exported.${rest}`)
     })
   const compare = (file: File | undefined) =>
     attempt(async () => {
       if (file === undefined) return
-      setTold('Comparing…')
+      setStatus('Comparing…')
       const items = itemsIn(await file.text())
       const differences = await differencesOf(session, raw, items)
-      setTold(null)
-      setAsked({ differences, same: items.length - differences.length })
+      setStatus(null)
+      setDialog({ differences, same: items.length - differences.length })
     })
   return (
     <>
       <p role="status">
-        {told ??
-          (found === null
+        {status ??
+          (total === null
             ? 'Counting…'
-            : `${manyKeys(found.count)} as of revision ${found.revision}.`)}
+            : `${manyKeys(total.count)} as of revision ${total.revision}.`)}
       </p>
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
@@ -98,34 +98,34 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
           <button
             type="button"
             class="danger"
-            disabled={!found?.count}
-            onClick={() => setAsked('delete')}
+            disabled={!total?.count}
+            onClick={() => setDialog('delete')}
           >
             Delete folder
           </button>
         )}
       </div>
       {isFollowing && <Changes session={session} raw={raw} />}
-      {asked === 'delete' && (
-        <DeleteAll session={session} raw={raw} many={manyKeys(found?.count ?? 0)} onClose={close} />
+      {dialog === 'delete' && (
+        <DeleteAll session={session} raw={raw} many={manyKeys(total?.count ?? 0)} onClose={close} />
       )}
-      {asked !== null && asked !== 'delete' && (
-        <ImportQuestion session={session} {...asked} onDone={setTold} onClose={close} />
+      {dialog !== null && dialog !== 'delete' && (
+        <ImportDialog session={session} {...dialog} onDone={setStatus} onClose={close} />
       )}
     </>
   )
 }
 
-interface ImportProps extends Import {
+interface ImportProps extends ImportPreview {
   readonly session: Session
-  readonly onDone: (told: string) => void
+  readonly onDone: (status: string) => void
   readonly onClose: () => void
 }
 
 /** The maximum number of keys listed in the import preview. */
-const MOST_NAMED = 8
+const MAX_LISTED = 8
 
-function ImportQuestion({ session, differences, same, onDone, onClose }: ImportProps) {
+function ImportDialog({ session, differences, same, onDone, onClose }: ImportProps) {
   const [progress, setProgress] = useState<string | null>(null)
   const [controller] = useState(() => new AbortController())
   useEffect(() => () => controller.abort(), [])
@@ -148,12 +148,12 @@ function ImportQuestion({ session, differences, same, onDone, onClose }: ImportP
           `${created} new, ${differences.length - created} changed, ${same} unchanged. Keys that are not in the file are kept.`}
       </p>
       <ul class="named mono">
-        {differences.slice(0, MOST_NAMED).map(({ key, entry }) => (
+        {differences.slice(0, MAX_LISTED).map(({ key, entry }) => (
           <li key={key} class="break">
             {entry === null ? '+' : '~'} {show(key)}
           </li>
         ))}
-        {differences.length > MOST_NAMED && <li>and {differences.length - MOST_NAMED} more</li>}
+        {differences.length > MAX_LISTED && <li>and {differences.length - MAX_LISTED} more</li>}
       </ul>
     </Question>
   )

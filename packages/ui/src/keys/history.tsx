@@ -6,13 +6,13 @@ import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
-import { Difference } from './difference.tsx'
+import { Diff } from './difference.tsx'
 import { sizeOf } from './value.ts'
 
 /** The number of versions loaded at a time. Each takes one request. */
-const PAGE = 10
+const PAGE_SIZE = 10
 
-interface Past {
+interface HistoryPage {
   /** Newest first. */
   readonly versions: readonly Entry[]
   /** Why there are no older versions, or null if more may be loaded. */
@@ -20,7 +20,7 @@ interface Past {
 }
 
 /** Returns the previous version, or a message that explains why there is none. */
-async function before(session: Session, { keyBytes, revision, version }: Entry) {
+async function previousVersion(session: Session, { keyBytes, revision, version }: Entry) {
   if (version === 1) return `Created at revision ${revision}.`
   try {
     const older = await session.client.get(keyBytes, { revision: revision - 1n })
@@ -31,10 +31,10 @@ async function before(session: Session, { keyBytes, revision, version }: Entry) 
   }
 }
 
-async function readOn(session: Session, versions: readonly Entry[]): Promise<Past> {
+async function loadOlder(session: Session, versions: readonly Entry[]): Promise<HistoryPage> {
   const all = [...versions]
-  for (let read = 0; read < PAGE; read++) {
-    const older = await before(session, all.at(-1) as Entry)
+  for (let read = 0; read < PAGE_SIZE; read++) {
+    const older = await previousVersion(session, all.at(-1) as Entry)
     if (typeof older === 'string') return { versions: all, end: older }
     all.push(older)
   }
@@ -48,7 +48,7 @@ export interface HistoryProps {
 }
 
 export function History({ session, entry, onRestore }: HistoryProps) {
-  const [past, setPast] = useState<Past | null>(null)
+  const [past, setPast] = useState<HistoryPage | null>(null)
   const [error, setError] = useState<string | null>(null)
   /**
    * The revision that all versions are compared with. If null, each is compared with its
@@ -56,21 +56,21 @@ export function History({ session, entry, onRestore }: HistoryProps) {
    */
   const [base, setBase] = useState<bigint | null>(null)
   const read = (versions: readonly Entry[]) =>
-    readOn(session, versions).then(setPast, (thrown) => setError(explain(thrown)))
+    loadOlder(session, versions).then(setPast, (thrown) => setError(explain(thrown)))
   useEffect(() => {
     void read([entry])
   }, [entry])
   if (error !== null) return <Failure>{error}</Failure>
   if (past === null) return <p class="hint">Loading…</p>
   const { versions } = past
-  const chosen = versions.find(({ revision }) => revision === base)
+  const baseVersion = versions.find(({ revision }) => revision === base)
   return (
     <div class="history">
       {versions.length > 1 && (
         <label>
           Compare each version with
           <select
-            value={String(chosen?.revision ?? '')}
+            value={String(baseVersion?.revision ?? '')}
             onChange={({ currentTarget: { value } }) =>
               setBase(value === '' ? null : BigInt(value))
             }
@@ -88,7 +88,7 @@ export function History({ session, entry, onRestore }: HistoryProps) {
         <Version
           key={version.revision}
           version={version}
-          other={chosen ?? versions[i + 1]}
+          other={baseVersion ?? versions[i + 1]}
           isNow={i === 0}
           onRestore={() => onRestore(version.value)}
         />
@@ -135,7 +135,7 @@ function Version({ version, other, isNow, onRestore }: VersionProps) {
               From revision {String(from.revision)} to {String(to.revision)}
             </p>
           )}
-          <Difference from={from?.value ?? empty} to={to.value} />
+          <Diff from={from?.value ?? empty} to={to.value} />
         </>
       )}
       {!isNow && (

@@ -7,7 +7,7 @@ import { Facts } from '../parts/facts.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
 import { type Failed, useTries } from '../parts/tries.ts'
 import type { Session } from '../session.ts'
-import { Editor, writable } from './editor.tsx'
+import { Editor, editableFormats } from './editor.tsx'
 import { History } from './history.tsx'
 import { Message } from './message.tsx'
 import { type Raw, show, toBytes, toRaw } from './raw.ts'
@@ -108,7 +108,7 @@ function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
   const isMessage = chosen === 'protobuf'
   const as = formats.find((one) => one === chosen) ?? formats[0] ?? 'hex'
   const edit = (value: Uint8Array) => {
-    const ways = writable(value)
+    const ways = editableFormats(value)
     onDraft({ base: entry, value, as: ways.includes(as) ? as : (ways[0] ?? 'hex') })
     setTab('value')
   }

@@ -1,7 +1,7 @@
 /** What an operator does now and then, each with what it will do. */
 import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
-import type { Look } from '../cluster/look.ts'
+import type { ClusterInfo } from '../cluster/look.ts'
 import { sizeOf } from '../keys/value.ts'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
@@ -10,7 +10,7 @@ import { clusterName, type Session } from '../session.ts'
 
 export interface MaintenanceProps {
   readonly session: Session
-  readonly look: Look
+  readonly look: ClusterInfo
   readonly onDone: () => void
 }
 
@@ -47,7 +47,7 @@ export function Maintenance({ session, look, onDone }: MaintenanceProps) {
 /** One after the other, so that the rest answers. Those out of reach are left out. */
 export async function defragment(
   session: Session,
-  { members }: Look,
+  { members }: ClusterInfo,
   onMember: (name: string) => void = () => {},
 ): Promise<void> {
   for (const { name, status } of members) {

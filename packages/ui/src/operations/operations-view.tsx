@@ -1,5 +1,5 @@
 /** What root does now and then. */
-import { useLooks } from '../cluster/look.ts'
+import { useClusterPolls } from '../cluster/look.ts'
 import { Failure } from '../parts/dialog.tsx'
 import type { Session } from '../session.ts'
 import { Backups } from './backups.tsx'
@@ -19,7 +19,7 @@ export function OperationsView({ session }: { readonly session: Session }) {
 }
 
 function Operations({ session }: { readonly session: Session }) {
-  const { looks, error, again } = useLooks(session)
+  const { looks, error, again } = useClusterPolls(session)
   const look = looks.at(-1)
   return (
     <>

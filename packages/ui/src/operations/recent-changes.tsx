@@ -1,6 +1,6 @@
 /** The latest administrative changes, and who made them. */
 import { useEffect, useState } from 'preact/hooks'
-import type { MemberLook } from '../cluster/look.ts'
+import type { MemberInfo } from '../cluster/look.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { repeat } from '../parts/repeat.ts'
 import { Table } from '../parts/table.tsx'
@@ -16,7 +16,7 @@ const TOLD = ['at', 'time', 'change', 'user', 'proof', 'from', 'trace', 'outcome
 
 export interface RecentChangesProps {
   readonly session: Session
-  readonly members: readonly MemberLook[]
+  readonly members: readonly MemberInfo[]
 }
 
 export function RecentChanges({ session, members }: RecentChangesProps) {
@@ -70,7 +70,7 @@ function whoOf({ user, proof }: Change): string {
 
 interface WhatProps {
   readonly change: Change
-  readonly members: readonly MemberLook[]
+  readonly members: readonly MemberInfo[]
 }
 
 function What({ change, members }: WhatProps) {
