@@ -7,7 +7,7 @@ import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
-import type { ClusterInfo } from './look.ts'
+import type { ClusterInfo } from './poll.ts'
 
 export interface AlarmsProps {
   readonly session: Session

@@ -1,5 +1,5 @@
 /** A sparkline of the write rate. */
-import type { ClusterInfo } from './look.ts'
+import type { ClusterInfo } from './poll.ts'
 
 const [WIDTH, HEIGHT] = [240, 36]
 

@@ -5,9 +5,9 @@ import type { Session } from '../session.ts'
 import { Alarms } from './alarms.tsx'
 import { Chart, writeRates } from './chart.tsx'
 import { LeaderChanges } from './leader-changes.tsx'
-import { type ClusterInfo, useClusterPolls } from './look.ts'
 import { WorldMap } from './map.tsx'
 import { Members } from './members.tsx'
+import { type ClusterInfo, useClusterPolls } from './poll.ts'
 import { Spending } from './spending.tsx'
 
 export function ClusterView({ session }: { readonly session: Session }) {

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'preact/hooks'
 import { type LeaderChange, readLeaderChanges } from '../operations/events.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
-import type { ClusterInfo } from './look.ts'
+import type { ClusterInfo } from './poll.ts'
 
 /** The maximum number of changes shown. */
 const MAX_CHANGES = 5

@@ -1,7 +1,8 @@
 /** Shows the members on a world map, with the leader's round-trip time to each. */
+
+import { memberCoordinates } from './coordinates.ts'
 import { land, NORTH, SOUTH, STEP } from './land.ts'
-import type { ClusterInfo, MemberInfo } from './look.ts'
-import { memberCoordinates } from './places.ts'
+import type { ClusterInfo, MemberInfo } from './poll.ts'
 
 const [WIDTH, HEIGHT] = [360, NORTH - SOUTH]
 /** The spacing between members at the same location, in degrees. */

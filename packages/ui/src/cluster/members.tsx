@@ -5,8 +5,8 @@ import { sizeOf } from '../keys/value.ts'
 import { Question } from '../parts/dialog.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
-import type { ClusterInfo, MemberInfo } from './look.ts'
 import { leaderRtt, stateLabels } from './map.tsx'
+import type { ClusterInfo, MemberInfo } from './poll.ts'
 import { REGIONS } from './regions.ts'
 
 export interface MembersProps {

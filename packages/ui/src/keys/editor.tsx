@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
-import { Diff } from './difference.tsx'
+import { Diff } from './diff.tsx'
 import { FORMATS, type Format, format, formatsOf, parse } from './value.ts'
 
 export interface EditorProps {

@@ -6,7 +6,7 @@ import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
-import { Diff } from './difference.tsx'
+import { Diff } from './diff.tsx'
 import { sizeOf } from './value.ts'
 
 /** The number of versions loaded at a time. Each takes one request. */

@@ -1,7 +1,7 @@
 /** What an operator does now and then, each with what it will do. */
 import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
-import type { ClusterInfo } from '../cluster/look.ts'
+import type { ClusterInfo } from '../cluster/poll.ts'
 import { sizeOf } from '../keys/value.ts'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'

@@ -1,5 +1,5 @@
 /** What root does now and then. */
-import { useClusterPolls } from '../cluster/look.ts'
+import { useClusterPolls } from '../cluster/poll.ts'
 import { Failure } from '../parts/dialog.tsx'
 import type { Session } from '../session.ts'
 import { Backups } from './backups.tsx'

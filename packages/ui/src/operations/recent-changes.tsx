@@ -1,6 +1,6 @@
 /** The latest administrative changes, and who made them. */
 import { useEffect, useState } from 'preact/hooks'
-import type { MemberInfo } from '../cluster/look.ts'
+import type { MemberInfo } from '../cluster/poll.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { repeat } from '../parts/repeat.ts'
 import { Table } from '../parts/table.tsx'

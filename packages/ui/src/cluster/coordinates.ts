@@ -1,5 +1,5 @@
 /** Locates members on the map. */
-import type { MemberInfo } from './look.ts'
+import type { MemberInfo } from './poll.ts'
 import { REGIONS } from './regions.ts'
 
 /** The data centers that host Durable Objects: airport code, latitude and longitude. */
