@@ -1,8 +1,7 @@
 /**
- * Decides which member a call goes to: the nearest first, the next one if that fails. If no member
- * can serve the call, this answers in their place. A write goes to another member with the same
- * request id, marked as a second try, so it is done once. If its outcome stays unknown, the answer
- * says so.
+ * Routes a call to a cluster: it finds the cluster, tries the nearest member first, and fails over
+ * to the others (call-failover.ts). If no member can serve the call, it synthesizes an error
+ * response.
  */
 import { noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
@@ -47,25 +46,20 @@ import { remember } from './remember.ts'
 
 const { Method } = quorate.member
 
-/**
- * How often, in milliseconds, the default cluster is asked where a cluster is that does not answer.
- */
+/** The minimum interval between lookups of an unresponsive cluster, in milliseconds. */
 const LOOK_AGAIN_MS = 2000
 
 const TIMEOUT: CallResponse = Errors.timeout().fields
 
-/** By cluster: when the default cluster was last asked where it is. */
+/** When each cluster's location was last looked up again in the default cluster. */
 const lookedAgain = new Map<string, number>()
-/**
- * The client of `target`. Its calls always resolve with an answer and never throw: a refusal is an
- * answer too.
- */
+/** Returns a client for `target`. Its calls never reject: errors are returned as responses. */
 export function clusterClient(target: Target, caller: Caller): MemberClient {
   const way: Wanted['way'] = {}
   return {
     async call({ verified, firstSentAt = Date.now(), timeoutMs, forAll, ...fields }: ClientCall) {
       const call: Call = fields
-      const { method, requestId, clientAssignedId: named, token, authRequired: closed } = fields
+      const { method, requestId, clientAssignedId: named, token, authRequired } = fields
       const trace = caller.trace?.idForCall(named ? undefined : requestId)
       if (trace) call.trace = trace
       const carry = (): Promise<CallResponse> =>
@@ -78,9 +72,9 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
         }).carry()
       const isNewToken = token && userOfToken(target.cluster, token) === undefined
       const asking = isNewToken ? () => learnUser(target.cluster, token, call, carry) : carry
-      if (closed && method === Method.AUTHENTICATE)
+      if (authRequired && method === Method.AUTHENTICATE)
         return rememberIssued(target.cluster, await asking())
-      if (!closed || !token) return asking()
+      if (!authRequired || !token) return asking()
       if (!isKnownToken(target.cluster, token))
         return callWithNewToken(target.cluster, token, caller, asking)
       call.tokenSeen = true
@@ -89,7 +83,10 @@ export function clusterClient(target: Target, caller: Caller): MemberClient {
   }
 }
 
-/** Has the member name the token's user, whose share of memory later calls will use. */
+/**
+ * Asks the member for the token's user, so that later calls are charged to that user's memory
+ * share.
+ */
 async function learnUser(
   cluster: string,
   token: string,
@@ -102,36 +99,36 @@ async function learnUser(
   return response
 }
 
-/** What a caller wants of one call, beside what its member is told. */
+/** The options of a call that affect routing and are not sent to the member. */
 interface Wanted {
   readonly verified: VerifiedUser | undefined
   /** See ClientCall. */
   readonly firstSentAt: number
   readonly timeoutMs: number
   /**
-   * Every member gets the call. The answers are waited for no longer than the call's time, and
-   * dropped.
+   * Whether to send the call to every member. Responses are awaited until the timeout and
+   * discarded.
    */
   readonly forAll: boolean
-  /** The member that answered last. */
+  /** The member that served this client's previous call. */
   readonly way: { last?: MemberAddress }
 }
 
-/** An answer for the caller, or the place where the call is tried next. */
+/** Either the final response, or the location to try next. */
 type Step = { readonly response: CallResponse } | { readonly next: ClusterLocation | EtcdError }
 
-/** Guards one call until it is answered: its cluster may turn out to be somewhere else. */
+/** One call to a cluster. It follows the cluster if the cached location turns out to be stale. */
 class ClusterCall {
   readonly #call: Call
   readonly #target: Target
   readonly #caller: Caller
   readonly #wanted: Wanted
-  /** Which clusters there are is a secret. */
+  /** Whether the caller must not learn which clusters exist. */
   readonly #closed: boolean
   readonly #deadline: number
   /**
-   * The call asks for the rest of an answer of this very cluster, and not of a later cluster of the
-   * same name.
+   * Whether the call fetches the rest of a response. It must then stay with the same cluster, and
+   * not move to a newer one with the same name.
    */
   readonly #continues: boolean
 
@@ -147,7 +144,7 @@ class ClusterCall {
       (method === Method.NEXT || method === Method.SNAPSHOT) && wanted.way.last !== undefined
   }
 
-  /** Carries the call to the place where the cluster is, or turns out to be. */
+  /** Finds the cluster and sends the call, repeating both if the cluster has moved. */
   async carry(): Promise<CallResponse> {
     let place: ClusterLocation | EtcdError | null = knownLocation(
       this.#target.cluster,
@@ -164,7 +161,7 @@ class ClusterCall {
     }
   }
 
-  /** A call with a token was already counted against its network (askStranger). */
+  /** A call with a token was already charged to its network in `callWithNewToken`. */
   #maySearch(): boolean {
     const { token, method } = this.#call
     return (
@@ -175,7 +172,7 @@ class ClusterCall {
     )
   }
 
-  /** `former`: the place where the cluster was, and is no more. */
+  /** Looks up the cluster. `former` is a location that is known to be stale. */
   #find(former: ClusterLocation | null = null): Promise<ClusterLocation | EtcdError> {
     const { cluster } = this.#target
     return this.#closed
@@ -183,7 +180,7 @@ class ClusterCall {
       : findLocation(cluster, this.#caller, this.#deadline, former !== null)
   }
 
-  /** What a caller hears that may not know whether there is such a cluster. */
+  /** Returns a response that does not reveal whether the cluster exists. */
   #pretend(): Promise<CallResponse> {
     return pretend(this.#call, this.#caller, this.#deadline)
   }
@@ -201,7 +198,7 @@ class ClusterCall {
       const rejection = await rejectionOf(call, place, deadline, caller, verified)
       if (rejection !== null) return { response: rejection }
     }
-    // A caller with a password hears that the member is absent only when the password was right.
+    // A login reveals that the member does not exist only after the password has been verified.
     const isUnproven = call.method === Method.AUTH_RECORD || call.method === Method.AUTH_WRONG
     const asked = absent && isUnproven ? null : member
     const addresses = await askableMembers(place, asked, caller, alone)
@@ -223,15 +220,14 @@ class ClusterCall {
     return this.#after(place, version, result)
   }
 
-  /** `version`: how new this isolate's knowledge of the members was when they were asked. */
+  /** Handles a result. `version` is this isolate's membership version when the call was sent. */
   async #after(place: ClusterLocation, version: number, result: FailoverResult): Promise<Step> {
     const { cluster } = this.#target
     const { response } = result
     const deleted = reasonOf(response) === 'clusterDeleted'
     if (hasMoved(cluster, deleted, result.notCreated ?? false) && !this.#continues)
       return this.#afterMove(place, deleted, result)
-    // None of the members that were asked is a member any more, and one of them knew the new
-    // members.
+    // All members that were tried have been removed, and one of them knows the new membership.
     const { allStopped: gone } = result
     if (gone && (await refreshIfOlder(place, version, this.#caller)) && this.#hasTime) {
       if (response.unknown) this.#call.retry = true
@@ -253,8 +249,7 @@ class ClusterCall {
   ): Promise<Step> {
     const { cluster } = this.#target
     forgetLocation(cluster, place)
-    // The old cluster is gone, and the write with it. The caller did not ask for the write to be
-    // done in another cluster.
+    // The write may have been applied to the old cluster. It must not be repeated in the new one.
     if (result.maybeApplied && this.#call.requestId)
       return { response: { ...TIMEOUT, unknown: true } }
     const next = await this.#find(place)
@@ -263,7 +258,9 @@ class ClusterCall {
     return { response: deleted ? result.response : notCreated(cluster).fields }
   }
 
-  /** Nobody has created the cluster. On a developer's machine its first call does. */
+  /**
+   * Handles a cluster that has not been created. In local development, its first call creates it.
+   */
   async #whereNotCreated(place: ClusterLocation, response: CallResponse): Promise<Step> {
     const { cluster } = this.#target
     if (this.#isHidden) return { response: await this.#pretend() }
@@ -274,17 +271,16 @@ class ClusterCall {
     return { next: place }
   }
 
-  /** Whether there is such a cluster is a secret. */
+  /** Whether the existence of this cluster must be hidden from the caller. */
   get #isHidden(): boolean {
     return this.#closed && this.#target.cluster !== DEFAULT_CLUSTER
   }
 }
 
 /**
- * The members that may have the rest of an answer, in the order in which they are asked. Only the
- * member that gave the previous piece of a snapshot can give the next piece. A page is asked for
- * first at the member that gave the page before it, then at all others, as long as they have the
- * history.
+ * Returns the members to try for the rest of a response, in order. A snapshot can only continue on
+ * the member that sent the previous chunk. A range tries that member first, and then the others,
+ * which can serve it as long as they have the history.
  */
 function continuing(
   method: number,
@@ -302,9 +298,9 @@ function continuing(
 }
 
 /**
- * Where a cluster is, or why that can't be said. `fresh`: one member's own knowledge is not enough,
- * since it may be old. The default cluster is asked only for a cluster that this isolate does not
- * know, or that has changed.
+ * Looks up a cluster in the default cluster, and returns its location or an error. `fresh` skips
+ * the local read on one member, which may be stale. It is only called for clusters that are not
+ * cached or have changed.
  */
 export async function findLocation(
   cluster: string,
@@ -324,11 +320,11 @@ export async function findLocation(
     if (code)
       return new EtcdError(
         code as Code,
-        `quorate: cluster ${cluster} can't be found now: ${message}`,
+        `quorate: failed to look up cluster ${cluster}: ${message}`,
       )
     const [record] = decodeList(found ?? new Uint8Array(0)).clusters
     if (record?.ready) return rememberLocation(record)
-    // A member that is behind may not know the cluster yet.
+    // A lagging member may not know the cluster yet.
     if (method === Method.CLUSTER_FIND) continue
     if (record === undefined) return noSuchCluster(cluster)
     return beingMade(record)
@@ -337,8 +333,8 @@ export async function findLocation(
 }
 
 /**
- * Called after a call that no member served: the cluster's members may be gone for good, and its
- * name may belong to another cluster. The next call uses what this finds.
+ * Refreshes a cluster's location for later calls, after no member could serve one. The members may
+ * be gone permanently, and the name may now belong to a new cluster.
  */
 export async function lookAgain(
   cluster: string,
@@ -357,8 +353,8 @@ export async function lookAgain(
 }
 
 /**
- * The members that a call may go to. A name that this isolate does not know may belong to a member
- * that was added since.
+ * Returns the members that may serve a call. An unknown member name refreshes the membership first,
+ * because the member may have been added recently.
  */
 export async function askableMembers(
   location: ClusterLocation,
@@ -372,7 +368,7 @@ export async function askableMembers(
   return askable(presentMembers(location), member, alone)
 }
 
-/** Whether this isolate now knows more of the cluster's members than `version`. */
+/** Refreshes the membership if it is still at `version`. Returns whether it is newer now. */
 async function refreshIfOlder(
   location: ClusterLocation,
   version: number,
@@ -384,8 +380,8 @@ async function refreshIfOlder(
 }
 
 /**
- * Whether the cluster may be somewhere else by now: its members were never created, or it was
- * deleted.
+ * Reports whether the cached location may be stale, because its members are deleted or
+ * uninitialized.
  */
 export function hasMoved(cluster: string, deleted: boolean, notCreated: boolean): boolean {
   return deleted || (notCreated && cluster !== DEFAULT_CLUSTER)

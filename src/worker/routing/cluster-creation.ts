@@ -1,7 +1,4 @@
-/**
- * The calls that the edge makes to a cluster's first founder, who makes the cluster, before the
- * cluster exists.
- */
+/** The edge's calls to a cluster's first initial member, which bootstraps the cluster. */
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
@@ -18,26 +15,27 @@ import { sendToMember } from './member-call.ts'
 
 const { Method } = quorate.member
 
-/** Milliseconds between two looks at a cluster that is being made. */
+/** The interval for polling a cluster that is being created, in milliseconds. */
 export const CREATION_POLL_MS = 50
 const CREATION_MS = 2000
-/** A step to the first founder that is lost is sent again. */
+/** The retry policy for steps that the first initial member does not respond to. */
 const STEP_RETRIES: Retries = { triesAtOne: 5, pauseMs: backoffMs }
 
 const NO_INITIAL_MEMBERS: CallResponse = {
   code: Code.FailedPrecondition,
-  message: 'quorate: QUORATE_MEMBERS names no members',
+  message: 'quorate: QUORATE_MEMBERS must list at least one member',
 }
 const TIMEOUT: CallResponse = Errors.timeout().fields
 
 /**
- * Until when a request of this isolate is making the default cluster, milliseconds since the epoch.
+ * Until when a request in this isolate is creating the default cluster, in milliseconds since the
+ * epoch.
  */
 let creatingUntil = 0
 
 /**
- * Asks the first founder to make the cluster, with a restored state if one was brought to the
- * founder. This isolate remembers where the cluster is.
+ * Asks the first initial member to bootstrap the cluster, from `restored` if a snapshot was
+ * imported there. Caches the cluster's location.
  */
 export async function createCluster(
   record: ClusterRecord,
@@ -71,8 +69,8 @@ export async function createCluster(
 }
 
 /**
- * The client of the first founder, blank or not. A lost step is sent again, so each step may come
- * twice.
+ * Returns a client for the first initial member, which may be uninitialized. Lost steps are
+ * retried, so each step must be idempotent.
  */
 export function initialMemberClient(record: ClusterRecord, caller: Caller): MemberClient {
   const location = locationOfRecord(record)
@@ -97,19 +95,19 @@ export function initialMemberClient(record: ClusterRecord, caller: Caller): Memb
   }
 }
 
-/** The error where all members are blank. */
+/** Returns the error for a cluster whose members are all uninitialized. */
 export function notCreated(cluster: string): EtcdError {
   const message =
     cluster === DEFAULT_CLUSTER
-      ? `quorate: cluster ${cluster} has not been made yet: POST /clusters/${cluster} makes it`
-      : `quorate: the members of cluster ${cluster} have lost all they had: DELETE /clusters/${cluster} makes room for another`
+      ? `quorate: cluster ${cluster} has not been created. Create it with POST /clusters/${cluster}`
+      : `quorate: all members of cluster ${cluster} have lost their data. Remove it with DELETE /clusters/${cluster}, then create it again`
   const reason = cluster === DEFAULT_CLUSTER ? 'clusterNotCreated' : 'clusterLost'
   return new EtcdError(Code.Unavailable, message, reason)
 }
 
 /**
- * Makes the default cluster. If a request of this isolate is making it already, only waits a
- * moment.
+ * Creates the default cluster. If another request in this isolate is doing so, it just waits
+ * briefly.
  */
 export async function createDefaultCluster(deadline: number, caller: Caller): Promise<void> {
   const now = Date.now()

@@ -1,7 +1,7 @@
 /**
- * Where clusters are. The configuration names the default cluster's founders. The default cluster's
- * list names the founders of every other cluster, and an isolate remembers them. What it remembers
- * is right until the members themselves say otherwise, since no object's name is used twice.
+ * Caches the locations of clusters. The default cluster's initial members come from the
+ * configuration, and those of other clusters from the default cluster's list. Object names are
+ * never reused, so a cached location is valid until its members report otherwise.
  */
 
 import { parseClientURLs } from '../../cluster/address.ts'
@@ -13,41 +13,37 @@ import { clusterId } from '../../types.ts'
 import type { MemberAddress } from './member-addresses.ts'
 import { remember } from './remember.ts'
 
-/** The Worker's configuration: the default cluster's founders. */
+/** The configuration of the default cluster's initial members. */
 export interface InitialMembersEnv {
   readonly QUORATE_MEMBERS?: string
   readonly QUORATE_REGIONS?: string
-  /**
-   * Where clients reach each member, as `name=url,name=url`. Without it, members have no client
-   * URLs.
-   */
+  /** The members' client URLs, as `name=url,name=url`. By default, members have none. */
   readonly QUORATE_CLIENT_URLS?: string
 }
 
-/** A cluster as its members are found at first. The members themselves say who is a member now. */
+/** A cluster's initial members, from which the edge learns the current membership. */
 export interface ClusterLocation {
-  /** Name of the cluster. */
+  /** The cluster's name. */
   readonly cluster: string
-  /**
-   * Name of the cluster and of its generation. Everything else that is remembered of the cluster is
-   * remembered under this key.
-   */
+  /** The cluster's name and generation. All other caches use it as the cluster's key. */
   readonly key: string
-  /** The first one makes the cluster. */
+  /** The first of them bootstraps the cluster. */
   readonly initialMembers: readonly MemberAddress[]
 }
 
-/** The region of a founder for which the configuration names none. */
+/** The region of an initial member that has none configured. */
 export const DEFAULT_REGION = 'wnam'
 
-/** By the name of the cluster. */
+/** Locations by cluster name. */
 const locations = new Map<string, ClusterLocation>()
-/** By name: until when no cluster is taken to have that name, milliseconds since the epoch. */
+/**
+ * A negative cache: until when each name is assumed not to exist, in milliseconds since the epoch.
+ */
 const absent = new Map<string, number>()
-/** By configuration. */
+/** The default cluster's location, by configuration. */
 const homes = new Map<string, ClusterLocation>()
 
-/** Null: the default cluster has to be asked. */
+/** Returns the cached location, or null if it must be looked up in the default cluster. */
 export function knownLocation(cluster: string, env: InitialMembersEnv): ClusterLocation | null {
   return cluster === DEFAULT_CLUSTER ? homeOf(env) : (locations.get(cluster) ?? null)
 }
@@ -59,20 +55,18 @@ export function rememberLocation(record: ClusterRecord): ClusterLocation {
   return location
 }
 
-/** There was no cluster of that name at `now`. */
+/** Records that no cluster had this name at time `now`. */
 export function rememberAbsent(cluster: string, now: number): void {
   remember(absent, cluster, now + ABSENT_CLUSTER_MS)
 }
 
-/** Whether no cluster had that name a moment ago. */
+/** Reports whether a recent lookup found no cluster with this name. */
 export function isAbsent(cluster: string, now: number): boolean {
   const until = absent.get(cluster)
   return until !== undefined && now < until && until - now <= ABSENT_CLUSTER_MS
 }
 
-/**
- * Forgets the location only if it is still this one: another request may have learnt a newer one.
- */
+/** Drops `location` from the cache, unless another request has already cached a newer one. */
 export function forgetLocation(cluster: string, location: ClusterLocation | null): void {
   if (location === null || locations.get(cluster) === location) locations.delete(cluster)
 }
@@ -86,7 +80,9 @@ function homeOf(env: InitialMembersEnv): ClusterLocation {
   return made
 }
 
-/** The default cluster's record before it is made: the founder that makes it draws its id. */
+/**
+ * Returns the default cluster's record before bootstrap. Its first initial member chooses the ID.
+ */
 export function homeRecord(env: InitialMembersEnv): ClusterRecord {
   const urls = parseClientURLs(env.QUORATE_CLIENT_URLS ?? '')
   const { members, regions } = configuredInitialMembers(env)
@@ -104,7 +100,7 @@ export function homeRecord(env: InitialMembersEnv): ClusterRecord {
   }
 }
 
-/** Members of a new cluster and their regions, where the caller names none. */
+/** Returns the default members and regions of a new cluster. */
 export function configuredInitialMembers(env: InitialMembersEnv): {
   readonly members: readonly string[]
   readonly regions: readonly string[]

@@ -1,47 +1,50 @@
-/** Tries one member after the other until one takes the call, or the stream of watches. */
+/** The failover loop that unary calls and watch streams share. */
 
 import { pause } from '../transport/pause.ts'
 import type { Caller } from './caller.ts'
 import type { MemberAddress } from './member-addresses.ts'
 
-/** What is done about a member that gives no answer. */
+/** The retry policy for a member that does not respond. */
 export interface Retries {
-  /** How often one member is tried. */
+  /** The maximum number of attempts on one member. */
   readonly triesAtOne: number
   /**
-   * For how many milliseconds a member is left alone after so many losses: most often it is just
-   * starting anew.
+   * Returns the delay in milliseconds before retrying a member, which is usually just restarting.
    */
   readonly pauseMs: (losses: number) => number
 }
 
-/** 20 ms after the first loss, then four times as long each time. */
+/** Returns 20 ms after the first failure, and four times as long after each further one. */
 export function backoffMs(losses: number): number {
   return 20 * 4 ** (losses - 1)
 }
 
-/** How long members are tried. */
+/** Limits how long failover continues. */
 export interface TryTime {
-  /** Milliseconds since the epoch. A try may put it off. */
+  /** In milliseconds since the epoch. An attempt may extend it. */
   deadline: number
   readonly caller: Pick<Caller, 'signal'>
 }
 
-/** One try at one member. */
+/** One attempt on one member. */
 export interface Try {
   readonly address: MemberAddress
-  /** Milliseconds until the deadline, more than 0. */
+  /** The milliseconds left until the deadline. Always positive. */
   readonly left: number
-  /** How many members wait to be tried after this one. */
+  /** The number of members queued after this one. */
   readonly waiting: number
-  /** How often this member gave no answer before. */
+  /** The number of earlier attempts that this member did not respond to. */
   readonly losses: number
 }
 
 /**
- * Tries `addresses` in their order. `lost` means that the member gave no answer: it is tried again
- * after all others. `next` is a refusal that another member need not share. Anything else is the
- * result. Null: no member gave a result, or the time was up, or the caller is gone.
+ * Calls `attempt` for each address in order, and returns the first result. `attempt` can instead
+ * return:
+ *
+ * - `'lost'` if the member did not respond. It is retried after all the others.
+ * - `'next'` if the member returned an error that another member might not.
+ *
+ * Returns null if no member gave a result, the deadline passed, or the caller disconnected.
  */
 export async function tryInTurn<T extends object>(
   addresses: readonly MemberAddress[],
@@ -50,7 +53,7 @@ export async function tryInTurn<T extends object>(
   attempt: (one: Try) => Promise<T | 'lost' | 'next'>,
 ): Promise<T | null> {
   const queue = [...addresses]
-  // Made at the first loss: nearly no call has one.
+  // Allocated on the first failure, because most calls have none.
   let lost: Map<MemberAddress, number> | null = null
   let tried = false
   for (let address = queue.shift(); address; address = queue.shift()) {

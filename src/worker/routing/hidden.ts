@@ -1,7 +1,6 @@
 /**
- * Who is let in, and what the others hear. Where the deployment is closed, a caller that has not
- * been let in learns nothing of which clusters exist. Its question does not cost a quorum round
- * either.
+ * Hides which clusters exist from unauthenticated callers if the deployment requires
+ * authentication. Their lookups also never cost a quorum round trip.
  */
 import { type ClusterRecord, noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
@@ -28,27 +27,28 @@ const { Method } = quorate.member
 const TIMEOUT: CallResponse = Errors.timeout().fields
 const NOTHING = new Uint8Array(0)
 
-/** Why a cluster that is on record can't be asked yet. */
+/** Returns the error for a cluster that is listed but not ready yet. */
 export function beingMade({ name, restored }: ClusterRecord): EtcdError {
-  const [what, where] = restored ? ['restored', `${name}/restore`] : ['made', name]
-  const how = `POST /clusters/${where} once more goes on with it`
+  const [what, where] = restored ? ['restored', `${name}/restore`] : ['created', name]
+  const how = `Repeat POST /clusters/${where} to resume`
   return new EtcdError(
     Code.Unavailable,
-    `quorate: cluster ${name} is being ${what}: ${how}`,
+    `quorate: cluster ${name} is being ${what}. ${how}`,
     'clusterCreating',
   )
 }
 
-/** Whether the error would tell which clusters exist to a caller that may not know. */
+/** Reports whether an error must be hidden because it would reveal which clusters exist. */
 export function isHidden(error: EtcdError, closed: boolean): boolean {
   return closed && (error.code === Code.NotFound || error.reason === 'clusterCreating')
 }
 
 /**
- * Where a cluster is, as far as any member of the default cluster knows by itself. Each member is
- * asked, and none asks the others. The member that made a new cluster knows it. `besides`: the key
- * of a place that is known to be a former cluster's; it is answered only if no member knows
- * another. That a cluster does not exist is remembered for a moment.
+ * Looks up a cluster without a quorum read, by querying the default cluster's members one by one.
+ * The member that created a cluster is sure to know it. A negative result is cached briefly.
+ *
+ * `staleKey` is the key of a location that is known to be stale. That location is returned only if
+ * no member knows another.
  */
 export async function findQuietly(
   cluster: string,
@@ -83,20 +83,19 @@ export async function findQuietly(
   if (former !== null) return rememberLocation(former)
   if (unready !== null) return beingMade(unready)
   if (!heard)
-    return new EtcdError(Code.Unavailable, `quorate: cluster ${cluster} can't be found now: ${why}`)
+    return new EtcdError(Code.Unavailable, `quorate: failed to look up cluster ${cluster}: ${why}`)
   rememberAbsent(cluster, Date.now())
   return noSuchCluster(cluster)
 }
 
 /**
- * The error for a cluster that has no members. A caller that may not know which clusters there are
- * hears the same as if there were one where the token is not good.
+ * Replaces an error that would reveal whether a cluster exists with the error for an invalid token.
  */
 export function hiding(error: EtcdError, closed: boolean): EtcdError {
   return isHidden(error, closed) ? Errors.invalidAuthToken() : error
 }
 
-/** Whether the edge makes the call to check a password. Tries of passwords are counted there. */
+/** Reports whether the method is part of a password check, which has its own rate limit. */
 export function isOfPassword(method: Call['method']): boolean {
   return (
     method === Method.AUTH_RECORD ||
@@ -107,8 +106,8 @@ export function isOfPassword(method: Call['method']): boolean {
 }
 
 /**
- * The reason why a caller is not let in at all, whichever member is meant; null: it is let in.
- * Asks one member, as a call to a member that is there does.
+ * Returns the error if the cluster does not admit the caller, or else null. It calls a single
+ * member, like a call addressed to a member that exists.
  */
 export async function rejectionOf(
   { token, authRequired: closed, tokenSeen: seen, requireLeader }: Call,
@@ -135,10 +134,9 @@ export async function rejectionOf(
 }
 
 /**
- * The answer for a cluster that does not exist, to a caller that may not know which clusters exist.
- * The default cluster is asked instead, as often and for as long, so that the time tells nothing.
- * The caller gets no part of its answer, except for a password: then a record that no password
- * fits.
+ * Returns the response for a nonexistent cluster to a caller that must not learn that. It makes an
+ * equivalent call to the default cluster, so that the timing is the same. The caller gets nothing
+ * from that call, except that a login gets a record that no password matches.
  */
 export async function pretend(
   { method, token, authRequired: closed }: Call,
@@ -162,14 +160,14 @@ export async function pretend(
   return Errors.invalidAuthToken().fields
 }
 
-/** The fields that are not undefined. */
+/** Omits the fields that are undefined. */
 function given(
   fields: { [K in 'token' | 'authRequired' | 'tokenSeen' | 'requireLeader']?: Call[K] | undefined },
 ): Partial<Call> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 }
 
-/** The verified user, as the members of this very cluster are told. */
+/** Converts a verified user to the form that is sent to this cluster's members. */
 export function verifiedAt(
   { key }: ClusterLocation,
   { user, revision, expires, cluster }: VerifiedUser,

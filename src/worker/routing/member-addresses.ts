@@ -1,21 +1,21 @@
 /**
- * Where a cluster's members are. The configuration names the founders; the members themselves say
- * who is a member now. Every list of answers tells how new the answerer's knowledge is, and an
- * isolate that knows less asks for it. A removed member tells its knowledge as well, so the
- * founders lead to the present members even when no founder is left.
+ * Caches the membership of clusters. The edge starts with the initial members and learns the
+ * current ones from them. Every response batch carries the member's membership version, and an
+ * isolate with an older version fetches the list. Removed members also serve their list, so the
+ * initial members lead to the current ones even after all of them have been removed.
  */
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { remember } from './remember.ts'
 
-/** A member and its object. */
+/** A member and the name of its Durable Object. */
 export interface MemberAddress {
   readonly name: string
   readonly object: string
   readonly region: string
-  /** It has no vote, and serves only serializable reads and watches. */
+  /** A learner does not vote, and serves only serializable reads and watches. */
   readonly learner: boolean
-  /** It was added, and is not known to have the state yet: only a call that names it goes to it. */
+  /** Whether the member is new and may not have caught up. It only gets calls addressed to it. */
   readonly joining: boolean
 }
 
@@ -24,20 +24,20 @@ interface Known {
   readonly addresses: readonly MemberAddress[]
 }
 
-/** By key (worker/routing/cluster-locations.ts), so a cluster made anew has other members. */
+/** Keyed by `ClusterLocation.key`, so that a recreated cluster does not inherit old members. */
 const known = new Map<string, Known>()
 
-/** The members as last heard; null: no member has said yet who is a member. */
+/** Returns the cached membership, or null if no member has reported it yet. */
 export function knownMembers(key: string): readonly MemberAddress[] | null {
   return known.get(key)?.addresses ?? null
 }
 
-/** How new that knowledge is; 0: there is none. */
+/** Returns the version of the cached membership, or 0 if there is none. */
 export function knownVersion(key: string): number {
   return known.get(key)?.version ?? 0
 }
 
-/** Takes over a member's list of the members if it is newer. True: it was newer. */
+/** Caches a member's membership list if it is newer. Returns whether it was. */
 export function learnMembers(key: string, body: Uint8Array): boolean {
   const { version, members } = quorate.member.MemberAddresses.decode(body)
   const at = toNumber(version)
@@ -54,8 +54,8 @@ export function learnMembers(key: string, body: Uint8Array): boolean {
 }
 
 /**
- * The members that may be asked. If a name is given, that member alone. Else all that vote, and for
- * a call that a member answers by itself also the learners.
+ * Returns the members that may serve a call: the one called `name` if given, or else all voters.
+ * Learners are included for calls that need no quorum (`isLocal`).
  */
 export function askable(
   addresses: readonly MemberAddress[],

@@ -1,6 +1,6 @@
 /**
- * One call to one member, and what the isolate remembers of the members: how each answers, who led
- * and who was a member. This decides which member is asked first.
+ * Sends one call to one member, and tracks each member's health and each cluster's leader and
+ * membership. These decide which member is tried first.
  */
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { locationHintOptions } from '../../cluster/regions.ts'
@@ -23,23 +23,21 @@ import { remember } from './remember.ts'
 
 const { Method } = quorate.member
 
-/**
- * A call stays with a silent member for at least so many milliseconds before it goes to the next.
- */
+/** The minimum time to wait for an unresponsive member before failing over, in milliseconds. */
 export const SHORTEST_TRY_MS = 2000
 
-/** Per object and lane. */
+/** One batcher per object and lane. */
 const batchers = new Map<string, CallBatcher>()
-/** By cluster: the leader, as last heard. */
+/** The last known leader of each cluster. */
 const leaders = new Map<string, string>()
 /** By object: see `Sender.clockOffset`. Until a member has responded, its clock is trusted. */
 const clockOffsets = new Map<string, number>()
-/** By object, and by object and lane. */
+/** Keyed by object, and by object and lane. */
 const breaker = new CircuitBreaker()
 
 /**
- * The nearest member first. At the same distance the leader first, then in the configured order.
- * Members that failed just now come last: any call to them failed, or any call of `lane`.
+ * Sorts members by distance. Ties go to the leader, and then follow the configured order. Members
+ * that failed recently, in general or in `lane`, come last.
  */
 export function inOrder(
   addresses: readonly MemberAddress[],
@@ -48,7 +46,7 @@ export function inOrder(
   lane: Lane | null = null,
 ): readonly MemberAddress[] {
   const leader = leaders.get(key)
-  // Nearly always so on a laptop: the configured order has the leader first.
+  // Fast path for local development, where the leader is nearly always the first member.
   if (point === null && breaker.isClosed && addresses[0]?.name === leader) return addresses
   const now = Date.now()
   const names = ({ object }: MemberAddress): string[] =>
@@ -72,7 +70,7 @@ export function inOrder(
   return order
 }
 
-/** One try, however it ends. `alone`: the call travels in a list of its own. */
+/** Makes one attempt and returns its outcome. `unbatched` sends the call in its own batch. */
 export async function sendToMember(
   call: Call,
   address: MemberAddress,
@@ -106,10 +104,7 @@ export async function sendToMember(
   return outcome
 }
 
-/**
- * Notes what an outcome says about the member. If the call had little time to begin with and has
- * none left, its outcome says nothing.
- */
+/** Updates the circuit breaker. A timeout is ignored if the call had little time to begin with. */
 function note(
   outcome: Outcome,
   address: MemberAddress,
@@ -120,13 +115,13 @@ function note(
   const now = Date.now()
   const patient = deadline - began >= SHORTEST_TRY_MS
   if (outcome.kind === 'lost') {
-    // If there was time left, the member broke, and every call to it breaks. Else it hangs in this
-    // lane, and perhaps in no other.
+    // A failure before the deadline means that the member is down for all calls. A timeout may
+    // affect only this lane.
     if (now < deadline) breaker.onFailure(address.object, now)
     else if (patient) breaker.onFailure(lane, now)
   } else if (outcome.kind === 'answered') {
     breaker.onSuccess(address.object)
-    // A member that is cut off from the others waits for them as long as it may, and answers so.
+    // A partitioned member waits for its peers until the timeout, and then reports an error.
     const inVain = outcome.response.unknown || outcome.response.code === Code.Unavailable
     if (!inVain) breaker.onSuccess(lane)
     else if (patient && now - began >= SHORTEST_TRY_MS / 2) breaker.onFailure(lane, now)
@@ -136,7 +131,7 @@ function note(
 function batcherOf(key: string): CallBatcher {
   const known = batchers.get(key)
   if (known !== undefined) return known
-  // An idle batcher is worth keeping while there is room: it knows how many callers to expect.
+  // Idle batchers are kept until the cache is full, because they know how many callers to expect.
   if (batchers.size >= MAX_ROUTING_CACHE_ENTRIES)
     for (const [other, batcher] of batchers) if (batcher.idle) batchers.delete(other)
   const made = new CallBatcher()
@@ -145,9 +140,9 @@ function batcherOf(key: string): CallBatcher {
 }
 
 /**
- * What a request lends to the queue of one member. A stub serves one request, so it is made anew
- * for each list, like the whole message. The message has nothing from a caller that the edge has
- * not read.
+ * Lets a member's batcher send batches in the context of one request. A stub belongs to a single
+ * request, so each batch gets a new stub and a new HTTP request. That request contains nothing from
+ * the client that the edge has not parsed.
  */
 class RequestSender implements Sender {
   readonly memory: Memory
@@ -194,7 +189,7 @@ class RequestSender implements Sender {
     const { object, region } = this.#address
     const { MEMBERS } = this.#caller.env
     this.#caller.subrequests?.add()
-    // The edge counts the tries and their time itself, so the platform must not send a list again.
+    // The edge manages retries and deadlines itself, so the platform must not resend a batch.
     const options = { ...locationHintOptions(region), retry: { maxRetries: 0 } }
     const response = await MEMBERS.get(MEMBERS.idFromName(object), options).fetch(
       `${EDGE_ORIGIN}/${object}`,
@@ -202,18 +197,18 @@ class RequestSender implements Sender {
     )
     if (response.status !== 200) {
       await response.body?.cancel()
-      throw new Error(`the door of ${object} answered ${response.status}`)
+      throw new Error(`member ${object} responded with HTTP status ${response.status}`)
     }
     return new Uint8Array(await response.arrayBuffer())
   }
 }
 
-/** The members as far as this isolate knows: as a member told, else the founders. */
+/** Returns the cached membership, or the initial members if there is none. */
 export function presentMembers({ key, initialMembers }: ClusterLocation): readonly MemberAddress[] {
   return knownMembers(key) ?? initialMembers
 }
 
-/** Asks one member after the other for the list of members, until one answers. */
+/** Fetches the membership from the first of `addresses` that responds. */
 export async function refresh(
   location: ClusterLocation,
   addresses: readonly MemberAddress[],
@@ -234,7 +229,7 @@ export async function refresh(
   }
 }
 
-/** The member can't be reached: other members are asked before it for a while. */
+/** Marks a member as unreachable, so that it is tried last for a while. */
 export function markDown(address: MemberAddress): void {
   breaker.onFailure(address.object, Date.now())
 }

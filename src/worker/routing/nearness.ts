@@ -1,13 +1,13 @@
 /**
- * How far a caller is from each of Cloudflare's regions. The distances are rough on purpose: they
- * order members and measure nothing.
+ * Estimates a caller's distance from each Cloudflare region. The distances are only used to order
+ * members, so they can be rough.
  */
 
 import type { Region } from '../../cluster/regions.ts'
 
 type Point = readonly [latitude: number, longitude: number]
 
-/** The approximate middle of the area in which each location hint puts an object. */
+/** The approximate center of the area in which each location hint places an object. */
 const REGIONS: Readonly<Record<string, Point>> = {
   wnam: [39, -119],
   enam: [40, -78],
@@ -31,14 +31,14 @@ const CONTINENTS: Readonly<Record<string, Point>> = {
   AF: REGIONS.afr ?? [0, 0],
 }
 
-/** The approximate place of a region; null: there is no region of this name. */
+/** Returns the approximate coordinates of a region, or null if the region is unknown. */
 export function regionPoint(region: string): Point | null {
   return REGIONS[region] ?? null
 }
 
 /**
- * Where Cloudflare says the caller is; null: it does not say. `cf` comes from outside, so each
- * field is checked.
+ * Returns the caller's coordinates from `request.cf`, or null. `cf` is untrusted, so it is
+ * validated.
  */
 export function pointOf(cf: unknown): Point | null {
   if (typeof cf !== 'object' || cf === null) return null
@@ -55,7 +55,7 @@ export function pointOf(cf: unknown): Point | null {
   return typeof continent === 'string' ? (CONTINENTS[continent] ?? null) : null
 }
 
-/** Great-circle kilometres from `point` to `region`; Infinity for an unknown region. */
+/** Returns the great-circle distance in kilometers, or Infinity for an unknown region. */
 export function distance(point: Point, region: string): number {
   const to = REGIONS[region]
   if (!to) return Number.POSITIVE_INFINITY

@@ -1,6 +1,6 @@
 /**
- * Opens a stream of watches at the nearest member that takes it. The edge makes the request to the
- * member anew.
+ * Opens a watch stream on the nearest member that accepts it. The edge builds a new request for the
+ * member instead of forwarding the client's.
  */
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { locationHintOptions } from '../../cluster/regions.ts'
@@ -34,10 +34,10 @@ const RETRIES: Retries = { triesAtOne: 2, pauseMs: () => 50 }
 
 type Opened =
   | { readonly kind: 'socket'; readonly socket: WebSocket }
-  | { readonly kind: 'refused'; readonly error: EtcdError }
+  | { readonly kind: 'rejected'; readonly error: EtcdError }
   | { readonly kind: 'lost' }
 
-/** The socket of a stream at `target`. Throws an EtcdError where no member takes it. */
+/** Opens a watch socket at `target`. Throws an EtcdError if no member accepts it. */
 export async function membersWatch(
   { cluster, member }: Target,
   caller: Caller,
@@ -83,8 +83,7 @@ export async function membersWatch(
 }
 
 /**
- * Throws an EtcdError for a caller that has not been let in, or whose token is not valid. Such a
- * caller gets no socket at a member.
+ * Throws an EtcdError if the caller is not admitted, so that it never gets a socket to a member.
  */
 async function checkAdmission(
   target: Target,
@@ -104,8 +103,8 @@ async function checkAdmission(
 }
 
 /**
- * The socket at the first member that takes it, or the last refusal. The refusal says `blank` only
- * if all members are blank.
+ * Returns a socket to the first member that accepts one, or else the last error. That error is
+ * `uninitialized` only if all members are.
  */
 async function openAtOne(
   where: ClusterLocation,
@@ -145,7 +144,7 @@ async function open(
   { env, network, subrequests }: Caller,
   call: WatchCall,
 ): Promise<Opened> {
-  if (subrequests?.isExhausted) return { kind: 'refused', error: Errors.streamExpired() }
+  if (subrequests?.isExhausted) return { kind: 'rejected', error: Errors.streamExpired() }
   subrequests?.add()
   const id = env.MEMBERS.idFromName(address.object)
   const options = { ...locationHintOptions(address.region), retry: { maxRetries: 0 } }
@@ -159,7 +158,7 @@ async function open(
     ...(closed ? { authRequired: closed } : {}),
   }
   headers['quorate-who'] = encodeURIComponent(JSON.stringify(who))
-  // Sockets of callers with an identity do not count as sockets of their network.
+  // Sockets of authenticated callers do not count toward their network's limit.
   if (network && !token && !verified) headers['quorate-network'] = encodeURIComponent(network)
   const opening = env.MEMBERS.get(id, options)
     .fetch(`${EDGE_ORIGIN}/${address.object}?${query}`, { headers })
@@ -169,7 +168,7 @@ async function open(
   const opened = await Promise.race([opening, timeUp.promise])
   clearTimeout(timer)
   if (opened !== null) return opened
-  // If the socket still comes, nobody wants it any more.
+  // Close the socket if it opens after the timeout.
   void opening.then(discard)
   return { kind: 'lost' }
 }
@@ -177,7 +176,7 @@ async function open(
 async function read(response: Response): Promise<Opened> {
   if (response.webSocket !== null) return { kind: 'socket', socket: response.webSocket }
   try {
-    return { kind: 'refused', error: errorFromResponse((await response.json()) as CallResponse) }
+    return { kind: 'rejected', error: errorFromResponse((await response.json()) as CallResponse) }
   } catch {
     return { kind: 'lost' }
   }
@@ -186,5 +185,5 @@ async function read(response: Response): Promise<Opened> {
 function discard(opened: Opened): void {
   if (opened.kind !== 'socket') return
   opened.socket.accept()
-  opened.socket.close(1001, 'too late')
+  opened.socket.close(1001, 'timed out')
 }

@@ -1,4 +1,4 @@
-/** Checks passwords, against the record that a member gives out. */
+/** Checks passwords against the auth record that a member returns. */
 
 import { base64 } from '../../base/base64.ts'
 import { equalBytes } from '../../base/bytes.ts'
@@ -42,28 +42,29 @@ import type { RunningCall } from './running-call.ts'
 
 export type AuthEnv = JwtEnv & PasswordEnv & GateEnv
 
-/** In this isolate. */
+/** Limits are per isolate. */
 const guesses = new LoginRateLimiter({
   perName: [USER_LOGIN_BURST, USER_LOGINS_PER_SECOND],
   perCaller: [NETWORK_LOGIN_BURST, NETWORK_LOGINS_PER_SECOND],
 })
 
-/** The user that the owner's password makes. */
+/** The user that the root password belongs to. */
 const OWNER = 'root'
 const NOTHING = new Uint8Array(0)
-/** Bytes: more than any valid name and password. */
+/** The largest login request that may be queued. Any valid name and password fit. */
 const MAX_WAITING_LOGIN_BYTES = 4096
 
 /**
- * Stored as root's password hash in a named cluster: root logs in with the owner's password. Any
- * admin of the cluster can take a snapshot, and could crack a real hash offline.
+ * Stored as root's password hash in a named cluster, to mean that root logs in with the
+ * deployment's root password. Any admin of the cluster can take a snapshot, and could crack a real
+ * hash offline.
  */
 const OWNER_REFERENCE = new TextEncoder().encode('$quorate-owner$')
 
 /**
- * The name under which guesses at a user are counted; null: no user has so long a name. Where there
- * is an owner, root's password is most often the owner's, in each cluster: guesses at it count
- * together, however they are made.
+ * Returns the rate limiter's key for a user, or null if the name is too long to exist. If the
+ * deployment has a root password, root usually has that password in every cluster, so all attempts
+ * to guess it share one key.
  */
 function countedName(
   { target, env }: Pick<RequestScope<GateEnv>, 'target' | 'env'>,
@@ -75,17 +76,17 @@ function countedName(
 
 interface Attempt {
   readonly name: string
-  /** As its tries are counted in this isolate. */
+  /** The user's key in this isolate's rate limiter. */
   readonly counted: string
   readonly password: string
   readonly client: MemberClient
   readonly options: CallOptions
   readonly network: string | null
-  /** How long it may wait for the results of other logins, in milliseconds since the epoch. */
+  /** Until when it may wait for the results of other logins, in milliseconds since the epoch. */
   readonly waitUntil: number
 }
 
-/** The record to check a password against. Throws a member's refusal. */
+/** Fetches the record to check a password against. Throws if the member returns an error. */
 async function recordOf({
   name,
   client,
@@ -124,9 +125,11 @@ async function settledAttempt(a: Attempt, env: AuthEnv): Promise<CallResponse> {
 }
 
 /**
- * etcd's loop: what was checked must still hold when the token is made. Each refusal of a password
- * costs a hash, so that its time tells nobody which users exist. Where the deployment is closed,
- * its words don't tell either. The attempt counts as a wrong guess unless `charge` is called.
+ * Checks the password and issues a token. As in etcd, it starts over if auth changed in between.
+ *
+ * Every rejection computes a hash, so that timing does not reveal which users exist. If the
+ * deployment requires authentication, the error does not reveal that either. The attempt counts as
+ * a wrong guess unless `charge` is called.
  */
 async function attempt(
   a: Attempt,
@@ -135,8 +138,8 @@ async function attempt(
 ): Promise<CallResponse> {
   for (let round = 0; round < MAX_STALE_CHECKS; round++) {
     const record = await recordOf(a).catch((error: unknown) => {
-      // Who tries until a cluster has a leader again guesses at nothing. A time that the caller has
-      // set, and that is over, counts: it may be too short for any answer.
+      // Retrying while the cluster has no leader is not guessing. A timeout set by the caller does
+      // count, because it could be too short for any response.
       if (error instanceof EtcdError && error.code === Code.Unavailable) charge('cancel')
       throw error
     })
@@ -146,10 +149,10 @@ async function attempt(
       throw Errors.noPasswordUser()
     }
     const digest = await attemptDigest(a.counted, a.password, record)
-    // Where the deployment is closed it would show, by its time, what others have tried.
+    // If authentication is required, skip this shortcut: its timing reveals what others have tried.
     if (!a.options.authRequired && wasWrong(digest)) {
       charge('refundUser')
-      // Without the network, which would be remembered as the user's.
+      // Omit the network, which the member would otherwise remember as one of the user's.
       await report(Method.AUTH_RIGHT, { ...a, network: null })
       throw Errors.authFailed()
     }
@@ -161,7 +164,7 @@ async function attempt(
       await report(Method.AUTH_WRONG, a)
       throw Errors.authFailed()
     }
-    // Also if no member can make the token.
+    // The password was correct, even if no member can issue the token.
     charge('recordSuccess')
     if (usesJwt(env)) {
       const token = await signJwt(
@@ -182,8 +185,8 @@ async function attempt(
 }
 
 /**
- * Whether root's password is a reference to the owner's, and the attempt has that password. The
- * reference is ignored for other users: their attempts are not counted as guesses at the owner's.
+ * Reports whether root's stored hash refers to the root password and the attempt matches it. The
+ * reference is ignored for other users, whose attempts do not count as guesses at that password.
  */
 async function isOwnersLogin(a: Attempt, stored: Uint8Array, env: AuthEnv): Promise<boolean> {
   const { QUORATE_ROOT_PASSWORD: password = '' } = env
@@ -191,7 +194,7 @@ async function isOwnersLogin(a: Attempt, stored: Uint8Array, env: AuthEnv): Prom
   return isSameSecret(a.password, password)
 }
 
-/** Compares digests, so that the time reveals nothing, not even the lengths. */
+/** Compares digests, so that timing reveals nothing, not even the lengths. */
 async function isSameSecret(a: string, b: string): Promise<boolean> {
   const digest = async (text: string) =>
     new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text)))
@@ -225,8 +228,8 @@ export async function authenticate(
   const { options, network } = context
   const { name, password } = messages.decodeAuthenticate(message)
   const user = countedName(context, name)
-  // What a stranger says of itself or of the cluster's revision means nothing to a member here.
-  // Each login makes a token of its own, whatever the caller names it.
+  // Ignore the unauthenticated caller's identity, minimum revision and idempotency key. Every login
+  // issues a new token.
   const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
   const client = context.ports.client(context.target, context)
   const change = describeChange(Method.AUTHENTICATE, message) ?? {}
@@ -252,8 +255,8 @@ export async function authenticate(
 }
 
 /**
- * Whether `sent` is the base64 of the owner's `root:<password>`. Throws an EtcdError if the
- * password has been guessed at too often.
+ * Reports whether `sent` is `root:<password>` in base64. Throws an EtcdError if the password has
+ * had too many failed attempts.
  */
 export async function isOwnersCredential(
   sent: string,
@@ -267,10 +270,7 @@ export async function isOwnersCredential(
   return same
 }
 
-/**
- * Creates the owner's user and enables auth. It is part of making a cluster where the deployment is
- * closed.
- */
+/** Creates the root user and enables auth in a new cluster of a deployment that requires it. */
 export async function bootstrap<E extends PasswordEnv>(
   context: RequestScope<E>,
   password: string,
@@ -292,7 +292,7 @@ export async function bootstrap<E extends PasswordEnv>(
 }
 
 /**
- * Replaces root's password hash with the reference if it is a hash of the owner's password, as in a
+ * Replaces root's password hash with the reference if it is a hash of the root password, as in a
  * cluster restored from a backup of the default cluster. Throws an EtcdError if a call fails.
  */
 export async function removeOwnersHash<E extends PasswordEnv>(
@@ -310,7 +310,7 @@ export async function removeOwnersHash<E extends PasswordEnv>(
   if (error !== null) throw error
 }
 
-/** Whether auth is on in the cluster. */
+/** Reports whether auth is enabled in the target cluster. */
 export async function authIsOn<E>(context: RequestScope<E>): Promise<boolean> {
   const call = {
     method: Method.AUTH_STATUS,

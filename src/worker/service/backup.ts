@@ -1,7 +1,9 @@
 /**
- * A cluster's state as etcd's own snapshot: a bbolt database and its SHA-256. The member pins a
- * revision and pages out the rows. The rows are read twice, since the file's first pages tell its
- * size. Only one page for each level and one piece of rows are in memory.
+ * Exports a cluster's state in etcd's snapshot format: a bbolt database followed by its SHA-256.
+ *
+ * The member pins a revision and returns the rows in chunks. The rows are read twice, because the
+ * file's first pages record its size. Only one page per tree level and one chunk of rows are in
+ * memory at a time.
  */
 
 import { type ClusterState, FillPass, putKeys, putSizes } from '../../backup/index.ts'
@@ -27,41 +29,40 @@ const NOTHING = new Uint8Array(0)
 export const SHA_BYTES = 32
 
 /**
- * Bytes of a file that leave at a time: the platform takes as long for each as it takes to lay out
- * some hundred versions.
+ * The size of the chunks in which a file is sent. Each chunk costs the platform as much time as
+ * encoding a few hundred key versions.
  */
 export const FILE_CHUNK_BYTES = 256 * 1024
 
-/** Milliseconds until a member that is asked how far its log goes counts as one that can't say. */
+/** The timeout for probing a member's last log index, in milliseconds. */
 const LOOK_TIMEOUT_MS = 2000
 
 /**
- * A snapshot whose state a member holds for a minute, and longer as long as it is read, however
- * slowly.
+ * A snapshot that a member has pinned for one minute. Reading it, however slowly, renews the pin.
  */
 export interface Begun {
   readonly revision: Revision
-  /** Log index of the snapshot's last entry. */
+  /** The log index of the snapshot's last entry. */
   readonly index: LogIndex
   readonly cluster: bigint
-  /** The snapshot's rows. They may be read more than once. */
+  /** Reads the snapshot's rows. It can be called more than once. */
   rows(sizes: boolean): AsyncGenerator<Uint8Array>
   readonly state: Omit<ClusterState, 'auth'>
 }
 
-/** A snapshot that is about to be read. */
+/** A snapshot whose layout has been computed and that is ready to be streamed. */
 export interface Backup {
   readonly revision: Revision
-  /** Bytes of the database, without its SHA-256. */
+  /** The size of the database in bytes, without its SHA-256. */
   readonly databaseBytes: number
   /**
-   * The database's bytes in pieces of `size` (the last may be shorter), then its SHA-256 as one
-   * piece. Throws an EtcdError where the member no longer has the state.
+   * Yields the database in chunks of `size` bytes (the last may be shorter), and then its SHA-256.
+   * Throws an EtcdError if the member no longer has the state.
    */
   chunks(size: number): AsyncGenerator<Uint8Array>
 }
 
-/** Throws the member's refusal. */
+/** Pins a snapshot and computes its layout. Throws if the member returns an error. */
 export async function openBackup(
   client: MemberClient,
   options: CallOptions,
@@ -71,8 +72,8 @@ export async function openBackup(
 }
 
 /**
- * Pins the state that the nearest member has, or after a quorum round (`linearizable`) one with all
- * that any caller was told of before. Throws the member's refusal.
+ * Pins the nearest member's state. If `linearizable` is set, the state includes every acknowledged
+ * write, which costs a quorum round trip. Throws if the member returns an error.
  */
 export async function beginBackup(
   client: MemberClient,
@@ -107,7 +108,7 @@ export async function beginBackup(
   }
 }
 
-/** How far a member's log goes, and who votes, as far as it knows. */
+/** A member's last log index and its view of the voters. */
 interface Look {
   readonly index: LogIndex
   readonly cluster: bigint
@@ -134,8 +135,8 @@ export async function checkMayBackUp(client: MemberClient, options: CallOptions)
 }
 
 /**
- * Whether a cluster has done nothing since the entry `index`: the logs of most voters end there.
- * False where that can't be found out. Wakes nobody.
+ * Reports whether the logs of a majority of voters end at `index`, which means that the cluster has
+ * not changed. Returns false if that cannot be determined. Does not wake the cluster.
  */
 export async function isUnchanged(
   clientOf: (member: string | null) => MemberClient,
@@ -157,7 +158,7 @@ export async function isUnchanged(
   }
 }
 
-/** The first pass: it finds the size of everything. */
+/** Runs the first pass over the rows, which computes the layout of the file. */
 export async function layOut(begun: Begun, account: Account): Promise<Backup> {
   async function* pass(sizes: boolean): AsyncGenerator<Uint8Array> {
     const release = await holdMemory(account, BACKUP_MEMORY_BYTES)
@@ -197,7 +198,7 @@ function ids(list: quorate.member.IConfState['voters']): bigint[] {
   return (list ?? []).map(toU64)
 }
 
-/** The pieces, then their SHA-256. */
+/** Yields the chunks, followed by their SHA-256. */
 async function* withSum(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const sha = new Sha256()
   for await (const chunk of chunks) {
@@ -208,8 +209,8 @@ async function* withSum(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8
 }
 
 /**
- * The pieces of rows from a cursor on. While one is being taken, the next is on its way, and the
- * member hears that the rest will be asked for.
+ * Yields chunks of rows, starting at a cursor. While the consumer handles one chunk, this
+ * prefetches the next and keeps renewing the member's pin.
  */
 async function* rows(
   client: MemberClient,
@@ -222,7 +223,7 @@ async function* rows(
   while (chunk.next.length > 0) {
     const cursor = chunk.next
     let rest = cursor
-    // A failure counts only if the piece can't be had when its turn comes.
+    // If the prefetch fails, the chunk is fetched again when it is needed.
     const coming = ask(cursor).then(
       (next) => {
         rest = next.next
@@ -232,7 +233,7 @@ async function* rows(
     )
     const until = Date.now() + LONG_RESPONSE_MS
     const hold = (): void => {
-      // If that fails, the next piece says so.
+      // If the renewal fails, fetching the next chunk reports the error.
       if (rest.length > 0 && Date.now() < until)
         call(client, options, { cursor: rest, sizes, hold: true }).catch(() => {})
     }
@@ -247,7 +248,7 @@ async function* rows(
   yield chunk.body
 }
 
-/** What a member answers, and the cursor of what comes after it; empty: nothing does. */
+/** A member's response and the cursor of the next one, which is empty at the end. */
 interface Chunk {
   readonly body: Uint8Array
   readonly next: Uint8Array
