@@ -10,14 +10,14 @@ import type { MembersEnv } from './routing/caller.ts'
 import { clusterClient } from './routing/cluster-client.ts'
 import { createCluster, initialMemberClient } from './routing/cluster-creation.ts'
 import { forgetLocation } from './routing/cluster-locations.ts'
-import { membersWatch } from './routing/watch-client.ts'
+import { openMemberWatch } from './routing/watch-client.ts'
 
 export type Env = MembersEnv & EdgeEnv
 
 /** The edge's connections to members, implemented in routing/. */
 export const ports: EdgePorts<Env> = {
   client: clusterClient,
-  watch: membersWatch,
+  watch: openMemberWatch,
   create: createCluster,
   initialMember: initialMemberClient,
   forget: (cluster) => forgetLocation(cluster, null),

@@ -10,7 +10,7 @@ import type { quorate } from '../../src/proto/generated/member.js'
 import type { EdgePorts } from '../../src/worker/context/context.ts'
 import { callOptions } from '../../src/worker/http/headers.ts'
 import { restore } from '../../src/worker/owner/restore.ts'
-import { notCreated } from '../../src/worker/routing/cluster-creation.ts'
+import { notCreatedError } from '../../src/worker/routing/cluster-creation.ts'
 import { openBackup } from '../../src/worker/service/backup.ts'
 import { testBudget, testRequest } from '../worker/scope.ts'
 import type { Edge } from './edge-door.ts'
@@ -29,7 +29,7 @@ export const edge: Edge = {
   async restore(file, initialMember, create, now) {
     const ports = {
       // Nobody is root yet of what is to be made.
-      client: () => ({ call: async () => notCreated(DEFAULT_CLUSTER) }),
+      client: () => ({ call: async () => notCreatedError(DEFAULT_CLUSTER) }),
       initialMember: () => ({ call: initialMember }),
       create: (_: string, __: unknown, restored: quorate.member.IRestored) => create(restored),
     } as unknown as EdgePorts<object>

@@ -19,7 +19,7 @@ import type { Caller } from '../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster, initialMemberClient } from '../../src/worker/routing/cluster-creation.ts'
 import { forgetLocation } from '../../src/worker/routing/cluster-locations.ts'
-import { membersWatch } from '../../src/worker/routing/watch-client.ts'
+import { openMemberWatch } from '../../src/worker/routing/watch-client.ts'
 import { Cluster } from '../harness/cluster.ts'
 import { b64 } from '../harness/encoding.ts'
 import { Violation } from '../harness/faults.ts'
@@ -116,7 +116,7 @@ export class Deployment {
     this.#callerOf = callerOf
     this.ports = {
       client: (target, scope) => this.#intercepted(clusterClient(target, callerOf(scope))),
-      watch: (target, scope, call) => membersWatch(target, callerOf(scope), call),
+      watch: (target, scope, call) => openMemberWatch(target, callerOf(scope), call),
       create: (record, scope, restored) =>
         createCluster(record, callerOf({ ...scope, autoCreate: false }), restored),
       initialMember: (record, scope) =>

@@ -17,7 +17,7 @@ import { adminChallenge, errorResponse } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { type AuthMethod, authMethodOf } from '../logging/audit.ts'
-import { authIsOn, isOwnersCredential } from '../service/authenticate.ts'
+import { checkRootCredential, isAuthEnabled } from '../service/authenticate.ts'
 import { admission, errorOf } from '../service/members.ts'
 
 /** Which root user may make a call if the deployment has no root password. */
@@ -135,7 +135,7 @@ async function checkRoot<E>(
   // This check must not auto-create the cluster, because a restore needs a new one.
   const scope = { ...context, autoCreate: false, target: { cluster, member: null } }
   try {
-    if (!(await authIsOn(scope))) return 'authDisabled'
+    if (!(await isAuthEnabled(scope))) return 'authDisabled'
     const response = await admission('root', context.ports.client(scope.target, scope), options)
     const key = textOf(response.body ?? new Uint8Array(0))
     return errorOf(response) ?? { cluster: key, user: response.user ?? '' }
@@ -166,5 +166,5 @@ export async function presentsRootPassword(
   const header = context.headers.get('authorization') ?? ''
   const sent = /^Basic ([A-Za-z0-9+/=]{1,4096})$/i.exec(header)?.[1]
   if (sent === undefined || isCrossOrigin(context)) return false
-  return isOwnersCredential(sent, password, context.network)
+  return checkRootCredential(sent, password, context.network)
 }

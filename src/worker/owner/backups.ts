@@ -23,12 +23,12 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { log } from '../logging/log.ts'
 import {
-  type Begun,
-  beginBackup,
   checkMayBackUp,
   FILE_CHUNK_BYTES,
   isUnchanged,
-  layOut,
+  type PinnedSnapshot,
+  pinSnapshot,
+  planBackup,
   SHA_BYTES,
 } from '../service/backup.ts'
 import { presentsRootPassword } from './authorize.ts'
@@ -67,7 +67,7 @@ function byAge(a: string, b: string): number {
 }
 
 function backupName(
-  { revision, index, cluster }: Begun,
+  { revision, index, cluster }: PinnedSnapshot,
   now: Date,
   byClusterAdmin: boolean,
 ): string {
@@ -154,9 +154,9 @@ async function backUp(
       return { key: newest, made: false, revision: lastRevision, removed: [] }
   }
   if (byClusterAdmin) checkTurnover(isTruncated ? existing.slice(0, -1) : existing, keep, now)
-  const snapshot = await beginBackup(clientOf(null), { ...options, minRevision: 0 }, true)
+  const snapshot = await pinSnapshot(clientOf(null), { ...options, minRevision: 0 }, true)
   const revision = String(snapshot.revision)
-  const backup = await layOut(snapshot, { memory, owner: { cluster, principal: 'backups' } })
+  const backup = await planBackup(snapshot, { memory, owner: { cluster, principal: 'backups' } })
   const key = `${cluster}/${backupName(snapshot, now, byClusterAdmin)}`
   await bucket.put(key, () => backup.chunks(FILE_CHUNK_BYTES), backup.databaseBytes + SHA_BYTES)
   const truncated = existing.filter((other) => isTruncated && other === newest)

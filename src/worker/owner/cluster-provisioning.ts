@@ -13,8 +13,8 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
-import { homeRecord, type InitialMembersEnv } from '../routing/cluster-locations.ts'
-import { authIsOn, bootstrap, removeOwnersHash } from '../service/authenticate.ts'
+import { defaultRecord, type InitialMembersEnv } from '../routing/cluster-locations.ts'
+import { bootstrapAuth, isAuthEnabled, removeRootPasswordHash } from '../service/authenticate.ts'
 import type { Admin } from './authorize.ts'
 import {
   type ClusterSpec,
@@ -66,13 +66,13 @@ export function provisionCluster<E extends ClustersEnv, T>(
       : await registerCluster(context, plan)
     if (record.ready) {
       // Either this is a retry, or auth was disabled later although the deployment requires it.
-      if (context.authRequired && !(await authIsOn(context))) await setUpAuth(context)
+      if (context.authRequired && !(await isAuthEnabled(context))) await setUpAuth(context)
       return { record, created: null }
     }
     const created = await plan.create(record)
     await setUpAuth(context)
     if (!isDefault && record.restored && context.authRequired)
-      await removeOwnersHash(context, context.env.QUORATE_ROOT_PASSWORD ?? '')
+      await removeRootPasswordHash(context, context.env.QUORATE_ROOT_PASSWORD ?? '')
     if (!isDefault)
       await changeList(
         context,
@@ -87,14 +87,14 @@ export function provisionCluster<E extends ClustersEnv, T>(
 /** Creates the root user and enables auth, if the deployment requires authentication. */
 async function setUpAuth<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
   if (context.authRequired)
-    throwIfError(await bootstrap(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
+    throwIfError(await bootstrapAuth(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
 }
 
 function defaultClusterRecord<E extends ClustersEnv>(
   { env }: RequestContext<E>,
   spec: ClusterSpec,
 ): ClusterRecord {
-  const record = homeRecord(env)
+  const record = defaultRecord(env)
   // Validate the regions now, because an object cannot be moved once it has been placed.
   for (const { region } of record.initialMembers) if (region !== '') parseRegion(region)
   const isCustom = spec.members !== null || spec.regions !== null
@@ -137,7 +137,7 @@ async function registerCluster<E extends ClustersEnv>(
       spec.members === null &&
       spec.regions === null
     const needsAuth =
-      !restored && record?.ready === true && context.authRequired && !(await authIsOn(context))
+      !restored && record?.ready === true && context.authRequired && !(await isAuthEnabled(context))
     if (record !== undefined && (isUnfinished || needsAuth)) return record
     throw e
   }

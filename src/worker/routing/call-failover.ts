@@ -8,11 +8,11 @@ import { reasonOf } from '../context/reason.ts'
 import type { Call, CallResponse, Outcome } from '../transport/call-batcher.ts'
 import type { Caller } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
-import { backoffMs, type Retries, type Try, tryInTurn } from './failover.ts'
+import { backoffMs, failOver, type MemberAttempt, type RetryPolicy } from './failover.ts'
 import type { MemberAddress } from './member-addresses.ts'
-import { SHORTEST_TRY_MS, sendToMember } from './member-call.ts'
+import { MIN_ATTEMPT_MS, sendToMember } from './member-call.ts'
 
-const RETRIES: Retries = { triesAtOne: 4, pauseMs: backoffMs }
+const RETRIES: RetryPolicy = { maxAttempts: 4, pauseMs: backoffMs }
 
 /** The largest value of `Call.age_ms`. A larger age would wrap around and look recent. */
 const MAX_AGE_MS = 2 ** 32 - 1
@@ -46,7 +46,7 @@ export async function callWithFailover(
 ): Promise<FailoverResult> {
   const attempts = new CallAttempts(call, firstSentAt)
   const time = { deadline, caller }
-  const result = await tryInTurn(addresses, RETRIES, time, async (attempt) => {
+  const result = await failOver(addresses, RETRIES, time, async (attempt) => {
     const { address, losses } = attempt
     const budget = attemptTimeout(attempt)
     // From the third attempt on, the call is sent in its own batch. If it crashes the member, it
@@ -72,9 +72,9 @@ export async function callWithFailover(
  * Returns the timeout of one attempt in milliseconds, leaving a share for the remaining members. A
  * call that is still running at the timeout is awaited anyway (transport/continuation.ts).
  */
-function attemptTimeout({ left, waiting }: Try): number {
+function attemptTimeout({ remainingMs: left, membersLeft: waiting }: MemberAttempt): number {
   const limit = Math.min(left, MAX_CALL_TIMEOUT_MS)
-  return waiting === 0 ? limit : Math.min(limit, Math.max(SHORTEST_TRY_MS, limit / (waiting + 1)))
+  return waiting === 0 ? limit : Math.min(limit, Math.max(MIN_ATTEMPT_MS, limit / (waiting + 1)))
 }
 
 /** Tracks the attempts of one call and decides whether to fail over. */

@@ -23,7 +23,7 @@ import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf, servedAlone } from '../transport/lanes.ts'
 import { callWithFailover, type FailoverResult } from './call-failover.ts'
 import type { Caller } from './caller.ts'
-import { CREATION_POLL_MS, createDefaultCluster, notCreated } from './cluster-creation.ts'
+import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
 import {
   type ClusterLocation,
   forgetLocation,
@@ -31,54 +31,60 @@ import {
   rememberLocation,
 } from './cluster-locations.ts'
 import {
-  beingMade,
-  findQuietly,
-  isHidden,
-  isOfPassword,
-  pretend,
-  rejectionOf,
+  admissionError,
+  clusterCreatingError,
+  decoyResponse,
+  findWithoutQuorum,
+  isPasswordMethod,
+  revealsClusters,
   verifiedAt,
 } from './hidden.ts'
-import { askable, knownVersion, type MemberAddress } from './member-addresses.ts'
-import { inOrder, presentMembers, refresh, SHORTEST_TRY_MS, sendToMember } from './member-call.ts'
-import { pointOf } from './nearness.ts'
+import { eligibleMembers, knownVersion, type MemberAddress } from './member-addresses.ts'
+import {
+  currentMembers,
+  MIN_ATTEMPT_MS,
+  rankMembers,
+  refreshMembers,
+  sendToMember,
+} from './member-call.ts'
+import { callerPoint } from './nearness.ts'
 import { remember } from './remember.ts'
 
 const { Method } = quorate.member
 
 /** The minimum interval between lookups of an unresponsive cluster, in milliseconds. */
-const LOOK_AGAIN_MS = 2000
+const RECHECK_INTERVAL_MS = 2000
 
 const TIMEOUT: CallResponse = Errors.timeout().fields
 
 /** When each cluster's location was last looked up again in the default cluster. */
-const lookedAgain = new Map<string, number>()
+const lastRecheck = new Map<string, number>()
 /** Returns a client for `target`. Its calls never reject: errors are returned as responses. */
 export function clusterClient(target: Target, caller: Caller): MemberClient {
-  const way: Wanted['way'] = {}
+  const affinity: RoutingOptions['affinity'] = {}
   return {
     async call({ verified, firstSentAt = Date.now(), timeoutMs, forAll, ...fields }: ClientCall) {
       const call: Call = fields
-      const { method, requestId, clientAssignedId: named, token, authRequired } = fields
-      const trace = caller.trace?.idForCall(named ? undefined : requestId)
+      const { method, requestId, clientAssignedId, token, authRequired } = fields
+      const trace = caller.trace?.idForCall(clientAssignedId ? undefined : requestId)
       if (trace) call.trace = trace
-      const carry = (): Promise<CallResponse> =>
+      const send = (): Promise<CallResponse> =>
         new ClusterCall(call, target, caller, {
           verified,
           firstSentAt,
           timeoutMs,
           forAll: forAll ?? false,
-          way,
-        }).carry()
+          affinity,
+        }).send()
       const isNewToken = token && userOfToken(target.cluster, token) === undefined
-      const asking = isNewToken ? () => learnUser(target.cluster, token, call, carry) : carry
+      const sendAndLearn = isNewToken ? () => learnUser(target.cluster, token, call, send) : send
       if (authRequired && method === Method.AUTHENTICATE)
-        return rememberIssued(target.cluster, await asking())
-      if (!authRequired || !token) return asking()
+        return rememberIssued(target.cluster, await sendAndLearn())
+      if (!authRequired || !token) return sendAndLearn()
       if (!isKnownToken(target.cluster, token))
-        return callWithNewToken(target.cluster, token, caller, asking)
+        return callWithNewToken(target.cluster, token, caller, sendAndLearn)
       call.tokenSeen = true
-      return callWithKnownToken(target.cluster, token, caller, asking)
+      return callWithKnownToken(target.cluster, token, caller, sendAndLearn)
     },
   }
 }
@@ -91,16 +97,16 @@ async function learnUser(
   cluster: string,
   token: string,
   call: Call,
-  carry: () => Promise<CallResponse>,
+  send: () => Promise<CallResponse>,
 ): Promise<CallResponse> {
   call.audited = true
-  const response = await carry()
+  const response = await send()
   if (response.user) rememberUser(cluster, token, response.user)
   return response
 }
 
 /** The options of a call that affect routing and are not sent to the member. */
-interface Wanted {
+interface RoutingOptions {
   readonly verified: VerifiedUser | undefined
   /** See ClientCall. */
   readonly firstSentAt: number
@@ -111,7 +117,7 @@ interface Wanted {
    */
   readonly forAll: boolean
   /** The member that served this client's previous call. */
-  readonly way: { last?: MemberAddress }
+  readonly affinity: { last?: MemberAddress }
 }
 
 /** Either the final response, or the location to try next. */
@@ -122,9 +128,9 @@ class ClusterCall {
   readonly #call: Call
   readonly #target: Target
   readonly #caller: Caller
-  readonly #wanted: Wanted
+  readonly #options: RoutingOptions
   /** Whether the caller must not learn which clusters exist. */
-  readonly #closed: boolean
+  readonly #hidesClusters: boolean
   readonly #deadline: number
   /**
    * Whether the call fetches the rest of a response. It must then stay with the same cluster, and
@@ -132,42 +138,44 @@ class ClusterCall {
    */
   readonly #continues: boolean
 
-  constructor(call: Call, target: Target, caller: Caller, wanted: Wanted) {
+  constructor(call: Call, target: Target, caller: Caller, options: RoutingOptions) {
     this.#call = call
     this.#target = target
     this.#caller = caller
-    this.#wanted = wanted
-    this.#closed = call.authRequired === true && caller.authRequired !== false
-    this.#deadline = Date.now() + (wanted.timeoutMs || PROPOSAL_TIMEOUT_MS)
+    this.#options = options
+    this.#hidesClusters = call.authRequired === true && caller.authRequired !== false
+    this.#deadline = Date.now() + (options.timeoutMs || PROPOSAL_TIMEOUT_MS)
     const { method } = call
     this.#continues =
-      (method === Method.NEXT || method === Method.SNAPSHOT) && wanted.way.last !== undefined
+      (method === Method.NEXT || method === Method.SNAPSHOT) && options.affinity.last !== undefined
   }
 
   /** Finds the cluster and sends the call, repeating both if the cluster has moved. */
-  async carry(): Promise<CallResponse> {
-    let place: ClusterLocation | EtcdError | null = knownLocation(
+  async send(): Promise<CallResponse> {
+    let location: ClusterLocation | EtcdError | null = knownLocation(
       this.#target.cluster,
       this.#caller.env,
     )
-    if (place === null && !this.#maySearch()) return Errors.tooManyAttempts().fields
+    if (location === null && !this.#mayLookUp()) return Errors.tooManyAttempts().fields
     for (;;) {
-      place ??= await this.#find()
-      if (place instanceof EtcdError)
-        return isHidden(place, this.#closed) ? this.#pretend() : place.fields
-      const step = await this.#askAt(place)
+      location ??= await this.#find()
+      if (location instanceof EtcdError)
+        return revealsClusters(location, this.#hidesClusters)
+          ? this.#decoyResponse()
+          : location.fields
+      const step = await this.#callAt(location)
       if ('response' in step) return step.response
-      place = step.next
+      location = step.next
     }
   }
 
   /** A call with a token was already charged to its network in `callWithNewToken`. */
-  #maySearch(): boolean {
+  #mayLookUp(): boolean {
     const { token, method } = this.#call
     return (
-      !this.#closed ||
+      !this.#hidesClusters ||
       !!token ||
-      isOfPassword(method) ||
+      isPasswordMethod(method) ||
       takeNetworkAttempt(this.#caller.network ?? null)
     )
   }
@@ -175,105 +183,117 @@ class ClusterCall {
   /** Looks up the cluster. `former` is a location that is known to be stale. */
   #find(former: ClusterLocation | null = null): Promise<ClusterLocation | EtcdError> {
     const { cluster } = this.#target
-    return this.#closed
-      ? findQuietly(cluster, this.#caller, this.#deadline, former?.key ?? null)
+    return this.#hidesClusters
+      ? findWithoutQuorum(cluster, this.#caller, this.#deadline, former?.key ?? null)
       : findLocation(cluster, this.#caller, this.#deadline, former !== null)
   }
 
   /** Returns a response that does not reveal whether the cluster exists. */
-  #pretend(): Promise<CallResponse> {
-    return pretend(this.#call, this.#caller, this.#deadline)
+  #decoyResponse(): Promise<CallResponse> {
+    return decoyResponse(this.#call, this.#caller, this.#deadline)
   }
 
-  async #askAt(place: ClusterLocation): Promise<Step> {
-    const { verified, firstSentAt, timeoutMs, forAll, way } = this.#wanted
+  async #callAt(location: ClusterLocation): Promise<Step> {
+    const { verified, firstSentAt, timeoutMs, forAll, affinity } = this.#options
     const call = this.#call
     const caller = this.#caller
     const deadline = this.#deadline
     const { member } = this.#target
-    const alone = servedAlone(call)
+    const isLocal = servedAlone(call)
     const absent =
-      this.#closed && member !== null && askable(presentMembers(place), member, alone).length === 0
-    if (absent && !isOfPassword(call.method)) {
-      const rejection = await rejectionOf(call, place, deadline, caller, verified)
+      this.#hidesClusters &&
+      member !== null &&
+      eligibleMembers(currentMembers(location), member, isLocal).length === 0
+    if (absent && !isPasswordMethod(call.method)) {
+      const rejection = await admissionError(call, location, deadline, caller, verified)
       if (rejection !== null) return { response: rejection }
     }
     // A login reveals that the member does not exist only after the password has been verified.
     const isUnproven = call.method === Method.AUTH_RECORD || call.method === Method.AUTH_WRONG
-    const asked = absent && isUnproven ? null : member
-    const addresses = await askableMembers(place, asked, caller, alone)
+    const targetMember = absent && isUnproven ? null : member
+    const addresses = await resolveMembers(location, targetMember, caller, isLocal)
     if (addresses.length === 0) return { response: Errors.memberNotFound().fields }
-    if (verified) call.verified = verifiedAt(place, verified)
+    if (verified) call.verified = verifiedAt(location, verified)
     if (forAll) {
-      const tell = (address: MemberAddress) =>
-        sendToMember({ ...call, timeoutMs }, address, place, deadline, caller)
-      await Promise.all(addresses.map(tell))
+      const sendTo = (address: MemberAddress) =>
+        sendToMember({ ...call, timeoutMs }, address, location, deadline, caller)
+      await Promise.all(addresses.map(sendTo))
       return { response: {} }
     }
-    const version = knownVersion(place.key)
-    const point = pointOf(caller.cf)
+    const version = knownVersion(location.key)
+    const point = callerPoint(caller.cf)
     const order = this.#continues
-      ? continuing(call.method ?? Method.METHOD_UNSPECIFIED, way.last, addresses, place.key, point)
-      : inOrder(addresses, place.key, point, laneOf(call))
-    const result = await callWithFailover(call, order, deadline, place, caller, firstSentAt)
-    if (result.address) way.last = result.address
-    return this.#after(place, version, result)
+      ? continuationOrder(
+          call.method ?? Method.METHOD_UNSPECIFIED,
+          affinity.last,
+          addresses,
+          location.key,
+          point,
+        )
+      : rankMembers(addresses, location.key, point, laneOf(call))
+    const result = await callWithFailover(call, order, deadline, location, caller, firstSentAt)
+    if (result.address) affinity.last = result.address
+    return this.#onResult(location, version, result)
   }
 
   /** Handles a result. `version` is this isolate's membership version when the call was sent. */
-  async #after(place: ClusterLocation, version: number, result: FailoverResult): Promise<Step> {
+  async #onResult(
+    location: ClusterLocation,
+    version: number,
+    result: FailoverResult,
+  ): Promise<Step> {
     const { cluster } = this.#target
     const { response } = result
     const deleted = reasonOf(response) === 'clusterDeleted'
     if (hasMoved(cluster, deleted, result.notCreated ?? false) && !this.#continues)
-      return this.#afterMove(place, deleted, result)
+      return this.#onMoved(location, deleted, result)
     // All members that were tried have been removed, and one of them knows the new membership.
-    const { allStopped: gone } = result
-    if (gone && (await refreshIfOlder(place, version, this.#caller)) && this.#hasTime) {
+    const { allStopped } = result
+    if (allStopped && (await refreshIfOlder(location, version, this.#caller)) && this.#hasTime) {
       if (response.unknown) this.#call.retry = true
-      return { next: place }
+      return { next: location }
     }
     if (response.code === Code.Unavailable)
-      this.#caller.waitUntil(lookAgain(cluster, place, this.#caller, this.#closed))
-    return result.notCreated ? this.#whereNotCreated(place, response) : { response }
+      this.#caller.waitUntil(recheckLocation(cluster, location, this.#caller, this.#hidesClusters))
+    return result.notCreated ? this.#onNotCreated(location, response) : { response }
   }
 
   get #hasTime(): boolean {
     return Date.now() < this.#deadline
   }
 
-  async #afterMove(
-    place: ClusterLocation,
+  async #onMoved(
+    location: ClusterLocation,
     deleted: boolean,
     result: FailoverResult,
   ): Promise<Step> {
     const { cluster } = this.#target
-    forgetLocation(cluster, place)
+    forgetLocation(cluster, location)
     // The write may have been applied to the old cluster. It must not be repeated in the new one.
     if (result.maybeApplied && this.#call.requestId)
       return { response: { ...TIMEOUT, unknown: true } }
-    const next = await this.#find(place)
-    if (next instanceof EtcdError || next.key !== place.key) return { next }
-    if (this.#isHidden) return { response: await this.#pretend() }
-    return { response: deleted ? result.response : notCreated(cluster).fields }
+    const next = await this.#find(location)
+    if (next instanceof EtcdError || next.key !== location.key) return { next }
+    if (this.#isHidden) return { response: await this.#decoyResponse() }
+    return { response: deleted ? result.response : notCreatedError(cluster).fields }
   }
 
   /**
    * Handles a cluster that has not been created. In local development, its first call creates it.
    */
-  async #whereNotCreated(place: ClusterLocation, response: CallResponse): Promise<Step> {
+  async #onNotCreated(location: ClusterLocation, response: CallResponse): Promise<Step> {
     const { cluster } = this.#target
-    if (this.#isHidden) return { response: await this.#pretend() }
+    if (this.#isHidden) return { response: await this.#decoyResponse() }
     if (!(this.#caller.autoCreate && cluster === DEFAULT_CLUSTER))
-      return { response: notCreated(cluster).fields }
+      return { response: notCreatedError(cluster).fields }
     if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { response }
     await createDefaultCluster(this.#deadline, this.#caller)
-    return { next: place }
+    return { next: location }
   }
 
   /** Whether the existence of this cluster must be hidden from the caller. */
   get #isHidden(): boolean {
-    return this.#closed && this.#target.cluster !== DEFAULT_CLUSTER
+    return this.#hidesClusters && this.#target.cluster !== DEFAULT_CLUSTER
   }
 }
 
@@ -282,18 +302,18 @@ class ClusterCall {
  * the member that sent the previous chunk. A range tries that member first, and then the others,
  * which can serve it as long as they have the history.
  */
-function continuing(
+function continuationOrder(
   method: number,
   last: MemberAddress | undefined,
   addresses: readonly MemberAddress[],
   key: string,
-  point: ReturnType<typeof pointOf>,
+  point: ReturnType<typeof callerPoint>,
 ): readonly MemberAddress[] {
   const first = last === undefined ? [] : [last]
   if (method === Method.SNAPSHOT) return first
   return [
     ...first,
-    ...inOrder(addresses, key, point, 'local').filter(({ object }) => object !== last?.object),
+    ...rankMembers(addresses, key, point, 'local').filter(({ object }) => object !== last?.object),
   ]
 }
 
@@ -327,7 +347,7 @@ export async function findLocation(
     // A lagging member may not know the cluster yet.
     if (method === Method.CLUSTER_FIND) continue
     if (record === undefined) return noSuchCluster(cluster)
-    return beingMade(record)
+    return clusterCreatingError(record)
   }
   return noSuchCluster(cluster)
 }
@@ -336,18 +356,19 @@ export async function findLocation(
  * Refreshes a cluster's location for later calls, after no member could serve one. The members may
  * be gone permanently, and the name may now belong to a new cluster.
  */
-export async function lookAgain(
+export async function recheckLocation(
   cluster: string,
   location: ClusterLocation,
   caller: Caller,
-  closed: boolean,
+  hidesClusters: boolean,
 ): Promise<void> {
   const now = Date.now()
-  if (cluster === DEFAULT_CLUSTER || (lookedAgain.get(cluster) ?? 0) > now - LOOK_AGAIN_MS) return
-  remember(lookedAgain, cluster, now)
-  const until = now + SHORTEST_TRY_MS
-  const found = await (closed
-    ? findQuietly(cluster, caller, until)
+  if (cluster === DEFAULT_CLUSTER || (lastRecheck.get(cluster) ?? 0) > now - RECHECK_INTERVAL_MS)
+    return
+  remember(lastRecheck, cluster, now)
+  const until = now + MIN_ATTEMPT_MS
+  const found = await (hidesClusters
+    ? findWithoutQuorum(cluster, caller, until)
     : findLocation(cluster, caller, until))
   if (found instanceof EtcdError && found.code === Code.NotFound) forgetLocation(cluster, location)
 }
@@ -356,16 +377,16 @@ export async function lookAgain(
  * Returns the members that may serve a call. An unknown member name refreshes the membership first,
  * because the member may have been added recently.
  */
-export async function askableMembers(
+export async function resolveMembers(
   location: ClusterLocation,
   member: string | null,
   caller: Caller,
-  alone: boolean,
+  isLocal: boolean,
 ): Promise<readonly MemberAddress[]> {
-  const addresses = askable(presentMembers(location), member, alone)
+  const addresses = eligibleMembers(currentMembers(location), member, isLocal)
   if (addresses.length > 0 || member === null) return addresses
-  await refresh(location, presentMembers(location), caller)
-  return askable(presentMembers(location), member, alone)
+  await refreshMembers(location, currentMembers(location), caller)
+  return eligibleMembers(currentMembers(location), member, isLocal)
 }
 
 /** Refreshes the membership if it is still at `version`. Returns whether it is newer now. */
@@ -375,7 +396,7 @@ async function refreshIfOlder(
   caller: Caller,
 ): Promise<boolean> {
   if (knownVersion(location.key) === version)
-    await refresh(location, presentMembers(location), caller)
+    await refreshMembers(location, currentMembers(location), caller)
   return knownVersion(location.key) > version
 }
 

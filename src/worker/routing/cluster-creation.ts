@@ -9,8 +9,8 @@ import type { MemberClient } from '../context/contract.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { pause } from '../transport/pause.ts'
 import type { Caller } from './caller.ts'
-import { homeRecord, locationOfRecord, rememberLocation } from './cluster-locations.ts'
-import { backoffMs, type Retries, tryInTurn } from './failover.ts'
+import { defaultRecord, locationOfRecord, rememberLocation } from './cluster-locations.ts'
+import { backoffMs, failOver, type RetryPolicy } from './failover.ts'
 import { sendToMember } from './member-call.ts'
 
 const { Method } = quorate.member
@@ -19,7 +19,7 @@ const { Method } = quorate.member
 export const CREATION_POLL_MS = 50
 const CREATION_MS = 2000
 /** The retry policy for steps that the first initial member does not respond to. */
-const STEP_RETRIES: Retries = { triesAtOne: 5, pauseMs: backoffMs }
+const STEP_RETRIES: RetryPolicy = { maxAttempts: 5, pauseMs: backoffMs }
 
 const NO_INITIAL_MEMBERS: CallResponse = {
   code: Code.FailedPrecondition,
@@ -45,18 +45,18 @@ export async function createCluster(
   const location = rememberLocation(record)
   const [first] = location.initialMembers
   if (!first) return NO_INITIAL_MEMBERS
-  const named = location.initialMembers.map(({ name, object, region }, i) => {
+  const initialMembers = location.initialMembers.map(({ name, object, region }, i) => {
     return { name, object, region, clientUrl: record.initialMembers[i]?.clientUrl ?? '' }
   })
   const { name: cluster, generation, id } = record
-  const made = {
+  const request = {
     cluster,
     generation,
     id: fromU64(id),
-    initialMembers: named,
+    initialMembers,
     ...(restored ? { restored } : {}),
   }
-  const body = quorate.member.CreateRequest.encode(made).finish()
+  const body = quorate.member.CreateRequest.encode(request).finish()
   const call: Call = { method: Method.CREATE, body, timeoutMs: PROPOSAL_TIMEOUT_MS }
   const outcome = await sendToMember(
     call,
@@ -79,7 +79,7 @@ export function initialMemberClient(record: ClusterRecord, caller: Caller): Memb
     async call({ method, body, timeoutMs }) {
       if (!first) return NO_INITIAL_MEMBERS
       const time = { deadline: Date.now() + timeoutMs, caller }
-      const response = await tryInTurn([first], STEP_RETRIES, time, async ({ address }) => {
+      const response = await failOver([first], STEP_RETRIES, time, async ({ address }) => {
         const outcome = await sendToMember(
           { method, body, timeoutMs },
           address,
@@ -96,7 +96,7 @@ export function initialMemberClient(record: ClusterRecord, caller: Caller): Memb
 }
 
 /** Returns the error for a cluster whose members are all uninitialized. */
-export function notCreated(cluster: string): EtcdError {
+export function notCreatedError(cluster: string): EtcdError {
   const message =
     cluster === DEFAULT_CLUSTER
       ? `quorate: cluster ${cluster} has not been created. Create it with POST /clusters/${cluster}`
@@ -113,7 +113,7 @@ export async function createDefaultCluster(deadline: number, caller: Caller): Pr
   const now = Date.now()
   if (creatingUntil <= now) {
     creatingUntil = Math.min(now + CREATION_MS, deadline)
-    await createCluster(homeRecord(caller.env), caller)
+    await createCluster(defaultRecord(caller.env), caller)
     creatingUntil = 0
   }
   await pause(CREATION_POLL_MS)

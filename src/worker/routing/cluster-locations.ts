@@ -41,11 +41,11 @@ const locations = new Map<string, ClusterLocation>()
  */
 const absent = new Map<string, number>()
 /** The default cluster's location, by configuration. */
-const homes = new Map<string, ClusterLocation>()
+const defaultLocations = new Map<string, ClusterLocation>()
 
 /** Returns the cached location, or null if it must be looked up in the default cluster. */
 export function knownLocation(cluster: string, env: InitialMembersEnv): ClusterLocation | null {
-  return cluster === DEFAULT_CLUSTER ? homeOf(env) : (locations.get(cluster) ?? null)
+  return cluster === DEFAULT_CLUSTER ? defaultLocation(env) : (locations.get(cluster) ?? null)
 }
 
 export function rememberLocation(record: ClusterRecord): ClusterLocation {
@@ -71,19 +71,19 @@ export function forgetLocation(cluster: string, location: ClusterLocation | null
   if (location === null || locations.get(cluster) === location) locations.delete(cluster)
 }
 
-function homeOf(env: InitialMembersEnv): ClusterLocation {
+function defaultLocation(env: InitialMembersEnv): ClusterLocation {
   const key = `${env.QUORATE_MEMBERS} ${env.QUORATE_REGIONS}`
-  const known = homes.get(key)
-  if (known !== undefined) return known
-  const made = locationOfRecord(homeRecord(env))
-  remember(homes, key, made)
-  return made
+  const cached = defaultLocations.get(key)
+  if (cached !== undefined) return cached
+  const location = locationOfRecord(defaultRecord(env))
+  remember(defaultLocations, key, location)
+  return location
 }
 
 /**
  * Returns the default cluster's record before bootstrap. Its first initial member chooses the ID.
  */
-export function homeRecord(env: InitialMembersEnv): ClusterRecord {
+export function defaultRecord(env: InitialMembersEnv): ClusterRecord {
   const urls = parseClientURLs(env.QUORATE_CLIENT_URLS ?? '')
   const { members, regions } = configuredInitialMembers(env)
   const initialMembers = members.map((name, i) => {

@@ -5,9 +5,9 @@ import type { Caller } from './caller.ts'
 import type { MemberAddress } from './member-addresses.ts'
 
 /** The retry policy for a member that does not respond. */
-export interface Retries {
+export interface RetryPolicy {
   /** The maximum number of attempts on one member. */
-  readonly triesAtOne: number
+  readonly maxAttempts: number
   /**
    * Returns the delay in milliseconds before retrying a member, which is usually just restarting.
    */
@@ -20,19 +20,19 @@ export function backoffMs(losses: number): number {
 }
 
 /** Limits how long failover continues. */
-export interface TryTime {
+export interface FailoverLimits {
   /** In milliseconds since the epoch. An attempt may extend it. */
   deadline: number
   readonly caller: Pick<Caller, 'signal'>
 }
 
 /** One attempt on one member. */
-export interface Try {
+export interface MemberAttempt {
   readonly address: MemberAddress
   /** The milliseconds left until the deadline. Always positive. */
-  readonly left: number
+  readonly remainingMs: number
   /** The number of members queued after this one. */
-  readonly waiting: number
+  readonly membersLeft: number
   /** The number of earlier attempts that this member did not respond to. */
   readonly losses: number
 }
@@ -46,11 +46,11 @@ export interface Try {
  *
  * Returns null if no member gave a result, the deadline passed, or the caller disconnected.
  */
-export async function tryInTurn<T extends object>(
+export async function failOver<T extends object>(
   addresses: readonly MemberAddress[],
-  { triesAtOne, pauseMs }: Retries,
-  time: TryTime,
-  attempt: (one: Try) => Promise<T | 'lost' | 'next'>,
+  { maxAttempts, pauseMs }: RetryPolicy,
+  limits: FailoverLimits,
+  attempt: (details: MemberAttempt) => Promise<T | 'lost' | 'next'>,
 ): Promise<T | null> {
   const queue = [...addresses]
   // Allocated on the first failure, because most calls have none.
@@ -59,15 +59,15 @@ export async function tryInTurn<T extends object>(
   for (let address = queue.shift(); address; address = queue.shift()) {
     const losses = lost?.get(address) ?? 0
     if (losses > 0) await pause(pauseMs(losses))
-    const left = time.deadline - Date.now()
-    if (left <= 0 || (tried && time.caller.signal?.aborted)) return null
+    const remainingMs = limits.deadline - Date.now()
+    if (remainingMs <= 0 || (tried && limits.caller.signal?.aborted)) return null
     tried = true
-    const result = await attempt({ address, left, waiting: queue.length, losses })
+    const result = await attempt({ address, remainingMs, membersLeft: queue.length, losses })
     if (result === 'next') continue
     if (result !== 'lost') return result
     lost ??= new Map()
     lost.set(address, losses + 1)
-    if (losses + 1 < triesAtOne) queue.push(address)
+    if (losses + 1 < maxAttempts) queue.push(address)
   }
   return null
 }

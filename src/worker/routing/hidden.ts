@@ -20,27 +20,27 @@ import {
   rememberAbsent,
   rememberLocation,
 } from './cluster-locations.ts'
-import { inOrder, presentMembers, SHORTEST_TRY_MS, sendToMember } from './member-call.ts'
-import { pointOf } from './nearness.ts'
+import { currentMembers, MIN_ATTEMPT_MS, rankMembers, sendToMember } from './member-call.ts'
+import { callerPoint } from './nearness.ts'
 
 const { Method } = quorate.member
 const TIMEOUT: CallResponse = Errors.timeout().fields
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Returns the error for a cluster that is listed but not ready yet. */
-export function beingMade({ name, restored }: ClusterRecord): EtcdError {
-  const [what, where] = restored ? ['restored', `${name}/restore`] : ['created', name]
-  const how = `Repeat POST /clusters/${where} to resume`
+export function clusterCreatingError({ name, restored }: ClusterRecord): EtcdError {
+  const [verb, path] = restored ? ['restored', `${name}/restore`] : ['created', name]
+  const hint = `Repeat POST /clusters/${path} to resume`
   return new EtcdError(
     Code.Unavailable,
-    `quorate: cluster ${name} is being ${what}. ${how}`,
+    `quorate: cluster ${name} is being ${verb}. ${hint}`,
     'clusterCreating',
   )
 }
 
 /** Reports whether an error must be hidden because it would reveal which clusters exist. */
-export function isHidden(error: EtcdError, closed: boolean): boolean {
-  return closed && (error.code === Code.NotFound || error.reason === 'clusterCreating')
+export function revealsClusters(error: EtcdError, authRequired: boolean): boolean {
+  return authRequired && (error.code === Code.NotFound || error.reason === 'clusterCreating')
 }
 
 /**
@@ -50,40 +50,48 @@ export function isHidden(error: EtcdError, closed: boolean): boolean {
  * `staleKey` is the key of a location that is known to be stale. That location is returned only if
  * no member knows another.
  */
-export async function findQuietly(
+export async function findWithoutQuorum(
   cluster: string,
   caller: Caller,
   deadline: number,
-  besides: string | null = null,
+  staleKey: string | null = null,
 ): Promise<ClusterLocation | EtcdError> {
-  const home = knownLocation(DEFAULT_CLUSTER, caller.env)
-  if (home === null || isAbsent(cluster, Date.now())) return noSuchCluster(cluster)
+  const defaultCluster = knownLocation(DEFAULT_CLUSTER, caller.env)
+  if (defaultCluster === null || isAbsent(cluster, Date.now())) return noSuchCluster(cluster)
   const body = new TextEncoder().encode(cluster)
   let unready: ClusterRecord | null = null
   let former: ClusterRecord | null = null
-  let heard = false
-  let why = 'etcdserver: request timed out'
-  for (const address of inOrder(presentMembers(home), home.key, pointOf(caller.cf), 'local')) {
-    const until = Math.min(deadline, Date.now() + SHORTEST_TRY_MS)
+  let hasResponse = false
+  let lastError = 'etcdserver: request timed out'
+  for (const address of rankMembers(
+    currentMembers(defaultCluster),
+    defaultCluster.key,
+    callerPoint(caller.cf),
+    'local',
+  )) {
+    const until = Math.min(deadline, Date.now() + MIN_ATTEMPT_MS)
     const call = { method: Method.CLUSTER_FIND, body, timeoutMs: Math.max(1, until - Date.now()) }
-    const outcome = await sendToMember(call, address, home, until, caller)
+    const outcome = await sendToMember(call, address, defaultCluster, until, caller)
     if (outcome.kind !== 'answered') continue
     const { code, message, body: found } = outcome.response
     if (code) {
-      why = message ?? ''
+      lastError = message ?? ''
       continue
     }
-    heard = true
+    hasResponse = true
     const [record] = decodeList(found ?? new Uint8Array(0)).clusters
     if (record === undefined) continue
     if (!record.ready) unready = record
-    else if (locationOfRecord(record).key === besides) former = record
+    else if (locationOfRecord(record).key === staleKey) former = record
     else return rememberLocation(record)
   }
   if (former !== null) return rememberLocation(former)
-  if (unready !== null) return beingMade(unready)
-  if (!heard)
-    return new EtcdError(Code.Unavailable, `quorate: failed to look up cluster ${cluster}: ${why}`)
+  if (unready !== null) return clusterCreatingError(unready)
+  if (!hasResponse)
+    return new EtcdError(
+      Code.Unavailable,
+      `quorate: failed to look up cluster ${cluster}: ${lastError}`,
+    )
   rememberAbsent(cluster, Date.now())
   return noSuchCluster(cluster)
 }
@@ -91,12 +99,12 @@ export async function findQuietly(
 /**
  * Replaces an error that would reveal whether a cluster exists with the error for an invalid token.
  */
-export function hiding(error: EtcdError, closed: boolean): EtcdError {
-  return isHidden(error, closed) ? Errors.invalidAuthToken() : error
+export function maskError(error: EtcdError, authRequired: boolean): EtcdError {
+  return revealsClusters(error, authRequired) ? Errors.invalidAuthToken() : error
 }
 
 /** Reports whether the method is part of a password check, which has its own rate limit. */
-export function isOfPassword(method: Call['method']): boolean {
+export function isPasswordMethod(method: Call['method']): boolean {
   return (
     method === Method.AUTH_RECORD ||
     method === Method.AUTHENTICATE ||
@@ -109,25 +117,30 @@ export function isOfPassword(method: Call['method']): boolean {
  * Returns the error if the cluster does not admit the caller, or else null. It calls a single
  * member, like a call addressed to a member that exists.
  */
-export async function rejectionOf(
-  { token, authRequired: closed, tokenSeen: seen, requireLeader }: Call,
-  where: ClusterLocation,
+export async function admissionError(
+  { token, authRequired, tokenSeen, requireLeader }: Call,
+  location: ClusterLocation,
   deadline: number,
   caller: Caller,
   verified: VerifiedUser | undefined,
 ): Promise<CallResponse | null> {
   const call: Call = {
     method: Method.AUTH_ADMIT,
-    body: NOTHING,
-    ...given({ token, authRequired: closed, tokenSeen: seen, requireLeader }),
+    body: EMPTY,
+    ...definedFields({ token, authRequired, tokenSeen, requireLeader }),
   }
-  if (verified) call.verified = verifiedAt(where, verified)
-  const [nearest] = inOrder(presentMembers(where), where.key, pointOf(caller.cf), laneOf(call))
+  if (verified) call.verified = verifiedAt(location, verified)
+  const [nearest] = rankMembers(
+    currentMembers(location),
+    location.key,
+    callerPoint(caller.cf),
+    laneOf(call),
+  )
   const { response } = await callWithFailover(
     call,
     nearest ? [nearest] : [],
     deadline,
-    where,
+    location,
     caller,
   )
   return response.code ? response : null
@@ -138,30 +151,37 @@ export async function rejectionOf(
  * equivalent call to the default cluster, so that the timing is the same. The caller gets nothing
  * from that call, except that a login gets a record that no password matches.
  */
-export async function pretend(
-  { method, token, authRequired: closed }: Call,
+export async function decoyResponse(
+  { method, token, authRequired }: Call,
   caller: Caller,
   deadline: number,
 ): Promise<CallResponse> {
-  const home = knownLocation(DEFAULT_CLUSTER, caller.env)
-  const password = method === Method.AUTH_RECORD
+  const defaultCluster = knownLocation(DEFAULT_CLUSTER, caller.env)
+  const isLogin = method === Method.AUTH_RECORD
   const call: Call = {
-    method: password ? method : Method.AUTH_ADMIT,
-    body: NOTHING,
-    ...given({ token, authRequired: closed }),
+    method: isLogin ? method : Method.AUTH_ADMIT,
+    body: EMPTY,
+    ...definedFields({ token, authRequired }),
   }
   const addresses =
-    home === null ? [] : inOrder(presentMembers(home), home.key, pointOf(caller.cf), laneOf(call))
+    defaultCluster === null
+      ? []
+      : rankMembers(
+          currentMembers(defaultCluster),
+          defaultCluster.key,
+          callerPoint(caller.cf),
+          laneOf(call),
+        )
   const response =
-    home === null
+    defaultCluster === null
       ? TIMEOUT
-      : (await callWithFailover(call, addresses, deadline, home, caller)).response
-  if (password) return response.code ? { body: NOTHING } : response
+      : (await callWithFailover(call, addresses, deadline, defaultCluster, caller)).response
+  if (isLogin) return response.code ? { body: EMPTY } : response
   return Errors.invalidAuthToken().fields
 }
 
 /** Omits the fields that are undefined. */
-function given(
+function definedFields(
   fields: { [K in 'token' | 'authRequired' | 'tokenSeen' | 'requireLeader']?: Call[K] | undefined },
 ): Partial<Call> {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))

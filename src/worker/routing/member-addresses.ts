@@ -19,29 +19,29 @@ export interface MemberAddress {
   readonly joining: boolean
 }
 
-interface Known {
+interface CachedMembership {
   readonly version: number
   readonly addresses: readonly MemberAddress[]
 }
 
 /** Keyed by `ClusterLocation.key`, so that a recreated cluster does not inherit old members. */
-const known = new Map<string, Known>()
+const cache = new Map<string, CachedMembership>()
 
 /** Returns the cached membership, or null if no member has reported it yet. */
 export function knownMembers(key: string): readonly MemberAddress[] | null {
-  return known.get(key)?.addresses ?? null
+  return cache.get(key)?.addresses ?? null
 }
 
 /** Returns the version of the cached membership, or 0 if there is none. */
 export function knownVersion(key: string): number {
-  return known.get(key)?.version ?? 0
+  return cache.get(key)?.version ?? 0
 }
 
 /** Caches a member's membership list if it is newer. Returns whether it was. */
 export function learnMembers(key: string, body: Uint8Array): boolean {
   const { version, members } = quorate.member.MemberAddresses.decode(body)
-  const at = toNumber(version)
-  if (at <= knownVersion(key) || members.length === 0) return false
+  const received = toNumber(version)
+  if (received <= knownVersion(key) || members.length === 0) return false
   const addresses = members.map((m) => ({
     name: m.name ?? '',
     object: m.object ?? '',
@@ -49,7 +49,7 @@ export function learnMembers(key: string, body: Uint8Array): boolean {
     learner: m.learner ?? false,
     joining: m.joining ?? false,
   }))
-  remember(known, key, { version: at, addresses })
+  remember(cache, key, { version: received, addresses })
   return true
 }
 
@@ -57,11 +57,11 @@ export function learnMembers(key: string, body: Uint8Array): boolean {
  * Returns the members that may serve a call: the one called `name` if given, or else all voters.
  * Learners are included for calls that need no quorum (`isLocal`).
  */
-export function askable(
+export function eligibleMembers(
   addresses: readonly MemberAddress[],
   name: string | null,
-  alone: boolean,
+  isLocal: boolean,
 ): readonly MemberAddress[] {
   if (name !== null) return addresses.filter((address) => address.name === name)
-  return addresses.filter((address) => !address.joining && (alone || !address.learner))
+  return addresses.filter((address) => !address.joining && (isLocal || !address.learner))
 }

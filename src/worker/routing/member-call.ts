@@ -18,13 +18,13 @@ import type { Caller } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
-import { distance, type pointOf } from './nearness.ts'
+import { type callerPoint, distance } from './nearness.ts'
 import { remember } from './remember.ts'
 
 const { Method } = quorate.member
 
 /** The minimum time to wait for an unresponsive member before failing over, in milliseconds. */
-export const SHORTEST_TRY_MS = 2000
+export const MIN_ATTEMPT_MS = 2000
 
 /** One batcher per object and lane. */
 const batchers = new Map<string, CallBatcher>()
@@ -39,10 +39,10 @@ const breaker = new CircuitBreaker()
  * Sorts members by distance. Ties go to the leader, and then follow the configured order. Members
  * that failed recently, in general or in `lane`, come last.
  */
-export function inOrder(
+export function rankMembers(
   addresses: readonly MemberAddress[],
   key: string,
-  point: ReturnType<typeof pointOf>,
+  point: ReturnType<typeof callerPoint>,
   lane: Lane | null = null,
 ): readonly MemberAddress[] {
   const leader = leaders.get(key)
@@ -77,66 +77,66 @@ export async function sendToMember(
   location: ClusterLocation,
   deadline: number,
   caller: Caller,
-  alone = false,
+  unbatched = false,
 ): Promise<Outcome> {
   const { cluster, key } = location
   const lane = `${address.object} ${laneOf(call)}`
-  const began = Date.now()
-  const batcher = alone || call.method === Method.NEXT ? new CallBatcher() : batcherOf(lane)
-  const own = new RequestSender(address, cluster, caller, call)
-  const first = await batcher.send(call, deadline, own)
+  const startedAt = Date.now()
+  const batcher = unbatched || call.method === Method.NEXT ? new CallBatcher() : batcherOf(lane)
+  const sender = new RequestSender(address, cluster, caller, call)
+  const first = await batcher.send(call, deadline, sender)
   const outcome =
     first.kind === 'answered' && first.response.deferred
-      ? await fetchDeferred(call, first, deadline, own)
+      ? await fetchDeferred(call, first, deadline, sender)
       : first
   if (outcome.kind === 'answered') {
     caller.trace?.recordCall(
       address.name,
-      outcome.sentAt - began,
+      outcome.sentAt - startedAt,
       Date.now() - outcome.sentAt,
       outcome.response,
     )
     if (outcome.leader !== '') remember(leaders, key, outcome.leader)
     if (outcome.membersVersion > knownVersion(key) && call.method !== Method.MEMBER_ADDRESSES)
-      caller.waitUntil(refresh(location, [address], caller))
+      caller.waitUntil(refreshMembers(location, [address], caller))
   } else if (outcome.kind === 'refused') countLimited(cluster)
-  note(outcome, address, lane, began, deadline)
+  recordHealth(outcome, address, lane, startedAt, deadline)
   return outcome
 }
 
 /** Updates the circuit breaker. A timeout is ignored if the call had little time to begin with. */
-function note(
+function recordHealth(
   outcome: Outcome,
   address: MemberAddress,
   lane: string,
-  began: number,
+  startedAt: number,
   deadline: number,
 ): void {
   const now = Date.now()
-  const patient = deadline - began >= SHORTEST_TRY_MS
+  const hadEnoughTime = deadline - startedAt >= MIN_ATTEMPT_MS
   if (outcome.kind === 'lost') {
     // A failure before the deadline means that the member is down for all calls. A timeout may
     // affect only this lane.
     if (now < deadline) breaker.onFailure(address.object, now)
-    else if (patient) breaker.onFailure(lane, now)
+    else if (hadEnoughTime) breaker.onFailure(lane, now)
   } else if (outcome.kind === 'answered') {
     breaker.onSuccess(address.object)
     // A partitioned member waits for its peers until the timeout, and then reports an error.
-    const inVain = outcome.response.unknown || outcome.response.code === Code.Unavailable
-    if (!inVain) breaker.onSuccess(lane)
-    else if (patient && now - began >= SHORTEST_TRY_MS / 2) breaker.onFailure(lane, now)
+    const isUnavailable = outcome.response.unknown || outcome.response.code === Code.Unavailable
+    if (!isUnavailable) breaker.onSuccess(lane)
+    else if (hadEnoughTime && now - startedAt >= MIN_ATTEMPT_MS / 2) breaker.onFailure(lane, now)
   }
 }
 
 function batcherOf(key: string): CallBatcher {
-  const known = batchers.get(key)
-  if (known !== undefined) return known
+  const cached = batchers.get(key)
+  if (cached !== undefined) return cached
   // Idle batchers are kept until the cache is full, because they know how many callers to expect.
   if (batchers.size >= MAX_ROUTING_CACHE_ENTRIES)
     for (const [other, batcher] of batchers) if (batcher.idle) batchers.delete(other)
-  const made = new CallBatcher()
-  batchers.set(key, made)
-  return made
+  const created = new CallBatcher()
+  batchers.set(key, created)
+  return created
 }
 
 /**
@@ -204,25 +204,19 @@ class RequestSender implements Sender {
 }
 
 /** Returns the cached membership, or the initial members if there is none. */
-export function presentMembers({ key, initialMembers }: ClusterLocation): readonly MemberAddress[] {
+export function currentMembers({ key, initialMembers }: ClusterLocation): readonly MemberAddress[] {
   return knownMembers(key) ?? initialMembers
 }
 
 /** Fetches the membership from the first of `addresses` that responds. */
-export async function refresh(
+export async function refreshMembers(
   location: ClusterLocation,
   addresses: readonly MemberAddress[],
   caller: Caller,
 ): Promise<void> {
-  const call: Call = { method: Method.MEMBER_ADDRESSES, timeoutMs: SHORTEST_TRY_MS }
+  const call: Call = { method: Method.MEMBER_ADDRESSES, timeoutMs: MIN_ATTEMPT_MS }
   for (const address of addresses) {
-    const outcome = await sendToMember(
-      call,
-      address,
-      location,
-      Date.now() + SHORTEST_TRY_MS,
-      caller,
-    )
+    const outcome = await sendToMember(call, address, location, Date.now() + MIN_ATTEMPT_MS, caller)
     if (outcome.kind !== 'answered' || outcome.response.code) continue
     learnMembers(location.key, outcome.response.body ?? new Uint8Array(0))
     return

@@ -40,7 +40,7 @@ export function regionPoint(region: string): Point | null {
  * Returns the caller's coordinates from `request.cf`, or null. `cf` is untrusted, so it is
  * validated.
  */
-export function pointOf(cf: unknown): Point | null {
+export function callerPoint(cf: unknown): Point | null {
   if (typeof cf !== 'object' || cf === null) return null
   const { latitude, longitude, continent } = cf as Record<string, unknown>
   if (

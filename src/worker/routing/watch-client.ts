@@ -16,29 +16,29 @@ import {
 import { errorFromResponse } from '../context/reason.ts'
 import type { Caller } from './caller.ts'
 import {
-  askableMembers,
   clusterClient,
   findLocation,
   hasMoved,
-  lookAgain,
+  recheckLocation,
+  resolveMembers,
 } from './cluster-client.ts'
-import { CREATION_POLL_MS, createDefaultCluster, notCreated } from './cluster-creation.ts'
+import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
 import { type ClusterLocation, forgetLocation, knownLocation } from './cluster-locations.ts'
-import { type Retries, tryInTurn } from './failover.ts'
-import { findQuietly, hiding, verifiedAt } from './hidden.ts'
+import { failOver, type RetryPolicy } from './failover.ts'
+import { findWithoutQuorum, maskError, verifiedAt } from './hidden.ts'
 import type { MemberAddress } from './member-addresses.ts'
-import { inOrder, markDown } from './member-call.ts'
-import { pointOf } from './nearness.ts'
+import { markDown, rankMembers } from './member-call.ts'
+import { callerPoint } from './nearness.ts'
 
-const RETRIES: Retries = { triesAtOne: 2, pauseMs: () => 50 }
+const RETRIES: RetryPolicy = { maxAttempts: 2, pauseMs: () => 50 }
 
-type Opened =
+type OpenResult =
   | { readonly kind: 'socket'; readonly socket: WebSocket }
   | { readonly kind: 'rejected'; readonly error: EtcdError }
   | { readonly kind: 'lost' }
 
 /** Opens a watch socket at `target`. Throws an EtcdError if no member accepts it. */
-export async function membersWatch(
+export async function openMemberWatch(
   { cluster, member }: Target,
   caller: Caller,
   call: WatchCall,
@@ -46,20 +46,20 @@ export async function membersWatch(
   if (call.authRequired || call.token !== null || call.verified !== null)
     await checkAdmission({ cluster, member }, caller, call)
   const deadline = Date.now() + WATCH_OPEN_MS
-  const closed = call.authRequired && caller.authRequired !== false
-  const point = pointOf(caller.cf)
+  const hidesClusters = call.authRequired && caller.authRequired !== false
+  const point = callerPoint(caller.cf)
   let found: ClusterLocation | EtcdError | null = knownLocation(cluster, caller.env)
   for (;;) {
-    found ??= await (closed
-      ? findQuietly(cluster, caller, deadline)
+    found ??= await (hidesClusters
+      ? findWithoutQuorum(cluster, caller, deadline)
       : findLocation(cluster, caller, deadline))
-    if (found instanceof EtcdError) throw hiding(found, closed)
-    const where: ClusterLocation = found
-    const addresses = await askableMembers(where, member, caller, true)
+    if (found instanceof EtcdError) throw maskError(found, hidesClusters)
+    const location: ClusterLocation = found
+    const addresses = await resolveMembers(location, member, caller, true)
     if (addresses.length === 0) throw Errors.memberNotFound()
-    const result = await openAtOne(
-      where,
-      inOrder(addresses, where.key, point),
+    const result = await openWithFailover(
+      location,
+      rankMembers(addresses, location.key, point),
       deadline,
       caller,
       call,
@@ -67,16 +67,16 @@ export async function membersWatch(
     if (!(result instanceof EtcdError)) return result
     const uninitialized = result.reason === 'uninitialized'
     if (hasMoved(cluster, result.reason === 'clusterDeleted', uninitialized)) {
-      forgetLocation(cluster, where)
+      forgetLocation(cluster, location)
       found = await findLocation(cluster, caller, deadline, true)
-      if (!(found instanceof EtcdError) && found.key === where.key)
-        throw uninitialized ? notCreated(cluster) : result
+      if (!(found instanceof EtcdError) && found.key === location.key)
+        throw uninitialized ? notCreatedError(cluster) : result
       continue
     }
     if (result.code === Code.Unavailable)
-      caller.waitUntil(lookAgain(cluster, where, caller, closed))
+      caller.waitUntil(recheckLocation(cluster, location, caller, hidesClusters))
     if (!uninitialized) throw result
-    if (!caller.autoCreate) throw notCreated(cluster)
+    if (!caller.autoCreate) throw notCreatedError(cluster)
     if (Date.now() + CREATION_POLL_MS >= deadline) throw result
     await createDefaultCluster(deadline, caller)
   }
@@ -88,14 +88,14 @@ export async function membersWatch(
 async function checkAdmission(
   target: Target,
   caller: Caller,
-  { token, verified, authRequired: closed }: WatchCall,
+  { token, verified, authRequired }: WatchCall,
 ): Promise<void> {
   const response = await clusterClient(target, caller).call({
     method: Method.AUTH_ADMIT,
     body: new Uint8Array(0),
     timeoutMs: WATCH_OPEN_MS,
     minRevision: 0,
-    ...(closed ? { authRequired: closed } : {}),
+    ...(authRequired ? { authRequired } : {}),
     ...(token === null ? {} : { token }),
     ...(verified === null ? {} : { verified }),
   })
@@ -106,44 +106,49 @@ async function checkAdmission(
  * Returns a socket to the first member that accepts one, or else the last error. That error is
  * `uninitialized` only if all members are.
  */
-async function openAtOne(
-  where: ClusterLocation,
+async function openWithFailover(
+  location: ClusterLocation,
   addresses: readonly MemberAddress[],
   deadline: number,
   caller: Caller,
   call: WatchCall,
 ): Promise<MemberSocket | EtcdError> {
   let uninitialized: EtcdError | null = null
-  let blanks = 0
+  let uninitializedCount = 0
   let rejection: EtcdError | null = null
   const time = { deadline, caller }
-  const result = await tryInTurn(addresses, RETRIES, time, async ({ address, left, waiting }) => {
-    const opened = await open(where, address, left / (waiting + 1), caller, call)
-    if (opened.kind === 'socket') return opened.socket
-    if (opened.kind === 'lost') {
-      markDown(address)
-      return 'lost'
-    }
-    const { error } = opened
-    if (error.reason === 'uninitialized') {
-      uninitialized = error
-      blanks++
-    } else if (error.code === Code.Unavailable) rejection = error
-    else return error
-    return 'next'
-  })
+  const result = await failOver(
+    addresses,
+    RETRIES,
+    time,
+    async ({ address, remainingMs, membersLeft }) => {
+      const opened = await open(location, address, remainingMs / (membersLeft + 1), caller, call)
+      if (opened.kind === 'socket') return opened.socket
+      if (opened.kind === 'lost') {
+        markDown(address)
+        return 'lost'
+      }
+      const { error } = opened
+      if (error.reason === 'uninitialized') {
+        uninitialized = error
+        uninitializedCount++
+      } else if (error.code === Code.Unavailable) rejection = error
+      else return error
+      return 'next'
+    },
+  )
   if (result !== null) return result
-  if (uninitialized !== null && blanks === addresses.length) return uninitialized
+  if (uninitialized !== null && uninitializedCount === addresses.length) return uninitialized
   return rejection ?? Errors.timeout()
 }
 
 async function open(
-  where: ClusterLocation,
+  location: ClusterLocation,
   address: MemberAddress,
   ms: number,
   { env, network, subrequests }: Caller,
   call: WatchCall,
-): Promise<Opened> {
+): Promise<OpenResult> {
   if (subrequests?.isExhausted) return { kind: 'rejected', error: Errors.streamExpired() }
   subrequests?.add()
   const id = env.MEMBERS.idFromName(address.object)
@@ -151,21 +156,21 @@ async function open(
   const flags = `${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`
   const query = `watch${flags}${call.encoding === 'protobuf' ? '&protobuf' : ''}`
   const headers: Record<string, string> = { Upgrade: 'websocket' }
-  const { token, verified, authRequired: closed } = call
-  const who = {
+  const { token, verified, authRequired } = call
+  const identity = {
     ...(token ? { token } : {}),
-    ...(verified ? { verified: verifiedAt(where, verified) } : {}),
-    ...(closed ? { authRequired: closed } : {}),
+    ...(verified ? { verified: verifiedAt(location, verified) } : {}),
+    ...(authRequired ? { authRequired } : {}),
   }
-  headers['quorate-who'] = encodeURIComponent(JSON.stringify(who))
+  headers['quorate-who'] = encodeURIComponent(JSON.stringify(identity))
   // Sockets of authenticated callers do not count toward their network's limit.
   if (network && !token && !verified) headers['quorate-network'] = encodeURIComponent(network)
   const opening = env.MEMBERS.get(id, options)
     .fetch(`${EDGE_ORIGIN}/${address.object}?${query}`, { headers })
-    .then(read, (): Opened => ({ kind: 'lost' }))
-  const timeUp = Promise.withResolvers<null>()
-  const timer = setTimeout(() => timeUp.resolve(null), ms)
-  const opened = await Promise.race([opening, timeUp.promise])
+    .then(read, (): OpenResult => ({ kind: 'lost' }))
+  const timeout = Promise.withResolvers<null>()
+  const timer = setTimeout(() => timeout.resolve(null), ms)
+  const opened = await Promise.race([opening, timeout.promise])
   clearTimeout(timer)
   if (opened !== null) return opened
   // Close the socket if it opens after the timeout.
@@ -173,7 +178,7 @@ async function open(
   return { kind: 'lost' }
 }
 
-async function read(response: Response): Promise<Opened> {
+async function read(response: Response): Promise<OpenResult> {
   if (response.webSocket !== null) return { kind: 'socket', socket: response.webSocket }
   try {
     return { kind: 'rejected', error: errorFromResponse((await response.json()) as CallResponse) }
@@ -182,7 +187,7 @@ async function read(response: Response): Promise<Opened> {
   }
 }
 
-function discard(opened: Opened): void {
+function discard(opened: OpenResult): void {
   if (opened.kind !== 'socket') return
   opened.socket.accept()
   opened.socket.close(1001, 'timed out')

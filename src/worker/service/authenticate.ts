@@ -43,14 +43,14 @@ import type { RunningCall } from './running-call.ts'
 export type AuthEnv = JwtEnv & PasswordEnv & GateEnv
 
 /** Limits are per isolate. */
-const guesses = new LoginRateLimiter({
+const loginLimiter = new LoginRateLimiter({
   perName: [USER_LOGIN_BURST, USER_LOGINS_PER_SECOND],
   perCaller: [NETWORK_LOGIN_BURST, NETWORK_LOGINS_PER_SECOND],
 })
 
 /** The user that the root password belongs to. */
-const OWNER = 'root'
-const NOTHING = new Uint8Array(0)
+const ROOT = 'root'
+const EMPTY = new Uint8Array(0)
 /** The largest login request that may be queued. Any valid name and password fit. */
 const MAX_WAITING_LOGIN_BYTES = 4096
 
@@ -59,25 +59,25 @@ const MAX_WAITING_LOGIN_BYTES = 4096
  * deployment's root password. Any admin of the cluster can take a snapshot, and could crack a real
  * hash offline.
  */
-const OWNER_REFERENCE = new TextEncoder().encode('$quorate-owner$')
+const ROOT_PASSWORD_REFERENCE = new TextEncoder().encode('$quorate-owner$')
 
 /**
  * Returns the rate limiter's key for a user, or null if the name is too long to exist. If the
  * deployment has a root password, root usually has that password in every cluster, so all attempts
  * to guess it share one key.
  */
-function countedName(
+function limiterKeyOf(
   { target, env }: Pick<RequestScope<GateEnv>, 'target' | 'env'>,
   name: string,
 ): string | null {
   if (new TextEncoder().encode(name).length > MAX_USER_NAME_BYTES) return null
-  return hasRootPassword(env) && name === OWNER ? OWNER : `${target.cluster}/${name}`
+  return hasRootPassword(env) && name === ROOT ? ROOT : `${target.cluster}/${name}`
 }
 
-interface Attempt {
+interface LoginAttempt {
   readonly name: string
   /** The user's key in this isolate's rate limiter. */
-  readonly counted: string
+  readonly limiterKey: string
   readonly password: string
   readonly client: MemberClient
   readonly options: CallOptions
@@ -87,22 +87,22 @@ interface Attempt {
 }
 
 /** Fetches the record to check a password against. Throws if the member returns an error. */
-async function recordOf({
+async function fetchAuthRecord({
   name,
   client,
   options,
   network,
   waitUntil,
-}: Omit<Attempt, 'counted' | 'password'>): Promise<quorate.member.AuthRecord> {
+}: Omit<LoginAttempt, 'limiterKey' | 'password'>): Promise<quorate.member.AuthRecord> {
   const body = new TextEncoder().encode(name)
   const call = callOf(Method.AUTH_RECORD, body, false, options)
   const response = await whenNotBusy(async () => {
-    const one = await callMember(
+    const result = await callMember(
       client,
       network === null ? call : { ...call, network },
       options.ownTimeout,
     )
-    return one.reason === 'loginsPending' ? 'busy' : one
+    return result.reason === 'loginsPending' ? 'busy' : result
   }, waitUntil - Date.now())
   const error = errorOf(response)
   if (error !== null) throw error
@@ -113,14 +113,14 @@ async function recordOf({
 type Charge = 'recordSuccess' | 'recordFailure' | 'refundUser' | 'cancel'
 
 /** Runs an attempt that was taken from the rate limiter, and settles it exactly once. */
-async function settledAttempt(a: Attempt, env: AuthEnv): Promise<CallResponse> {
+async function settledAttempt(a: LoginAttempt, env: AuthEnv): Promise<CallResponse> {
   let charge = 'recordFailure' as Charge
   try {
-    return await attempt(a, env, (known) => {
-      charge = known
+    return await attempt(a, env, (outcome) => {
+      charge = outcome
     })
   } finally {
-    guesses[charge](a.counted, a.network)
+    loginLimiter[charge](a.limiterKey, a.network)
   }
 }
 
@@ -132,12 +132,12 @@ async function settledAttempt(a: Attempt, env: AuthEnv): Promise<CallResponse> {
  * a wrong guess unless `charge` is called.
  */
 async function attempt(
-  a: Attempt,
+  a: LoginAttempt,
   env: AuthEnv,
   charge: (as: Charge) => void,
 ): Promise<CallResponse> {
   for (let round = 0; round < MAX_STALE_CHECKS; round++) {
-    const record = await recordOf(a).catch((error: unknown) => {
+    const record = await fetchAuthRecord(a).catch((error: unknown) => {
       // Retrying while the cluster has no leader is not guessing. A timeout set by the caller does
       // count, because it could be too short for any response.
       if (error instanceof EtcdError && error.code === Code.Unavailable) charge('cancel')
@@ -148,7 +148,7 @@ async function attempt(
       await report(Method.AUTH_WRONG, a)
       throw Errors.noPasswordUser()
     }
-    const digest = await attemptDigest(a.counted, a.password, record)
+    const digest = await attemptDigest(a.limiterKey, a.password, record)
     // If authentication is required, skip this shortcut: its timing reveals what others have tried.
     if (!a.options.authRequired && wasWrong(digest)) {
       charge('refundUser')
@@ -156,10 +156,10 @@ async function attempt(
       await report(Method.AUTH_RIGHT, { ...a, network: null })
       throw Errors.authFailed()
     }
-    const isRight =
-      (await checkPassword(a.password, noPassword ? NOTHING : password, env, decoy)) ||
-      (await isOwnersLogin(a, password, env))
-    if (!isRight) {
+    const isCorrect =
+      (await checkPassword(a.password, noPassword ? EMPTY : password, env, decoy)) ||
+      (await isRootPasswordLogin(a, password, env))
+    if (!isCorrect) {
       rememberWrong(digest)
       await report(Method.AUTH_WRONG, a)
       throw Errors.authFailed()
@@ -178,8 +178,8 @@ async function attempt(
       ...callOf(Method.AUTHENTICATE, body, true, a.options),
       ...(a.network === null ? {} : { network: a.network }),
     }
-    const answer = await callMember(a.client, call, a.options.ownTimeout)
-    if (answer.code !== Code.Aborted) return answer
+    const issued = await callMember(a.client, call, a.options.ownTimeout)
+    if (issued.code !== Code.Aborted) return issued
   }
   throw Errors.tooManyRequests()
 }
@@ -188,9 +188,14 @@ async function attempt(
  * Reports whether root's stored hash refers to the root password and the attempt matches it. The
  * reference is ignored for other users, whose attempts do not count as guesses at that password.
  */
-async function isOwnersLogin(a: Attempt, stored: Uint8Array, env: AuthEnv): Promise<boolean> {
+async function isRootPasswordLogin(
+  a: LoginAttempt,
+  stored: Uint8Array,
+  env: AuthEnv,
+): Promise<boolean> {
   const { QUORATE_ROOT_PASSWORD: password = '' } = env
-  if (a.name !== OWNER || password === '' || !equalBytes(stored, OWNER_REFERENCE)) return false
+  if (a.name !== ROOT || password === '' || !equalBytes(stored, ROOT_PASSWORD_REFERENCE))
+    return false
   return isSameSecret(a.password, password)
 }
 
@@ -207,7 +212,7 @@ async function isSameSecret(a: string, b: string): Promise<boolean> {
  */
 async function report(
   method: typeof Method.AUTH_RIGHT | typeof Method.AUTH_WRONG,
-  { name, client, options, network }: Omit<Attempt, 'counted' | 'password'>,
+  { name, client, options, network }: Omit<LoginAttempt, 'limiterKey' | 'password'>,
 ): Promise<void> {
   const call = callOf(method, new TextEncoder().encode(name), false, options)
   await client.call(network === null ? call : { ...call, network }).catch(() => {})
@@ -215,8 +220,8 @@ async function report(
 
 /** Takes an attempt from this isolate's rate limiter. Throws an EtcdError if none is left. */
 function takeAttempt(name: string | null, network: string | null): 'taken' | 'busy' {
-  if (guesses.isBusy(name, network, Date.now())) return 'busy'
-  if (!guesses.take(name, network, Date.now())) throw Errors.tooManyAttempts()
+  if (loginLimiter.isBusy(name, network, Date.now())) return 'busy'
+  if (!loginLimiter.take(name, network, Date.now())) throw Errors.tooManyAttempts()
   return 'taken'
 }
 
@@ -227,7 +232,7 @@ export async function authenticate(
 ): Promise<UnaryResponse> {
   const { options, network } = context
   const { name, password } = messages.decodeAuthenticate(message)
-  const user = countedName(context, name)
+  const user = limiterKeyOf(context, name)
   // Ignore the unauthenticated caller's identity, minimum revision and idempotency key. Every login
   // issues a new token.
   const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
@@ -237,20 +242,19 @@ export async function authenticate(
   const timeoutMs = options.ownTimeout ? options.timeoutMs : AUTH_WAIT_MS
   const waitMs = message.length > MAX_WAITING_LOGIN_BYTES ? 0 : timeoutMs
   const waitUntil = Date.now() + waitMs
-  const attempted: Attempt | null =
+  const login: LoginAttempt | null =
     user === null
       ? null
-      : { name, counted: user, password, client, options: anonymous, network, waitUntil }
+      : { name, limiterKey: user, password, client, options: anonymous, network, waitUntil }
   await whenNotBusy(() => takeAttempt(user, network), waitMs)
   const response = await audit(context, change, 'password', async () => {
-    if (attempted !== null) return settledAttempt(attempted, context.env)
-    guesses.recordFailure(null, network)
-    await checkPassword(password, NOTHING, context.env)
+    if (login !== null) return settledAttempt(login, context.env)
+    loginLimiter.recordFailure(null, network)
+    await checkPassword(password, EMPTY, context.env)
     throw Errors.authFailed()
   })
   // A member that issues the token already knows that the password was right.
-  if (attempted !== null && usesJwt(context.env))
-    context.waitUntil(report(Method.AUTH_RIGHT, attempted))
+  if (login !== null && usesJwt(context.env)) context.waitUntil(report(Method.AUTH_RIGHT, login))
   return { message: bodyOf(response) }
 }
 
@@ -258,27 +262,27 @@ export async function authenticate(
  * Reports whether `sent` is `root:<password>` in base64. Throws an EtcdError if the password has
  * had too many failed attempts.
  */
-export async function isOwnersCredential(
+export async function checkRootCredential(
   sent: string,
   password: string,
   network: string | null,
 ): Promise<boolean> {
-  await whenNotBusy(() => takeAttempt(OWNER, network))
-  const same = await isSameSecret(sent, base64(new TextEncoder().encode(`${OWNER}:${password}`)))
-  if (same) guesses.recordSuccess(OWNER, network)
-  else guesses.recordFailure(OWNER, network)
+  await whenNotBusy(() => takeAttempt(ROOT, network))
+  const same = await isSameSecret(sent, base64(new TextEncoder().encode(`${ROOT}:${password}`)))
+  if (same) loginLimiter.recordSuccess(ROOT, network)
+  else loginLimiter.recordFailure(ROOT, network)
   return same
 }
 
 /** Creates the root user and enables auth in a new cluster of a deployment that requires it. */
-export async function bootstrap<E extends PasswordEnv>(
+export async function bootstrapAuth<E extends PasswordEnv>(
   context: RequestScope<E>,
   password: string,
 ): Promise<CallResponse> {
   const isDefault = context.target.cluster === DEFAULT_CLUSTER
   const call = {
     method: Method.AUTH_BOOTSTRAP,
-    body: isDefault ? await hashPassword(password, context.env) : OWNER_REFERENCE,
+    body: isDefault ? await hashPassword(password, context.env) : ROOT_PASSWORD_REFERENCE,
     requestId: generateRequestId(),
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
@@ -295,23 +299,23 @@ export async function bootstrap<E extends PasswordEnv>(
  * Replaces root's password hash with the reference if it is a hash of the root password, as in a
  * cluster restored from a backup of the default cluster. Throws an EtcdError if a call fails.
  */
-export async function removeOwnersHash<E extends PasswordEnv>(
+export async function removeRootPasswordHash<E extends PasswordEnv>(
   context: RequestScope<E>,
   password: string,
 ): Promise<void> {
   const client = context.ports.client(context.target, context)
-  const root = { name: OWNER, client, options: AS_ADMIN, network: null, waitUntil: 0 }
-  const record = await recordOf(root)
+  const root = { name: ROOT, client, options: AS_ADMIN, network: null, waitUntil: 0 }
+  const record = await fetchAuthRecord(root)
   await report(Method.AUTH_RIGHT, root)
   if (!(await checkPassword(password, record.password, context.env))) return
-  const body = messages.encodeChangePassword(OWNER, base64(OWNER_REFERENCE))
+  const body = messages.encodeChangePassword(ROOT, base64(ROOT_PASSWORD_REFERENCE))
   const call = callOf(Method.USER_CHANGE_PASSWORD, body, true, AS_ADMIN)
   const error = errorOf(await callMember(client, call, false))
   if (error !== null) throw error
 }
 
 /** Reports whether auth is enabled in the target cluster. */
-export async function authIsOn<E>(context: RequestScope<E>): Promise<boolean> {
+export async function isAuthEnabled<E>(context: RequestScope<E>): Promise<boolean> {
   const call = {
     method: Method.AUTH_STATUS,
     body: new Uint8Array(0),

@@ -24,7 +24,7 @@ import { callMember, callOf, errorOf } from './members.ts'
 import { askForRest } from './paging.ts'
 import { Sha256 } from './sha256.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 export const SHA_BYTES = 32
 
@@ -35,12 +35,12 @@ export const SHA_BYTES = 32
 export const FILE_CHUNK_BYTES = 256 * 1024
 
 /** The timeout for probing a member's last log index, in milliseconds. */
-const LOOK_TIMEOUT_MS = 2000
+const PROBE_TIMEOUT_MS = 2000
 
 /**
  * A snapshot that a member has pinned for one minute. Reading it, however slowly, renews the pin.
  */
-export interface Begun {
+export interface PinnedSnapshot {
   readonly revision: Revision
   /** The log index of the snapshot's last entry. */
   readonly index: LogIndex
@@ -68,20 +68,20 @@ export async function openBackup(
   options: CallOptions,
   account: Account,
 ): Promise<Backup> {
-  return layOut(await beginBackup(client, options), account)
+  return planBackup(await pinSnapshot(client, options), account)
 }
 
 /**
  * Pins the nearest member's state. If `linearizable` is set, the state includes every acknowledged
  * write, which costs a quorum round trip. Throws if the member returns an error.
  */
-export async function beginBackup(
+export async function pinSnapshot(
   client: MemberClient,
   options: CallOptions,
   linearizable = false,
-): Promise<Begun> {
-  const begin = await call(client, options, { linearizable })
-  const wire = quorate.member.BackupState.decode(begin.body)
+): Promise<PinnedSnapshot> {
+  const first = await call(client, options, { linearizable })
+  const wire = quorate.member.BackupState.decode(first.body)
   const membership = membershipFromWire(wire.membership ?? {})
   const index = logIndex(toNumber(wire.index))
   const state = {
@@ -103,22 +103,26 @@ export async function beginBackup(
     revision: revision(toNumber(wire.revision)),
     index,
     cluster: membership.cluster,
-    rows: (sizes) => rows(client, options, begin.next, sizes),
+    rows: (sizes) => rows(client, options, first.next, sizes),
     state,
   }
 }
 
 /** A member's last log index and its view of the voters. */
-interface Look {
+interface LogProbe {
   readonly index: LogIndex
   readonly cluster: bigint
   /** The names of all voters. */
   readonly voters: readonly string[]
 }
 
-async function look(client: MemberClient, options: CallOptions, since: LogIndex): Promise<Look> {
-  const asked = { probe: true, since }
-  const { body } = await call(client, { ...options, timeoutMs: LOOK_TIMEOUT_MS }, asked)
+async function probeLog(
+  client: MemberClient,
+  options: CallOptions,
+  since: LogIndex,
+): Promise<LogProbe> {
+  const request = { probe: true, since }
+  const { body } = await call(client, { ...options, timeoutMs: PROBE_TIMEOUT_MS }, request)
   const { index, membership } = quorate.member.BackupState.decode(body)
   const { cluster, members } = membershipFromWire(membership ?? {})
   const voters = ids(membership?.conf?.voters)
@@ -141,16 +145,17 @@ export async function checkMayBackUp(client: MemberClient, options: CallOptions)
 export async function isUnchanged(
   clientOf: (member: string | null) => MemberClient,
   options: CallOptions,
-  { index, cluster }: Pick<Look, 'index' | 'cluster'>,
+  { index, cluster }: Pick<LogProbe, 'index' | 'cluster'>,
 ): Promise<boolean> {
-  const ends = (one: Look): boolean => one.index === index && one.cluster === cluster
+  const endsAtIndex = (result: LogProbe): boolean =>
+    result.index === index && result.cluster === cluster
   try {
-    const first = await look(clientOf(null), options, index)
-    if (!ends(first)) return false
+    const first = await probeLog(clientOf(null), options, index)
+    if (!endsAtIndex(first)) return false
     const all = first.voters.map((name) =>
-      look(clientOf(name), options, index).then(ends, () => false),
+      probeLog(clientOf(name), options, index).then(endsAtIndex, () => false),
     )
-    const same = (await Promise.all(all)).filter((one) => one).length
+    const same = (await Promise.all(all)).filter((result) => result).length
     return same > first.voters.length / 2
   } catch (e) {
     if (e instanceof EtcdError) return false
@@ -159,21 +164,21 @@ export async function isUnchanged(
 }
 
 /** Runs the first pass over the rows, which computes the layout of the file. */
-export async function layOut(begun: Begun, account: Account): Promise<Backup> {
+export async function planBackup(snapshot: PinnedSnapshot, account: Account): Promise<Backup> {
   async function* pass(sizes: boolean): AsyncGenerator<Uint8Array> {
     const release = await holdMemory(account, BACKUP_MEMORY_BYTES)
     try {
-      yield* begun.rows(sizes)
+      yield* snapshot.rows(sizes)
     } finally {
       release()
     }
   }
 
-  const layingOut = layout()
-  const sizes = new FillPass(layingOut, putSizes)
+  const planner = layout()
+  const sizes = new FillPass(planner, putSizes)
   for await (const chunk of pass(true)) sizes.add(chunk)
-  sizes.end(begun.state)
-  const plan = layingOut.finish()
+  sizes.end(snapshot.state)
+  const plan = planner.finish()
 
   async function* database(size: number): AsyncGenerator<Uint8Array> {
     const writer = new Writer(plan, size)
@@ -182,15 +187,15 @@ export async function layOut(begun: Begun, account: Account): Promise<Backup> {
       filling.add(chunk)
       yield* writer.drain()
     }
-    filling.end(begun.state)
+    filling.end(snapshot.state)
     writer.finish()
     yield* writer.drain()
   }
 
   return {
-    revision: begun.revision,
+    revision: snapshot.revision,
     databaseBytes: plan.pages * PAGE_BYTES,
-    chunks: (size) => withSum(database(size)),
+    chunks: (size) => withHash(database(size)),
   }
 }
 
@@ -199,7 +204,7 @@ function ids(list: quorate.member.IConfState['voters']): bigint[] {
 }
 
 /** Yields the chunks, followed by their SHA-256. */
-async function* withSum(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* withHash(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const sha = new Sha256()
   for await (const chunk of chunks) {
     await sha.update(chunk)
@@ -218,13 +223,14 @@ async function* rows(
   from: Uint8Array,
   sizes: boolean,
 ): AsyncGenerator<Uint8Array> {
-  const ask = (cursor: Uint8Array): Promise<Chunk> => call(client, options, { cursor, sizes })
-  let chunk = await ask(from)
+  const fetchChunk = (cursor: Uint8Array): Promise<Chunk> =>
+    call(client, options, { cursor, sizes })
+  let chunk = await fetchChunk(from)
   while (chunk.next.length > 0) {
     const cursor = chunk.next
     let rest = cursor
     // If the prefetch fails, the chunk is fetched again when it is needed.
-    const coming = ask(cursor).then(
+    const prefetched = fetchChunk(cursor).then(
       (next) => {
         rest = next.next
         return next
@@ -237,13 +243,13 @@ async function* rows(
       if (rest.length > 0 && Date.now() < until)
         call(client, options, { cursor: rest, sizes, hold: true }).catch(() => {})
     }
-    const holding = setInterval(hold, PAGE_HOLD_MS)
+    const renewal = setInterval(hold, PAGE_HOLD_MS)
     try {
       yield chunk.body
     } finally {
-      clearInterval(holding)
+      clearInterval(renewal)
     }
-    chunk = (await coming) ?? (await ask(cursor))
+    chunk = (await prefetched) ?? (await fetchChunk(cursor))
   }
   yield chunk.body
 }
@@ -266,5 +272,5 @@ async function call(
       : await askForRest(client, Method.SNAPSHOT, body, options, () => true)
   const error = errorOf(response)
   if (error !== null) throw error
-  return { body: response.body ?? NOTHING, next: response.next ?? NOTHING }
+  return { body: response.body ?? EMPTY, next: response.next ?? EMPTY }
 }

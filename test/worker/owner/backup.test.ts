@@ -14,8 +14,8 @@ import type { EdgePorts } from '../../../src/worker/context/context.ts'
 import type { ClientCall, MemberClient } from '../../../src/worker/context/contract.ts'
 import { callOptions } from '../../../src/worker/http/headers.ts'
 import { restore } from '../../../src/worker/owner/restore.ts'
-import { notCreated } from '../../../src/worker/routing/cluster-creation.ts'
-import { beginBackup, layOut } from '../../../src/worker/service/backup.ts'
+import { notCreatedError } from '../../../src/worker/routing/cluster-creation.ts'
+import { pinSnapshot, planBackup } from '../../../src/worker/service/backup.ts'
 import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { bytes } from '../../harness/encoding.ts'
@@ -81,7 +81,7 @@ function filled(): Cluster {
 
 async function fileOf(client: MemberClient): Promise<Uint8Array> {
   const chunks: Uint8Array[] = []
-  for await (const chunk of (await layOut(await beginBackup(client, OPTIONS), ACCOUNT)).chunks(
+  for await (const chunk of (await planBackup(await pinSnapshot(client, OPTIONS), ACCOUNT)).chunks(
     4096,
   ))
     chunks.push(chunk)
@@ -110,7 +110,7 @@ async function restored(
   const ports = {
     initialMember: () => initialMember,
     // The default cluster is not there yet: it has nobody who is root.
-    client: () => ({ call: async () => notCreated('default').fields }),
+    client: () => ({ call: async () => notCreatedError('default').fields }),
     create: async (_: string, __: unknown, from: quorate.member.IRestored) => {
       before(++steps)
       return cluster.create(from) ?? { code: 14, message: 'no answer' }
@@ -142,7 +142,7 @@ describe('a snapshot', () => {
     writeAll(cluster, 1200, (j) => put(`row${j}`, 'x'))
     for (let j = 0; j < 30; j++) cluster.m1.put(`large${j}`, 'x'.repeat(100_000))
     cluster.run(1000)
-    const begun = await beginBackup(clientOf(cluster.m2), OPTIONS)
+    const begun = await pinSnapshot(clientOf(cluster.m2), OPTIONS)
     const still = await fileOf(clientOf(cluster.m2))
     let i = 0
     const busy = clientOf(cluster.m2, () => {
@@ -154,7 +154,7 @@ describe('a snapshot', () => {
     // The same state, read through a client behind which much happens.
     const moved = { ...begun, rows: (sizes: boolean) => throughDoor(begun.rows(sizes), busy) }
     const chunks: Uint8Array[] = []
-    for await (const chunk of (await layOut(moved, ACCOUNT)).chunks(4096)) chunks.push(chunk)
+    for await (const chunk of (await planBackup(moved, ACCOUNT)).chunks(4096)) chunks.push(chunk)
     expect(i).toBeGreaterThan(3)
     expect(Buffer.from(concat(chunks)).equals(Buffer.from(still))).toBe(true)
   })
@@ -177,7 +177,7 @@ describe('a snapshot', () => {
 
   test('is charged to the memory budget while it is read', async () => {
     const account = { ...ACCOUNT, memory: testBudget() }
-    const backup = await layOut(await beginBackup(clientOf(filled().m2), OPTIONS), account)
+    const backup = await planBackup(await pinSnapshot(clientOf(filled().m2), OPTIONS), account)
     const chunks = backup.chunks(4096)
     await chunks.next()
     expect(account.memory.used).toBe(BACKUP_MEMORY_BYTES)
@@ -197,7 +197,7 @@ describe('a snapshot', () => {
       fails = false
       throw new Error('no answer')
     })
-    const { rows } = await beginBackup(client, OPTIONS)
+    const { rows } = await pinSnapshot(client, OPTIONS)
     const whole: Uint8Array[] = []
     for await (const chunk of rows(false)) whole.push(chunk)
     calls = 0
@@ -225,10 +225,10 @@ describe('a snapshot', () => {
   test('of many at a time is refused beyond a limit, until somebody has stopped reading', async () => {
     const cluster = filled()
     const client = clientOf(cluster.m2)
-    for (let i = 0; i < 8; i++) await beginBackup(client, OPTIONS)
-    await expect(beginBackup(client, OPTIONS)).rejects.toThrow('too many requests')
+    for (let i = 0; i < 8; i++) await pinSnapshot(client, OPTIONS)
+    await expect(pinSnapshot(client, OPTIONS)).rejects.toThrow('too many requests')
     cluster.run(61_000)
-    await beginBackup(client, OPTIONS)
+    await pinSnapshot(client, OPTIONS)
   })
 })
 

@@ -5,7 +5,7 @@ import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES } from '../../../src/limits.ts
 import { Method } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
-import { distance, pointOf } from '../../../src/worker/routing/nearness.ts'
+import { callerPoint, distance } from '../../../src/worker/routing/nearness.ts'
 import { LISTS_OUT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
@@ -410,7 +410,7 @@ describe('nearness', () => {
     ['Sydney', { latitude: '-33.9', longitude: '151.2' }, 'oc'],
     ['somewhere in Africa', { continent: 'AF' }, 'afr'],
   ])('%s is nearest to its region', (_, cf, region) => {
-    const place = pointOf(cf)
+    const place = callerPoint(cf)
     expect(place && [...REGIONS].sort((a, b) => distance(place, a) - distance(place, b))[0]).toBe(
       region,
     )
@@ -425,6 +425,6 @@ describe('nearness', () => {
     { latitude: '999', longitude: '0' },
     { continent: 5 },
   ])('nothing is known from %j', (cf) => {
-    expect(pointOf(cf)).toBeNull()
+    expect(callerPoint(cf)).toBeNull()
   })
 })

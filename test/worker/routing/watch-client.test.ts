@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
-import { membersWatch } from '../../../src/worker/routing/watch-client.ts'
+import { openMemberWatch } from '../../../src/worker/routing/watch-client.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { answering, broken, FakeSocket, fakeMembers, foundAt, recordOf } from '../fake.ts'
 
@@ -28,7 +28,7 @@ function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
     return kind === 'takes' ? Object.assign(new FakeSocket(), { member: object }) : REJECTIONS[kind]
   }
   const open = (member: string | null = null, token: string | null = null) =>
-    membersWatch({ cluster, member }, fake.caller, {
+    openMemberWatch({ cluster, member }, fake.caller, {
       requireLeader: true,
       encoding: 'json',
       acks: false,

@@ -18,7 +18,7 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64, toNumber } from '../../../src/proto/int64.ts'
 import { type LeaseId, leaseId, NO_LEASE } from '../../../src/types.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
-import { SHORTEST_TRY_MS } from '../../../src/worker/routing/member-call.ts'
+import { MIN_ATTEMPT_MS } from '../../../src/worker/routing/member-call.ts'
 import { callMember } from '../../../src/worker/service/members.ts'
 import type { CallResponse } from '../../../src/worker/transport/call-batcher.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -230,7 +230,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     const { response, ms } = await awaited(call(Method.RANGE, body))
     expect(said(response)).toBe(OK)
     // More than a silent member is given before the next one is asked.
-    expect(ms).toBeGreaterThan(2 * SHORTEST_TRY_MS)
+    expect(ms).toBeGreaterThan(2 * MIN_ATTEMPT_MS)
     expect(toNumber(etcd.RangeResponse.decode(response.body ?? NOTHING).count)).toBe(KEYS)
     expect(callsOf(Method.RANGE)).toBe(1)
   })

@@ -24,7 +24,7 @@ import worker, { type Env, QuorateMember as Member } from '../../../../src/worke
 import type { Caller } from '../../../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../../../src/worker/routing/cluster-client.ts'
 import { createCluster } from '../../../../src/worker/routing/cluster-creation.ts'
-import { homeRecord } from '../../../../src/worker/routing/cluster-locations.ts'
+import { defaultRecord } from '../../../../src/worker/routing/cluster-locations.ts'
 import { memberPort } from '../runtime/member-port.worker.ts'
 import { corruptionOf, lossOf, type Position, positionOf } from './position.ts'
 import { PEER_URLS_HEADER, type Status, TOKEN_HEADER } from './wire.ts'
@@ -316,7 +316,7 @@ export const starter: ExportedHandler<OwnEnv> = {
       const waitUntil = (promise: Promise<unknown>): void => ctx.waitUntil(promise)
       const caller = { env: withPeers(env), cf: undefined, autoCreate: true, waitUntil }
       const { code, message } = await (pathname === '/make'
-        ? createCluster(homeRecord(env), caller)
+        ? createCluster(defaultRecord(env), caller)
         : enableAuth(env, { ...caller, autoCreate: false }))
       return new Response(message, { status: code ? 503 : 200 })
     }
