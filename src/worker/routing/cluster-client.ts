@@ -38,7 +38,7 @@ import {
   isPasswordMethod,
   revealsClusters,
   verifiedAt,
-} from './hidden.ts'
+} from './hidden-clusters.ts'
 import { eligibleMembers, knownVersion, type MemberAddress } from './member-addresses.ts'
 import {
   currentMembers,
@@ -47,7 +47,7 @@ import {
   refreshMembers,
   sendToMember,
 } from './member-call.ts'
-import { callerPoint } from './nearness.ts'
+import { callerPoint } from './proximity.ts'
 import { remember } from './remember.ts'
 
 const { Method } = quorate.member

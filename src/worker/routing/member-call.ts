@@ -18,7 +18,7 @@ import type { Caller } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
-import { type callerPoint, distance } from './nearness.ts'
+import { type callerPoint, distance } from './proximity.ts'
 import { remember } from './remember.ts'
 
 const { Method } = quorate.member

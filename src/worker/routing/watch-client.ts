@@ -25,10 +25,10 @@ import {
 import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
 import { type ClusterLocation, forgetLocation, knownLocation } from './cluster-locations.ts'
 import { failOver, type RetryPolicy } from './failover.ts'
-import { findWithoutQuorum, maskError, verifiedAt } from './hidden.ts'
+import { findWithoutQuorum, maskError, verifiedAt } from './hidden-clusters.ts'
 import type { MemberAddress } from './member-addresses.ts'
 import { markDown, rankMembers } from './member-call.ts'
-import { callerPoint } from './nearness.ts'
+import { callerPoint } from './proximity.ts'
 
 const RETRIES: RetryPolicy = { maxAttempts: 2, pauseMs: () => 50 }
 

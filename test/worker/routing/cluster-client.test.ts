@@ -5,7 +5,7 @@ import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES } from '../../../src/limits.ts
 import { Method } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
-import { callerPoint, distance } from '../../../src/worker/routing/nearness.ts'
+import { callerPoint, distance } from '../../../src/worker/routing/proximity.ts'
 import { LISTS_OUT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
 import { useJumpingClock } from '../../harness/timers.ts'

@@ -3,7 +3,7 @@
  * callers are.
  */
 import { readFileSync } from 'node:fs'
-import { distance, regionPoint } from '../../../../src/worker/routing/nearness.ts'
+import { distance, regionPoint } from '../../../../src/worker/routing/proximity.ts'
 import type { Distances } from './distances.ts'
 
 /**

@@ -21,7 +21,7 @@ import {
   rememberLocation,
 } from './cluster-locations.ts'
 import { currentMembers, MIN_ATTEMPT_MS, rankMembers, sendToMember } from './member-call.ts'
-import { callerPoint } from './nearness.ts'
+import { callerPoint } from './proximity.ts'
 
 const { Method } = quorate.member
 const TIMEOUT: CallResponse = Errors.timeout().fields
