@@ -1,13 +1,13 @@
-/** Keys in a file of JSON, as `quorate export` writes it and `quorate import` reads it. */
+/** The JSON file format of `quorate export` and `quorate import`. */
 import { type Raw, rawOf, toBytes, toRaw } from './raw.ts'
 
 export interface Item {
-  /** Without what all keys of the file begin with. */
+  /** The key without the export prefix. */
   readonly key: Raw
   readonly value: Uint8Array
 }
 
-/** Marks what is no text. */
+/** Marks base64-encoded binary data. */
 const MARK = '$base64'
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
@@ -25,7 +25,7 @@ function nameOf(key: Raw): string {
   return isPlain ? text : `${MARK}:${btoa(key)}`
 }
 
-/** A value as JSON has it: text, what the text itself says in JSON, or an object with its bytes. */
+/** Returns a value as it is written in the file: a string, parsed JSON, or a `$base64` object. */
 function structureOf(value: Uint8Array): unknown {
   const text = textOf(value)
   if (text === null) return { [MARK]: btoa(toRaw(value)) }
@@ -51,11 +51,11 @@ export function lineOf({ key, value }: Item): string {
   return `  ${JSON.stringify(nameOf(key))}: ${text}`
 }
 
-/** Throws an error that says what is wrong with the file. */
+/** Parses an export file. Throws a user-facing error if it is invalid. */
 export function itemsIn(text: string): readonly Item[] {
   const all = parsed(text.replace(/^\ufeff/, ''))
   if (typeof all !== 'object' || all === null || Array.isArray(all))
-    throw new Error('The file has no JSON object in it, such as {"flags/dark":"on"}.')
+    throw new Error('The file must contain a JSON object, such as {"flags/dark":"on"}.')
   return Object.entries(all).map(([name, structure]) => ({
     key: name.startsWith(`${MARK}:`) ? atob(name.slice(MARK.length + 1)) : rawOf(name),
     value:
@@ -69,15 +69,15 @@ export function itemsIn(text: string): readonly Item[] {
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text, (_, value: unknown) => {
-      // It has been rounded already: better no import than another number.
+      // JSON.parse has already rounded it. Fail instead of importing a different number.
       if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER)
         throw new RangeError(
-          `A number near ${value} is too great to be read exactly: put it in quotes.`,
+          `A number near ${value} is too large to read exactly. Put it in quotes.`,
         )
       return value
     })
   } catch (error) {
     if (error instanceof RangeError) throw error
-    throw new Error(`This is no JSON: ${error instanceof Error ? error.message : error}`)
+    throw new Error(`Invalid JSON: ${error instanceof Error ? error.message : error}`)
   }
 }

@@ -1,4 +1,4 @@
-/** The keys of the cluster as a tree or a list, as far as they have been looked at. */
+/** The key browser: a lazily loaded tree or flat list of keys. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
@@ -10,13 +10,13 @@ import { type Folder, KeyTree, type More, type Node, type Row, type Shown } from
 
 const ROW_HEIGHT = 26
 const SEPARATORS = [
-  ['/', 'Tree by /'],
-  ['.', 'Tree by .'],
-  [':', 'Tree by :'],
+  ['/', 'Group by /'],
+  ['.', 'Group by .'],
+  [':', 'Group by :'],
   ['', 'Flat list'],
 ] as const
 
-/** The keys that begin so, and whether they are still followed. */
+/** Returns the live tree of keys with this prefix, and the error if its watch has failed. */
 function useTree(session: Session, prefix: Raw, separator: string) {
   const [tree, setTree] = useState<KeyTree | null>(null)
   const [failed, setFailed] = useState<Failed | null>(null)
@@ -24,7 +24,7 @@ function useTree(session: Session, prefix: Raw, separator: string) {
   const [, draw] = useState(0)
   useEffect(() => {
     let frame = 0
-    // However much happens, it is drawn once a frame.
+    // Render at most once per frame, however many changes arrive.
     const onChange = () => {
       frame ||= requestAnimationFrame(() => {
         frame = 0
@@ -64,14 +64,14 @@ export function KeyList({ session, selected, onSelect, onNew }: KeyListProps) {
       <div class="bar">
         <input
           type="search"
-          aria-label="Keys that begin with"
-          placeholder="Keys that begin with…"
+          aria-label="Filter by prefix"
+          placeholder="Filter by prefix…"
           spellcheck={false}
           value={text}
           onInput={(event) => setText(event.currentTarget.value)}
         />
         <select
-          aria-label="Arrange"
+          aria-label="Group keys"
           value={separator}
           onChange={(event) => setSeparator(event.currentTarget.value)}
         >
@@ -87,7 +87,7 @@ export function KeyList({ session, selected, onSelect, onNew }: KeyListProps) {
       </div>
       {error !== null && <Failure>{error}</Failure>}
       {session.readable.length === 0 ? (
-        <p class="empty">Your user may read no keys.</p>
+        <p class="empty">You do not have permission to read any keys.</p>
       ) : (
         tree !== null && (
           <Tree tree={tree} prefix={prefix} selected={selected} onSelect={onSelect} />
@@ -95,7 +95,7 @@ export function KeyList({ session, selected, onSelect, onNew }: KeyListProps) {
       )}
       <p class="foot" role="status">
         {tree?.count == null ? 'Counting…' : manyKeys(tree.count)}
-        {prefix !== '' && ` that begin with ${show(prefix)}`}
+        {prefix !== '' && ` starting with ${show(prefix)}`}
       </p>
     </section>
   )
@@ -107,23 +107,26 @@ interface TreeProps extends Pick<KeyListProps, 'selected' | 'onSelect'> {
   readonly prefix: Raw
 }
 
-/** A row that somebody has gone to. */
+/** The row that has the keyboard focus. */
 interface Place {
   readonly index: number
   readonly row: Row | undefined
 }
 
-/** Where it is now that others may have come or gone above it; if it is gone, who has its place. */
+/**
+ * Returns the focused row's current index after rows were added or removed. If the row is gone,
+ * keeps the old index.
+ */
 function indexOf({ index, row }: Place, rows: readonly Row[]): number {
   const last = Math.min(index, rows.length - 1)
-  // What stands for the rest stays the end of what was read when more has been.
+  // After a placeholder row is replaced by loaded keys, stay at the same position.
   if (row === undefined || 'more' in row) return last
   const isIt = (one: Row | undefined) => one !== undefined && 'node' in one && one.node === row.node
   const found = isIt(rows[index]) ? index : rows.findIndex(isIt)
   return found < 0 ? last : found
 }
 
-/** Where a key of the keyboard leads from a row. */
+/** Returns the index of the row that a navigation key moves to. */
 function step(key: string, rows: readonly Row[], at: number): number {
   const depth = rows[at]?.depth ?? 0
   const places: Record<string, number> = {
@@ -144,7 +147,7 @@ function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
   const active = indexOf(place, rows)
   const setActive = (index: number) => setPlace({ index, row: rows[index] })
   const box = useRef<HTMLDivElement>(null)
-  // Where it can't be read, the row that stands for the rest says why.
+  // If loading fails, the placeholder row shows the error.
   const toggle = (folder: Folder) => void tree.toggle(folder).catch(() => {})
   const choose = (index: number) => {
     setActive(index)
@@ -168,7 +171,7 @@ function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
     return (
       <p class="empty">
         {prefix === ''
-          ? 'No keys here yet.'
+          ? 'No keys yet. Click "New key" to create one.'
           : `No keys start with "${show(prefix)}". Search matches only the start of a key.`}
       </p>
     )
@@ -213,8 +216,8 @@ interface TreeRowProps {
 function TreeRow({ id, row: { node, depth, begin }, isActive, isSelected, onClick }: TreeRowProps) {
   const isFolder = node.kind === 'folder'
   return (
-    // biome-ignore lint/a11y/useKeyWithClickEvents: the tree has the focus, and hears the keys.
-    // biome-ignore lint/a11y/useFocusableInteractive: likewise.
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the tree has the focus and handles the keyboard.
+    // biome-ignore lint/a11y/useFocusableInteractive: the tree has the focus.
     <div
       id={id}
       class={`row ${node.kind}${isActive ? ' active' : ''}`}
@@ -232,7 +235,7 @@ function TreeRow({ id, row: { node, depth, begin }, isActive, isSelected, onClic
   )
 }
 
-/** Who sees it wants to see on. */
+/** A placeholder row that loads the next page when it scrolls into view. */
 function MoreRow({ row: { more, depth }, tree }: { readonly row: More; readonly tree: KeyTree }) {
   const [error, setError] = useState<string | null>(null)
   useEffect(() => {

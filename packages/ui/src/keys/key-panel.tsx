@@ -1,4 +1,4 @@
-/** One key: its value, what is known of it, and what can be done with it. */
+/** The panel for a single key: its value, metadata and actions. */
 import { type Entry, op } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure, Question } from '../parts/dialog.tsx'
@@ -13,7 +13,7 @@ import { Message } from './message.tsx'
 import { type Raw, show, toBytes, toRaw } from './raw.ts'
 import { type Format, format, formatsOf, isEditable, sizeOf } from './value.ts'
 
-/** A key as it is now, and from now on. Undefined: nobody knows yet. */
+/** Returns a key's entry and keeps it up to date. The entry is undefined while loading. */
 function useEntry(session: Session, raw: Raw) {
   const [entry, setEntry] = useState<Entry | null | undefined>(undefined)
   const [failed, setFailed] = useState<Failed | null>(null)
@@ -50,17 +50,17 @@ export interface KeyPanelProps {
   readonly raw: Raw
 }
 
-/** What somebody has begun to write. */
+/** An unsaved edit. */
 interface Draft {
-  /** What the key was then. */
+  /** The entry when editing started. */
   readonly base: Entry
   readonly value: Uint8Array
   readonly as: Format
-  /** As far as it is written; undefined: nothing has been yet. */
+  /** The edited text, or undefined if the user has not typed yet. */
   text?: string
 }
 
-/** For as long as the page is open, also while another key or part of it is shown. */
+/** Drafts outlive the panel, so that switching keys or tabs does not discard them. */
 const drafts = new WeakMap<Session, Map<Raw, Draft>>()
 
 function useDraft(session: Session, raw: Raw) {
@@ -78,7 +78,7 @@ function useDraft(session: Session, raw: Raw) {
 export function KeyPanel({ session, raw }: KeyPanelProps) {
   const { entry, error } = useEntry(session, raw)
   const { draft, onDraft } = useDraft(session, raw)
-  // Who is writing goes on, whatever becomes of the key meanwhile: saving tells of it.
+  // Keep the editor open even if the key is deleted. Saving reports the conflict.
   const shown = entry ?? draft?.base
   return (
     <>
@@ -86,9 +86,9 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
       {shown !== undefined ? (
         <EntryView session={session} raw={raw} entry={shown} draft={draft} onDraft={onDraft} />
       ) : entry === null ? (
-        <p class="empty">This key is not there any more.</p>
+        <p class="empty">This key has been deleted.</p>
       ) : (
-        error === null && <p class="hint">Reading…</p>
+        error === null && <p class="hint">Loading…</p>
       )}
     </>
   )
@@ -118,19 +118,19 @@ function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
         facts={[
           ['Size', sizeOf(entry.value.length)],
           ['Version', entry.version],
-          ['Written at', entry.revision],
-          ['Created at', entry.createRevision],
+          ['Mod revision', entry.revision],
+          ['Create revision', entry.createRevision],
           ['Lease', entry.lease === 0n ? 'none' : entry.lease.toString(16)],
         ]}
       />
       <div class="bar tabs">
-        <Choice options={['value', 'history']} chosen={tab} label="Show" onChoose={setTab} />
+        <Choice options={['value', 'history']} chosen={tab} label="View" onChoose={setTab} />
         {tab === 'value' && draft === null && (
           <>
             <Choice
               options={[...formats, 'protobuf']}
               chosen={isMessage ? chosen : as}
-              label="Value as"
+              label="Value format"
               onChoose={setChosen}
             />
             <span class="space" />
@@ -214,14 +214,15 @@ interface DeleteKeyProps {
 }
 
 function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
-  // As it was when the question was put: whoever answers has seen no other.
+  // Capture the revision when the dialog opens, so that only the version the user saw is deleted.
   const [{ keyBytes, revision }] = useState(entry)
   const remove = async () => {
     const { succeeded } = await session.client
       .if(keyBytes, 'mod', '==', revision)
       .then(op.delete(keyBytes))
       .commit()
-    if (!succeeded) throw new Error('Not deleted: the key has changed meanwhile. Look at it again.')
+    if (!succeeded)
+      throw new Error('Not deleted: another client changed the key. Review it and try again.')
   }
   return (
     <Question
@@ -233,8 +234,8 @@ function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
     >
       <p class="mono break">{show(toRaw(keyBytes))}</p>
       <p>
-        Whoever watches it is told at once. Its history stays readable until the next compaction, by
-        revision {String(revision)}.
+        Watchers are notified immediately. Until the next compaction, you can still read the value
+        at revision {String(revision)}.
       </p>
     </Question>
   )

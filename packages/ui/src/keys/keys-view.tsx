@@ -1,4 +1,4 @@
-/** The keys on the left, one of them on the right; where there is no room, one after the other. */
+/** The Keys tab: the key list and the details side by side, or one at a time on narrow screens. */
 import { useState } from 'preact/hooks'
 import type { Session } from '../session.ts'
 import { Editor } from './editor.tsx'
@@ -68,7 +68,7 @@ function NewKey({ session, onDone }: NewKeyProps) {
           onInput={(event) => setName(event.currentTarget.value)}
         />
       </label>
-      <Choice options={FORMATS} chosen={as} label="Value as" onChoose={setAs} />
+      <Choice options={FORMATS} chosen={as} label="Value format" onChoose={setAs} />
       <Editor
         session={session}
         keyBytes={toBytes(raw)}

@@ -1,17 +1,19 @@
-/** A value as a protobuf message, by a descriptor set of whoever looks. It stays in the browser. */
+/** Shows a value as a protobuf message, using a descriptor set that never leaves the browser. */
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
 import type { Descriptors } from './descriptors.ts'
 import { type Raw, show, toBytes, toRaw } from './raw.ts'
 
-/** Where keys/descriptors.ts is, made by scripts/assets.ts into a file by itself. */
+/** The URL of the keys/descriptors.ts bundle, defined by scripts/assets.ts. */
 declare const DESCRIPTORS: string
 
-/** The last descriptor set, in this tab alone, until it is closed. */
+/** The sessionStorage key for the last descriptor set. */
 const STORED = 'quorate descriptors'
 
-/** Until the page is left: keys of one folder are mostly of one type. */
+/**
+ * Kept until the page is closed. The type is remembered per folder, whose keys usually share one.
+ */
 let descriptors: Descriptors | null = null
 const typeByFolder = new Map<Raw, string>()
 
@@ -23,7 +25,7 @@ function keep(file: Uint8Array): void {
   try {
     sessionStorage.setItem(STORED, toRaw(file))
   } catch {
-    // There is no room: after a reload it is chosen once more.
+    // Storage is full, so the user will have to select the file again after a reload.
   }
 }
 
@@ -47,7 +49,7 @@ export function Message({ raw, value }: MessageProps) {
       keep(bytes)
     } catch (thrown) {
       const why = thrown instanceof Error ? thrown.message : thrown
-      setError(`This is no descriptor set with all that it imports: ${why}`)
+      setError(`Invalid descriptor set, or its imports are missing: ${why}`)
     }
   }
   useEffect(() => {
@@ -63,18 +65,18 @@ export function Message({ raw, value }: MessageProps) {
       <div class="bar">
         {known !== null && (
           <select
-            aria-label="Message"
+            aria-label="Message type"
             value={type}
             onChange={({ currentTarget }) => choose(currentTarget.value)}
           >
-            <option value="">Which message is it?</option>
+            <option value="">Select a message type</option>
             {known.types.map((name) => (
               <option key={name}>{name}</option>
             ))}
           </select>
         )}
         <label class="button">
-          {known === null ? 'Choose a descriptor set' : 'Another descriptor set'}
+          {known === null ? 'Load descriptor set' : 'Change descriptor set'}
           <input
             type="file"
             onChange={({ currentTarget: { files } }) => files?.[0] && read(files[0])}
@@ -85,7 +87,7 @@ export function Message({ raw, value }: MessageProps) {
       {known === null && (
         <p class="hint">
           <span class="mono">protoc --include_imports --descriptor_set_out=types.pb *.proto</span>{' '}
-          writes one. It stays in this browser.
+          generates a descriptor set. The file is not uploaded.
         </p>
       )}
       {known !== null && type !== '' && (
@@ -107,7 +109,7 @@ function Decoded({ descriptors, type, raw, value }: DecodedProps) {
     const why = thrown instanceof Error ? thrown.message : String(thrown)
     return (
       <Failure>
-        {show(raw)} is no {type}: {why}
+        {show(raw)} is not a valid {type}: {why}
       </Failure>
     )
   }

@@ -1,6 +1,6 @@
 /**
- * Keys are bytes, and need not be text. Here a key is a string of one character for each byte: such
- * strings are compared and cut as the cluster does it.
+ * A key as a binary string, with one character per byte. Keys need not be text, and these strings
+ * compare and slice the same way as the cluster's bytes.
  */
 export type Raw = string
 
@@ -20,7 +20,7 @@ export function rawOf(text: string): Raw {
   return toRaw(new TextEncoder().encode(text))
 }
 
-/** The first key behind all that begin so; null: there is none. */
+/** Returns the first key after all keys with this prefix, or null if there is none. */
 export function endOf(prefix: Raw): Raw | null {
   let last = prefix.length - 1
   while (last >= 0 && prefix.charCodeAt(last) === 255) last--
@@ -28,13 +28,13 @@ export function endOf(prefix: Raw): Raw | null {
   return prefix.slice(0, last) + String.fromCharCode(prefix.charCodeAt(last) + 1)
 }
 
-/** What has no shape: control characters, and those that turn the direction of a text. */
+/** Invisible characters: control codes and bidirectional formatting. */
 const SHAPELESS = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
-/** In a key also spaces, but single ones between words. */
+/** In keys, also all whitespace except single spaces between words. */
 const SHAPELESS_IN_KEY = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?! )\p{Zs}|^ | (?= |$)/gu
 
 /**
- * A key as a person can read it. What has no shape is written out, since it could make one key look
+ * Formats a key for display. Invisible characters are escaped, because they could make one key look
  * like another.
  */
 export function show(raw: Raw): string {
@@ -51,10 +51,10 @@ function written(raw: Raw, shapeless: RegExp): string {
   }
 }
 
-/** The beginning of a value, of so many bytes at most and of no half character. */
+/** Formats up to `maxBytes` of a value without splitting a character. */
 export function showStart(value: Uint8Array, most: number): string {
   let end = Math.min(most, value.length)
-  // Where a character of UTF-8 goes on, it began up to three bytes before.
+  // Back up over UTF-8 continuation bytes, of which there are at most three.
   for (let back = 0; back < 3 && end > 0 && ((value[end] ?? 0) & 0xc0) === 0x80; back++) end--
   return written(toRaw(value.subarray(0, end)), SHAPELESS)
 }

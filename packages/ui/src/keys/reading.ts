@@ -1,16 +1,16 @@
-/** Keys as the cluster has them, as far as the user may read them. */
+/** Reads and watches keys, limited to the ranges that the user may read. */
 import type { Change, WatchOptions } from '@quorate/client'
 import type { Session, Span } from '../session.ts'
 import { type Raw, toBytes, toRaw } from './raw.ts'
 
 export interface Page {
   readonly keys: readonly Raw[]
-  /** Where the next page begins; null: that was all. */
+  /** The first key of the next page, or null if this is the last page. */
   readonly next: Raw | null
   readonly revision: bigint
 }
 
-/** The parts of a range that may be read. */
+/** Returns the parts of a range that the user may read. */
 export function spansIn({ readable }: Session, { from, to }: Span): readonly Span[] {
   return readable
     .map((span) => ({
@@ -24,7 +24,7 @@ export function rangeOf({ from, to }: Span) {
   return { from: toBytes(from), ...(to !== null && { to: toBytes(to) }) }
 }
 
-/** The first keys of a range, without their values. */
+/** Reads the first keys of a range, without their values. */
 export async function readKeys(session: Session, range: Span, limit: number): Promise<Page> {
   for (const span of spansIn(session, range)) {
     const options = { limit, keysOnly: true } as const
@@ -39,7 +39,7 @@ export async function readKeys(session: Session, range: Span, limit: number): Pr
   return { keys: [], next: null, revision: 0n }
 }
 
-/** How many keys there are in a range, as of one revision. */
+/** Counts the keys in a range at a single revision. */
 export async function countKeys(
   session: Session,
   range: Span,
@@ -55,7 +55,9 @@ export async function countKeys(
   return { count, revision }
 }
 
-/** Tells of every change in a range until the signal says so. Throws where there is no way on. */
+/**
+ * Reports every change in a range until the signal is aborted. Throws if a watch fails permanently.
+ */
 export async function follow(
   session: Session,
   range: Span,

@@ -1,4 +1,4 @@
-/** Takes keys out of the cluster into a file, and brings them back. */
+/** Exports keys to a file and imports them. */
 import { type Entry, op } from '@quorate/client'
 import type { Session } from '../session.ts'
 import { type Item, lineOf } from './item.ts'
@@ -8,11 +8,13 @@ import { rangeOf, spansIn } from './reading.ts'
 export interface Exported {
   readonly file: Blob
   readonly count: number
-  /** Keys with a lease: a lock or a server's address would stay for ever where it is imported. */
+  /**
+   * The number of keys skipped because they have a lease, and would never expire after an import.
+   */
   readonly leftOut: number
 }
 
-/** All keys that begin so, as of one revision, and without that beginning. */
+/** Exports all keys with a prefix at a single revision, with the prefix removed. */
 export async function exportKeys(
   session: Session,
   prefix: Raw,
@@ -35,19 +37,19 @@ export async function exportKeys(
   return { file: new Blob([text], { type: 'application/json' }), count: parts.length, leftOut }
 }
 
-/** What an import would put, and what is there now. */
+/** A key that an import would write, with its current entry. */
 export interface Difference {
   readonly key: Raw
   readonly value: Uint8Array
-  /** Null: the key is new. */
+  /** Null if the key is new. */
   readonly entry: Entry | null
 }
 
-/** Below etcd's limits for a transaction: 128 operations, 1.5 MiB. */
+/** These stay below etcd's transaction limits of 128 operations and 1.5 MiB. */
 const MOST_OPERATIONS = 100
 const MOST_BYTES = 500_000
 
-/** The items whose keys are not there, or have another value. */
+/** Returns the items whose key is missing or has a different value. */
 export async function differencesOf(
   { client }: Session,
   prefix: Raw,
@@ -71,8 +73,8 @@ export async function differencesOf(
 }
 
 /**
- * Puts all of it, until the signal is aborted. Throws where somebody has changed one of the keys
- * since they were compared; what was put before stays. Returns how many keys were put.
+ * Writes the changes in batches until the signal is aborted, and returns the number of keys
+ * written. Throws if a key has changed since the preview. Earlier batches are not rolled back.
  */
 export async function importKeys(
   { client }: Session,
@@ -95,7 +97,7 @@ export async function importKeys(
       .commit()
     if (!succeeded)
       throw new Error(
-        `Somebody has changed these keys meanwhile. ${done} were put. Choose the file again to see what is left.`,
+        `Some keys changed after the preview, so the import stopped. Keys written: ${done}. Select the file again to import the rest.`,
       )
     done += part.length
     onProgress(done)

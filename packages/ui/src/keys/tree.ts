@@ -1,4 +1,4 @@
-/** The keys that are on the screen, or were: read as far as somebody has looked. */
+/** The model of the key browser. It holds only the keys that have been loaded for display. */
 import type { Change } from '@quorate/client'
 import type { Session, Span } from '../session.ts'
 import { endOf, type Raw, toRaw } from './raw.ts'
@@ -11,18 +11,18 @@ export interface Leaf {
 
 export interface Folder {
   readonly kind: 'folder'
-  /** All keys in it begin so. */
+  /** The prefix of all keys in the folder. */
   readonly raw: Raw
   readonly parent: Folder | null
-  /** Where the names of its children begin. */
+  /** The offset in a key at which the names of the children start. */
   readonly cut: number
-  /** In the order of their keys. */
+  /** Sorted by key. */
   readonly children: Node[]
-  /** The first key that has not been read; null: all have been. */
+  /** The first key that has not been loaded, or null if all have been. */
   next: Raw | null
   isOpen: boolean
   loading: Promise<void> | null
-  /** A key in it was deleted, and nobody has read whether there are others. */
+  /** Whether a check is pending to see if a deletion has emptied this folder. */
   isDoubtful: boolean
 }
 
@@ -31,20 +31,23 @@ export type Row = Shown | More
 export interface Shown {
   readonly node: Node
   readonly depth: number
-  /** Where its own name begins: what is before it stands in the rows above. */
+  /** The offset at which the node's own name starts. The parent rows show the part before it. */
   readonly begin: number
 }
-/** Stands for what has not been read yet. */
+/** A placeholder for keys that have not been loaded yet. */
 export interface More {
   readonly more: Folder
   readonly depth: number
 }
 
-/** Keys of one call: of a list all are shown, of a tree perhaps one. */
+/**
+ * Keys per request. A list shows every key, but in a tree a whole page may collapse into one
+ * folder.
+ */
 const PAGE = { list: 1000, tree: 200 }
-/** So many new children are enough for one look. */
+/** One load stops after this many new children. */
 const ENOUGH = 100
-/** Changes that are kept, since a page that is on its way may be older than they are. */
+/** The number of recent changes kept to replay onto a page that was read before they happened. */
 const KEPT_CHANGES = 1000
 
 function folder(raw: Raw, cut: number, parent: Folder | null): Folder {
@@ -52,10 +55,10 @@ function folder(raw: Raw, cut: number, parent: Folder | null): Folder {
   return { kind: 'folder', raw, parent, cut, children: [], ...state }
 }
 
-/** Guards which keys have been read, and holds them to what the cluster tells of changes. */
+/** The loaded part of the key tree, kept up to date by a watch. */
 export class KeyTree {
   readonly root: Folder
-  /** Keys in all; null: nobody knows yet. */
+  /** The total number of keys, or null until it is counted. */
   count: number | null = null
   readonly #session: Session
   readonly #range: Span
@@ -63,11 +66,13 @@ export class KeyTree {
   readonly #onChange: () => void
   readonly #controller = new AbortController()
   #recent: Change[] = []
-  /** Pages wait for this: the watch tells of what came after the count, so none may be older. */
+  /**
+   * Pages wait for the count. The watch starts at the count's revision, so no page may be older.
+   */
   #counting: Promise<unknown> = Promise.resolve()
   #rows: readonly Row[] | null = null
 
-  /** `separator` ends the names of folders; empty: there are none. */
+  /** `separator` ends a folder name. If it is empty, the keys form a flat list. */
   constructor(session: Session, prefix: Raw, separator: string, onChange: () => void) {
     this.#session = session
     this.#range = { from: prefix, to: endOf(prefix) }
@@ -77,12 +82,12 @@ export class KeyTree {
     this.root = folder(prefix, cut, null)
   }
 
-  /** Reads the beginning and follows the cluster until `close`. Throws what ends that. */
+  /** Loads the first page and watches for changes until `close`. Throws if the watch fails. */
   async run(): Promise<void> {
     const { signal } = this.#controller
     const counting = countKeys(this.#session, this.#range)
     this.#counting = counting.catch(() => {})
-    // Where it can't be read, the row that stands for the rest says why, and tries again.
+    // If loading fails, the placeholder row shows the error and retries.
     this.load(this.root).catch(() => {})
     try {
       const { count, revision } = await counting
@@ -114,7 +119,7 @@ export class KeyTree {
     return node.isOpen && node.children.length === 0 ? this.load(node) : Promise.resolve()
   }
 
-  /** Reads on in a folder. */
+  /** Loads more children of a folder. */
   load(node: Folder): Promise<void> {
     node.loading ??= this.#load(node).finally(() => {
       node.loading = null
@@ -132,7 +137,7 @@ export class KeyTree {
       const page = await readKeys(this.#session, { from: node.next, to }, limit)
       for (const key of page.keys) this.#insert(node, key)
       const last = node.children.at(-1)
-      // What else is in a folder is read when somebody opens it.
+      // Skip the rest of a subfolder. It is loaded when the user opens it.
       const isInside = last?.kind === 'folder' && page.next?.startsWith(last.raw)
       node.next = isInside ? endOf(last.raw) : page.next
       if (to !== null && node.next !== null && node.next >= to) node.next = null
@@ -170,7 +175,7 @@ export class KeyTree {
       node = this.#insert(node, key)
   }
 
-  /** The child of a folder in which a key is, or which it is: its name, and its place. */
+  /** Returns the prefix and index of the child that is or contains this key. */
   #place({ children, cut }: Folder, key: Raw) {
     const end = this.#separator === '' ? -1 : key.indexOf(this.#separator, cut)
     const raw = end < 0 ? key : key.slice(0, end + this.#separator.length)
@@ -205,11 +210,11 @@ export class KeyTree {
     }
   }
 
-  /** Finds out whether a folder that nobody has opened still has keys. */
+  /** Removes an unopened folder if it no longer has any keys. */
   async #doubt(node: Folder): Promise<void> {
     if (node.isDoubtful) return
     node.isDoubtful = true
-    // A moment later, since who deletes one key often deletes its neighbours too.
+    // Wait briefly, because neighboring keys are often deleted together.
     await new Promise((resolve) => setTimeout(resolve, 200))
     node.isDoubtful = false
     const range = { from: node.raw, to: endOf(node.raw) }
@@ -220,7 +225,7 @@ export class KeyTree {
     this.#changed()
   }
 
-  /** Takes a folder away if there is nothing in it, and those that had nothing else. */
+  /** Removes a folder if it is empty, along with any ancestors that become empty. */
   #prune(node: Folder): void {
     const { parent, raw } = node
     if (parent === null || node.children.length > 0 || node.next !== null) return
@@ -233,7 +238,7 @@ function keysAddedBy({ entry }: Change): number {
   return entry === null ? -1 : entry.version === 1 ? 1 : 0
 }
 
-/** Where a child is among its siblings, or belongs. */
+/** Returns the index of a child, or the index at which to insert it. */
 function indexOf(children: readonly Node[], raw: Raw): number {
   let low = 0
   let high = children.length

@@ -1,11 +1,11 @@
-/** Values as people read and write them. */
+/** Formats values for display and parses edited values. */
 import { parseDocument, stringify } from 'yaml'
 import { hex } from './raw.ts'
 
 export const FORMATS = ['text', 'json', 'yaml', 'hex'] as const
 export type Format = (typeof FORMATS)[number]
 
-/** Bytes of a value that are shown as hex: a page of more is of no use to anybody. */
+/** The maximum number of bytes shown as hex. */
 const MOST_HEX = 16_384
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
@@ -18,7 +18,7 @@ function textOf(value: Uint8Array): string | null {
   }
 }
 
-/** JavaScript would make another number of it. */
+/** Matches numbers that JavaScript might round. */
 const LONG_NUMBER = /\d{16}/
 
 function isCompact(value: Uint8Array): boolean {
@@ -35,10 +35,10 @@ function jsonOf(text: string): string | null {
   }
 }
 
-/** Characters beyond which a text is not taken for YAML: to find out would hold the page up. */
+/** Longer text is never treated as YAML, because parsing it would freeze the page. */
 const MOST_YAML = 100_000
 
-/** What JSON says, as YAML; a text that is YAML as it is. Null: it is neither a map nor a list. */
+/** Converts JSON to YAML, and returns YAML unchanged. Returns null unless it is a map or a list. */
 function yamlOf(text: string): string | null {
   if (text.length > MOST_YAML) return null
   try {
@@ -67,7 +67,7 @@ function isStructure(value: unknown): boolean {
   return typeof value === 'object' && value !== null
 }
 
-/** In which ways a value can be shown; the first is the best. */
+/** Returns the formats in which a value can be shown, best first. */
 export function formatsOf(value: Uint8Array): readonly Format[] {
   const text = textOf(value)
   if (text === null) return ['hex']
@@ -90,22 +90,22 @@ function hexOf(value: Uint8Array): string {
   return lines.join('\n')
 }
 
-/** What can't be shown whole can't be edited either. */
+/** Reports whether a value can be edited. A truncated hex view cannot. */
 export function isEditable(value: Uint8Array, as: Format): boolean {
   return as !== 'hex' || value.length <= MOST_HEX
 }
 
 /**
- * The value that somebody has written, where `before` was. JSON that had no white space has none
- * again. Throws an error that says what is wrong with it.
+ * Parses the edited text of the value `before`. Compact JSON stays compact. Throws a user-facing
+ * error if the text is invalid.
  */
 export function parse(written: string, as: Format, before: Uint8Array): Uint8Array {
-  // What nobody has touched stays as it is, to the byte.
+  // Keep the exact bytes if the text is unchanged.
   if (written === format(before, as) && isEditable(before, as)) return before
   if (as === 'hex') {
     const digits = written.replace(/\s+/g, '')
     if (!/^(?:[\da-f]{2})*$/i.test(digits))
-      throw new Error('Hex is pairs of the digits 0 to 9 and a to f.')
+      throw new Error('Invalid hex: use pairs of the digits 0–9 and a–f.')
     return Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16))
   }
   if (as === 'json') {
@@ -113,24 +113,26 @@ export function parse(written: string, as: Format, before: Uint8Array): Uint8Arr
       const compact = JSON.stringify(JSON.parse(written))
       if (!LONG_NUMBER.test(written) && isCompact(before)) return new TextEncoder().encode(compact)
     } catch (error) {
-      throw new Error(`This is not JSON: ${error instanceof Error ? error.message : error}`)
+      throw new Error(`Invalid JSON: ${error instanceof Error ? error.message : error}`)
     }
   }
   return as === 'yaml' ? fromYaml(written, before) : new TextEncoder().encode(written)
 }
 
-/** What was JSON stays JSON. */
+/** A value that was JSON is saved as JSON. */
 function fromYaml(written: string, before: Uint8Array): Uint8Array {
   let structure: unknown
   try {
     structure = parseYaml(written, { uniqueKeys: true })
   } catch (error) {
-    throw new Error(`This is not YAML: ${error instanceof Error ? error.message : error}`)
+    throw new Error(`Invalid YAML: ${error instanceof Error ? error.message : error}`)
   }
   const old = textOf(before) ?? ''
   if (jsonOf(old) === null) return new TextEncoder().encode(written)
   if (LONG_NUMBER.test(written))
-    throw new Error('A number as long as that would be rounded: edit the value as JSON or text.')
+    throw new Error(
+      'A number is too long and would be rounded. Edit the value as JSON or text instead.',
+    )
   const compact = JSON.stringify(structure)
   const text = isCompact(before) ? compact : JSON.stringify(structure, null, 2)
   return new TextEncoder().encode(text)

@@ -1,4 +1,4 @@
-/** How far the members are from whoever looks. */
+/** The Latency tab: measures request latency from the browser to each member. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
@@ -43,10 +43,10 @@ export function LatencyView({ session }: { readonly session: Session }) {
   return (
     <div class="page">
       <section>
-        <h2>From this browser</h2>
+        <h2>Latency from this browser</h2>
         <p>
-          Reads and writes one key {ROUNDS} times by each member, and deletes it in the end. A
-          cluster that sleeps wakes up for it.
+          Reads and writes a temporary key {ROUNDS} times through each member, then deletes it. This
+          wakes a sleeping cluster.
         </p>
         <form
           class="bar"
@@ -58,7 +58,7 @@ export function LatencyView({ session }: { readonly session: Session }) {
         >
           <input
             class="mono"
-            aria-label="Key that is written, and deleted in the end"
+            aria-label="Temporary key"
             required
             spellcheck={false}
             disabled={isBusy}
@@ -81,7 +81,7 @@ export function LatencyView({ session }: { readonly session: Session }) {
 interface ResultsProps {
   readonly members: readonly string[]
   readonly samples: readonly Sample[]
-  /** Why a member was left out. */
+  /** The error for each member that could not be measured. */
   readonly failures: Readonly<Record<string, string>>
   readonly isBusy: boolean
 }
@@ -102,7 +102,7 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
         <table class="latency">
           <thead>
             <tr>
-              <th>By</th>
+              <th>Member</th>
               {kinds.map((kind) => (
                 <th key={kind}>{KINDS[kind]}</th>
               ))}
@@ -131,7 +131,7 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
       <p class="hint" role="status">
         {isBusy
           ? 'Measuring…'
-          : 'The middle of all tries, and from the fastest to the slowest. A read is answered by one member, and may be older; all else waits for a majority.'}
+          : 'Median, with minimum and maximum. A serializable read is served by one member and may be stale. All other operations wait for a quorum.'}
       </p>
     </section>
   )
@@ -142,9 +142,9 @@ function medianOf(sorted: readonly number[]): number {
 }
 
 interface TimesProps {
-  /** Milliseconds, the shortest first. */
+  /** In milliseconds, sorted in ascending order. */
   readonly times: readonly number[]
-  /** What fills a bar. */
+  /** The latency that corresponds to a full bar. */
   readonly most: number
 }
 

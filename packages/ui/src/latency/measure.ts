@@ -1,42 +1,41 @@
-/** How long calls take from this browser, by each member that answers them. */
+/** Measures request latency from this browser through each member. */
 import { type Client, op, QuorateError } from '@quorate/client'
 import { MemberList } from '@quorate/client/rpc'
 import type { Session } from '../session.ts'
 
 export const KINDS = {
-  read: 'Read',
-  newest: 'Read the newest',
+  read: 'Serializable read',
+  newest: 'Linearizable read',
   write: 'Write',
-  watch: 'Until a watch tells',
+  watch: 'Watch event',
 } as const
 export type Kind = keyof typeof KINDS
 
 export const ROUNDS = 5
-/** Seconds until the cluster removes the key if the page is closed meanwhile. */
+/** The lease TTL in seconds, which removes the key if the page is closed early. */
 const TTL = 60
-/** Milliseconds after which a member counts as out of reach. */
+/** A member that does not respond within this time counts as unreachable. */
 const TIMEOUT_MS = 5000
 
-/** Whoever is nearest answers, as for an app. */
+/** Routes to the nearest member, as an app's requests do. */
 export const NEAREST = 'nearest'
 
 export interface Sample {
-  /** A member's name, or NEAREST. */
+  /** A member name or NEAREST. */
   readonly by: string
   readonly kind: Kind
   readonly ms: number
 }
 
-/** The members that can be asked. */
+/** Returns the names of the members that have started. */
 export async function readMembers({ client }: Session): Promise<readonly string[]> {
   const { members } = await client.call(MemberList, { linearizable: false })
   return members.flatMap(({ name }) => name || []).sort()
 }
 
 /**
- * Measures one member after the other, so that none waits for another. `key` must not be there, and
- * is gone afterwards. Throws only what ends all of it; `onFailure` hears why one member was left
- * out.
+ * Measures the members one at a time, so that they do not affect each other. `key` must not exist,
+ * and is deleted afterward. A failure of one member goes to `onFailure`. Other errors are thrown.
  */
 export async function measure(
   session: Session,
@@ -55,9 +54,9 @@ export async function measure(
       .commit()
       .catch((error) => {
         if (!(error instanceof QuorateError && error.code === 'PERMISSION_DENIED')) throw error
-        throw new Error(`Choose a key that you may read and write: you may not with ${key}.`)
+        throw new Error(`You do not have permission to read and write ${key}. Choose another key.`)
       })
-    if (!succeeded) throw new Error(`There is a key ${key} already. Choose another one.`)
+    if (!succeeded) throw new Error(`The key ${key} already exists. Choose another key.`)
     for (const by of [NEAREST, ...members]) {
       const client = session.member(by === NEAREST ? null : by)
       try {
@@ -82,11 +81,11 @@ async function measureOne(
   onSample: (kind: Kind, ms: number) => void,
 ): Promise<void> {
   const options = { signal, timeout: TIMEOUT_MS }
-  // The connection is made before the first measure.
+  // Establish the connection before measuring.
   await client.get(key, { ...options, consistency: 'serializable' })
   const watcher = client.watch(key, { signal })
   const changes = watcher[Symbol.asyncIterator]()
-  /** The watch may begin with older changes, where the member is behind. */
+  /** Waits for this value. A lagging member may deliver older changes first. */
   const hear = async (value: string): Promise<void> => {
     for (;;) {
       const { done, value: change } = await changes.next()
@@ -108,7 +107,7 @@ async function measureOne(
   }
 }
 
-/** Milliseconds until a call that has just begun is answered. */
+/** Returns the time in milliseconds until a call that has just started completes. */
 async function timeOf(call: PromiseLike<unknown>): Promise<number> {
   const began = performance.now()
   await call

@@ -1,4 +1,4 @@
-/** What ends by itself: leases and their keys, and the locks and elections that stand on them. */
+/** The Leases tab: leases with their keys, and the locks and elections built on them. */
 import { useEffect, useState } from 'preact/hooks'
 import { show, showStart } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'
@@ -7,11 +7,11 @@ import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { type Lease, type Leases, type Queue, readLeases } from './read.ts'
 
-/** Milliseconds between two looks. */
+/** The poll interval, in milliseconds. */
 const EVERY_MS = 5000
-/** Leases of one look: each is a call. */
+/** The number of leases loaded at a time. Each takes one request. */
 const PAGE = 100
-/** Keys of a lease that are named. */
+/** The maximum number of keys listed per lease. */
 const MOST_KEYS = 5
 
 export function LeasesView({ session }: { readonly session: Session }) {
@@ -20,7 +20,7 @@ export function LeasesView({ session }: { readonly session: Session }) {
   if (found === null)
     return (
       <div class="page">
-        {error === null ? <p class="hint">Reading…</p> : <Failure>{error}</Failure>}
+        {error === null ? <p class="hint">Loading…</p> : <Failure>{error}</Failure>}
       </div>
     )
   return (
@@ -35,7 +35,7 @@ export function LeasesView({ session }: { readonly session: Session }) {
         <LeaseTable leases={found.leases} />
         {found.count > most && (
           <button type="button" onClick={() => setMost(most + PAGE)}>
-            Show more of {found.count.toLocaleString('en')}
+            Show more ({found.count.toLocaleString('en')} total)
           </button>
         )}
       </section>
@@ -61,20 +61,20 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
     <Table
       items={queues}
       keyOf={({ name }) => name}
-      empty="Nobody holds a lock or leads."
+      empty="No active locks or elections."
       columns={[
         { title: 'Name', look: 'mono', cell: ({ name }) => show(name) },
         {
-          title: 'Held by',
+          title: "Holder's lease",
           look: 'mono',
           cell: ({ places: [holder] }) => holder?.lease.toString(16),
         },
         {
-          title: 'Says',
+          title: 'Value',
           look: 'cut',
           cell: ({ places: [holder] }) => holder && showStart(holder.value, 200),
         },
-        { title: 'Waiting', look: 'number', cell: ({ places }) => places.length - 1 },
+        { title: 'Waiters', look: 'number', cell: ({ places }) => places.length - 1 },
       ]}
     />
   )
@@ -90,15 +90,15 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
     <Table
       items={leases}
       keyOf={({ id }) => id}
-      empty="There are no leases."
+      empty="No active leases."
       columns={[
-        { title: 'Id', look: 'mono', cell: ({ id }) => id.toString(16) },
+        { title: 'ID', look: 'mono', cell: ({ id }) => id.toString(16) },
         {
-          title: 'Ends in',
+          title: 'Expires in',
           look: 'number',
           cell: ({ endsMs }) => `${Math.max(0, Math.round((endsMs - now) / 1000))} s`,
         },
-        { title: 'Granted for', look: 'number', cell: ({ ttl }) => `${ttl} s` },
+        { title: 'Granted TTL', look: 'number', cell: ({ ttl }) => `${ttl} s` },
         {
           title: 'Keys',
           look: 'mono cut',
