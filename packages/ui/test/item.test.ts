@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { json } from '../../cli/src/files/text.ts'
-import { itemsIn, lineOf } from '../src/keys/item.ts'
+import { formatItem, parseItems } from '../src/keys/item.ts'
 import { toBytes, toRaw } from '../src/keys/raw.ts'
 
 const items = [
@@ -26,13 +26,13 @@ test('writes files as quorate export does, and reads them', async () => {
     })(),
   ))
     cli += chunk
-  const text = `{\n${items.map(lineOf).join(',\n')}\n}\n`
+  const text = `{\n${items.map(formatItem).join(',\n')}\n}\n`
   expect(text).toBe(cli)
-  expect(itemsIn(text)).toEqual(items)
+  expect(parseItems(text)).toEqual(items)
 })
 
 test('refuses a file that would come back as something else', () => {
-  expect(() => itemsIn('[1]')).toThrow('no JSON object')
-  expect(() => itemsIn('{')).toThrow('This is no JSON')
-  expect(() => itemsIn('{"id":12345678901234567890}')).toThrow('put it in quotes')
+  expect(() => parseItems('[1]')).toThrow('no JSON object')
+  expect(() => parseItems('{')).toThrow('This is no JSON')
+  expect(() => parseItems('{"id":12345678901234567890}')).toThrow('put it in quotes')
 })

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { bytes } from '../../../test/harness/encoding.ts'
-import { show, showStart, toRaw } from '../src/keys/raw.ts'
-import { format, formatsOf, parse } from '../src/keys/value.ts'
+import { formatKey, previewValue, toRaw } from '../src/keys/raw.ts'
+import { availableFormats, format, parse } from '../src/keys/value.ts'
 
 const text = (value: Uint8Array) => new TextDecoder().decode(value)
 
@@ -17,7 +17,7 @@ test('a value that is read and saved as it is stays as it is', () => {
     '7',
   ]
   for (const value of [...values.map(bytes), new Uint8Array([0, 255, 10])])
-    for (const as of formatsOf(value))
+    for (const as of availableFormats(value))
       expect(parse(format(value, as), as, value), `${text(value)} as ${as}`).toEqual(value)
 })
 
@@ -38,15 +38,17 @@ test('edits JSON as YAML, and leaves it JSON', () => {
 })
 
 test('no key looks like another', () => {
-  expect(show(toRaw(bytes('a\u202eb\n')))).toBe('a\\u{202e}b\\u{a}')
-  expect(show(toRaw(new Uint8Array([97, 255])))).toBe('a\\xff')
-  const spaced = ['a b', 'a  b', 'a b ', ' a b', 'a\u00a0b'].map((key) => show(toRaw(bytes(key))))
+  expect(formatKey(toRaw(bytes('a\u202eb\n')))).toBe('a\\u{202e}b\\u{a}')
+  expect(formatKey(toRaw(new Uint8Array([97, 255])))).toBe('a\\xff')
+  const spaced = ['a b', 'a  b', 'a b ', ' a b', 'a\u00a0b'].map((key) =>
+    formatKey(toRaw(bytes(key))),
+  )
   expect(spaced).toEqual(['a b', 'a\\u{20} b', 'a b\\u{20}', '\\u{20}a b', 'a\\u{a0}b'])
 })
 
 test('the beginning of a text is text, wherever it is cut', () => {
   const value = bytes('aé€😀')
-  const cut = Array.from({ length: 12 }, (_, most) => showStart(value, most))
+  const cut = Array.from({ length: 12 }, (_, most) => previewValue(value, most))
   expect(cut).toEqual([
     '',
     'a',
@@ -60,5 +62,5 @@ test('the beginning of a text is text, wherever it is cut', () => {
     'aé€',
     ...Array(2).fill('aé€😀'),
   ])
-  expect(showStart(new Uint8Array([128, 128, 128, 128, 128]), 4)).toBe('\\x80')
+  expect(previewValue(new Uint8Array([128, 128, 128, 128, 128]), 4)).toBe('\\x80')
 })

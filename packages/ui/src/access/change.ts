@@ -9,7 +9,7 @@ import {
   UserGrantRole,
   UserRevokeRole,
 } from '@quorate/client/rpc'
-import { endOf, type Raw, rawOf, toBytes } from '../keys/raw.ts'
+import { prefixEnd, type Raw, rawOf, toBytes } from '../keys/raw.ts'
 import type { Grant, Role, User } from './read.ts'
 
 /**
@@ -76,6 +76,6 @@ export function permissionRange(
   const key = rawOf(from)
   if (key === '') return null
   if (kind === 'key') return { key, end: '' }
-  if (kind === 'prefix') return { key, end: endOf(key) ?? '\0' }
+  if (kind === 'prefix') return { key, end: prefixEnd(key) ?? '\0' }
   return rawOf(to) > key ? { key, end: rawOf(to) } : null
 }

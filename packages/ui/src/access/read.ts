@@ -7,7 +7,7 @@ import {
   UserGet,
   UserList,
 } from '@quorate/client/rpc'
-import { endOf, type Raw, show, toRaw } from '../keys/raw.ts'
+import { formatKey, prefixEnd, type Raw, toRaw } from '../keys/raw.ts'
 import { type Session, spanOf } from '../session.ts'
 
 export interface PartProps {
@@ -71,10 +71,12 @@ function grantOf({ permType, key, range_end }: Permission): Grant {
 /** Describes a key range for display. */
 export function describeRange({ key, end }: Pick<Grant, 'key' | 'end'>): string {
   const { from, to } = spanOf(key, end)
-  if (to === `${from}\0`) return show(from)
+  if (to === `${from}\0`) return formatKey(from)
   if (from === '' && to === null) return 'all keys'
-  if (to === endOf(from)) return `${show(from)}…`
-  return to === null ? `${show(from)} and later` : `from ${show(from)} up to ${show(to)}`
+  if (to === prefixEnd(from)) return `${formatKey(from)}…`
+  return to === null
+    ? `${formatKey(from)} and later`
+    : `from ${formatKey(from)} up to ${formatKey(to)}`
 }
 
 export function rightsText({ reads, writes }: Pick<Grant, 'reads' | 'writes'>): string {

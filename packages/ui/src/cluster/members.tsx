@@ -1,7 +1,7 @@
 /** The members table and its actions. */
 import { MemberAdd, MemberPromote, MemberRemove, MoveLeader } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
-import { sizeOf } from '../keys/value.ts'
+import { formatBytes } from '../keys/value.ts'
 import { Question } from '../parts/dialog.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
@@ -118,12 +118,12 @@ function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
 }
 
 function Database({ size, quota }: { readonly size: bigint; readonly quota: bigint }) {
-  if (quota === 0n) return <>{sizeOf(Number(size))}</>
+  if (quota === 0n) return <>{formatBytes(Number(size))}</>
   const share = Number(size) / Number(quota)
   return (
     <span class="database">
       <meter value={share} high={0.8} optimum={0} aria-label="Quota usage" />
-      {sizeOf(Number(size))} of {sizeOf(Number(quota))}
+      {formatBytes(Number(size))} of {formatBytes(Number(quota))}
     </span>
   )
 }

@@ -4,9 +4,9 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
-import { endOf, type Raw, show, showStart, toRaw } from './raw.ts'
+import { formatKey, prefixEnd, previewValue, type Raw, toRaw } from './raw.ts'
 import { follow } from './reading.ts'
-import { sizeOf } from './value.ts'
+import { formatBytes } from './value.ts'
 
 /** The maximum number of changes kept. */
 const MAX_CHANGES = 500
@@ -41,7 +41,7 @@ export function Changes({ session, raw }: ChangesProps) {
       else setShown(seen.current)
       count = 0
     }
-    follow(session, { from: raw, to: endOf(raw) }, { signal: controller.signal }, (changes) => {
+    follow(session, { from: raw, to: prefixEnd(raw) }, { signal: controller.signal }, (changes) => {
       const at = new Date()
       const received = changes.map((change) => ({ at, change })).reverse()
       seen.current = [...received, ...seen.current].slice(0, MAX_CHANGES)
@@ -79,11 +79,11 @@ export function Changes({ session, raw }: ChangesProps) {
           <li key={`${change.revision} ${toRaw(change.keyBytes)}`}>
             <time class="hint">{at.toLocaleTimeString()}</time>
             <span class={change.type}>{change.type}</span>
-            <span class="mono break">{show(toRaw(change.keyBytes))}</span>
+            <span class="mono break">{formatKey(toRaw(change.keyBytes))}</span>
             {change.entry !== null && (
               <span class="mono hint cut">
-                {showStart(change.entry.value, MAX_VALUE_BYTES) ||
-                  sizeOf(change.entry.value.length)}
+                {previewValue(change.entry.value, MAX_VALUE_BYTES) ||
+                  formatBytes(change.entry.value.length)}
               </span>
             )}
           </li>

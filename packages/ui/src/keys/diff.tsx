@@ -1,6 +1,6 @@
 /** A line diff between two values. */
 import { diffLines } from 'diff'
-import { type Format, format, formatsOf } from './value.ts'
+import { availableFormats, type Format, format } from './value.ts'
 
 /** Comparing more characters than this would freeze the page. */
 const MAX_DIFF_CHARS = 200_000
@@ -16,8 +16,8 @@ export interface DiffProps {
 }
 
 export function Diff({ from, to }: DiffProps) {
-  const formats = formatsOf(from)
-  const as: Format = formatsOf(to).find((candidate) => formats.includes(candidate)) ?? 'hex'
+  const formats = availableFormats(from)
+  const as: Format = availableFormats(to).find((candidate) => formats.includes(candidate)) ?? 'hex'
   const [before, after] = [format(from, as), format(to, as)]
   if (before.length + after.length > MAX_DIFF_CHARS)
     return <p class="hint">These values are too large to compare.</p>

@@ -5,7 +5,7 @@ import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
 import { Diff } from './diff.tsx'
-import { FORMATS, type Format, format, formatsOf, parse } from './value.ts'
+import { availableFormats, FORMATS, type Format, format, parse } from './value.ts'
 
 export interface EditorProps {
   readonly session: Session
@@ -127,5 +127,5 @@ function ConflictView(props: ConflictProps) {
 
 /** Returns the formats in which a value can be edited. An empty value allows all of them. */
 export function editableFormats(value: Uint8Array): readonly Format[] {
-  return value.length === 0 ? FORMATS : formatsOf(value)
+  return value.length === 0 ? FORMATS : availableFormats(value)
 }

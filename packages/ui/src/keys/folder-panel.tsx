@@ -5,10 +5,10 @@ import { explain } from '../parts/explain.ts'
 import { save, stamp } from '../parts/save.ts'
 import { clusterName, type Session } from '../session.ts'
 import { Changes } from './changes.tsx'
-import { itemsIn } from './item.ts'
-import { endOf, manyKeys, type Raw, show, toBytes } from './raw.ts'
+import { parseItems } from './item.ts'
+import { formatKey, formatKeyCount, prefixEnd, type Raw, toBytes } from './raw.ts'
 import { countKeys } from './reading.ts'
-import { type Difference, differencesOf, exportKeys, importKeys } from './transfer.ts'
+import { exportKeys, type ImportChange, importKeys, planImport } from './transfer.ts'
 
 export interface FolderPanelProps {
   readonly session: Session
@@ -21,7 +21,7 @@ interface KeyCount {
 }
 
 interface ImportPreview {
-  readonly differences: readonly Difference[]
+  readonly differences: readonly ImportChange[]
   /** The number of keys that already have the imported value. */
   readonly same: number
 }
@@ -40,7 +40,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
     })
   }
   const count = () =>
-    attempt(async () => setTotal(await countKeys(session, { from: raw, to: endOf(raw) })))
+    attempt(async () => setTotal(await countKeys(session, { from: raw, to: prefixEnd(raw) })))
   useEffect(() => {
     void count()
   }, [session])
@@ -50,19 +50,21 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
   }
   const download = () =>
     attempt(async () => {
-      const { file, count, leftOut } = await exportKeys(session, raw, (read) =>
-        setStatus(`${manyKeys(read)} read…`),
-      )
+      const {
+        file,
+        count,
+        skipped: leftOut,
+      } = await exportKeys(session, raw, (read) => setStatus(`${formatKeyCount(read)} read…`))
       save(file, `${clusterName}-${stamp()}.json`)
-      const rest = leftOut === 0 ? '' : ` Skipped ${manyKeys(leftOut)} with a lease.`
-      setStatus(`${manyKeys(count)} exported.${rest}`)
+      const rest = leftOut === 0 ? '' : ` Skipped ${formatKeyCount(leftOut)} with a lease.`
+      setStatus(`${formatKeyCount(count)} exported.${rest}`)
     })
   const compare = (file: File | undefined) =>
     attempt(async () => {
       if (file === undefined) return
       setStatus('Comparing…')
-      const items = itemsIn(await file.text())
-      const differences = await differencesOf(session, raw, items)
+      const items = parseItems(await file.text())
+      const differences = await planImport(session, raw, items)
       setStatus(null)
       setDialog({ differences, same: items.length - differences.length })
     })
@@ -72,7 +74,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
         {status ??
           (total === null
             ? 'Counting…'
-            : `${manyKeys(total.count)} as of revision ${total.revision}.`)}
+            : `${formatKeyCount(total.count)} as of revision ${total.revision}.`)}
       </p>
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
@@ -107,7 +109,12 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
       </div>
       {isFollowing && <Changes session={session} raw={raw} />}
       {dialog === 'delete' && (
-        <DeleteAll session={session} raw={raw} many={manyKeys(total?.count ?? 0)} onClose={close} />
+        <DeleteAll
+          session={session}
+          raw={raw}
+          many={formatKeyCount(total?.count ?? 0)}
+          onClose={close}
+        />
       )}
       {dialog !== null && dialog !== 'delete' && (
         <ImportDialog session={session} {...dialog} onDone={setStatus} onClose={close} />
@@ -132,14 +139,14 @@ function ImportDialog({ session, differences, same, onDone, onClose }: ImportPro
   const created = differences.filter(({ entry }) => entry === null).length
   return (
     <Question
-      title={`Import ${manyKeys(differences.length)}?`}
+      title={`Import ${formatKeyCount(differences.length)}?`}
       action="Import"
       isReady={differences.length > 0}
       onResponse={async () => {
         const done = await importKeys(session, differences, controller.signal, (put) =>
-          setProgress(`${manyKeys(put)} written…`),
+          setProgress(`${formatKeyCount(put)} written…`),
         )
-        onDone(`${manyKeys(done)} imported.`)
+        onDone(`${formatKeyCount(done)} imported.`)
       }}
       onClose={onClose}
     >
@@ -150,7 +157,7 @@ function ImportDialog({ session, differences, same, onDone, onClose }: ImportPro
       <ul class="named mono">
         {differences.slice(0, MAX_LISTED).map(({ key, entry }) => (
           <li key={key} class="break">
-            {entry === null ? '+' : '~'} {show(key)}
+            {entry === null ? '+' : '~'} {formatKey(key)}
           </li>
         ))}
         {differences.length > MAX_LISTED && <li>and {differences.length - MAX_LISTED} more</li>}
@@ -166,7 +173,7 @@ interface DeleteAllProps extends FolderPanelProps {
 
 function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
   const [typed, setTyped] = useState('')
-  const name = show(raw)
+  const name = formatKey(raw)
   return (
     <Question
       title={`Delete ${many}?`}

@@ -7,7 +7,7 @@ import { explain } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import { Diff } from './diff.tsx'
-import { sizeOf } from './value.ts'
+import { formatBytes } from './value.ts'
 
 /** The number of versions loaded at a time. Each takes one request. */
 const PAGE_SIZE = 10
@@ -122,7 +122,7 @@ function Version({ version, other, isNow, onRestore }: VersionProps) {
       <summary>
         <span class="mono">Revision {String(version.revision)}</span>
         <span class="hint">
-          version {version.version}, {sizeOf(version.value.length)}
+          version {version.version}, {formatBytes(version.value.length)}
           {isNow && ', current'}
         </span>
       </summary>

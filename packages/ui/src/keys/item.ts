@@ -8,10 +8,10 @@ export interface Item {
 }
 
 /** Marks base64-encoded binary data. */
-const MARK = '$base64'
+const BASE64_TAG = '$base64'
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
-function textOf(bytes: Uint8Array): string | null {
+function decodeText(bytes: Uint8Array): string | null {
   try {
     return decoder.decode(bytes)
   } catch {
@@ -19,54 +19,54 @@ function textOf(bytes: Uint8Array): string | null {
   }
 }
 
-function nameOf(key: Raw): string {
-  const text = textOf(toBytes(key))
-  const isPlain = text !== null && !text.startsWith(`${MARK}:`) && !text.startsWith('\ufeff')
-  return isPlain ? text : `${MARK}:${btoa(key)}`
+function encodeKey(key: Raw): string {
+  const text = decodeText(toBytes(key))
+  const isPlain = text !== null && !text.startsWith(`${BASE64_TAG}:`) && !text.startsWith('\ufeff')
+  return isPlain ? text : `${BASE64_TAG}:${btoa(key)}`
 }
 
 /** Returns a value as it is written in the file: a string, parsed JSON, or a `$base64` object. */
-function structureOf(value: Uint8Array): unknown {
-  const text = textOf(value)
-  if (text === null) return { [MARK]: btoa(toRaw(value)) }
+function encodeValue(value: Uint8Array): unknown {
+  const text = decodeText(value)
+  if (text === null) return { [BASE64_TAG]: btoa(toRaw(value)) }
   if (!/^[[{]/.test(text)) return text
   try {
     const structure: unknown = JSON.parse(text)
-    const isExact = JSON.stringify(structure) === text && bytesIn(structure) === null
+    const isExact = JSON.stringify(structure) === text && taggedBytes(structure) === null
     return isExact ? structure : text
   } catch {
     return text
   }
 }
 
-function bytesIn(structure: unknown): Uint8Array | null {
+function taggedBytes(structure: unknown): Uint8Array | null {
   if (typeof structure !== 'object' || structure === null) return null
   const [[name, text] = [], ...more] = Object.entries(structure)
-  if (name !== MARK || more.length > 0 || typeof text !== 'string') return null
+  if (name !== BASE64_TAG || more.length > 0 || typeof text !== 'string') return null
   return toBytes(atob(text))
 }
 
-export function lineOf({ key, value }: Item): string {
-  const text = JSON.stringify(structureOf(value), null, 2).replaceAll('\n', '\n  ')
-  return `  ${JSON.stringify(nameOf(key))}: ${text}`
+export function formatItem({ key, value }: Item): string {
+  const text = JSON.stringify(encodeValue(value), null, 2).replaceAll('\n', '\n  ')
+  return `  ${JSON.stringify(encodeKey(key))}: ${text}`
 }
 
 /** Parses an export file. Throws a user-facing error if it is invalid. */
-export function itemsIn(text: string): readonly Item[] {
-  const all = parsed(text.replace(/^\ufeff/, ''))
+export function parseItems(text: string): readonly Item[] {
+  const all = parseJson(text.replace(/^\ufeff/, ''))
   if (typeof all !== 'object' || all === null || Array.isArray(all))
     throw new Error('The file must contain a JSON object, such as {"flags/dark":"on"}.')
   return Object.entries(all).map(([name, structure]) => ({
-    key: name.startsWith(`${MARK}:`) ? atob(name.slice(MARK.length + 1)) : rawOf(name),
+    key: name.startsWith(`${BASE64_TAG}:`) ? atob(name.slice(BASE64_TAG.length + 1)) : rawOf(name),
     value:
-      bytesIn(structure) ??
+      taggedBytes(structure) ??
       new TextEncoder().encode(
         typeof structure === 'string' ? structure : JSON.stringify(structure),
       ),
   }))
 }
 
-function parsed(text: string): unknown {
+function parseJson(text: string): unknown {
   try {
     return JSON.parse(text, (_, value: unknown) => {
       // JSON.parse has already rounded it. Fail instead of importing a different number.

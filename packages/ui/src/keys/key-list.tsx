@@ -5,8 +5,15 @@ import { explain } from '../parts/explain.ts'
 import { AGAIN_MS, type Failed, useTries } from '../parts/tries.ts'
 import { Virtual } from '../parts/virtual.tsx'
 import type { Session } from '../session.ts'
-import { manyKeys, type Raw, rawOf, show } from './raw.ts'
-import { type Folder, KeyTree, type More, type Node, type Row, type Shown } from './tree.ts'
+import { formatKey, formatKeyCount, type Raw, rawOf } from './raw.ts'
+import {
+  type Folder,
+  KeyTree,
+  type Node,
+  type NodeRow,
+  type PlaceholderRow,
+  type Row,
+} from './tree.ts'
 
 const ROW_HEIGHT = 26
 const SEPARATORS = [
@@ -20,7 +27,7 @@ const SEPARATORS = [
 function useTree(session: Session, prefix: Raw, separator: string) {
   const [tree, setTree] = useState<KeyTree | null>(null)
   const [failed, setFailed] = useState<Failed | null>(null)
-  const tries = useTries(failed)
+  const retries = useTries(failed)
   const [, draw] = useState(0)
   useEffect(() => {
     let frame = 0
@@ -31,15 +38,15 @@ function useTree(session: Session, prefix: Raw, separator: string) {
         draw((drawn) => drawn + 1)
       })
     }
-    const made = new KeyTree(session, prefix, separator, onChange)
-    setTree(made)
+    const created = new KeyTree(session, prefix, separator, onChange)
+    setTree(created)
     setFailed(null)
-    made.run().catch((thrown) => setFailed({ why: explain(thrown) }))
+    created.run().catch((thrown) => setFailed({ why: explain(thrown) }))
     return () => {
       cancelAnimationFrame(frame)
-      made.close()
+      created.close()
     }
-  }, [session, prefix, separator, tries])
+  }, [session, prefix, separator, retries])
   return { tree, error: failed?.why ?? null }
 }
 
@@ -94,8 +101,8 @@ export function KeyList({ session, selected, onSelect, onNew }: KeyListProps) {
         )
       )}
       <p class="foot" role="status">
-        {tree?.count == null ? 'Counting…' : manyKeys(tree.count)}
-        {prefix !== '' && ` starting with ${show(prefix)}`}
+        {tree?.count == null ? 'Counting…' : formatKeyCount(tree.count)}
+        {prefix !== '' && ` starting with ${formatKey(prefix)}`}
       </p>
     </section>
   )
@@ -108,7 +115,7 @@ interface TreeProps extends Pick<KeyListProps, 'selected' | 'onSelect'> {
 }
 
 /** The row that has the keyboard focus. */
-interface Place {
+interface Focus {
   readonly index: number
   readonly row: Row | undefined
 }
@@ -117,19 +124,20 @@ interface Place {
  * Returns the focused row's current index after rows were added or removed. If the row is gone,
  * keeps the old index.
  */
-function indexOf({ index, row }: Place, rows: readonly Row[]): number {
+function indexOf({ index, row }: Focus, rows: readonly Row[]): number {
   const last = Math.min(index, rows.length - 1)
   // After a placeholder row is replaced by loaded keys, stay at the same position.
   if (row === undefined || 'more' in row) return last
-  const isIt = (one: Row | undefined) => one !== undefined && 'node' in one && one.node === row.node
-  const found = isIt(rows[index]) ? index : rows.findIndex(isIt)
+  const isFocused = (candidate: Row | undefined) =>
+    candidate !== undefined && 'node' in candidate && candidate.node === row.node
+  const found = isFocused(rows[index]) ? index : rows.findIndex(isFocused)
   return found < 0 ? last : found
 }
 
 /** Returns the index of the row that a navigation key moves to. */
 function step(key: string, rows: readonly Row[], at: number): number {
   const depth = rows[at]?.depth ?? 0
-  const places: Record<string, number> = {
+  const targets: Record<string, number> = {
     ArrowDown: at + 1,
     ArrowUp: at - 1,
     Home: 0,
@@ -138,14 +146,14 @@ function step(key: string, rows: readonly Row[], at: number): number {
     PageUp: at - 20,
     ArrowLeft: rows.findLastIndex((row, i) => i < at && row.depth < depth),
   }
-  return Math.max(0, Math.min(places[key] ?? at, rows.length - 1))
+  return Math.max(0, Math.min(targets[key] ?? at, rows.length - 1))
 }
 
 function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
   const { rows } = tree
-  const [place, setPlace] = useState<Place>({ index: -1, row: undefined })
-  const active = indexOf(place, rows)
-  const setActive = (index: number) => setPlace({ index, row: rows[index] })
+  const [focus, setFocus] = useState<Focus>({ index: -1, row: undefined })
+  const active = indexOf(focus, rows)
+  const setActive = (index: number) => setFocus({ index, row: rows[index] })
   const box = useRef<HTMLDivElement>(null)
   // If loading fails, the placeholder row shows the error.
   const toggle = (folder: Folder) => void tree.toggle(folder).catch(() => {})
@@ -172,7 +180,7 @@ function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
       <p class="empty">
         {prefix === ''
           ? 'No keys yet. Click "New key" to create one.'
-          : `No keys start with "${show(prefix)}". Search matches only the start of a key.`}
+          : `No keys start with "${formatKey(prefix)}". Search matches only the start of a key.`}
       </p>
     )
   return (
@@ -185,7 +193,7 @@ function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
       aria-activedescendant={active < 0 ? undefined : `row-${active}`}
       onKeyDown={onKeyDown}
     >
-      <Virtual count={rows.length} height={ROW_HEIGHT} active={active} wanted={place}>
+      <Virtual count={rows.length} height={ROW_HEIGHT} active={active} wanted={focus}>
         {(index) => {
           const row = rows[index] as Row
           if ('more' in row) return <MoreRow key={`more ${row.more.raw}`} row={row} tree={tree} />
@@ -207,13 +215,19 @@ function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
 
 interface TreeRowProps {
   readonly id: string
-  readonly row: Shown
+  readonly row: NodeRow
   readonly isActive: boolean
   readonly isSelected: boolean
   readonly onClick: () => void
 }
 
-function TreeRow({ id, row: { node, depth, begin }, isActive, isSelected, onClick }: TreeRowProps) {
+function TreeRow({
+  id,
+  row: { node, depth, nameOffset: begin },
+  isActive,
+  isSelected,
+  onClick,
+}: TreeRowProps) {
   const isFolder = node.kind === 'folder'
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents: the tree has the focus and handles the keyboard.
@@ -226,31 +240,37 @@ function TreeRow({ id, row: { node, depth, begin }, isActive, isSelected, onClic
       aria-selected={isSelected}
       aria-expanded={isFolder ? node.isOpen : undefined}
       style={{ paddingLeft: `${10 + depth * 16}px` }}
-      title={show(node.raw)}
+      title={formatKey(node.raw)}
       onClick={onClick}
     >
       <span class="twist" aria-hidden="true" />
-      <span class="name">{show(node.raw.slice(begin)) || '(empty name)'}</span>
+      <span class="name">{formatKey(node.raw.slice(begin)) || '(empty name)'}</span>
     </div>
   )
 }
 
 /** A placeholder row that loads the next page when it scrolls into view. */
-function MoreRow({ row: { more, depth }, tree }: { readonly row: More; readonly tree: KeyTree }) {
+function MoreRow({
+  row: { more, depth },
+  tree,
+}: {
+  readonly row: PlaceholderRow
+  readonly tree: KeyTree
+}) {
   const [error, setError] = useState<string | null>(null)
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined
-    let isOver = false
+    let isStopped = false
     const load = () => {
       tree.load(more).catch((thrown) => {
-        if (isOver) return
+        if (isStopped) return
         setError(explain(thrown))
         timer = setTimeout(load, AGAIN_MS)
       })
     }
     load()
     return () => {
-      isOver = true
+      isStopped = true
       clearTimeout(timer)
     }
   }, [tree, more, more.next])

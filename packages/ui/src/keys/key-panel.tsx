@@ -10,23 +10,23 @@ import type { Session } from '../session.ts'
 import { Editor, editableFormats } from './editor.tsx'
 import { History } from './history.tsx'
 import { Message } from './message.tsx'
-import { type Raw, show, toBytes, toRaw } from './raw.ts'
-import { type Format, format, formatsOf, isEditable, sizeOf } from './value.ts'
+import { formatKey, type Raw, toBytes, toRaw } from './raw.ts'
+import { availableFormats, type Format, format, formatBytes, isEditable } from './value.ts'
 
 /** Returns a key's entry and keeps it up to date. The entry is undefined while loading. */
 function useEntry(session: Session, raw: Raw) {
   const [entry, setEntry] = useState<Entry | null | undefined>(undefined)
   const [failed, setFailed] = useState<Failed | null>(null)
-  const tries = useTries(failed)
+  const retries = useTries(failed)
   useEffect(() => {
     const key = toBytes(raw)
     const watcher = session.client.watch(key)
-    let isOver = false
+    let isStopped = false
     const follow = async () => {
       await watcher.started
       let newest = await session.client.get(key)
       const seen = session.client.revision
-      if (isOver) return
+      if (isStopped) return
       setFailed(null)
       setEntry(newest)
       for await (const change of watcher) {
@@ -36,12 +36,12 @@ function useEntry(session: Session, raw: Raw) {
         setEntry(newest)
       }
     }
-    follow().catch((thrown) => isOver || setFailed({ why: explain(thrown) }))
+    follow().catch((thrown) => isStopped || setFailed({ why: explain(thrown) }))
     return () => {
-      isOver = true
+      isStopped = true
       watcher.close()
     }
-  }, [session, raw, tries])
+  }, [session, raw, retries])
   return { entry, error: failed?.why ?? null }
 }
 
@@ -64,12 +64,12 @@ interface Draft {
 const drafts = new WeakMap<Session, Map<Raw, Draft>>()
 
 function useDraft(session: Session, raw: Raw) {
-  const kept = drafts.get(session) ?? new Map<Raw, Draft>()
-  drafts.set(session, kept)
-  const [draft, setDraft] = useState(kept.get(raw) ?? null)
+  const sessionDrafts = drafts.get(session) ?? new Map<Raw, Draft>()
+  drafts.set(session, sessionDrafts)
+  const [draft, setDraft] = useState(sessionDrafts.get(raw) ?? null)
   const onDraft = (next: Draft | null) => {
-    if (next === null) kept.delete(raw)
-    else kept.set(raw, next)
+    if (next === null) sessionDrafts.delete(raw)
+    else sessionDrafts.set(raw, next)
     setDraft(next)
   }
   return { draft, onDraft }
@@ -101,22 +101,22 @@ interface EntryViewProps extends KeyPanelProps {
 }
 
 function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
-  const formats = formatsOf(entry.value)
+  const formats = availableFormats(entry.value)
   const [chosen, setChosen] = useState<Format | 'protobuf' | null>(null)
   const [tab, setTab] = useState<'value' | 'history'>('value')
   const [isDeleting, setDeleting] = useState(false)
   const isMessage = chosen === 'protobuf'
-  const as = formats.find((one) => one === chosen) ?? formats[0] ?? 'hex'
+  const as = formats.find((candidate) => candidate === chosen) ?? formats[0] ?? 'hex'
   const edit = (value: Uint8Array) => {
-    const ways = editableFormats(value)
-    onDraft({ base: entry, value, as: ways.includes(as) ? as : (ways[0] ?? 'hex') })
+    const editable = editableFormats(value)
+    onDraft({ base: entry, value, as: editable.includes(as) ? as : (editable[0] ?? 'hex') })
     setTab('value')
   }
   return (
     <>
       <Facts
         facts={[
-          ['Size', sizeOf(entry.value.length)],
+          ['Size', formatBytes(entry.value.length)],
           ['Version', entry.version],
           ['Mod revision', entry.revision],
           ['Create revision', entry.createRevision],
@@ -124,10 +124,15 @@ function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
         ]}
       />
       <div class="bar tabs">
-        <Choice options={['value', 'history']} chosen={tab} label="View" onChoose={setTab} />
+        <SegmentedControl
+          options={['value', 'history']}
+          chosen={tab}
+          label="View"
+          onChoose={setTab}
+        />
         {tab === 'value' && draft === null && (
           <>
-            <Choice
+            <SegmentedControl
               options={[...formats, 'protobuf']}
               chosen={isMessage ? chosen : as}
               label="Value format"
@@ -181,14 +186,19 @@ function Value({ value, as }: { readonly value: Uint8Array; readonly as: Format 
   return <Preformatted>{format(value, as)}</Preformatted>
 }
 
-export interface ChoiceProps<T extends string> {
+export interface SegmentedControlProps<T extends string> {
   readonly label: string
   readonly options: readonly T[]
   readonly chosen: T
   readonly onChoose: (option: T) => void
 }
 
-export function Choice<T extends string>({ label, options, chosen, onChoose }: ChoiceProps<T>) {
+export function SegmentedControl<T extends string>({
+  label,
+  options,
+  chosen,
+  onChoose,
+}: SegmentedControlProps<T>) {
   return (
     <fieldset class="choice" aria-label={label}>
       {options.map((option) => (
@@ -232,7 +242,7 @@ function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
       onResponse={remove}
       onClose={onClose}
     >
-      <p class="mono break">{show(toRaw(keyBytes))}</p>
+      <p class="mono break">{formatKey(toRaw(keyBytes))}</p>
       <p>
         Watchers are notified immediately. Until the next compaction, you can still read the value
         at revision {String(revision)}.

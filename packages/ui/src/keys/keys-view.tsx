@@ -4,34 +4,34 @@ import type { Session } from '../session.ts'
 import { Editor } from './editor.tsx'
 import { FolderPanel } from './folder-panel.tsx'
 import { KeyList } from './key-list.tsx'
-import { Choice, KeyPanel } from './key-panel.tsx'
-import { rawOf, show, toBytes } from './raw.ts'
+import { KeyPanel, SegmentedControl } from './key-panel.tsx'
+import { formatKey, rawOf, toBytes } from './raw.ts'
 import type { Node } from './tree.ts'
 import { FORMATS, type Format } from './value.ts'
 
 export function KeysView({ session }: { readonly session: Session }) {
   const [selected, setSelected] = useState<Node | 'new' | null>(null)
   const node = selected === 'new' ? null : selected
-  const isOne = selected === 'new' || node?.kind === 'key'
+  const isSingleKey = selected === 'new' || node?.kind === 'key'
   return (
-    <div class={`keys ${isOne ? 'detailed' : ''}`}>
+    <div class={`keys ${isSingleKey ? 'detailed' : ''}`}>
       <KeyList
         session={session}
         selected={node}
         onSelect={setSelected}
         onNew={() => setSelected('new')}
       />
-      <section class="detail" aria-label={isOne ? 'Selected key' : 'Selected keys'}>
+      <section class="detail" aria-label={isSingleKey ? 'Selected key' : 'Selected keys'}>
         <header>
           {selected !== null && (
             <button type="button" class="back" onClick={() => setSelected(null)}>
-              {isOne ? 'Back' : 'All keys'}
+              {isSingleKey ? 'Back' : 'All keys'}
             </button>
           )}
           {selected === null ? (
             <h2>All keys</h2>
           ) : (
-            <h2 class="mono break">{node === null ? 'New key' : show(node.raw)}</h2>
+            <h2 class="mono break">{node === null ? 'New key' : formatKey(node.raw)}</h2>
           )}
         </header>
         {selected === 'new' && (
@@ -41,7 +41,9 @@ export function KeysView({ session }: { readonly session: Session }) {
           />
         )}
         {node?.kind === 'key' && <KeyPanel key={node.raw} session={session} raw={node.raw} />}
-        {!isOne && <FolderPanel key={node?.raw ?? ''} session={session} raw={node?.raw ?? ''} />}
+        {!isSingleKey && (
+          <FolderPanel key={node?.raw ?? ''} session={session} raw={node?.raw ?? ''} />
+        )}
       </section>
     </div>
   )
@@ -68,7 +70,7 @@ function NewKey({ session, onDone }: NewKeyProps) {
           onInput={(event) => setName(event.currentTarget.value)}
         />
       </label>
-      <Choice options={FORMATS} chosen={as} label="Value format" onChoose={setAs} />
+      <SegmentedControl options={FORMATS} chosen={as} label="Value format" onChoose={setAs} />
       <Editor
         session={session}
         keyBytes={toBytes(raw)}

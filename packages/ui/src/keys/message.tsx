@@ -3,13 +3,13 @@ import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
 import type { Descriptors } from './descriptors.ts'
-import { type Raw, show, toBytes, toRaw } from './raw.ts'
+import { formatKey, type Raw, toBytes, toRaw } from './raw.ts'
 
 /** The URL of the keys/descriptors.ts bundle, defined by scripts/assets.ts. */
 declare const DESCRIPTORS: string
 
 /** The sessionStorage key for the last descriptor set. */
-const STORED = 'quorate descriptors'
+const STORAGE_KEY = 'quorate descriptors'
 
 /**
  * Kept until the page is closed. The type is remembered per folder, whose keys usually share one.
@@ -21,9 +21,9 @@ function folderOf(raw: Raw): Raw {
   return raw.slice(0, raw.lastIndexOf('/') + 1)
 }
 
-function keep(file: Uint8Array): void {
+function store(file: Uint8Array): void {
   try {
-    sessionStorage.setItem(STORED, toRaw(file))
+    sessionStorage.setItem(STORAGE_KEY, toRaw(file))
   } catch {
     // Storage is full, so the user will have to select the file again after a reload.
   }
@@ -35,7 +35,7 @@ export interface MessageProps {
 }
 
 export function Message({ raw, value }: MessageProps) {
-  const [known, setKnown] = useState(descriptors)
+  const [loaded, setLoaded] = useState(descriptors)
   const [error, setError] = useState<string | null>(null)
   const folder = folderOf(raw)
   const [type, setType] = useState(typeByFolder.get(folder) ?? '')
@@ -45,16 +45,16 @@ export function Message({ raw, value }: MessageProps) {
       const { readDescriptors } = (await import(DESCRIPTORS)) as typeof import('./descriptors.ts')
       const bytes = new Uint8Array(await file.arrayBuffer())
       descriptors = readDescriptors(bytes)
-      setKnown(descriptors)
-      keep(bytes)
+      setLoaded(descriptors)
+      store(bytes)
     } catch (thrown) {
-      const why = thrown instanceof Error ? thrown.message : thrown
-      setError(`Invalid descriptor set, or its imports are missing: ${why}`)
+      const reason = thrown instanceof Error ? thrown.message : thrown
+      setError(`Invalid descriptor set, or its imports are missing: ${reason}`)
     }
   }
   useEffect(() => {
-    const kept = sessionStorage.getItem(STORED)
-    if (descriptors === null && kept !== null) void read(new Blob([toBytes(kept) as BlobPart]))
+    const stored = sessionStorage.getItem(STORAGE_KEY)
+    if (descriptors === null && stored !== null) void read(new Blob([toBytes(stored) as BlobPart]))
   }, [])
   const choose = (name: string) => {
     typeByFolder.set(folder, name)
@@ -63,20 +63,20 @@ export function Message({ raw, value }: MessageProps) {
   return (
     <>
       <div class="bar">
-        {known !== null && (
+        {loaded !== null && (
           <select
             aria-label="Message type"
             value={type}
             onChange={({ currentTarget }) => choose(currentTarget.value)}
           >
             <option value="">Select a message type</option>
-            {known.types.map((name) => (
+            {loaded.types.map((name) => (
               <option key={name}>{name}</option>
             ))}
           </select>
         )}
         <label class="button">
-          {known === null ? 'Load descriptor set' : 'Change descriptor set'}
+          {loaded === null ? 'Load descriptor set' : 'Change descriptor set'}
           <input
             type="file"
             onChange={({ currentTarget: { files } }) => files?.[0] && read(files[0])}
@@ -84,14 +84,14 @@ export function Message({ raw, value }: MessageProps) {
         </label>
       </div>
       {error !== null && <Failure>{error}</Failure>}
-      {known === null && (
+      {loaded === null && (
         <p class="hint">
           <span class="mono">protoc --include_imports --descriptor_set_out=types.pb *.proto</span>{' '}
           generates a descriptor set. The file is not uploaded.
         </p>
       )}
-      {known !== null && type !== '' && (
-        <Decoded descriptors={known} type={type} raw={raw} value={value} />
+      {loaded !== null && type !== '' && (
+        <Decoded descriptors={loaded} type={type} raw={raw} value={value} />
       )}
     </>
   )
@@ -106,10 +106,10 @@ function Decoded({ descriptors, type, raw, value }: DecodedProps) {
   try {
     return <Preformatted>{descriptors.show(type, value)}</Preformatted>
   } catch (thrown) {
-    const why = thrown instanceof Error ? thrown.message : String(thrown)
+    const reason = thrown instanceof Error ? thrown.message : String(thrown)
     return (
       <Failure>
-        {show(raw)} is not a valid {type}: {why}
+        {formatKey(raw)} is not a valid {type}: {reason}
       </Failure>
     )
   }

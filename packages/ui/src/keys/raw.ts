@@ -21,7 +21,7 @@ export function rawOf(text: string): Raw {
 }
 
 /** Returns the first key after all keys with this prefix, or null if there is none. */
-export function endOf(prefix: Raw): Raw | null {
+export function prefixEnd(prefix: Raw): Raw | null {
   let last = prefix.length - 1
   while (last >= 0 && prefix.charCodeAt(last) === 255) last--
   if (last < 0) return null
@@ -29,40 +29,40 @@ export function endOf(prefix: Raw): Raw | null {
 }
 
 /** Invisible characters: control codes and bidirectional formatting. */
-const SHAPELESS = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
 /** In keys, also all whitespace except single spaces between words. */
-const SHAPELESS_IN_KEY = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?! )\p{Zs}|^ | (?= |$)/gu
+const INVISIBLE_IN_KEY = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?! )\p{Zs}|^ | (?= |$)/gu
 
 /**
  * Formats a key for display. Invisible characters are escaped, because they could make one key look
  * like another.
  */
-export function show(raw: Raw): string {
-  return written(raw, SHAPELESS_IN_KEY)
+export function formatKey(raw: Raw): string {
+  return escapeInvisible(raw, INVISIBLE_IN_KEY)
 }
 
-function written(raw: Raw, shapeless: RegExp): string {
+function escapeInvisible(raw: Raw, invisible: RegExp): string {
   try {
     return decoder
       .decode(toBytes(raw))
-      .replace(shapeless, (one) => `\\u{${one.codePointAt(0)?.toString(16)}}`)
+      .replace(invisible, (char) => `\\u{${char.codePointAt(0)?.toString(16)}}`)
   } catch {
-    return raw.replace(/[^\x20-\x7e]/g, (one) => `\\x${hex(one.charCodeAt(0))}`)
+    return raw.replace(/[^\x20-\x7e]/g, (char) => `\\x${hex(char.charCodeAt(0))}`)
   }
 }
 
 /** Formats up to `maxBytes` of a value without splitting a character. */
-export function showStart(value: Uint8Array, most: number): string {
-  let end = Math.min(most, value.length)
+export function previewValue(value: Uint8Array, maxBytes: number): string {
+  let end = Math.min(maxBytes, value.length)
   // Back up over UTF-8 continuation bytes, of which there are at most three.
   for (let back = 0; back < 3 && end > 0 && ((value[end] ?? 0) & 0xc0) === 0x80; back++) end--
-  return written(toRaw(value.subarray(0, end)), SHAPELESS)
+  return escapeInvisible(toRaw(value.subarray(0, end)), INVISIBLE)
 }
 
 export function hex(byte: number): string {
   return byte.toString(16).padStart(2, '0')
 }
 
-export function manyKeys(count: number): string {
+export function formatKeyCount(count: number): string {
   return `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}`
 }

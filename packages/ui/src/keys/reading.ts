@@ -11,7 +11,7 @@ export interface Page {
 }
 
 /** Returns the parts of a range that the user may read. */
-export function spansIn({ readable }: Session, { from, to }: Span): readonly Span[] {
+export function readableSpans({ readable }: Session, { from, to }: Span): readonly Span[] {
   return readable
     .map((span) => ({
       from: span.from > from ? span.from : from,
@@ -20,15 +20,15 @@ export function spansIn({ readable }: Session, { from, to }: Span): readonly Spa
     .filter((span) => span.to === null || span.from < span.to)
 }
 
-export function rangeOf({ from, to }: Span) {
+export function toClientRange({ from, to }: Span) {
   return { from: toBytes(from), ...(to !== null && { to: toBytes(to) }) }
 }
 
 /** Reads the first keys of a range, without their values. */
 export async function readKeys(session: Session, range: Span, limit: number): Promise<Page> {
-  for (const span of spansIn(session, range)) {
+  for (const span of readableSpans(session, range)) {
     const options = { limit, keysOnly: true } as const
-    const entries = await session.client.getAll(rangeOf(span), options)
+    const entries = await session.client.getAll(toClientRange(span), options)
     const last = entries.at(-1)
     if (last === undefined) continue
     const isAll = entries.count <= entries.length
@@ -46,9 +46,9 @@ export async function countKeys(
 ): Promise<{ readonly count: number; readonly revision: bigint }> {
   let count = 0
   let revision = 0n
-  for (const span of spansIn(session, range)) {
+  for (const span of readableSpans(session, range)) {
     const options = { limit: 1, keysOnly: true, revision }
-    const entries = await session.client.getAll(rangeOf(span), options)
+    const entries = await session.client.getAll(toClientRange(span), options)
     count += entries.count
     revision ||= entries.revision
   }
@@ -64,8 +64,8 @@ export async function follow(
   options: WatchOptions,
   onChanges: (changes: readonly Change[]) => void,
 ): Promise<void> {
-  const watchers = spansIn(session, range).map((span) =>
-    session.client.watch(rangeOf(span), options),
+  const watchers = readableSpans(session, range).map((span) =>
+    session.client.watch(toClientRange(span), options),
   )
   await Promise.all(
     watchers.map(async (watcher) => {

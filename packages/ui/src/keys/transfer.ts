@@ -1,9 +1,9 @@
 /** Exports keys to a file and imports them. */
 import { type Entry, op } from '@quorate/client'
 import type { Session } from '../session.ts'
-import { type Item, lineOf } from './item.ts'
-import { endOf, type Raw, toBytes, toRaw } from './raw.ts'
-import { rangeOf, spansIn } from './reading.ts'
+import { formatItem, type Item } from './item.ts'
+import { prefixEnd, type Raw, toBytes, toRaw } from './raw.ts'
+import { readableSpans, toClientRange } from './reading.ts'
 
 export interface Exported {
   readonly file: Blob
@@ -11,7 +11,7 @@ export interface Exported {
   /**
    * The number of keys skipped because they have a lease, and would never expire after an import.
    */
-  readonly leftOut: number
+  readonly skipped: number
 }
 
 /** Exports all keys with a prefix at a single revision, with the prefix removed. */
@@ -21,24 +21,24 @@ export async function exportKeys(
   onProgress: (count: number) => void,
 ): Promise<Exported> {
   const parts: string[] = []
-  let leftOut = 0
+  let skipped = 0
   let revision: bigint | undefined
-  for (const span of spansIn(session, { from: prefix, to: endOf(prefix) })) {
-    for await (const page of session.client.list(rangeOf(span), { revision }).pages()) {
+  for (const span of readableSpans(session, { from: prefix, to: prefixEnd(prefix) })) {
+    for await (const page of session.client.list(toClientRange(span), { revision }).pages()) {
       revision = page.revision
       for (const { keyBytes, value, lease } of page) {
-        if (lease !== 0n) leftOut++
-        else parts.push(lineOf({ key: toRaw(keyBytes).slice(prefix.length), value }))
+        if (lease !== 0n) skipped++
+        else parts.push(formatItem({ key: toRaw(keyBytes).slice(prefix.length), value }))
       }
       onProgress(parts.length)
     }
   }
   const text = parts.length === 0 ? '{}\n' : `{\n${parts.join(',\n')}\n}\n`
-  return { file: new Blob([text], { type: 'application/json' }), count: parts.length, leftOut }
+  return { file: new Blob([text], { type: 'application/json' }), count: parts.length, skipped }
 }
 
 /** A key that an import would write, with its current entry. */
-export interface Difference {
+export interface ImportChange {
   readonly key: Raw
   readonly value: Uint8Array
   /** Null if the key is new. */
@@ -46,30 +46,30 @@ export interface Difference {
 }
 
 /** These stay below etcd's transaction limits of 128 operations and 1.5 MiB. */
-const MOST_OPERATIONS = 100
-const MOST_BYTES = 500_000
+const MAX_TXN_OPS = 100
+const MAX_TXN_BYTES = 500_000
 
 /** Returns the items whose key is missing or has a different value. */
-export async function differencesOf(
+export async function planImport(
   { client }: Session,
   prefix: Raw,
   items: readonly Item[],
-): Promise<readonly Difference[]> {
-  const found: Difference[] = []
-  for (let i = 0; i < items.length; i += MOST_OPERATIONS) {
-    const part = items.slice(i, i + MOST_OPERATIONS)
-    const gets = part.map(({ key }) => op.get(toBytes(prefix + key)))
+): Promise<readonly ImportChange[]> {
+  const changes: ImportChange[] = []
+  for (let i = 0; i < items.length; i += MAX_TXN_OPS) {
+    const batch = items.slice(i, i + MAX_TXN_OPS)
+    const gets = batch.map(({ key }) => op.get(toBytes(prefix + key)))
     const { results } = await client
       .txn()
       .then(...gets)
       .commit()
-    part.forEach(({ key, value }, at) => {
+    batch.forEach(({ key, value }, at) => {
       const entry = results[at] ?? null
       if (entry === null || toRaw(entry.value) !== toRaw(value))
-        found.push({ key: prefix + key, value, entry })
+        changes.push({ key: prefix + key, value, entry })
     })
   }
-  return found
+  return changes
 }
 
 /**
@@ -78,19 +78,19 @@ export async function differencesOf(
  */
 export async function importKeys(
   { client }: Session,
-  differences: readonly Difference[],
+  differences: readonly ImportChange[],
   signal: AbortSignal,
   onProgress: (count: number) => void,
 ): Promise<number> {
   let done = 0
-  for (const part of partsOf(differences)) {
+  for (const batch of splitIntoBatches(differences)) {
     if (signal.aborted) break
     let transaction = client.txn()
-    for (const { key, entry } of part)
+    for (const { key, entry } of batch)
       transaction = transaction.and(toBytes(key), 'mod', '==', entry?.revision ?? 0n)
     const { succeeded } = await transaction
       .then(
-        ...part.map(({ key, value, entry }) =>
+        ...batch.map(({ key, value, entry }) =>
           op.put(toBytes(key), value, { lease: entry?.lease }),
         ),
       )
@@ -99,24 +99,26 @@ export async function importKeys(
       throw new Error(
         `Some keys changed after the preview, so the import stopped. Keys written: ${done}. Select the file again to import the rest.`,
       )
-    done += part.length
+    done += batch.length
     onProgress(done)
   }
   return done
 }
 
-function partsOf(differences: readonly Difference[]): readonly (readonly Difference[])[] {
-  const parts: Difference[][] = []
-  let room = 0
-  for (const one of differences) {
+function splitIntoBatches(
+  differences: readonly ImportChange[],
+): readonly (readonly ImportChange[])[] {
+  const parts: ImportChange[][] = []
+  let capacity = 0
+  for (const change of differences) {
     const last = parts.at(-1)
-    const size = one.key.length * 2 + one.value.length
-    if (last === undefined || last.length === MOST_OPERATIONS || size > room) {
-      parts.push([one])
-      room = MOST_BYTES - size
+    const size = change.key.length * 2 + change.value.length
+    if (last === undefined || last.length === MAX_TXN_OPS || size > capacity) {
+      parts.push([change])
+      capacity = MAX_TXN_BYTES - size
     } else {
-      last.push(one)
-      room -= size
+      last.push(change)
+      capacity -= size
     }
   }
   return parts

@@ -1,7 +1,7 @@
 /** The model of the key browser. It holds only the keys that have been loaded for display. */
 import type { Change } from '@quorate/client'
 import type { Session, Span } from '../session.ts'
-import { endOf, type Raw, toRaw } from './raw.ts'
+import { prefixEnd, type Raw, toRaw } from './raw.ts'
 import { countKeys, follow, readKeys } from './reading.ts'
 
 export interface Leaf {
@@ -15,7 +15,7 @@ export interface Folder {
   readonly raw: Raw
   readonly parent: Folder | null
   /** The offset in a key at which the names of the children start. */
-  readonly cut: number
+  readonly childOffset: number
   /** Sorted by key. */
   readonly children: Node[]
   /** The first key that has not been loaded, or null if all have been. */
@@ -23,19 +23,19 @@ export interface Folder {
   isOpen: boolean
   loading: Promise<void> | null
   /** Whether a check is pending to see if a deletion has emptied this folder. */
-  isDoubtful: boolean
+  isCheckPending: boolean
 }
 
 export type Node = Leaf | Folder
-export type Row = Shown | More
-export interface Shown {
+export type Row = NodeRow | PlaceholderRow
+export interface NodeRow {
   readonly node: Node
   readonly depth: number
   /** The offset at which the node's own name starts. The parent rows show the part before it. */
-  readonly begin: number
+  readonly nameOffset: number
 }
 /** A placeholder for keys that have not been loaded yet. */
-export interface More {
+export interface PlaceholderRow {
   readonly more: Folder
   readonly depth: number
 }
@@ -44,15 +44,15 @@ export interface More {
  * Keys per request. A list shows every key, but in a tree a whole page may collapse into one
  * folder.
  */
-const PAGE = { list: 1000, tree: 200 }
+const PAGE_SIZE = { list: 1000, tree: 200 }
 /** One load stops after this many new children. */
-const ENOUGH = 100
+const CHILDREN_PER_LOAD = 100
 /** The number of recent changes kept to replay onto a page that was read before they happened. */
-const KEPT_CHANGES = 1000
+const MAX_RECENT_CHANGES = 1000
 
-function folder(raw: Raw, cut: number, parent: Folder | null): Folder {
-  const state = { next: raw, isOpen: parent === null, loading: null, isDoubtful: false }
-  return { kind: 'folder', raw, parent, cut, children: [], ...state }
+function folder(raw: Raw, childOffset: number, parent: Folder | null): Folder {
+  const state = { next: raw, isOpen: parent === null, loading: null, isCheckPending: false }
+  return { kind: 'folder', raw, parent, childOffset, children: [], ...state }
 }
 
 /** The loaded part of the key tree, kept up to date by a watch. */
@@ -75,11 +75,11 @@ export class KeyTree {
   /** `separator` ends a folder name. If it is empty, the keys form a flat list. */
   constructor(session: Session, prefix: Raw, separator: string, onChange: () => void) {
     this.#session = session
-    this.#range = { from: prefix, to: endOf(prefix) }
+    this.#range = { from: prefix, to: prefixEnd(prefix) }
     this.#separator = separator
     this.#onChange = onChange
-    const cut = separator === '' ? 0 : prefix.lastIndexOf(separator) + 1
-    this.root = folder(prefix, cut, null)
+    const childOffset = separator === '' ? 0 : prefix.lastIndexOf(separator) + 1
+    this.root = folder(prefix, childOffset, null)
   }
 
   /** Loads the first page and watches for changes until `close`. Throws if the watch fails. */
@@ -130,16 +130,16 @@ export class KeyTree {
 
   async #load(node: Folder): Promise<void> {
     await this.#counting
-    const enough = node.children.length + ENOUGH
-    const limit = this.#separator === '' ? PAGE.list : PAGE.tree
-    const to = endOf(node.raw)
+    const enough = node.children.length + CHILDREN_PER_LOAD
+    const limit = this.#separator === '' ? PAGE_SIZE.list : PAGE_SIZE.tree
+    const to = prefixEnd(node.raw)
     while (node.next !== null && node.children.length < enough) {
       const page = await readKeys(this.#session, { from: node.next, to }, limit)
       for (const key of page.keys) this.#insert(node, key)
       const last = node.children.at(-1)
       // Skip the rest of a subfolder. It is loaded when the user opens it.
       const isInside = last?.kind === 'folder' && page.next?.startsWith(last.raw)
-      node.next = isInside ? endOf(last.raw) : page.next
+      node.next = isInside ? prefixEnd(last.raw) : page.next
       if (to !== null && node.next !== null && node.next >= to) node.next = null
       for (const change of this.#recent) if (change.revision > page.revision) this.#applyOne(change)
       this.#changed()
@@ -160,7 +160,7 @@ export class KeyTree {
       this.#applyOne(change)
       if (this.count !== null) this.count += keysAddedBy(change)
     }
-    this.#recent = [...this.#recent, ...changes].slice(-KEPT_CHANGES)
+    this.#recent = [...this.#recent, ...changes].slice(-MAX_RECENT_CHANGES)
     if (changes.length > 0) this.#changed()
   }
 
@@ -176,14 +176,14 @@ export class KeyTree {
   }
 
   /** Returns the prefix and index of the child that is or contains this key. */
-  #place({ children, cut }: Folder, key: Raw) {
-    const end = this.#separator === '' ? -1 : key.indexOf(this.#separator, cut)
+  #locate({ children, childOffset }: Folder, key: Raw) {
+    const end = this.#separator === '' ? -1 : key.indexOf(this.#separator, childOffset)
     const raw = end < 0 ? key : key.slice(0, end + this.#separator.length)
     return { raw, isLeaf: end < 0, at: indexOf(children, raw) }
   }
 
   #insert(parent: Folder, key: Raw): Node {
-    const { raw, isLeaf, at } = this.#place(parent, key)
+    const { raw, isLeaf, at } = this.#locate(parent, key)
     const found = parent.children[at]
     if (found?.raw === raw) return found
     const node: Node = isLeaf ? { kind: 'key', raw } : folder(raw, raw.length, parent)
@@ -194,7 +194,7 @@ export class KeyTree {
   #remove(key: Raw): void {
     let parent = this.root
     for (;;) {
-      const { raw, at } = this.#place(parent, key)
+      const { raw, at } = this.#locate(parent, key)
       const child = parent.children[at]
       if (child?.raw !== raw) return
       if (child.kind === 'key') {
@@ -204,20 +204,20 @@ export class KeyTree {
       }
       parent = child
       if (child.next !== null && key >= child.next) {
-        if (child.children.length === 0) void this.#doubt(child)
+        if (child.children.length === 0) void this.#pruneIfEmpty(child)
         return
       }
     }
   }
 
   /** Removes an unopened folder if it no longer has any keys. */
-  async #doubt(node: Folder): Promise<void> {
-    if (node.isDoubtful) return
-    node.isDoubtful = true
+  async #pruneIfEmpty(node: Folder): Promise<void> {
+    if (node.isCheckPending) return
+    node.isCheckPending = true
     // Wait briefly, because neighboring keys are often deleted together.
     await new Promise((resolve) => setTimeout(resolve, 200))
-    node.isDoubtful = false
-    const range = { from: node.raw, to: endOf(node.raw) }
+    node.isCheckPending = false
+    const range = { from: node.raw, to: prefixEnd(node.raw) }
     const { keys } = await readKeys(this.#session, range, 1).catch(() => ({ keys: [''] }))
     if (keys.length > 0 || node.children.length > 0) return
     node.next = null
@@ -252,7 +252,7 @@ function indexOf(children: readonly Node[], raw: Raw): number {
 
 function addRows(rows: Row[], parent: Folder, depth: number): void {
   for (const node of parent.children) {
-    rows.push({ node, depth, begin: parent.parent === null ? 0 : parent.cut })
+    rows.push({ node, depth, nameOffset: parent.parent === null ? 0 : parent.childOffset })
     if (node.kind === 'folder' && node.isOpen) addRows(rows, node, depth + 1)
   }
   if (parent.next !== null) rows.push({ more: parent, depth })

@@ -25,11 +25,11 @@ export function LatencyView({ session }: { readonly session: Session }) {
     setSamples([])
     setFailures({})
     try {
-      const found = await readMembers(session)
-      setMembers(found)
+      const names = await readMembers(session)
+      setMembers(names)
       await measure(
         session,
-        found,
+        names,
         key,
         signal,
         (sample) => setSamples((before) => [...before, sample]),
@@ -91,11 +91,11 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
   const rows = [NEAREST, ...members].map((by) => ({
     by,
     cells: kinds.map((kind) => {
-      const times = samples.filter((one) => one.by === by && one.kind === kind)
+      const times = samples.filter((sample) => sample.by === by && sample.kind === kind)
       return times.map(({ ms }) => ms).sort((a, b) => a - b)
     }),
   }))
-  const most = Math.max(...rows.flatMap(({ cells }) => cells.map(medianOf)))
+  const max = Math.max(...rows.flatMap(({ cells }) => cells.map(computeMedian)))
   return (
     <section aria-busy={isBusy}>
       <Wide>
@@ -118,9 +118,7 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
                   </td>
                 ) : (
                   cells.map((times, i) => (
-                    <td key={kinds[i]}>
-                      {times.length > 0 && <Times times={times} most={most} />}
-                    </td>
+                    <td key={kinds[i]}>{times.length > 0 && <Times times={times} max={max} />}</td>
                   ))
                 )}
               </tr>
@@ -137,7 +135,7 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
   )
 }
 
-function medianOf(sorted: readonly number[]): number {
+function computeMedian(sorted: readonly number[]): number {
   return sorted[sorted.length >> 1] ?? 0
 }
 
@@ -145,22 +143,22 @@ interface TimesProps {
   /** In milliseconds, sorted in ascending order. */
   readonly times: readonly number[]
   /** The latency that corresponds to a full bar. */
-  readonly most: number
+  readonly max: number
 }
 
-function Times({ times, most }: TimesProps) {
-  const median = medianOf(times)
+function Times({ times, max }: TimesProps) {
+  const median = computeMedian(times)
   return (
     <>
-      <b>{inMs(median)}</b>{' '}
+      <b>{formatMs(median)}</b>{' '}
       <span class="hint">
-        {inMs(times[0] ?? 0)}–{inMs(times.at(-1) ?? 0)} ms
+        {formatMs(times[0] ?? 0)}–{formatMs(times.at(-1) ?? 0)} ms
       </span>
-      <div class="amount" style={{ width: `${Math.max(1, (median / most) * 100)}%` }} />
+      <div class="amount" style={{ width: `${Math.max(1, (median / max) * 100)}%` }} />
     </>
   )
 }
 
-function inMs(ms: number): string {
+function formatMs(ms: number): string {
   return ms < 10 ? ms.toFixed(1) : String(Math.round(ms))
 }

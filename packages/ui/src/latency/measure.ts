@@ -86,7 +86,7 @@ async function measureOne(
   const watcher = client.watch(key, { signal })
   const changes = watcher[Symbol.asyncIterator]()
   /** Waits for this value. A lagging member may deliver older changes first. */
-  const hear = async (value: string): Promise<void> => {
+  const waitForValue = async (value: string): Promise<void> => {
     for (;;) {
       const { done, value: change } = await changes.next()
       if (done || change.entry?.text() === value) return
@@ -95,12 +95,12 @@ async function measureOne(
   try {
     await watcher.started
     for (let round = 0; round < ROUNDS; round++) {
-      onSample('read', await timeOf(client.get(key, { ...options, consistency: 'serializable' })))
-      onSample('newest', await timeOf(client.get(key, options)))
+      onSample('read', await timed(client.get(key, { ...options, consistency: 'serializable' })))
+      onSample('newest', await timed(client.get(key, options)))
       const value = `${round} ${performance.now()}`
-      const heard = timeOf(hear(value))
-      onSample('write', await timeOf(client.put(key, value, { ...options, lease })))
-      onSample('watch', await heard)
+      const watchLatency = timed(waitForValue(value))
+      onSample('write', await timed(client.put(key, value, { ...options, lease })))
+      onSample('watch', await watchLatency)
     }
   } finally {
     watcher.close()
@@ -108,8 +108,8 @@ async function measureOne(
 }
 
 /** Returns the time in milliseconds until a call that has just started completes. */
-async function timeOf(call: PromiseLike<unknown>): Promise<number> {
-  const began = performance.now()
+async function timed(call: PromiseLike<unknown>): Promise<number> {
+  const startedAt = performance.now()
   await call
-  return performance.now() - began
+  return performance.now() - startedAt
 }

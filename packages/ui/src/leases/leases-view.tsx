@@ -1,6 +1,6 @@
 /** The Leases tab: leases with their keys, and the locks and elections built on them. */
 import { useEffect, useState } from 'preact/hooks'
-import { show, showStart } from '../keys/raw.ts'
+import { formatKey, previewValue } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { repeat } from '../parts/repeat.ts'
 import { Table } from '../parts/table.tsx'
@@ -8,15 +8,15 @@ import type { Session } from '../session.ts'
 import { type Lease, type Leases, type Queue, readLeases } from './read.ts'
 
 /** The poll interval, in milliseconds. */
-const EVERY_MS = 5000
+const POLL_MS = 5000
 /** The number of leases loaded at a time. Each takes one request. */
-const PAGE = 100
+const PAGE_SIZE = 100
 /** The maximum number of keys listed per lease. */
-const MOST_KEYS = 5
+const MAX_LISTED_KEYS = 5
 
 export function LeasesView({ session }: { readonly session: Session }) {
-  const [most, setMost] = useState(PAGE)
-  const { found, error } = useLeases(session, most)
+  const [limit, setLimit] = useState(PAGE_SIZE)
+  const { found, error } = useLeases(session, limit)
   if (found === null)
     return (
       <div class="page">
@@ -33,8 +33,8 @@ export function LeasesView({ session }: { readonly session: Session }) {
       <section>
         <h2>Leases</h2>
         <LeaseTable leases={found.leases} />
-        {found.count > most && (
-          <button type="button" onClick={() => setMost(most + PAGE)}>
+        {found.count > limit && (
+          <button type="button" onClick={() => setLimit(limit + PAGE_SIZE)}>
             Show more ({found.count.toLocaleString('en')} total)
           </button>
         )}
@@ -43,16 +43,16 @@ export function LeasesView({ session }: { readonly session: Session }) {
   )
 }
 
-function useLeases(session: Session, most: number) {
+function useLeases(session: Session, limit: number) {
   const [found, setFound] = useState<Leases | null>(null)
   const [error, setError] = useState<string | null>(null)
   useEffect(() => {
-    const look = async (isOver: () => boolean) => {
-      const next = await readLeases(session, most)
-      if (!isOver()) setFound(next)
+    const poll = async (isStopped: () => boolean) => {
+      const next = await readLeases(session, limit)
+      if (!isStopped()) setFound(next)
     }
-    return repeat(look, EVERY_MS, setError)
-  }, [session, most])
+    return repeat(poll, POLL_MS, setError)
+  }, [session, limit])
   return { found, error }
 }
 
@@ -63,7 +63,7 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
       keyOf={({ name }) => name}
       empty="No active locks or elections."
       columns={[
-        { title: 'Name', look: 'mono', cell: ({ name }) => show(name) },
+        { title: 'Name', look: 'mono', cell: ({ name }) => formatKey(name) },
         {
           title: "Holder's lease",
           look: 'mono',
@@ -72,7 +72,7 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
         {
           title: 'Value',
           look: 'cut',
-          cell: ({ places: [holder] }) => holder && showStart(holder.value, 200),
+          cell: ({ places: [holder] }) => holder && previewValue(holder.value, 200),
         },
         { title: 'Waiters', look: 'number', cell: ({ places }) => places.length - 1 },
       ]}
@@ -103,9 +103,9 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
           title: 'Keys',
           look: 'mono cut',
           cell: ({ keys }) =>
-            (keys.slice(0, MOST_KEYS).map(show).join(', ') || 'none') +
-            (keys.length > MOST_KEYS ? ` and ${keys.length - MOST_KEYS} more` : ''),
-          whole: ({ keys }) => keys.map(show).join('\n'),
+            (keys.slice(0, MAX_LISTED_KEYS).map(formatKey).join(', ') || 'none') +
+            (keys.length > MAX_LISTED_KEYS ? ` and ${keys.length - MAX_LISTED_KEYS} more` : ''),
+          whole: ({ keys }) => keys.map(formatKey).join('\n'),
         },
       ]}
     />

@@ -2,7 +2,7 @@
 import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import type { ClusterInfo } from '../cluster/poll.ts'
-import { sizeOf } from '../keys/value.ts'
+import { formatBytes } from '../keys/value.ts'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { save, stamp } from '../parts/save.ts'
@@ -140,7 +140,7 @@ function SnapshotTask({ session }: { readonly session: Session }) {
     setError(null)
     try {
       const file = await snapshot(session, controller.signal, (got, left) =>
-        setProgress(`${sizeOf(got)} of ${sizeOf(got + left)}`),
+        setProgress(`${formatBytes(got)} of ${formatBytes(got + left)}`),
       )
       save(file, `${clusterName}-${stamp()}.db`)
     } catch (thrown) {

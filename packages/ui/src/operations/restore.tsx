@@ -1,6 +1,6 @@
 /** Asks how a restored cluster is to be called, and says how far it is. */
 import { useEffect, useState } from 'preact/hooks'
-import { sizeOf } from '../keys/value.ts'
+import { formatBytes } from '../keys/value.ts'
 import { Failure, Question } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import { clusterName, type Session } from '../session.ts'
@@ -99,7 +99,7 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
 /** Of a small backup nothing is told: it is there at once. */
 function HowFar({ step, done, total }: Progress) {
   const isKnown = done < total
-  const part = `${sizeOf(done)} of ${sizeOf(total)} ${step === 'send' ? 'sent' : 'read'}.`
+  const part = `${formatBytes(done)} of ${formatBytes(total)} ${step === 'send' ? 'sent' : 'read'}.`
   return (
     <div role="status">
       <progress aria-label="How far it is" {...(isKnown && { value: done, max: total })} />
