@@ -5,7 +5,7 @@ import { Failure } from '../parts/dialog.tsx'
 import { explain } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
 import { formatKey, prefixEnd, previewValue, type Raw, toRaw } from './raw.ts'
-import { follow } from './reading.ts'
+import { follow } from './read.ts'
 import { formatBytes } from './value.ts'
 
 /** The maximum number of changes kept. */

@@ -7,7 +7,7 @@ import { clusterName, type Session } from '../session.ts'
 import { Changes } from './changes.tsx'
 import { parseItems } from './item.ts'
 import { formatKey, formatKeyCount, prefixEnd, type Raw, toBytes } from './raw.ts'
-import { countKeys } from './reading.ts'
+import { countKeys } from './read.ts'
 import { exportKeys, type ImportChange, importKeys, planImport } from './transfer.ts'
 
 export interface FolderPanelProps {

@@ -3,7 +3,7 @@ import { type Entry, op } from '@quorate/client'
 import type { Session } from '../session.ts'
 import { formatItem, type Item } from './item.ts'
 import { prefixEnd, type Raw, toBytes, toRaw } from './raw.ts'
-import { readableSpans, toClientRange } from './reading.ts'
+import { readableSpans, toClientRange } from './read.ts'
 
 export interface Exported {
   readonly file: Blob

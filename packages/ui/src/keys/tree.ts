@@ -2,7 +2,7 @@
 import type { Change } from '@quorate/client'
 import type { Session, Span } from '../session.ts'
 import { prefixEnd, type Raw, toRaw } from './raw.ts'
-import { countKeys, follow, readKeys } from './reading.ts'
+import { countKeys, follow, readKeys } from './read.ts'
 
 export interface Leaf {
   readonly kind: 'key'
