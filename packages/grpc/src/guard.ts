@@ -1,6 +1,6 @@
 /**
- * The exception boundary of the port. All clients share one process, so an exception that leaves an
- * event listener, a timer or a promise would end the calls of all of them.
+ * The proxy's exception boundary. All clients share one process, so an uncaught exception in an
+ * event listener, a timer or a promise would end every client's calls.
  */
 import { Code, type Status, StatusError } from './status.ts'
 
@@ -20,7 +20,7 @@ export function statusOfFailure(error: unknown): Status {
   return { code: Code.Internal, text: 'quorate: internal error' }
 }
 
-/** Wraps a callback. If it throws, `fail` ends the call or connection that it works for. */
+/** Wraps a callback. If it throws, `fail` is called to end the affected call or connection. */
 export function guard<Args extends unknown[]>(
   callback: (...args: Args) => unknown,
   fail: (status: Status) => unknown,

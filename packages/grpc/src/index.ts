@@ -1,4 +1,6 @@
-/** `@quorate/grpc`: a cluster's whole API on one port, gRPC and JSON, as in etcd. */
+/**
+ * `@quorate/grpc`: a proxy that serves a cluster's gRPC and JSON APIs on one port, as etcd does.
+ */
 import type { Server } from 'node:net'
 import { type ConnectionOptions, GrpcServer } from './grpc/server.ts'
 import { HttpServer } from './http/server.ts'
@@ -15,11 +17,11 @@ export { SecurePort, TlsFileError, type TlsFiles, type TlsOptions } from './tls/
 export type { TcpRoute, Upstream } from './upstream/link.ts'
 
 export interface Port {
-  /** Not listening yet. */
+  /** The proxy's server. Call `listen` on it to start accepting connections. */
   readonly server: Server
   /**
    * Stops listening, sends GOAWAY, and lets calls in flight finish. Streams end with Unavailable.
-   * Resolves when the port is closed, after at most five seconds.
+   * Resolves when the proxy has closed, after at most five seconds.
    */
   readonly shutdown: () => Promise<void>
   /** Stops listening and interrupts all calls. */
@@ -27,12 +29,12 @@ export interface Port {
 }
 
 export interface PortOptions extends ConnectionOptions {
-  /** With it, the port accepts only TLS. Without it, only plaintext. */
+  /** If set, the proxy accepts only TLS. Otherwise it accepts only plaintext. */
   readonly tls?: TlsOptions
   /**
-   * The cluster's `QUORATE_GRPC_SECRET`. With it the cluster's per-address limits see each client's
-   * address. With `tls.clientCertAuth` too, the common name of a client's certificate is the user
-   * of its gRPC calls, as in etcd.
+   * The cluster's `QUORATE_GRPC_SECRET`. If set, the cluster applies its per-address limits to each
+   * client's own address. With `tls.clientCertAuth`, the common name in a client's certificate also
+   * identifies the user of its gRPC calls, as in etcd.
    */
   readonly secret?: string
 }
@@ -42,7 +44,7 @@ const GRACE_MS = 300
 /** How long a shutdown waits for other calls, in milliseconds. */
 const DRAIN_MS = 5000
 
-/** Creates a port in front of a cluster. Throws if the TLS files cannot be used. */
+/** Creates a gRPC proxy in front of a cluster. Throws if the TLS files cannot be used. */
 export function openPort(upstream: Upstream, options: PortOptions = {}): Port {
   const { tls, secret, ...rules } = options
   const clientCertAuth = tls?.clientCertAuth ?? false
@@ -55,7 +57,7 @@ export function openPort(upstream: Upstream, options: PortOptions = {}): Port {
     forwarded: new Cluster(new Link(forwarded, assertions)),
   }
   const http = new HttpServer(clusters, clientCertAuth)
-  // As in etcd, JSON by HTTP/2 requires TLS.
+  // As in etcd, JSON over HTTP/2 requires TLS.
   const grpc = new GrpcServer(clusters, { ...rules, clientCertAuth, http: tls ? http : null })
   const server = createListener(grpc, http, tls)
   const connections = new OpenConnections(server)

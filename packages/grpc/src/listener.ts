@@ -9,14 +9,14 @@ const HANDSHAKE = 22
 /** How long a closing connection discards what the client still sends. */
 const LINGER_MS = 1000
 /**
- * A client that has half-closed its connection counts as gone once nothing has been sent to it for
- * this long. etcd does not wait for such clients at all.
+ * A half-closed connection is dropped once nothing has been sent on it for this many milliseconds.
+ * etcd does not wait for such clients at all.
  */
 export const HALF_CLOSED_MS = 100
 const NO_TLS = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n\
-quorate: this port speaks TLS: call it by https\n`
+quorate: this port requires TLS. Use an https URL\n`
 
-/** Calls `accept` once a connection's first bytes can be told from the HTTP/2 preface. */
+/** Calls `accept` once enough bytes have arrived to recognize or rule out the HTTP/2 preface. */
 function createSniffer(accept: (socket: Socket, start: Buffer) => void): Server {
   const server = createServer({ allowHalfOpen: true, keepAlive: true, noDelay: true }, (socket) => {
     let start: Buffer = Buffer.alloc(0)
@@ -39,14 +39,14 @@ function createSniffer(accept: (socket: Socket, start: Buffer) => void): Server 
   return server.once('listening', () => server.on('error', statusOfFailure))
 }
 
-/** A listener for HTTP/1.1 and HTTP/2 without TLS. */
+/** Creates a listener for plaintext HTTP/1.1 and HTTP/2. */
 export function createPlainListener(accept: (socket: Socket, isHttp2: boolean) => void): Server {
   return createSniffer((socket, start) =>
     accept(socket, start.subarray(0, PREFACE.length).equals(PREFACE)),
   )
 }
 
-/** A listener for TLS. A plaintext client gets an HTTP error that says so. */
+/** Creates a listener for TLS. A plaintext client gets an HTTP error that explains the problem. */
 export function createTlsListener(accept: (socket: Socket) => void): Server {
   return createSniffer((socket, start) => {
     if (start[0] === HANDSHAKE) return accept(socket)
@@ -55,7 +55,7 @@ export function createTlsListener(accept: (socket: Socket) => void): Server {
   })
 }
 
-/** Serves a TLS port and a plaintext port on one address. Neither of them listens itself. */
+/** Serves TLS and plaintext on one port. `secure` and `plain` must not be listening themselves. */
 export function createMixedPort(secure: Server, plain: Server): Server {
   return createSniffer((socket, start) =>
     (start[0] === HANDSHAKE ? secure : plain).emit('connection', socket),
@@ -126,7 +126,7 @@ export function tunnel(client: Socket, server: Socket): void {
   server.on('close', () => closeGracefully(client))
 }
 
-/** Aborts a connection. Only plain TCP has a reset; the others close both directions at once. */
+/** Aborts a connection, with a reset if it is plain TCP and otherwise by destroying the socket. */
 export function reset(socket: Socket): void {
   if (socket.destroyed) return
   const hasReset = socket.remoteAddress !== undefined && !('encrypted' in socket)

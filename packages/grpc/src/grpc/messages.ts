@@ -4,7 +4,9 @@ import { Code, StatusError } from '../status.ts'
 
 const PREFIX_BYTES = 5
 const EMPTY: Buffer = Buffer.alloc(0)
-/** A message is costly if it decompresses to more than this many bytes and times its own size. */
+/**
+ * A message is costly if it decompresses to over CHEAP_BYTES and over CHEAP_RATIO times its size.
+ */
 const [CHEAP_BYTES, CHEAP_RATIO] = [1024, 8]
 const DECOMPRESSORS = new Map([
   ['gzip', gunzipSync],
@@ -44,7 +46,7 @@ export class MessageReader {
   #start = 0
   #end = 0
 
-  /** `encoding` is the header `grpc-encoding`. `maxBytes` also applies after decompression. */
+  /** `encoding` is the `grpc-encoding` header. `maxBytes` also applies after decompression. */
   constructor(encoding: string, maxBytes: number) {
     this.#encoding = encoding
     this.#maxBytes = maxBytes

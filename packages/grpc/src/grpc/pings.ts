@@ -23,7 +23,7 @@ const MAX_STRIKES = 2
 
 /** Counts how often the client of one connection has pinged too soon. */
 export class Pings {
-  /** Calls that are open. */
+  /** The number of open calls. */
   calls = 0
   /** Writes in progress. A client pings while it receives data, to estimate the bandwidth. */
   sending = 0
@@ -52,7 +52,9 @@ export class Pings {
   }
 }
 
-/** Pings the client at intervals, and closes the connection if nothing at all arrives in time. */
+/**
+ * Pings the client periodically, and closes the connection if no data arrives before the timeout.
+ */
 export function pingClient(session: ServerHttp2Session, keepalive: Keepalive): void {
   const given = { ...ETCD_DEFAULTS, ...keepalive }
   const { intervalMs, timeoutMs } = given.intervalMs && given.timeoutMs ? given : ETCD_DEFAULTS

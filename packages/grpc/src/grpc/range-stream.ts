@@ -72,7 +72,7 @@ class RangeChunks {
   /** The newest keys. They are held back, because the last chunk must have keys too. */
   #keys: Uint8Array[] = []
 
-  /** Takes the next bytes of the response. Returns a chunk with earlier keys, or null. */
+  /** Consumes the next bytes of the response. Returns a chunk with earlier keys, or null. */
   add(bytes: Uint8Array): Uint8Array | null {
     const keys = this.#split(this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]))
     if (keys.length === 0) return null

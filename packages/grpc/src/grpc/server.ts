@@ -21,10 +21,10 @@ import { GrpcCall, sendTrailersOnly, TIMEOUT_HEADER } from './call.ts'
 import { dispatch } from './dispatch.ts'
 import { type Keepalive, Pings, pingClient } from './pings.ts'
 
-/** The bytes that a client may send ahead, per stream and per connection. */
+/** The flow-control windows in bytes, per stream and per connection. */
 const [STREAM_WINDOW_BYTES, CONNECTION_WINDOW_BYTES] = [1024 * 1024, 16 * 1024 * 1024]
 
-/** Rules for HTTP/2 connections. */
+/** Options for HTTP/2 connections. */
 export interface ConnectionOptions {
   readonly keepalive?: Keepalive
   /** etcd's `--max-concurrent-streams`: calls per connection. 0 or absent: no limit. */
@@ -52,7 +52,7 @@ export class GrpcServer {
     const maxConcurrentStreams = options.maxConcurrentStreams || 2 ** 32 - 1
     this.#server = createServer({
       settings: { initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams },
-      // In megabytes. Above it a connection gets no more streams, and it may need 10,000.
+      // In megabytes. Above this, new streams are rejected, and a connection may need 10,000.
       maxSessionMemory: 1000,
       // A client may cancel many watches or locks at once.
       streamResetBurst: 20_000,
@@ -64,13 +64,13 @@ export class GrpcServer {
         () => connection.destroy(),
       )()
     })
-    // The close event of the stream or the connection follows.
+    // Ignored, because a close event for the stream or the connection follows.
     this.#server.on('sessionError', () => {})
   }
 
   /** Serves a connection that speaks HTTP/2. */
   accept(socket: Socket): void {
-    // A client that half-closes has left, for example because it was killed. Its calls must end.
+    // A half-close means that the client is gone, for example killed, so its calls must end.
     socket.allowHalfOpen = false
     this.#server.emit('connection', socket)
   }
@@ -86,7 +86,7 @@ export class GrpcServer {
     for (const call of this.#calls) if (call.isOpenEnded) call.end(STOPPED)
   }
 
-  /** Closes all connections at once. */
+  /** Closes all connections immediately. */
   close(): void {
     for (const connection of this.#connections) connection.destroy()
   }
@@ -99,7 +99,7 @@ export class GrpcServer {
     connection.once('close', () => this.#connections.delete(connection))
     connection.setLocalWindowSize(CONNECTION_WINDOW_BYTES)
     connection.on('stream', (stream, headers) => {
-      // Its close event follows, and ends the call.
+      // Ignored, because the close event follows and ends the call.
       stream.on('error', () => {})
       this.#onStream(stream, headers, client, pings).catch((error: unknown) =>
         stream.destroy(new StatusError(statusOfFailure(error))),
@@ -142,7 +142,7 @@ export class GrpcServer {
   }
 }
 
-/** Returns the error for headers that are not those of a gRPC call, or null. */
+/** Returns an error if the headers are not valid for a gRPC call, and otherwise null. */
 function checkHeaders(headers: IncomingHttpHeaders): (Status & { httpStatus: number }) | null {
   const type = headers['content-type'] ?? ''
   if (!/^application\/grpc($|[+;])/i.test(type)) {

@@ -1,4 +1,4 @@
-/** Server streams that a session carries, and what they share with keepalive streams. */
+/** Server-streaming RPCs over sessions, and the resume logic that keepalive streams also use. */
 import { etcd } from '../generated/etcd.js'
 import { RPCS } from '../generated/rpcs.ts'
 import { isTokenError, STOPPED, StatusError } from '../status.ts'

@@ -16,7 +16,7 @@ export async function unary(call: GrpcCall, rpc: Rpc, { sessions }: Cluster): Pr
     request: await call.receiveUnary(),
     // Every attempt has the same ID, so that a write is applied at most once.
     requestId: newRequestId(),
-    // A lock or campaign waits until the port cancels it.
+    // A lock or campaign waits until the proxy cancels it.
     timeoutMs: rpc.blocking ? 0 : Math.ceil(call.timeoutMs ?? 0),
     requireLeader: call.requireLeader,
   }
@@ -32,7 +32,7 @@ export async function unary(call: GrpcCall, rpc: Rpc, { sessions }: Cluster): Pr
   }
 }
 
-/** Unused random bytes. Drawing enough for 256 IDs costs about as much as drawing one. */
+/** Buffered random bytes. Generating 256 IDs at once costs about as much as generating one. */
 let random = randomBytes(0)
 
 function newRequestId(): Buffer {

@@ -1,5 +1,5 @@
 /**
- * `Watch/Watch`. Each stream has its own WebSocket to a member, which holds the watches. The port
+ * `Watch/Watch`. Each stream has its own WebSocket to a member, which holds the watches. The proxy
  * keeps no state: if the member is lost, the stream ends with Unavailable and the client resumes.
  */
 import { etcd } from '../generated/etcd.js'

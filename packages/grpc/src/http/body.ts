@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream'
 
 /**
- * Reads a request body until it ends, exceeds `maxBytes` or has taken `timeoutMs`. Returns what was
- * read; `body.readableEnded` tells whether that is all. The rest stays in the paused stream.
+ * Reads a request body until it ends, exceeds `maxBytes` or has taken `timeoutMs`. Returns the
+ * bytes read. If `body.readableEnded` is false, the rest is still in the paused stream.
  */
 export function readBody(body: Readable, maxBytes: number, timeoutMs: number): Promise<Buffer> {
   const chunks: Buffer[] = []

@@ -1,4 +1,4 @@
-/** One HTTP request that the port relays to the cluster, and its response. */
+/** One HTTP request that the proxy relays to the cluster, and its response. */
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
 import { type Readable, Transform, type Writable } from 'node:stream'
@@ -34,8 +34,8 @@ const BY_LINE = /\/v3\/(watch|lease\/keepalive|election\/observe|maintenance\/sn
  */
 const MAX_REUSED_BYTES = 32 * 1024
 /**
- * A body that is larger or slower than this makes its request an upload. Uploads have slots of
- * their own, because a client can hold one for as long as it withholds the rest.
+ * A request with a larger or slower body counts as an upload. Uploads have separate slots, because
+ * a client can hold a slot for as long as it withholds the rest of the body.
  */
 const [MAX_SMALL_BYTES, SMALL_MS] = [32 * 1024, 500]
 const NEWLINE = 10
@@ -45,7 +45,7 @@ const NAME_IGNORED =
 
 export type Header = readonly [name: string, value: string]
 
-/** A client's request, by HTTP/1.1 or HTTP/2. */
+/** A client's HTTP/1.1 or HTTP/2 request. */
 export interface Request {
   readonly method: string
   readonly path: string
@@ -60,7 +60,7 @@ export interface Request {
   readonly response: Writable
   /** Sends the status and headers. */
   readonly respond: (status: number, headers: readonly Header[]) => void
-  /** Set if the client asks for a WebSocket. Called when the cluster has accepted it. */
+  /** Set for a WebSocket upgrade request. Called when the cluster has accepted the upgrade. */
   readonly onUpgrade?: (response: IncomingMessage, server: Socket, head: Buffer) => void
 }
 
@@ -110,7 +110,7 @@ export class Exchange {
       this.#lines.unpipe(response)
       response.end(streamError(STOPPED))
     }
-    // A WebSocket. Any other response that has begun is left to finish.
+    // Abort a WebSocket. Any other response that has started is left to finish.
     else if (this.#incoming === null) this.#abort()
     else return
     this.#disconnect()
@@ -120,7 +120,7 @@ export class Exchange {
     const { method, path, client, body, isChunked, response, onUpgrade } = this.#request
     const { signal } = this.#gone
     // An HTTP/2 CONNECT has no path, and its body may exceed its declared length.
-    if (method === 'CONNECT') return this.#reject('quorate: no proxy is here')
+    if (method === 'CONNECT') return this.#reject('quorate: the CONNECT method is not supported')
     if (
       client.user &&
       path.startsWith('/v3/') &&
@@ -136,7 +136,7 @@ export class Exchange {
     response.once('close', release)
     const upstream = this.#open()
     // Some HTTP/2 requests cannot be expressed in HTTP/1.1.
-    if (upstream === null) return this.#reject('quorate: the request is not well formed')
+    if (upstream === null) return this.#reject('quorate: malformed HTTP request')
     this.#upstream = upstream
     upstream.on(
       'error',
@@ -146,8 +146,8 @@ export class Exchange {
       'response',
       guard((incoming) => this.#onResponse(incoming), this.#abort),
     )
-    // Node emits no error if the cluster switches protocols unasked.
-    const onClose = (): void => this.#fail(unreachable('it closed the connection').status)
+    // Node emits no error if the cluster switches protocols unexpectedly.
+    const onClose = (): void => this.#fail(unreachable('connection closed').status)
     upstream.once('close', guard(onClose, this.#abort))
     if (onUpgrade === undefined) {
       // The cluster may respond before the first byte of the body.
@@ -243,7 +243,7 @@ export class Exchange {
   }
 }
 
-/** Emits each line as one chunk: some etcd clients parse each HTTP chunk as one message. */
+/** Emits each line as one chunk, because some etcd clients parse each HTTP chunk as a message. */
 function wholeLines(): Transform {
   let chunks: Buffer[] = []
   return new Transform({

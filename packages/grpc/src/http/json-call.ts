@@ -1,6 +1,6 @@
 /**
- * Carries frequent JSON calls, such as a put, in a session. That costs the cluster a fraction of an
- * HTTP request. The body is forwarded unparsed, and the response is what the JSON API would send.
+ * Sends frequent JSON calls, such as puts, over a session, which costs the cluster much less than
+ * an HTTP request. The body is forwarded unparsed, and the response matches the JSON API's.
  */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
@@ -89,7 +89,7 @@ export async function serveJsonCall(
   const { 'quorate-request-id': id, 'quorate-min-revision': revision = 0 } = request.headers
   const requestId = id === undefined ? null : Buffer.from(String(id), 'hex')
   const start = { method: rpc.id, request: body, json: true, requestId, minRevision: +revision }
-  // Giving every write an ID would make it retryable, but would cost members a seventh of a put.
+  // Assigning every write an ID would make it retryable, but would add a seventh to a put's cost.
   const isIdempotent = !rpc.write || requestId !== null
   const { sessions } = LOOPBACK.test(host) ? clusters.direct : clusters.forwarded
   if (sessions.isCongested) await sessions.drained()
@@ -115,7 +115,7 @@ export async function serveJsonCall(
         sendError(error.status, upstream.timing, rpc, response)
         return null
       }
-      // The outcome is unknown, as when an etcd dies, and the connection is closed likewise.
+      // The outcome is unknown, so close the connection, as a crashed etcd would.
       if ((error.mayHaveRun && !isIdempotent) || attempts.isExpired) throw error
     }
   }
@@ -140,7 +140,7 @@ async function sendResponse(
 
 function sendError(status: Status, timing: string, rpc: Rpc, response: ServerResponse): void {
   const { code, text, reason, isOutcomeUnknown } = status
-  // As etcd's gateway writes it.
+  // The same format as etcd's gateway.
   const body = rpc.responseStream
     ? streamError(status)
     : JSON.stringify({ error: text, code, message: text })

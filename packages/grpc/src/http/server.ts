@@ -1,7 +1,7 @@
 /**
- * The HTTP side of the port, on `node:http`. Frequent JSON calls travel in a session
- * (json-call.ts). All other requests are relayed one by one (exchange.ts), so that each reports its
- * client's address, counts toward the limits, and can finish during a shutdown.
+ * The HTTP side of the proxy, on `node:http`. Frequent JSON calls are sent over a session
+ * (json-call.ts). All other requests are relayed individually (exchange.ts), so that each reports
+ * its client's address, counts toward the limits, and can finish during a shutdown.
  */
 import { once } from 'node:events'
 import {
@@ -42,7 +42,7 @@ interface Connection {
 export class HttpServer {
   readonly #clusters: Clusters
   readonly #clientCertAuth: boolean
-  /** Whether frequent JSON calls travel in sessions. */
+  /** Whether frequent JSON calls are sent over sessions. */
   readonly #usesSessions: boolean
   readonly #server: Server
   readonly #connections = new Map<Socket, Connection>()
@@ -65,7 +65,7 @@ export class HttpServer {
     this.#server.on('request', (request, response) => {
       const { socket } = request
       this.#onRequest(request, response).catch((error: unknown) => {
-        // After a disconnect, the error only reports that.
+        // Log the error, unless it was caused by a disconnect.
         if (!socket.destroyed) statusOfFailure(error)
         socket.destroy()
       })
@@ -140,11 +140,11 @@ export class HttpServer {
     })
   }
 
-  /** Responds to bytes that are not a request to relay, and closes the connection. */
+  /** Responds to an invalid or unsupported request with `status`, and closes the connection. */
   #reject(socket: Socket, status: number): void {
     if (socket.writableEnded) return
     const { pending = 0, response } = this.#connections.get(socket) ?? {}
-    // The client must not take this for the response to an earlier request.
+    // The client must not mistake this for the response to an earlier request.
     const isBusy = pending > 0 && (response?.headersSent || response?.req.complete)
     if (isBusy || !socket.writable) socket.destroy()
     else {
