@@ -194,7 +194,7 @@ export class Session {
 
   #onMessage(data: unknown): void {
     if (this.#isClosed) return
-    this.#watchdog.heard()
+    this.#watchdog.reset()
     if (typeof data === 'string') return
     const { welcome, responses, drain } = decode(
       wire.ServerMessage,

@@ -79,13 +79,13 @@ export function openSocket(options: ChannelOptions): Channel {
   }
   const watchdog = startWatchdog(heartbeat, ping, () => end('the stream timed out'))
   socket.addEventListener('open', () => {
-    watchdog.heard()
+    watchdog.reset()
     for (const text of queued ?? []) socket.send(text)
     queued = undefined
   })
   socket.addEventListener('message', ({ data }) => {
     if (isClosed) return
-    watchdog.heard()
+    watchdog.reset()
     if (data !== 'pong') onText(data as string)
   })
   socket.addEventListener('error', () => end('the connection was lost'))
@@ -127,7 +127,7 @@ export function openPost(options: ChannelOptions): Channel {
     let rest = ''
     for (;;) {
       const { done, value } = await reader.read()
-      watchdog.heard()
+      watchdog.reset()
       const lines = (rest + decoder.decode(value, { stream: !done })).split('\n')
       rest = done ? '' : (lines.pop() ?? '')
       for (const text of lines) if (text !== '' && !signal.aborted) onText(text)

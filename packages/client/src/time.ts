@@ -88,7 +88,7 @@ export function stopwatch(): () => number {
 export function startWatchdog(ms: number, onSilence: () => void, onDead: () => void) {
   let stop = after(ms, onDead)
   return {
-    heard: (): void => {
+    reset: (): void => {
       stop()
       stop = after(ms, () => {
         stop = after(ms / 3, onDead)

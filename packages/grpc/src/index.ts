@@ -10,13 +10,13 @@ import { Assertions } from './upstream/assertions.ts'
 import { Cluster } from './upstream/cluster.ts'
 import { Link, type Upstream } from './upstream/link.ts'
 
-export { createMixedPort, createTlsListener } from './listener.ts'
+export { createMixedListener, createTlsListener } from './listener.ts'
 export { selfSigned } from './tls/certificates.ts'
 export { revokedSerials, serialOf } from './tls/revocation.ts'
 export { SecurePort, TlsFileError, type TlsFiles, type TlsOptions } from './tls/secure-port.ts'
 export type { TcpRoute, Upstream } from './upstream/link.ts'
 
-export interface Port {
+export interface GrpcProxy {
   /** The proxy's server. Call `listen` on it to start accepting connections. */
   readonly server: Server
   /**
@@ -28,7 +28,7 @@ export interface Port {
   readonly close: () => void
 }
 
-export interface PortOptions extends ConnectionOptions {
+export interface ProxyOptions extends ConnectionOptions {
   /** If set, the proxy accepts only TLS. Otherwise it accepts only plaintext. */
   readonly tls?: TlsOptions
   /**
@@ -45,8 +45,8 @@ const GRACE_MS = 300
 const DRAIN_MS = 5000
 
 /** Creates a gRPC proxy in front of a cluster. Throws if the TLS files cannot be used. */
-export function openPort(upstream: Upstream, options: PortOptions = {}): Port {
-  const { tls, secret, ...rules } = options
+export function createProxy(upstream: Upstream, options: ProxyOptions = {}): GrpcProxy {
+  const { tls, secret, ...connectionOptions } = options
   const clientCertAuth = tls?.clientCertAuth ?? false
   if (clientCertAuth && secret === undefined)
     throw new TypeError("clientCertAuth needs `secret`, the cluster's QUORATE_GRPC_SECRET")
@@ -58,7 +58,11 @@ export function openPort(upstream: Upstream, options: PortOptions = {}): Port {
   }
   const http = new HttpServer(clusters, clientCertAuth)
   // As in etcd, JSON over HTTP/2 requires TLS.
-  const grpc = new GrpcServer(clusters, { ...rules, clientCertAuth, http: tls ? http : null })
+  const grpc = new GrpcServer(clusters, {
+    ...connectionOptions,
+    clientCertAuth,
+    http: tls ? http : null,
+  })
   const server = createListener(grpc, http, tls)
   const connections = new OpenConnections(server)
 

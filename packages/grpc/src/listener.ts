@@ -56,7 +56,7 @@ export function createTlsListener(accept: (socket: Socket) => void): Server {
 }
 
 /** Serves TLS and plaintext on one port. `secure` and `plain` must not be listening themselves. */
-export function createMixedPort(secure: Server, plain: Server): Server {
+export function createMixedListener(secure: Server, plain: Server): Server {
   return createSniffer((socket, start) =>
     (start[0] === HANDSHAKE ? secure : plain).emit('connection', socket),
   )
@@ -91,8 +91,8 @@ export class OpenConnections {
     })
   }
 
-  destroy(which = (_: Socket): boolean => true): void {
-    for (const socket of this.#sockets) if (which(socket)) socket.destroy()
+  destroy(predicate = (_: Socket): boolean => true): void {
+    for (const socket of this.#sockets) if (predicate(socket)) socket.destroy()
   }
 }
 

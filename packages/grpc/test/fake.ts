@@ -8,7 +8,7 @@ import { type WebSocket, WebSocketServer } from 'ws'
 import type { Caller } from '../src/client.ts'
 import { RPCS } from '../src/generated/rpcs.ts'
 import { quorate } from '../src/generated/session.js'
-import { openPort, type PortOptions } from '../src/index.ts'
+import { createProxy, type ProxyOptions } from '../src/index.ts'
 import { Client } from './client.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
@@ -144,9 +144,9 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
 }
 
 /** Runs a port in front of a fake cluster until the test ends. */
-export async function fakePort(script: Script = {}, options: PortOptions = {}) {
+export async function fakePort(script: Script = {}, options: ProxyOptions = {}) {
   const fake = await fakeCluster(script)
-  const { server, shutdown, close } = openPort({ url: fake.url }, options)
+  const { server, shutdown, close } = createProxy({ url: fake.url }, options)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => close())
   const { port } = server.address() as AddressInfo

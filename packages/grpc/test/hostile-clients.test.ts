@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { rounds } from '../../../test/harness/seed.ts'
-import { openPort } from '../src/index.ts'
+import { createProxy } from '../src/index.ts'
 import { Client, frame, noise } from './client.ts'
 import { ECHO, fakePort } from './fake.ts'
 
@@ -18,7 +18,7 @@ test('a refusal arrives though its request is still coming', async () => {
   const behind = createServer({ pauseOnConnect: true }, () => connections++).listen(path)
   await once(behind, 'listening')
   const url = new URL('http://127.0.0.1')
-  const { server: port, close } = openPort({ url, socketPath: path })
+  const { server: port, close } = createProxy({ url, socketPath: path })
   await new Promise<void>((resolve) => port.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => {
     close()

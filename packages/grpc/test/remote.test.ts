@@ -4,7 +4,7 @@ import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { openPort, type Upstream } from '../src/index.ts'
+import { createProxy, type Upstream } from '../src/index.ts'
 import { alternativeNames, issue } from '../src/tls/certificates.ts'
 import { Client } from './client.ts'
 import { ECHO, fakeCluster } from './fake.ts'
@@ -14,7 +14,7 @@ const NAME = '0.0.0.0'
 const certificate = issue([['organization', 'x']], 1, [alternativeNames([NAME])])
 
 async function opened(upstream: Upstream): Promise<string> {
-  const { server, close } = openPort(upstream)
+  const { server, close } = createProxy(upstream)
   onTestFinished(close)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`

@@ -30,10 +30,10 @@ export function decodeRequest<T>(type: { decode(bytes: Uint8Array): T }, message
     return type.decode(message)
   } catch (error) {
     const isUtf8 = error instanceof TypeError
-    const why = isUtf8
+    const detail = isUtf8
       ? 'string field contains invalid UTF-8'
       : 'cannot parse invalid wire-format data'
-    throw internal(`error unmarshalling request: proto: ${why}`)
+    throw internal(`error unmarshalling request: proto: ${detail}`)
   }
 }
 
@@ -123,6 +123,6 @@ function tooLarge(what: string, length: number, maxBytes: number): StatusError {
   return new StatusError({ code: Code.ResourceExhausted, text })
 }
 
-function internal(why: string): StatusError {
-  return new StatusError({ code: Code.Internal, text: `grpc: ${why}` })
+function internal(detail: string): StatusError {
+  return new StatusError({ code: Code.Internal, text: `grpc: ${detail}` })
 }

@@ -43,9 +43,9 @@ export class Pings {
 
   /** Records a ping at `now`, in milliseconds. Returns whether to close the connection. */
   isTooMany(now: number): boolean {
-    const least = this.calls > 0 ? this.#minTimeMs : MIN_IDLE_MS
+    const minIntervalMs = this.calls > 0 ? this.#minTimeMs : MIN_IDLE_MS
     if (this.#hasSent || this.sending > 0) this.#strikes = 0
-    else if (now - this.#last < least) this.#strikes++
+    else if (now - this.#last < minIntervalMs) this.#strikes++
     this.#hasSent = false
     this.#last = now
     return this.#strikes > MAX_STRIKES
@@ -56,14 +56,15 @@ export class Pings {
  * Pings the client periodically, and closes the connection if no data arrives before the timeout.
  */
 export function pingClient(session: ServerHttp2Session, keepalive: Keepalive): void {
-  const given = { ...ETCD_DEFAULTS, ...keepalive }
-  const { intervalMs, timeoutMs } = given.intervalMs && given.timeoutMs ? given : ETCD_DEFAULTS
+  const configured = { ...ETCD_DEFAULTS, ...keepalive }
+  const { intervalMs, timeoutMs } =
+    configured.intervalMs && configured.timeoutMs ? configured : ETCD_DEFAULTS
   let timer: NodeJS.Timeout
   const close = (): void => session.destroy()
-  const after = (ms: number, work: () => void): void => {
+  const after = (ms: number, callback: () => void): void => {
     clearTimeout(timer)
     if (!session.destroyed)
-      timer = setTimeout(guard(work, close), Math.min(ms, MAX_TIMER_MS)).unref()
+      timer = setTimeout(guard(callback, close), Math.min(ms, MAX_TIMER_MS)).unref()
   }
   const wait = (): void => after(Math.max(intervalMs, MIN_INTERVAL_MS), ping)
   const ping = (): void => {

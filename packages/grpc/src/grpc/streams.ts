@@ -20,19 +20,19 @@ export async function snapshot(call: GrpcCall, { sessions }: Cluster): Promise<v
 export async function observe(call: GrpcCall, cluster: Cluster): Promise<void> {
   const request = await call.receiveOnly()
   const { requireLeader } = call
-  let told: Uint8Array | null = null
+  let lastLeader: Uint8Array | null = null
   await resumeAcrossSessions(call, cluster, async () => {
     const start = {
       method: RPCS.Observe.id,
       request,
-      resumeAfter: told,
+      resumeAfter: lastLeader,
       requireLeader,
       isMovable: true,
     }
     const upstream = await cluster.sessions.start(start, call, new Attempts())
     for (let next = await upstream.receive(); next !== null; next = await upstream.receive()) {
       const { kv } = etcd.LeaderResponse.decode(next)
-      if (kv) told = etcd.KeyValue.encode(kv).finish()
+      if (kv) lastLeader = etcd.KeyValue.encode(kv).finish()
       await call.send(next)
     }
   })

@@ -71,7 +71,7 @@ export class Exchange {
   readonly #isStream: boolean
   /** The Content-Length header. */
   readonly #length: string | undefined
-  readonly #gone = new AbortController()
+  readonly #disconnected = new AbortController()
   #upstream: ClientRequest | null = null
   #incoming: IncomingMessage | null = null
   #hasResponded = false
@@ -92,7 +92,7 @@ export class Exchange {
     )
     this.#send()
       .catch((error: unknown) => {
-        if (!this.#gone.signal.aborted) this.#fail(statusOfFailure(error))
+        if (!this.#disconnected.signal.aborted) this.#fail(statusOfFailure(error))
       })
       .catch(this.#abort)
   }
@@ -118,7 +118,7 @@ export class Exchange {
 
   async #send(): Promise<void> {
     const { method, path, client, body, isChunked, response, onUpgrade } = this.#request
-    const { signal } = this.#gone
+    const { signal } = this.#disconnected
     // An HTTP/2 CONNECT has no path, and its body may exceed its declared length.
     if (method === 'CONNECT') return this.#reject('quorate: the CONNECT method is not supported')
     if (
@@ -173,19 +173,19 @@ export class Exchange {
     const { upstream, isLocal } = link
     const length = this.#length
     // A local cluster needs the client's Host header to detect DNS rebinding.
-    const own: Record<string, string> = isLocal ? {} : { host: upstream.url.host }
-    if (onUpgrade) Object.assign(own, { connection: 'Upgrade', upgrade: 'websocket' })
+    const overrides: Record<string, string> = isLocal ? {} : { host: upstream.url.host }
+    if (onUpgrade) Object.assign(overrides, { connection: 'Upgrade', upgrade: 'websocket' })
     // Node marks the body of a POST as chunked, but not that of a GET. The cluster would parse such
     // a body as the next request on this connection, and every later caller would get another
     // caller's response.
-    else if (isChunked) own['transfer-encoding'] = 'chunked'
-    else if (length !== undefined || method === 'POST') own['content-length'] = length ?? '0'
+    else if (isChunked) overrides['transfer-encoding'] = 'chunked'
+    else if (length !== undefined || method === 'POST') overrides['content-length'] = length ?? '0'
     const kept = endToEnd(this.#request.headers).filter(([name]) => {
       const key = name.toLowerCase()
-      return key !== CLIENT_HEADER && key !== 'content-length' && !Object.hasOwn(own, key)
+      return key !== CLIENT_HEADER && key !== 'content-length' && !Object.hasOwn(overrides, key)
     })
     try {
-      const request = link.request(method, path, [...kept, ...Object.entries(own)], client)
+      const request = link.request(method, path, [...kept, ...Object.entries(overrides)], client)
       const mayStayUnread = isChunked || Number(length) > (method === 'POST' ? MAX_REUSED_BYTES : 0)
       if (onUpgrade || (isLocal && mayStayUnread)) request.shouldKeepAlive = false
       return request
@@ -196,7 +196,7 @@ export class Exchange {
 
   #onResponse(incoming: IncomingMessage): void {
     const { path, response, respond } = this.#request
-    if (this.#hasResponded || this.#gone.signal.aborted) return
+    if (this.#hasResponded || this.#disconnected.signal.aborted) return
     this.#hasResponded = true
     this.#incoming = incoming
     respond(incoming.statusCode ?? 0, endToEnd(pairsOf(incoming.rawHeaders)))
@@ -212,7 +212,7 @@ export class Exchange {
 
   #disconnect(): void {
     // Aborting creates an Error, which is too slow for every request.
-    if (!this.#incoming?.readableEnded) this.#gone.abort()
+    if (!this.#incoming?.readableEnded) this.#disconnected.abort()
     const upstream = this.#upstream
     if (upstream !== null && !upstream.destroyed) {
       if (upstream.socket) reset(upstream.socket)

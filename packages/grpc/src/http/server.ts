@@ -258,6 +258,6 @@ function statusOf({ code, rawPacket }: Error & { code?: string; rawPacket?: Buff
   return code === 'HPE_INVALID_METHOD' && REQUEST_LINE.test(String(rawPacket)) ? 501 : 400
 }
 
-function closeOnFailure(socket: Socket, work: () => void): () => void {
-  return guard(work, () => socket.destroy())
+function closeOnFailure(socket: Socket, callback: () => void): () => void {
+  return guard(callback, () => socket.destroy())
 }

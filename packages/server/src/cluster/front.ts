@@ -4,20 +4,20 @@
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
-import { openPort, type Port, type PortOptions } from '@quorate/grpc'
+import { createProxy, type GrpcProxy, type ProxyOptions } from '@quorate/grpc'
 import { portSocket } from '../runtime/config.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import type { DataDir } from './data.ts'
 import { HOST, type Ports } from './ports.ts'
 
 /** By port number. None listens yet. */
-export type Servers = ReadonlyMap<number, Port>
+export type Servers = ReadonlyMap<number, GrpcProxy>
 
 /** Throws where the files of TLS can't be used. */
 export function openPorts(
   ports: Ports,
   { path }: DataDir,
-  options: PortOptions,
+  options: ProxyOptions,
   runtimes: readonly Runtime[],
 ): Servers {
   // Where the sockets of workerd lie: a path to one may have 107 bytes.
@@ -29,7 +29,7 @@ export function openPorts(
       const url = new URL(`http://${HOST}:${port}`)
       const runtime = runtimes.find((one) => one.serves(name))
       const watchRoute = () => runtime?.watchRoute(name) ?? null
-      return [port, openPort({ url, socketPath: portSocket(name), watchRoute }, options)]
+      return [port, createProxy({ url, socketPath: portSocket(name), watchRoute }, options)]
     }),
   )
 }

@@ -1,10 +1,10 @@
 /** `--listen-client-urls`: ports with gRPC and JSON. */
 import type { Server } from 'node:net'
 import {
-  createMixedPort,
-  openPort,
-  type Port,
-  type PortOptions,
+  createMixedListener,
+  createProxy,
+  type GrpcProxy,
+  type ProxyOptions,
   type Upstream,
 } from '@quorate/grpc'
 import { parseDuration } from '../../../../src/member/background/retention.ts'
@@ -21,22 +21,22 @@ import type { Address, ListenURL } from './urls.ts'
 export async function serveClients(
   urls: readonly ListenURL[],
   upstream: Omit<Upstream, 'url'>,
-  options: PortOptions,
-  ports: Pick<Port, 'shutdown'>[],
+  options: ProxyOptions,
+  ports: Pick<GrpcProxy, 'shutdown'>[],
   log: Log,
 ): Promise<void> {
   const { tls, ...plain } = options
   const serverFor = (address: Address, same: readonly ListenURL[]): Server => {
     // Behind the port there is no TLS.
     const url = new URL(`http://localhost${'port' in address ? `:${address.port}` : ''}`)
-    const open = (options: PortOptions): Server => {
-      const port = openPort({ ...upstream, url }, options)
+    const open = (options: ProxyOptions): Server => {
+      const port = createProxy({ ...upstream, url }, options)
       ports.push(port)
       return port.server
     }
     if (same.every(({ isSecure }) => isSecure)) return open(options)
     if (!same.some(({ isSecure }) => isSecure)) return open(plain)
-    const mixed = createMixedPort(open(options), open(plain))
+    const mixed = createMixedListener(open(options), open(plain))
     ports.push({ shutdown: async () => void mixed.close() })
     return mixed
   }
@@ -55,7 +55,7 @@ export async function serveClients(
 }
 
 /** The flags for client connections. Throws a FlagError. */
-export function connectionOptions(flags: Flags): PortOptions {
+export function connectionOptions(flags: Flags): ProxyOptions {
   const invalid = (name: keyof Flags): never => {
     throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)
   }

@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto'
 import { chmodSync, rmSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Port, TlsFiles } from '@quorate/grpc'
+import type { GrpcProxy, TlsFiles } from '@quorate/grpc'
 import { bundle, compatibility } from '../runtime/bundle.ts'
 import {
   insideSocket,
@@ -39,7 +39,7 @@ const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'
 /** The process ID of workerd, once it runs. */
 const workerd: number[] = []
 /** The client ports that are open. */
-const ports: Pick<Port, 'shutdown'>[] = []
+const ports: Pick<GrpcProxy, 'shutdown'>[] = []
 
 /**
  * Runs one member until it is stopped or removed from its cluster, and then ends the process.
