@@ -1,11 +1,11 @@
-/** Who looks at which cluster, and what of it that user may see. */
+/** The dashboard's session: the cluster, the user, and the keys that the user may read. */
 
 import { type Client, connect, QuorateError } from '@quorate/client'
 import { Authenticate, Range, RoleGet, UserGet } from '@quorate/client/rpc'
 import { type Raw, toRaw } from './keys/raw.ts'
 import { hasReason } from './reason.ts'
 
-/** Keys from one up to another, which is not one of them; null: all from there on. */
+/** A half-open key range. A null `to` means that it has no upper bound. */
 export interface Span {
   readonly from: Raw
   readonly to: Raw | null
@@ -13,34 +13,34 @@ export interface Span {
 
 export interface Session {
   readonly client: Client
-  /** Calls that one member is to answer; null: the nearest. Whoever asks for it closes it. */
+  /** Returns a client for one member, or for the nearest if null. The caller must close it. */
   readonly member: (name: string | null) => Client
   /**
-   * Asks for what Quorate has beside etcd's API, by a path below the cluster's own. Throws the
-   * refusal.
+   * Calls one of Quorate's own endpoints, by a path relative to the cluster. Throws on an error
+   * status.
    */
   readonly ask: (path: string, init?: RequestInit) => Promise<Response>
-  /** How such a request says who asks; undefined: the cluster asks nobody who they are. */
+  /** The Authorization header for such requests. Undefined if authentication is disabled. */
   readonly authorization: string | undefined
-  /** Null: the cluster asks nobody who they are. */
+  /** Null if authentication is disabled. */
   readonly user: string | null
   readonly isRoot: boolean
-  /** The keys that the user may read, in their order. */
+  /** The key ranges that the user may read, sorted. */
   readonly readable: readonly Span[]
-  /** Resolves when the login has ended and somebody has to log in again. */
+  /** Resolves when the login expires. */
   readonly ended: Promise<void>
 }
 
-/** The page lies at `…/ui` of the cluster that it shows. */
+/** The cluster's base URL. This page is served at `<base>/ui`. */
 const url = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
-/** Where the clusters of this deployment are. */
+/** The base URL of the deployment. */
 export const deploymentURL = url.replace(/\/clusters\/[^/]+$/, '')
 export const clusterName = /\/clusters\/([^/]+)/.exec(url)?.[1] ?? 'default'
-/** In this tab alone, until it is closed. The password is kept nowhere. */
+/** The sessionStorage key for the token. The password is never stored. */
 const STORED = `quorate ${url}`
 const EVERYTHING: Span = { from: '', to: null }
 
-/** Whether somebody has to log in, or to do it again. */
+/** Reports whether an error means that the user must log in. */
 function needsLogin(error: unknown): boolean {
   return (
     error instanceof QuorateError &&
@@ -49,14 +49,14 @@ function needsLogin(error: unknown): boolean {
   )
 }
 
-/** The session of whoever has logged in here, or of everybody. Null: somebody has to log in. */
+/** Resumes the stored login, or opens an anonymous session. Returns null if a login is required. */
 export async function resume(): Promise<Session | null> {
   const stored = sessionStorage.getItem(STORED)
   const { user, token } = stored === null ? {} : JSON.parse(stored)
   return open(user, token)
 }
 
-/** Throws where name or password are wrong. */
+/** Throws if the username or password is incorrect. */
 export async function logIn(name: string, password: string): Promise<Session | null> {
   const client = connect({ url, session: false })
   const { token } = await client.call(Authenticate, { name, password })
@@ -69,12 +69,12 @@ export function logOut(session: Session | null): void {
   session?.client.close()
 }
 
-/** Milliseconds. A login ends when it has not been used for 300 s. */
+/** The keep-alive interval. A token expires after 300 s without use. */
 const USE_EVERY_MS = 100_000
 
 /**
- * Uses the login while the page is in view or somebody writes there, who would lose the text. The
- * read wakes no member. Returns what ends it.
+ * Keeps the token alive while the page is visible or an editor is open, whose text would be lost on
+ * logout. The read does not wake any member. Returns a function that stops it.
  */
 export function keepAlive({ client }: Session): () => void {
   const use = () => {
@@ -92,7 +92,7 @@ async function open(user?: string, token?: string): Promise<Session | null> {
     await one.call(Range, { key: new Uint8Array(1), limit: 1n, keys_only: true })
   } catch (error) {
     if (needsLogin(error)) return null
-    // Who may not read that key is somebody all the same.
+    // A permission error still proves that the user is authenticated.
     if (!(error instanceof QuorateError && error.code === 'PERMISSION_DENIED')) throw error
   }
   const readable = user === undefined ? null : await readableBy(one, user)
@@ -116,7 +116,7 @@ async function open(user?: string, token?: string): Promise<Session | null> {
   }
 }
 
-/** Asks a path of the deployment that is none of etcd's API. Throws the refusal. */
+/** Calls one of Quorate's own HTTP endpoints. Throws a QuorateError on an error status. */
 export async function ask(
   path: string,
   authorization: string | undefined,
@@ -125,7 +125,7 @@ export async function ask(
   const response = await fetch(path, {
     ...init,
     headers: authorization === undefined ? {} : { authorization },
-    // Else a refusal would make the browser ask for a password.
+    // Otherwise a 401 would make the browser show its own password prompt.
     credentials: 'omit',
   })
   if (response.ok) return response
@@ -138,24 +138,26 @@ export function rejectionOf(status: number, text: string, reason: string | null)
   try {
     return new QuorateError(code, JSON.parse(text).message, { reason: reason ?? undefined })
   } catch {
-    return new QuorateError(code, `The answer is HTTP ${status}.`)
+    return new QuorateError(code, `The request failed with HTTP ${status}.`)
   }
 }
 
-/** A client asks for a second token when the first one has ended, and there is none. */
+/**
+ * Provides the token once. The client asks again only after it has expired, which ends the session.
+ */
 function once(token: string, onEnd: () => void): () => string {
   let isGiven = false
   return () => {
     if (isGiven) {
       onEnd()
-      throw new QuorateError('UNAUTHENTICATED', 'Your login has ended.')
+      throw new QuorateError('UNAUTHENTICATED', 'Your session has expired.')
     }
     isGiven = true
     return token
   }
 }
 
-/** Null: all, and all else too. */
+/** Returns the ranges that a user may read, or null if the user has the root role. */
 async function readableBy(client: Client, name: string): Promise<readonly Span[] | null> {
   const { roles } = await client.call(UserGet, { name })
   if (roles.includes('root')) return null
@@ -167,13 +169,15 @@ async function readableBy(client: Client, name: string): Promise<readonly Span[]
   return joined(spans)
 }
 
-/** As etcd writes ranges: without an end one key, with a zero byte for an end all from there on. */
+/**
+ * Converts an etcd range. An empty end means a single key, and a zero byte means no upper bound.
+ */
 export function spanOf(key: Raw, end: Raw): Span {
   if (end === '') return { from: key, to: `${key}\0` }
   return { from: key === '\0' ? '' : key, to: end === '\0' ? null : end }
 }
 
-/** The same keys, in order, no two ranges touching. */
+/** Sorts ranges and merges those that overlap or touch. */
 function joined(spans: readonly Span[]): readonly Span[] {
   const result: Span[] = []
   for (const span of spans.toSorted((a, b) => (a.from < b.from ? -1 : 1))) {

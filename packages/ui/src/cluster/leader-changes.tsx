@@ -30,7 +30,7 @@ export function LeaderChanges({ session, look }: LeaderChangesProps) {
         empty="No recent leader changes."
         columns={[
           { title: 'Time', cell: ({ at }) => at.toLocaleString() },
-          { title: 'Term', look: 'number', cell: ({ term }) => term },
+          { title: 'Term', className: 'number', cell: ({ term }) => term },
           { title: 'Leader', cell: ({ leader }) => leader ?? 'none' },
           { title: 'Reason', cell: ({ why }) => why },
         ]}

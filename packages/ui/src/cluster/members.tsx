@@ -87,7 +87,7 @@ function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
     },
     {
       title: 'Lag',
-      look: 'number',
+      className: 'number',
       cell: ({ status }) => {
         if (status === null) return ''
         // The lag can be negative, because the members are not polled at the same instant.
@@ -97,7 +97,7 @@ function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
     },
     {
       title: 'RTT from browser',
-      look: 'number',
+      className: 'number',
       cell: ({ status, latencyMs: tookMs }) => (status === null ? '' : ms(tookMs)),
     },
     ...(leader?.vitals == null
@@ -105,7 +105,7 @@ function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
       : [
           {
             title: 'RTT from leader',
-            look: 'number',
+            className: 'number',
             cell: (member: MemberInfo) => (member === leader ? '' : ms(leaderRtt(member, leader))),
           },
         ]),

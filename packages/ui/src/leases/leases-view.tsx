@@ -63,18 +63,18 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
       keyOf={({ name }) => name}
       empty="No active locks or elections."
       columns={[
-        { title: 'Name', look: 'mono', cell: ({ name }) => formatKey(name) },
+        { title: 'Name', className: 'mono', cell: ({ name }) => formatKey(name) },
         {
           title: "Holder's lease",
-          look: 'mono',
+          className: 'mono',
           cell: ({ places: [holder] }) => holder?.lease.toString(16),
         },
         {
           title: 'Value',
-          look: 'cut',
+          className: 'cut',
           cell: ({ places: [holder] }) => holder && previewValue(holder.value, 200),
         },
-        { title: 'Waiters', look: 'number', cell: ({ places }) => places.length - 1 },
+        { title: 'Waiters', className: 'number', cell: ({ places }) => places.length - 1 },
       ]}
     />
   )
@@ -92,16 +92,16 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
       keyOf={({ id }) => id}
       empty="No active leases."
       columns={[
-        { title: 'ID', look: 'mono', cell: ({ id }) => id.toString(16) },
+        { title: 'ID', className: 'mono', cell: ({ id }) => id.toString(16) },
         {
           title: 'Expires in',
-          look: 'number',
+          className: 'number',
           cell: ({ endsMs }) => `${Math.max(0, Math.round((endsMs - now) / 1000))} s`,
         },
-        { title: 'Granted TTL', look: 'number', cell: ({ ttl }) => `${ttl} s` },
+        { title: 'Granted TTL', className: 'number', cell: ({ ttl }) => `${ttl} s` },
         {
           title: 'Keys',
-          look: 'mono cut',
+          className: 'mono cut',
           cell: ({ keys }) =>
             (keys.slice(0, MAX_LISTED_KEYS).map(formatKey).join(', ') || 'none') +
             (keys.length > MAX_LISTED_KEYS ? ` and ${keys.length - MAX_LISTED_KEYS} more` : ''),

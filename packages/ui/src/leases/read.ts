@@ -1,4 +1,4 @@
-/** Leases with their keys, and who waits for which lock or leads which election. */
+/** Loads leases with their keys, and the holders and waiters of locks and elections. */
 import type { Entry } from '@quorate/client'
 import { LeaseLeases, LeaseTimeToLive } from '@quorate/client/rpc'
 import { type Raw, toBytes, toRaw } from '../keys/raw.ts'
@@ -6,17 +6,17 @@ import type { Session } from '../session.ts'
 
 export interface Lease {
   readonly id: bigint
-  /** Seconds that it is granted for, and renewed by. */
+  /** The granted TTL in seconds. */
   readonly ttl: number
-  /** When it ends unless it is kept alive, by `Date.now()`. */
+  /** When the lease expires unless it is renewed, as a `Date.now()` timestamp. */
   readonly endsMs: number
   readonly keys: readonly Raw[]
 }
 
-/** A lock or an election: clients tell the two apart by what they do, not by their keys. */
+/** A lock or an election. Their keys look the same, so the dashboard cannot tell them apart. */
 export interface Queue {
   readonly name: Raw
-  /** The first of them has it. */
+  /** The holder, followed by the waiters. */
   readonly places: readonly Entry[]
 }
 
@@ -26,7 +26,7 @@ export interface Leases {
   readonly queues: readonly Queue[]
 }
 
-/** Reads so many leases, each by a call of its own. */
+/** Reads up to `limit` leases, with one request each. */
 export async function readLeases(session: Session, most: number): Promise<Leases> {
   const { leases } = await session.client.call(LeaseLeases, {})
   const asked = leases.slice(0, most).map(({ ID }) => readLease(session, ID))
@@ -46,17 +46,17 @@ export async function readLeases(session: Session, most: number): Promise<Leases
   }
 }
 
-/** Null: it has ended. */
+/** Returns null if the lease has expired. */
 async function readLease({ client }: Session, id: bigint): Promise<Lease | null> {
   const ask = (keys: boolean) => client.call(LeaseTimeToLive, { ID: id, keys })
-  // Who may not read its keys may know how long it lives.
+  // A user who may not read the lease's keys may still read its TTL.
   const { TTL, grantedTTL, keys } = await ask(true).catch(() => ask(false))
   if (TTL < 0n) return null
   const endsMs = Date.now() + Number(TTL) * 1000
   return { id, ttl: Number(grantedTTL), endsMs, keys: keys.map(toRaw) }
 }
 
-/** etcd's clients name a place in a queue by its lease: `<name>/<lease in hex>`. */
+/** Returns the lock or election that a key belongs to. etcd clients use `<name>/<lease in hex>`. */
 function queueOf(key: Raw, lease: bigint): Raw | null {
   const end = `/${lease.toString(16)}`
   return lease !== 0n && key.endsWith(end) ? key.slice(0, -end.length) : null

@@ -1,4 +1,4 @@
-/** Backups in the bucket: which there are, one more, and a new cluster that begins with one. */
+/** Lists, creates and restores backups in the deployment's bucket. */
 
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
@@ -8,11 +8,11 @@ import { clusterName, deploymentURL, type Session } from '../session.ts'
 import { type Backup, backUp, listBackups } from './bucket.ts'
 import { type Restored, RestoreQuestion } from './restore.tsx'
 
-/** Backups that are shown at first. */
+/** The number of backups shown initially. */
 const PAGE = 10
 
 export function Backups({ session }: { readonly session: Session }) {
-  /** Undefined: not known yet. Null: there is no bucket. */
+  /** Undefined while loading. Null if the deployment has no bucket. */
   const [backups, setBackups] = useState<readonly Backup[] | null | undefined>(undefined)
   const [error, setError] = useState<string | null>(null)
   const [most, setMost] = useState(PAGE)
@@ -28,13 +28,13 @@ export function Backups({ session }: { readonly session: Session }) {
         <h2>Backups</h2>
         <span class="space" />
         <label class="button">
-          Restore a file
+          Restore from file
           <input
             type="file"
             accept=".db"
             onChange={({ currentTarget }) => {
               setSource(currentTarget.files?.[0] ?? null)
-              // The same file may be chosen once more.
+              // Reset the input so that the same file can be selected again.
               currentTarget.value = ''
             }}
           />
@@ -43,11 +43,11 @@ export function Backups({ session }: { readonly session: Session }) {
       {error !== null && <Failure>{error}</Failure>}
       {restored !== null && (
         <p class="note" role="status">
-          The cluster {restored.name} is there, at revision {restored.revision}.{' '}
-          <a href={`${deploymentURL}/clusters/${restored.name}/ui`}>Look at it</a>
+          Restored cluster {restored.name} at revision {restored.revision}.{' '}
+          <a href={`${deploymentURL}/clusters/${restored.name}/ui`}>Open its dashboard</a>
         </p>
       )}
-      {backups === undefined && error === null && <p class="hint">Reading…</p>}
+      {backups === undefined && error === null && <p class="hint">Loading…</p>}
       {backups === null && <NoBucket />}
       {backups != null && (
         <>
@@ -55,16 +55,16 @@ export function Backups({ session }: { readonly session: Session }) {
           <Table
             items={backups.slice(0, most)}
             keyOf={({ key }) => key}
-            empty={`There is no backup of ${clusterName} yet.`}
+            empty={`No backups of ${clusterName} yet.`}
             columns={[
-              { title: 'Made', cell: ({ madeAt }) => madeAt.toLocaleString() },
-              { title: 'Revision', look: 'number', cell: ({ revision }) => revision },
-              { title: 'Key in the bucket', look: 'mono cut', cell: ({ key }) => key },
+              { title: 'Created', cell: ({ madeAt }) => madeAt.toLocaleString() },
+              { title: 'Revision', className: 'number', cell: ({ revision }) => revision },
+              { title: 'Object key', className: 'mono cut', cell: ({ key }) => key },
             ]}
             tasks={(backup) => [
               {
                 title: 'Restore',
-                label: `Restore the backup of revision ${backup.revision}`,
+                label: `Restore the backup at revision ${backup.revision}`,
                 onClick: () => setSource(backup),
               },
             ]}
@@ -114,9 +114,9 @@ function BackupTask({ session, onDone }: BackupTaskProps) {
         <b>Back up now</b>
         <span class="hint">
           {isBusy
-            ? 'Reading the cluster into the bucket…'
+            ? 'Backing up…'
             : (end ??
-              'Writes a snapshot into the bucket, where something has changed since the last one. The oldest go, beyond those that are to stay.')}
+              'Saves a snapshot to the bucket if anything has changed since the last backup. Backups beyond the retention limit are deleted, oldest first.')}
         </span>
       </p>
       {error !== null && <Failure>{error}</Failure>}
@@ -138,9 +138,9 @@ function NoBucket() {
   return (
     <div class="empty">
       <p>
-        This deployment has no bucket for backups. Make one with{' '}
-        <span class="mono">npx wrangler r2 bucket create quorate-backups</span>, put these lines
-        into wrangler.toml and deploy: then there is a backup each night at 3.
+        This deployment has no backup bucket. Create one with{' '}
+        <span class="mono">npx wrangler r2 bucket create quorate-backups</span>, add these lines to
+        wrangler.toml, and deploy. Backups then run daily at 03:00 UTC.
       </p>
       <pre>{BINDING}</pre>
     </div>

@@ -1,4 +1,4 @@
-/** Backups in the deployment's bucket, and clusters that begin with one. */
+/** Requests to list, create and restore backups. */
 import { hasReason } from '../reason.ts'
 import { ask, deploymentURL, rejectionOf, type Session } from '../session.ts'
 
@@ -8,18 +8,18 @@ export interface Backup {
   readonly revision: string
 }
 
-/** `default/20260101T030000Z-r5-i6-ac7d.db` */
+/** Matches a backup key such as `default/20260101T030000Z-r5-i6-ac7d.db`. */
 const KEY = /\/(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-r(\d+)-/
 
 function backupOf(key: string): readonly Backup[] {
   const [, year, month, day, hour, minute, second, revision = ''] = KEY.exec(key) ?? []
-  // Somebody has put another file there.
+  // Ignore objects that are not backups.
   if (year === undefined) return []
   const madeAt = new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`)
   return [{ key, madeAt, revision }]
 }
 
-/** The newest first. Null: the deployment has no bucket. */
+/** Returns the backups, newest first, or null if the deployment has no bucket. */
 export async function listBackups({ ask }: Session): Promise<readonly Backup[] | null> {
   try {
     const response = await ask('/backups')
@@ -31,38 +31,40 @@ export async function listBackups({ ask }: Session): Promise<readonly Backup[] |
   }
 }
 
-/** What has come of it, in words. */
+/** Creates a backup and returns a status message. */
 export async function backUp({ ask }: Session): Promise<string> {
   const response = await ask('/backup', { method: 'POST' })
   const { made, removed } = (await response.json()) as {
     readonly made: boolean
     readonly removed: readonly string[]
   }
-  if (!made) return 'Nothing has changed since the last backup: there is no need for another.'
-  const gone = removed.length === 0 ? '' : ` ${removed.length} older than those that stay went.`
-  return `The backup is made.${gone}`
+  if (!made) return 'No backup needed: nothing has changed since the last one.'
+  const gone = removed.length === 0 ? '' : ` Old backups deleted: ${removed.length}.`
+  return `Backup created.${gone}`
 }
 
-/** Whether somebody may make clusters here, and which there are. */
+/** Whether the current credentials may create clusters and, if so, which names are taken. */
 export type Makers =
-  | { readonly kind: 'anyone here'; readonly taken: readonly string[] }
-  /** Who knows the deployment's root password. */
+  | { readonly kind: 'allowed'; readonly taken: readonly string[] }
+  /** Creating a cluster requires the deployment's root password. */
   | { readonly kind: 'owner' }
 
-/** As the user, or as the owner by the deployment's root password. Throws who may not. */
+/** Checks a user's token or the root password. Throws if the user may not create clusters. */
 export async function makersOf(authorization: string | undefined): Promise<Makers> {
   try {
     const response = await ask(`${deploymentURL}/clusters`, authorization)
     const { clusters } = (await response.json()) as {
       readonly clusters: readonly { readonly name: string; readonly state: string }[]
     }
-    // A restore that was cut off goes on under its name.
+    // An interrupted restore can be resumed under the same name.
     const whole = clusters.filter(({ state }) => state !== 'creating')
-    return { kind: 'anyone here', taken: whole.map(({ name }) => name) }
+    return { kind: 'allowed', taken: whole.map(({ name }) => name) }
   } catch (error) {
     if (hasReason(error, 'ownerRequired')) return { kind: 'owner' }
     if (hasReason(error, 'invalidAuthToken', 'permissionDenied'))
-      throw new Error('Clusters are made by root of the cluster default. Log in there to restore.')
+      throw new Error(
+        'Only root of the default cluster can create clusters. Log in there to restore.',
+      )
     throw error
   }
 }
@@ -75,7 +77,7 @@ export function ownersAuthorization(password: string): string {
 export interface Restoring {
   /** The name of the new cluster. */
   readonly name: string
-  /** A file of this computer, or the key of a backup. */
+  /** A local file, or the key of a backup in the bucket. */
   readonly from: File | string
   readonly authorization: string | undefined
   readonly signal: AbortSignal
@@ -83,18 +85,18 @@ export interface Restoring {
 }
 
 export interface Progress {
-  /** A file is sent first, then the new cluster reads it. */
+  /** A file is uploaded first, and then the new cluster reads it. */
   readonly step: 'send' | 'read'
-  /** Bytes. */
+  /** In bytes. */
   readonly done: number
   readonly total: number
 }
 
-/** Makes a cluster that begins with a backup. Returns the revision at which it is. */
+/** Restores a backup into a new cluster and returns its revision. */
 export function restore(restoring: Restoring): Promise<string> {
   const { name, from, authorization, signal, onProgress } = restoring
   const query = typeof from === 'string' ? `&from=${encodeURIComponent(from)}` : ''
-  // `fetch` does not tell how much has left.
+  // `fetch` does not report upload progress.
   const request = new XMLHttpRequest()
   return new Promise((resolve, reject) => {
     request.open('POST', `${deploymentURL}/clusters/${name}/restore?progress=true${query}`)
@@ -115,7 +117,7 @@ export function restore(restoring: Restoring): Promise<string> {
       else reject(rejectionOf(error.http_code, JSON.stringify(error), error.reason))
     }
     request.onerror = () =>
-      reject(new Error('The connection was lost. Restore once more: that goes on with it.'))
+      reject(new Error('The connection was lost. Start the restore again to resume it.'))
     signal.addEventListener('abort', () => {
       request.abort()
       reject(signal.reason)

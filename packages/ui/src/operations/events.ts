@@ -1,13 +1,13 @@
-/** What has happened to the cluster, put together of what each member remembers. */
+/** Merges the recent events that each member has recorded. */
 import type { Session } from '../session.ts'
 
-/** As `GET …/members/<name>/events` has it. */
+/** The response of `GET …/members/<name>/events`. */
 interface Remembered {
   readonly leaders: readonly {
     readonly time: string
     readonly term: string
     readonly why: 'silence' | 'handover' | 'placement' | 'no_majority'
-    /** The other one. */
+    /** The other member involved. */
     readonly member?: string
   }[]
   readonly changes: readonly Readonly<Record<string, string>>[]
@@ -16,15 +16,15 @@ interface Remembered {
 export interface LeaderChange {
   readonly at: Date
   readonly term: string
-  /** Null: nobody, for then. */
+  /** Null if the cluster was left without a leader. */
   readonly leader: string | null
   readonly why: string
 }
 
-/** What somebody has changed, by name as the audit log has it: `change`, `user`, `from`, … */
+/** An admin change, with the fields of the audit log: `change`, `user`, `from`, and so on. */
 export type Change = Readonly<Record<string, string>> & { readonly at: Date }
 
-/** Those that do not answer are left out. */
+/** Fetches the events of all members, skipping unreachable ones. */
 async function askAll({ ask }: Session, members: readonly string[]) {
   const asked = members.map(async (name) => {
     try {
@@ -37,7 +37,7 @@ async function askAll({ ask }: Session, members: readonly string[]) {
   return (await Promise.all(asked)).flat()
 }
 
-/** The newest first. */
+/** Returns the leader changes, newest first. */
 export async function readLeaderChanges(
   session: Session,
   members: readonly string[],
@@ -49,9 +49,11 @@ export async function readLeaderChanges(
       const at = new Date(time)
       if (why === 'placement') return []
       if (why === 'no_majority')
-        return [{ at, term, leader: null, why: `${name} reached no majority, and stepped down.` }]
+        return [
+          { at, term, leader: null, why: `${name} lost contact with a quorum and stepped down.` },
+        ]
       if (why === 'silence')
-        return [{ at, term, leader: name, why: `${member} was not heard any more.` }]
+        return [{ at, term, leader: name, why: `${member} stopped responding.` }]
       const isOwn = all.some(
         (one) =>
           one.why === 'placement' &&
@@ -60,14 +62,14 @@ export async function readLeaderChanges(
           Number(one.term) === Number(term) - 1,
       )
       const because = isOwn
-        ? `by itself: ${name} is nearer to who writes, or preferred`
-        : 'as somebody had asked'
-      return [{ at, term, leader: name, why: `${member} handed over, ${because}.` }]
+        ? `automatically: ${name} is preferred or closer to the writers`
+        : 'on request'
+      return [{ at, term, leader: name, why: `${member} transferred leadership ${because}.` }]
     })
     .sort((a, b) => Number(b.at) - Number(a.at))
 }
 
-/** The newest first. */
+/** Returns the admin changes, newest first. */
 export async function readChanges(
   session: Session,
   members: readonly string[],
@@ -75,7 +77,7 @@ export async function readChanges(
   const found = new Map<string, Change>()
   for (const { changes } of await askAll(session, members))
     for (const change of changes) {
-      // A second try at another member is the same change.
+      // A retry on another member is the same change.
       const key = `${change.trace} ${change.change}`
       found.set(key, { ...change, at: new Date(change.time ?? 0) } as Change)
     }

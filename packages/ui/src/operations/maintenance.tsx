@@ -1,4 +1,4 @@
-/** What an operator does now and then, each with what it will do. */
+/** Maintenance tasks: snapshot, compaction and defragmentation. */
 import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import type { ClusterInfo } from '../cluster/poll.ts'
@@ -24,7 +24,7 @@ export function Maintenance({ session, look, onDone }: MaintenanceProps) {
         <p>
           <b>Compact</b>
           <span class="hint">
-            Drops old versions of keys, and so makes room. Keys stay as they are.
+            Discards old versions of keys to free space. Current values are not affected.
           </span>
         </p>
         <button type="button" onClick={() => setCompacting(true)}>
@@ -44,7 +44,9 @@ export function Maintenance({ session, look, onDone }: MaintenanceProps) {
   )
 }
 
-/** One after the other, so that the rest answers. Those out of reach are left out. */
+/**
+ * Defragments one member at a time, so that the others stay available. Skips unreachable members.
+ */
 export async function defragment(
   session: Session,
   { members }: ClusterInfo,
@@ -66,8 +68,8 @@ function DefragmentTask({ session, look, onDone }: MaintenanceProps) {
     setError(null)
     setEnd(null)
     try {
-      await defragment(session, look, (name) => setProgress(`${name} is freeing what it can…`))
-      setEnd('Done. What was compacted is gone from every member that answers.')
+      await defragment(session, look, (name) => setProgress(`Defragmenting ${name}…`))
+      setEnd('Done. Compacted data has been removed from all reachable members.')
       onDone()
     } catch (thrown) {
       setError(explain(thrown))
@@ -81,7 +83,7 @@ function DefragmentTask({ session, look, onDone }: MaintenanceProps) {
         <span class="hint">
           {progress ??
             end ??
-            'Members free by themselves what was compacted. This waits until it is done, one member after the other; reads and writes go on.'}
+            'Members remove compacted data automatically. This waits for each member to finish. Reads and writes continue.'}
         </span>
       </p>
       {error !== null && <Failure>{error}</Failure>}
@@ -123,8 +125,8 @@ function CompactQuestion({ session, newest, onDone, onClose }: CompactProps) {
         />
       </label>
       <p>
-        What keys were before that revision can't be read any more, by nobody, and watches that are
-        further behind end. It can't be taken back.
+        Versions older than this revision can no longer be read, and watches that are further behind
+        are canceled. This cannot be undone.
       </p>
     </Question>
   )
@@ -154,7 +156,8 @@ function SnapshotTask({ session }: { readonly session: Session }) {
       <p>
         <b>Snapshot</b>
         <span class="hint">
-          {progress ?? 'All keys, users and leases in one file, which etcdutl and quorate read.'}
+          {progress ??
+            'Saves all keys, users and leases in one file that works with etcdutl and quorate.'}
         </span>
       </p>
       {error !== null && <Failure>{error}</Failure>}
@@ -182,7 +185,7 @@ function snapshot(
         left = Number(remaining_bytes)
         onProgress(got, left)
       },
-      // Whole pages, and a sum of 32 bytes at the end.
+      // A complete snapshot is whole pages followed by a 32-byte checksum.
       onEnd: (why) => (left === 0 && got % 512 === 32 ? resolve(new Blob(parts)) : reject(why)),
     })
     opening.then((stream) => signal.addEventListener('abort', () => stream.close()), reject)

@@ -1,4 +1,4 @@
-/** What root does now and then. */
+/** The Operations tab: maintenance, backups and the audit log. */
 import { useClusterPolls } from '../cluster/poll.ts'
 import { Failure } from '../parts/dialog.tsx'
 import type { Session } from '../session.ts'
@@ -12,7 +12,7 @@ export function OperationsView({ session }: { readonly session: Session }) {
       {session.isRoot ? (
         <Operations session={session} />
       ) : (
-        <p class="empty">Only root may do what is here.</p>
+        <p class="empty">This tab requires the root role.</p>
       )}
     </div>
   )

@@ -7,11 +7,11 @@ import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { type Change, readChanges } from './events.ts'
 
-/** Milliseconds between two looks. */
+/** The poll interval, in milliseconds. */
 const EVERY_MS = 10_000
-/** Changes that are shown at first. */
+/** The number of changes shown initially. */
 const PAGE = 10
-/** What has a column of its own, or is of use in the log alone. */
+/** Fields that have their own column, or are useful only in the log. */
 const TOLD = ['at', 'time', 'change', 'user', 'proof', 'from', 'trace', 'outcome']
 
 export interface RecentChangesProps {
@@ -35,22 +35,22 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
     <section>
       <h2>Recent admin changes</h2>
       <p class="hint">
-        Users, roles, members, alarms, compactions and clusters: the last 50 that each member has
-        made. The log has all, and what was refused.
+        The last 50 changes per member to users, roles, members, alarms, compaction and clusters.
+        The logs have the full history, including rejected requests.
       </p>
       {error !== null && <Failure>{error}</Failure>}
       {changes === null ? (
-        <p class="hint">Reading…</p>
+        <p class="hint">Loading…</p>
       ) : (
         <Table
           items={changes.slice(0, most)}
           keyOf={({ trace, change }) => `${trace} ${change}`}
           empty="No admin changes yet. Writes to keys are not listed here."
           columns={[
-            { title: 'When', cell: ({ at }) => at.toLocaleString() },
-            { title: 'Who', cell: whoOf },
-            { title: 'What', cell: (change) => <What change={change} members={members} /> },
-            { title: 'From', cell: ({ from }) => from },
+            { title: 'Time', cell: ({ at }) => at.toLocaleString() },
+            { title: 'User', cell: whoOf },
+            { title: 'Change', cell: (change) => <What change={change} members={members} /> },
+            { title: 'Source', cell: ({ from }) => from },
           ]}
         />
       )}
@@ -63,9 +63,9 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
   )
 }
 
-/** Where auth is off nobody has to say who they are. */
+/** Returns who made a change. There is no user if authentication is disabled. */
 function whoOf({ user, proof }: Change): string {
-  return user || (proof === 'root password' ? 'the owner' : 'somebody')
+  return user || (proof === 'root password' ? 'admin' : 'anonymous')
 }
 
 interface WhatProps {
@@ -80,7 +80,7 @@ function What({ change, members }: WhatProps) {
   return (
     <>
       {change.change?.replaceAll('_', ' ')}
-      {change.outcome === 'unknown' && ' (nobody knows whether it was done)'}{' '}
+      {change.outcome === 'unknown' && ' (outcome unknown)'}{' '}
       <span class="hint">
         {details.map(([name, value]) => `${name} ${nameOf(String(value))}`).join(', ')}
       </span>

@@ -1,4 +1,4 @@
-/** Asks how a restored cluster is to be called, and says how far it is. */
+/** The restore dialog: asks for the new cluster's name and shows progress. */
 import { useEffect, useState } from 'preact/hooks'
 import { formatBytes } from '../keys/value.ts'
 import { Failure, Question } from '../parts/dialog.tsx'
@@ -30,20 +30,20 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
   const [error, setError] = useState<string | null>(null)
   const [name, setName] = useState(`${clusterName}-restored`)
   const [password, setPassword] = useState('')
-  /** Null: nobody has begun. */
+  /** Null unless a restore is running. */
   const [progress, setProgress] = useState<Progress | null>(null)
   const [controller] = useState(() => new AbortController())
   useEffect(() => {
     makersOf(session.authorization).then(setMakers, (thrown) => setError(explain(thrown)))
     return () => controller.abort()
   }, [session])
-  const isTaken = makers?.kind === 'anyone here' && makers.taken.includes(name)
+  const isTaken = makers?.kind === 'allowed' && makers.taken.includes(name)
   const run = async () => {
     let { authorization } = session
     if (makers?.kind === 'owner') {
       authorization = ownersAuthorization(password)
       if ((await makersOf(authorization)).kind === 'owner')
-        throw new Error("This is not the deployment's root password.")
+        throw new Error('Incorrect root password for this deployment.')
     }
     const from = source instanceof File ? source : source.key
     const { signal } = controller
@@ -64,25 +64,25 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
       onClose={onClose}
     >
       <p>
-        A new cluster begins with all that is in the backup
+        This creates a new cluster from the backup
         {!(source instanceof File) &&
           ` of ${source.madeAt.toLocaleString()}, at revision ${source.revision}`}
-        : keys with their history, leases, users and roles. {clusterName} stays as it is, and apps
-        go on with it until you send them to the new one.
+        , including keys with their history, leases, users and roles. The cluster {clusterName} is
+        not changed, and apps keep using it until you point them to the new one.
       </p>
       {error !== null && <Failure>{error}</Failure>}
       <label>
-        Name of the new cluster, of a–z, 0–9 and -
+        New cluster name (a–z, 0–9 and -)
         <input
           value={name}
           spellcheck={false}
           onInput={(event) => setName(event.currentTarget.value)}
         />
       </label>
-      {isTaken && <p role="status">There is a cluster of this name already.</p>}
+      {isTaken && <p role="status">A cluster with this name already exists.</p>}
       {makers?.kind === 'owner' && (
         <label>
-          Root password of the deployment, whose owner alone makes clusters
+          Root password of the deployment (required to create clusters)
           <input
             type="password"
             autocomplete="off"
@@ -96,14 +96,14 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
   )
 }
 
-/** Of a small backup nothing is told: it is there at once. */
+/** Shows restore progress. A small backup completes without reporting any. */
 function HowFar({ step, done, total }: Progress) {
   const isKnown = done < total
-  const part = `${formatBytes(done)} of ${formatBytes(total)} ${step === 'send' ? 'sent' : 'read'}.`
+  const part = `${formatBytes(done)} of ${formatBytes(total)} ${step === 'send' ? 'uploaded' : 'restored'}.`
   return (
     <div role="status">
-      <progress aria-label="How far it is" {...(isKnown && { value: done, max: total })} />
-      <p class="hint">{isKnown ? part : 'The new cluster reads the backup.'} Cancel stops it.</p>
+      <progress aria-label="Restore progress" {...(isKnown && { value: done, max: total })} />
+      <p class="hint">{isKnown ? part : 'Restoring the backup…'} Click Cancel to stop.</p>
     </div>
   )
 }

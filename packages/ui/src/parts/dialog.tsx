@@ -1,11 +1,11 @@
-/** A question before something is done that can't be taken back. */
+/** A modal dialog that asks for confirmation before an action. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import { explain } from './explain.ts'
 
 export interface QuestionProps {
   readonly title: string
-  /** What the button does, as a verb. */
+  /** The label of the confirm button, as a verb. */
   readonly action: string
   readonly isDangerous?: boolean
   readonly isReady?: boolean
@@ -31,7 +31,7 @@ export function Question(props: QuestionProps) {
   useEffect(() => {
     const opener = document.activeElement
     dialog.current?.showModal()
-    // Nothing outside can have the focus until the dialog is off the page.
+    // Elements outside the dialog cannot take the focus until it is removed.
     return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus())
   }, [])
   const response = async (event: Event) => {
@@ -40,7 +40,7 @@ export function Question(props: QuestionProps) {
     setError(null)
     try {
       await onResponse()
-      // Who has left meanwhile may be at another question.
+      // If the user has closed this dialog in the meantime, another one may be open.
       if (dialog.current !== null) onClose()
     } catch (thrown) {
       setError(explain(thrown))

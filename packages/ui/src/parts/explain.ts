@@ -1,34 +1,33 @@
-/** Errors, with what to do about them. */
+/** Turns errors into messages that tell the user what to do. */
 import { QuorateError } from '@quorate/client'
 import type { Reason } from '../reason.ts'
 
-const LOG_IN = 'You have to log in: load the page again.'
-const WRONG_PASSWORD = 'Name or password are wrong.'
+const LOG_IN = 'You need to log in. Reload the page.'
+const WRONG_PASSWORD = 'Incorrect username or password.'
 
 const ADVICE: Readonly<Partial<Record<Reason, string>>> = {
   invalidAuthToken: LOG_IN,
   authOldRevision: LOG_IN,
   userEmpty: LOG_IN,
-  permissionDenied: 'Your user may not do this. Ask for a role that allows it.',
+  permissionDenied: 'Permission denied. Ask an administrator for a role that allows this.',
   authFailed: WRONG_PASSWORD,
   noPasswordUser: WRONG_PASSWORD,
-  noSpace: 'The database is full. Compact it and disarm the alarm: see Cluster.',
-  compacted: 'This part of the history was compacted away.',
-  leaseNotFound: 'The lease of this key has ended meanwhile. Load the key again.',
+  noSpace: 'The database is full. Compact it and disarm the alarm on the Cluster tab.',
+  compacted: 'This revision has been compacted.',
+  leaseNotFound: "This key's lease has expired. Reload the key.",
   unhealthy:
-    'Too few members answer for this change. Bring those back that are away, or remove the dead one first.',
-  notEnoughStarted:
-    'A member that was added has not come up yet. Wait until it is no longer joining.',
-  learnerNotReady: 'This learner has not got all the data yet. Try again in a moment.',
-  tooManyLearners: 'There is a learner already. Promote it or remove it first.',
-  peerURLExists: 'A member has this name already. Choose another.',
-  userExists: 'There is a user of this name already.',
-  roleExists: 'There is a role of this name already.',
-  roleNotFound: 'This role is not there any more. Load the page again.',
-  invalidAuthManagement: 'While auth is on, the user root and its role root have to stay.',
-  learnerNotSupported:
-    'A learner answers only reads that need not be the newest. Promote it first.',
-  tooManyRequests: 'The cluster has more to do than it can. Try again in a moment.',
+    'Too few members are reachable for this change. Bring them back, or remove the failed member first.',
+  notEnoughStarted: 'A new member has not started yet. Wait until it has finished joining.',
+  learnerNotReady: 'This learner has not caught up yet. Try again in a moment.',
+  tooManyLearners: 'The cluster already has a learner. Promote or remove it first.',
+  peerURLExists: 'A member with this name already exists. Choose another name.',
+  userExists: 'A user with this name already exists.',
+  roleExists: 'A role with this name already exists.',
+  roleNotFound: 'This role no longer exists. Reload the page.',
+  invalidAuthManagement:
+    'The root user and its root role cannot be removed while authentication is enabled.',
+  learnerNotSupported: 'A learner serves only serializable reads. Promote it first.',
+  tooManyRequests: 'The cluster is overloaded. Try again in a moment.',
 }
 
 export function explain(error: unknown): string {
@@ -36,9 +35,11 @@ export function explain(error: unknown): string {
     return error instanceof Error ? error.message : String(error)
   const advice = ADVICE[error.reason as Reason]
   const unknown =
-    error.outcome === 'unknown' ? ' It may have been done all the same: look first.' : ''
+    error.outcome === 'unknown'
+      ? ' The change may have been applied anyway, so check before you retry.'
+      : ''
   if (advice !== undefined) return advice + unknown
   if (error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED')
-    return `The cluster does not answer (${error.message}). Try again in a moment.${unknown}`
+    return `The cluster is unavailable (${error.message}). Try again in a moment.${unknown}`
   return error.message + unknown
 }

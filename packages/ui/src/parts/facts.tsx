@@ -2,7 +2,7 @@ export interface FactsProps {
   readonly facts: readonly (readonly [name: string, fact: string | number | bigint])[]
 }
 
-/** What is known of something, name by name. */
+/** A list of labeled values. */
 export function Facts({ facts }: FactsProps) {
   return (
     <dl class="facts">

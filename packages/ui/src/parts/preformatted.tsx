@@ -1,7 +1,7 @@
-/** A text with its own lines, which may be longer than there is room. */
+/** A scrollable block of preformatted text. */
 export function Preformatted({ children }: { readonly children: string }) {
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: whoever has no mouse scrolls it by the keys.
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it.
     <pre class="value" tabIndex={0}>
       {children}
     </pre>

@@ -1,9 +1,9 @@
 import { explain } from './explain.ts'
 
 /**
- * Calls `look` at once and `ms` after each end of it, but not while the page is in the background.
- * `onError` hears why one failed, in words, or null. Returns what ends it; a look that is under way
- * then may still end, and hears so by `isOver`.
+ * Calls `poll` immediately and again `ms` after each call ends, except while the page is hidden.
+ * `onError` receives the error message, or null after a success. Returns a function that stops
+ * polling. A call in flight may still finish, and should check `isStopped`.
  */
 export function repeat(
   look: (isOver: () => boolean) => Promise<void>,

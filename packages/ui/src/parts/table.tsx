@@ -1,20 +1,20 @@
-/** Things of one kind, one a row. The first column names them. */
+/** A generic table. The first column is the row header. */
 import type { ComponentChildren } from 'preact'
 import { Wide } from './wide.tsx'
 
 export interface Column<T> {
   readonly title: string
-  /** How its cells look: `number`, `mono`, `cut`. */
-  readonly look?: string
+  /** The CSS classes of the cells: `number`, `mono` or `cut`. */
+  readonly className?: string
   readonly cell: (item: T) => ComponentChildren
-  /** What a cell that is cut says in full. */
+  /** The full text of a truncated cell. */
   readonly whole?: (item: T) => string | undefined
 }
 
-/** What can be done with one of them. */
+/** An action button in a row. */
 export interface RowTask {
   readonly title: string
-  /** The same with the name of the thing, for who does not see in which row it stands. */
+  /** The accessible name, which includes the item's name for screen readers. */
   readonly label: string
   readonly isDangerous?: boolean
   readonly onClick: () => void
@@ -24,9 +24,9 @@ export interface TableProps<T> {
   readonly columns: readonly Column<T>[]
   readonly items: readonly T[]
   readonly keyOf: (item: T) => string | number | bigint
-  /** Said where there are none. */
+  /** The text shown if there are no items. */
   readonly empty: string
-  /** Null: whoever looks may do nothing with any of them. */
+  /** Null if the user may not act on any item. */
   readonly tasks?: ((item: T) => readonly RowTask[]) | null
   readonly isFaint?: (item: T) => boolean
 }
@@ -39,8 +39,8 @@ export function Table<T>(props: TableProps<T>) {
       <table>
         <thead>
           <tr>
-            {columns.map(({ title, look }) => (
-              <th key={title} class={look === 'number' ? look : undefined}>
+            {columns.map(({ title, className }) => (
+              <th key={title} class={className === 'number' ? className : undefined}>
                 {title}
               </th>
             ))}
@@ -54,13 +54,13 @@ export function Table<T>(props: TableProps<T>) {
         <tbody>
           {items.map((item) => (
             <tr key={keyOf(item)} class={isFaint?.(item) ? 'hint' : undefined}>
-              {columns.map(({ title, look, cell, whole }, i) => {
+              {columns.map(({ title, className, cell, whole }, i) => {
                 const Cell = i === 0 ? 'th' : 'td'
                 return (
                   <Cell
                     key={title}
                     scope={i === 0 ? 'row' : undefined}
-                    class={look}
+                    class={className}
                     title={whole?.(item)}
                   >
                     {cell(item)}

@@ -1,13 +1,15 @@
 import { useEffect, useState } from 'preact/hooks'
 
-/** Milliseconds until what has failed is tried again. */
+/** The delay before a retry, in milliseconds. */
 export const AGAIN_MS = 3000
 
 export interface Failed {
   readonly why: string
 }
 
-/** Another number whenever it is time for another try, after each failure. */
+/**
+ * Returns a counter that increments RETRY_MS after each failure. Use it as an effect dependency.
+ */
 export function useTries(failed: Failed | null): number {
   const [tries, setTries] = useState(0)
   useEffect(() => {

@@ -1,15 +1,15 @@
-/** A list of which only what can be seen is on the page. */
+/** A virtualized list that renders only the visible rows. */
 import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 
-/** Rows above and below what can be seen, so that scrolling shows no gaps. */
+/** Extra rows rendered above and below the viewport, so that scrolling shows no gaps. */
 const SPARE = 12
 
 export interface VirtualProps {
   readonly count: number
-  /** Pixels of a row. */
+  /** The row height, in pixels. */
   readonly height: number
-  /** The row that is brought into view whenever `wanted` is another. */
+  /** The row to scroll into view whenever `scrollKey` changes. */
   readonly active: number
   readonly wanted: unknown
   readonly children: (index: number) => ComponentChildren

@@ -1,4 +1,4 @@
-/** A table that may be wider than the page, and is scrolled then: by the keyboard, too. */
+/** Wraps a table that may overflow horizontally, and makes it scrollable by keyboard if it does. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 

@@ -1,4 +1,4 @@
-/** One call: what it takes, and a way to make it. */
+/** The reference page for one API endpoint: its request fields and a form to try it. */
 import { useState } from 'preact/hooks'
 import { type Call, nameOf, type OpenAPI, resolved, type Schema } from './document.ts'
 import { Trial } from './trial.tsx'
@@ -15,7 +15,7 @@ export function CallPanel({ call, document }: { call: Call; document: OpenAPI })
   )
 }
 
-/** The fields of a message; those that are messages themselves open below. */
+/** Lists the fields of a message. Nested messages can be expanded. */
 function Fields({ schema, document }: { schema: Schema; document: OpenAPI }) {
   const { description, properties = {} } = resolved(schema, document)
   const fields = Object.entries(properties)
@@ -49,7 +49,7 @@ function Field(props: { name: string; field: Schema; document: OpenAPI }) {
         {field.description && <Prose text={field.description} />}
         {message && (
           <details onToggle={(event) => setOpen(event.currentTarget.open)}>
-            <summary>Its fields</summary>
+            <summary>Show fields</summary>
             {isOpen && <Fields schema={one} document={document} />}
           </details>
         )}
@@ -58,7 +58,7 @@ function Field(props: { name: string; field: Schema; document: OpenAPI }) {
   )
 }
 
-/** The document writes code between backticks. */
+/** Renders text in backticks as code. */
 function Prose({ text }: { text: string }) {
   return (
     <p>

@@ -1,6 +1,5 @@
 /**
- * `/openapi.json`, as far as its pages read it (this one, and docs/reference/http.md), and what is in
- * messages that it describes.
+ * Types and helpers for the parts of `/openapi.json` that this page and docs/reference/http.md use.
  */
 
 export interface Schema {
@@ -63,17 +62,17 @@ export function callsOf({ paths }: OpenAPI): readonly Call[] {
   })
 }
 
-/** Of the message that a schema refers to; '' where it is no message. */
+/** Returns the name of the message that a schema refers to, or an empty string. */
 export function nameOf({ $ref = '' }: Schema): string {
   return $ref.slice($ref.lastIndexOf('/') + 1)
 }
 
-/** What a schema says, whether itself or by the message that it refers to. */
+/** Follows a schema's `$ref`, if it has one. */
 export function resolved(schema: Schema, { components }: OpenAPI): Schema {
   return components.schemas[nameOf(schema)] ?? schema
 }
 
-/** The fields of base64 in a message that hold text, each with its way there and the text. */
+/** Returns the path and decoded text of each base64 field in a message that contains text. */
 export function textsIn(value: unknown, schema: Schema, document: OpenAPI): [string, string][] {
   const { items, properties = {}, contentEncoding } = resolved(schema, document)
   if (Array.isArray(value) && items !== undefined)

@@ -1,4 +1,4 @@
-/** The HTTP API to be read and tried, at `/docs`: whatever `/openapi.json` says. */
+/** The interactive HTTP API reference at `/docs`, rendered from `/openapi.json`. */
 import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
@@ -15,7 +15,7 @@ function Reference() {
     addEventListener('hashchange', look)
     fetch('openapi.json')
       .then((response) => response.json())
-      .then(setDocument, (thrown) => setError(`The document did not come: ${String(thrown)}`))
+      .then(setDocument, (thrown) => setError(`Could not load openapi.json: ${String(thrown)}`))
     return () => removeEventListener('hashchange', look)
   }, [])
   if (error !== null)
@@ -41,10 +41,10 @@ function Reference() {
         <a href="openapi.json">OpenAPI</a>
       </header>
       <main class="reference">
-        <nav aria-label="Calls">
+        <nav aria-label="Endpoints">
           <input
             type="search"
-            aria-label="Search calls"
+            aria-label="Search endpoints"
             placeholder="Search"
             value={search}
             onInput={(event) => setSearch(event.currentTarget.value)}
@@ -68,13 +68,13 @@ function Reference() {
               )
             )
           })}
-          {found.length === 0 && <p class="empty">No call has these words.</p>}
+          {found.length === 0 && <p class="empty">No matching endpoints.</p>}
         </nav>
         {shown === undefined ? (
           <article class="call">
             <h1>HTTP API</h1>
             <p>{document.info.description}</p>
-            <p>Choose a call to see what it takes, and to make it.</p>
+            <p>Select an endpoint to see its parameters and try it.</p>
           </article>
         ) : (
           <CallPanel key={shown.id} call={shown} document={document} />

@@ -1,22 +1,22 @@
-/** Makes a call of the cluster, and shows what it answers. */
+/** The "Try it" form: sends a request to the cluster and shows the response. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { type Call, encoded, type OpenAPI, type Schema, textsIn } from './document.ts'
 
-/** The page lies at `…/docs` of the cluster that it asks. */
+/** The cluster's base URL. This page is served at `<base>/docs`. */
 const url = location.href.replace(/\/docs\/?(?:[?#].*)?$/, '')
 
-/** As the dashboard of this cluster has kept it, if somebody has logged in there in this tab. */
+/** Returns the login that this cluster's dashboard stored in this tab, if any. */
 function login(): { user?: string; token?: string } {
   return JSON.parse(sessionStorage.getItem(`quorate ${url}`) ?? '{}')
 }
 
-/** Characters of an answer that are shown; then it is broken off. */
+/** The maximum number of characters shown. A longer response is aborted. */
 const SHOWN = 300_000
 
 interface CallResponse {
   readonly status: number
-  /** Lines of JSON, as they have come so far. */
+  /** The JSON lines received so far. */
   readonly text: string
 }
 
@@ -41,7 +41,7 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
       const response = await fetch(url + call.path, { method: 'POST', headers, body, signal })
       const { status } = response
       const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()
-      // A stream is shown as it comes.
+      // Show a streamed response as it arrives.
       let text = ''
       for (;;) {
         const { value, done } = (await reader?.read()) ?? { value: undefined, done: true }
@@ -50,14 +50,14 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
         if (done) break
         if (text.length > SHOWN) {
           leaving.current.abort()
-          setError('This answer is too long to be shown whole: it was broken off here.')
+          setError('The response is too large and has been truncated.')
           break
         }
       }
     } catch (thrown) {
-      if (!signal.aborted) setError(`No answer: ${String(thrown)}`)
+      if (!signal.aborted) setError(`Request failed: ${String(thrown)}`)
     }
-    // Who has stopped it may have sent the next one.
+    // The user may have stopped this request and sent another.
     if (leaving.current?.signal === signal) setOut(false)
   }
   function stop(): void {
@@ -92,15 +92,15 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
         )}
         <span class="hint">
           {user === undefined
-            ? 'As nobody: log in on the dashboard to be somebody.'
-            : `As ${user}.`}{' '}
-          What you send is really done.
+            ? 'Not logged in. Log in on the dashboard to send authenticated requests.'
+            : `Logged in as ${user}.`}{' '}
+          Requests run against the live cluster.
         </span>
       </div>
       {error && <Failure>{error}</Failure>}
       {response && (
         <section aria-live="polite">
-          <h3>Answer {response.status}</h3>
+          <h3>Response {response.status}</h3>
           <pre class="mono">{indented(response.text)}</pre>
           {response.status === 200 && (
             <Texts text={response.text} schema={call.response} document={document} />
@@ -111,7 +111,7 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
   )
 }
 
-/** What stands there in base64, for people. */
+/** Shows the decoded text of base64 fields. */
 function Texts(props: { text: string; schema: Schema; document: OpenAPI }) {
   const found = props.text
     .split(/\n(?=\{)/)
@@ -149,7 +149,7 @@ function parsed(json: string): unknown {
   }
 }
 
-/** Each line as people read it; one that is not whole yet stays as it is. */
+/** Pretty-prints each JSON line. An incomplete line is left as is. */
 function indented(lines: string): string {
   return lines
     .trimEnd()
