@@ -1,7 +1,7 @@
 /** Renders the endpoint reference in docs/reference/http.md from the OpenAPI document. */
 import {
   type Body,
-  nameOf,
+  messageName,
   type OpenAPI,
   type Operation,
   type Schema,
@@ -28,7 +28,7 @@ export function renderHttpReference(page: string, { tags, paths, components }: D
   // The loop also visits the entries that it adds.
   for (const [name] of headings)
     for (const field of Object.values(components.schemas[name]?.properties ?? {})) {
-      const part = nameOf(field.items ?? field)
+      const part = messageName(field.items ?? field)
       if (part !== '' && !headings.has(part)) headings.set(part, part)
     }
 
@@ -70,12 +70,12 @@ function exampleOf({ path, requestBody, responses }: Operation & { path: string 
 }
 
 function requestOf({ content }: Body): string {
-  return nameOf(content['application/json'].schema)
+  return messageName(content['application/json'].schema)
 }
 
 function typeOf(schema: Schema, headings: ReadonlyMap<string, string>): string {
   if (schema.items !== undefined) return `list of ${typeOf(schema.items, headings)}`
-  const name = nameOf(schema)
+  const name = messageName(schema)
   if (name !== '') return `[${name}](#${anchorOf(headings.get(name) ?? name)})`
   if (schema.enum !== undefined) return schema.enum.map((value) => `\`${value}\``).join(', ')
   return schema.contentEncoding ?? schema.format ?? schema.type ?? ''

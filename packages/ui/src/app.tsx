@@ -7,7 +7,7 @@ import { LatencyView } from './latency/latency-view.tsx'
 import { LeasesView } from './leases/leases-view.tsx'
 import { OperationsView } from './operations/operations-view.tsx'
 import { Failure } from './parts/dialog.tsx'
-import { explain } from './parts/explain.ts'
+import { describeError } from './parts/explain.ts'
 import { clusterName, keepAlive, logIn, logOut, resume, type Session } from './session.ts'
 
 const VIEWS = {
@@ -29,9 +29,9 @@ function viewOf(hash: string): ViewName {
 function useView(): ViewName {
   const [view, setView] = useState(() => viewOf(location.hash))
   useEffect(() => {
-    const look = () => setView(viewOf(location.hash))
-    addEventListener('hashchange', look)
-    return () => removeEventListener('hashchange', look)
+    const onHashChange = () => setView(viewOf(location.hash))
+    addEventListener('hashchange', onHashChange)
+    return () => removeEventListener('hashchange', onHashChange)
   }, [])
   return view
 }
@@ -41,16 +41,16 @@ export function App() {
   const [session, setSession] = useState<Session | null | undefined>(undefined)
   const [error, setError] = useState<string | null>(null)
   const name = useView()
-  const begin = () => {
+  const connect = () => {
     setError(null)
-    resume().then(setSession, (thrown) => setError(explain(thrown)))
+    resume().then(setSession, (thrown) => setError(describeError(thrown)))
   }
-  useEffect(begin, [])
+  useEffect(connect, [])
   if (error !== null)
     return (
       <main class="alone">
         <Failure>{error}</Failure>
-        <button type="button" onClick={begin}>
+        <button type="button" onClick={connect}>
           Try again
         </button>
       </main>
@@ -123,7 +123,7 @@ function Login({ onSession }: { readonly onSession: (session: Session | null) =>
     try {
       onSession(await logIn(String(fields.get('name')), String(fields.get('password'))))
     } catch (thrown) {
-      setError(explain(thrown))
+      setError(describeError(thrown))
       setBusy(false)
     }
   }

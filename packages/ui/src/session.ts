@@ -19,7 +19,7 @@ export interface Session {
    * Calls one of Quorate's own endpoints, by a path relative to the cluster. Throws on an error
    * status.
    */
-  readonly ask: (path: string, init?: RequestInit) => Promise<Response>
+  readonly request: (path: string, init?: RequestInit) => Promise<Response>
   /** The Authorization header for such requests. Undefined if authentication is disabled. */
   readonly authorization: string | undefined
   /** Null if authentication is disabled. */
@@ -37,7 +37,7 @@ const url = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
 export const deploymentURL = url.replace(/\/clusters\/[^/]+$/, '')
 export const clusterName = /\/clusters\/([^/]+)/.exec(url)?.[1] ?? 'default'
 /** The sessionStorage key for the token. The password is never stored. */
-const STORED = `quorate ${url}`
+const STORAGE_KEY = `quorate ${url}`
 const EVERYTHING: Span = { from: '', to: null }
 
 /** Reports whether an error means that the user must log in. */
@@ -51,7 +51,7 @@ function needsLogin(error: unknown): boolean {
 
 /** Resumes the stored login, or opens an anonymous session. Returns null if a login is required. */
 export async function resume(): Promise<Session | null> {
-  const stored = sessionStorage.getItem(STORED)
+  const stored = sessionStorage.getItem(STORAGE_KEY)
   const { user, token } = stored === null ? {} : JSON.parse(stored)
   return open(user, token)
 }
@@ -60,17 +60,17 @@ export async function resume(): Promise<Session | null> {
 export async function logIn(name: string, password: string): Promise<Session | null> {
   const client = connect({ url, session: false })
   const { token } = await client.call(Authenticate, { name, password })
-  sessionStorage.setItem(STORED, JSON.stringify({ user: name, token }))
+  sessionStorage.setItem(STORAGE_KEY, JSON.stringify({ user: name, token }))
   return open(name, token)
 }
 
 export function logOut(session: Session | null): void {
-  sessionStorage.removeItem(STORED)
+  sessionStorage.removeItem(STORAGE_KEY)
   session?.client.close()
 }
 
 /** The keep-alive interval. A token expires after 300 s without use. */
-const USE_EVERY_MS = 100_000
+const KEEP_ALIVE_MS = 100_000
 
 /**
  * Keeps the token alive while the page is visible or an editor is open, whose text would be lost on
@@ -82,20 +82,20 @@ export function keepAlive({ client }: Session): () => void {
     if (!document.hidden || isWriting)
       client.get('\0', { consistency: 'serializable' }).catch(() => {})
   }
-  const timer = setInterval(use, USE_EVERY_MS)
+  const timer = setInterval(use, KEEP_ALIVE_MS)
   return () => clearInterval(timer)
 }
 
 async function open(user?: string, token?: string): Promise<Session | null> {
-  const one = connect({ url, session: false, token })
+  const probe = connect({ url, session: false, token })
   try {
-    await one.call(Range, { key: new Uint8Array(1), limit: 1n, keys_only: true })
+    await probe.call(Range, { key: new Uint8Array(1), limit: 1n, keys_only: true })
   } catch (error) {
     if (needsLogin(error)) return null
     // A permission error still proves that the user is authenticated.
     if (!(error instanceof QuorateError && error.code === 'PERMISSION_DENIED')) throw error
   }
-  const readable = user === undefined ? null : await readableBy(one, user)
+  const readable = user === undefined ? null : await readableRanges(probe, user)
   let end = (): void => {}
   const ended = new Promise<void>((resolve) => {
     end = resolve
@@ -105,10 +105,10 @@ async function open(user?: string, token?: string): Promise<Session | null> {
     ended,
     client: connect({ url, session: true, ...credentials() }),
     member: (name) => {
-      const own = name === null ? url : `${url}/members/${name}`
-      return connect({ url: own, session: false, ...credentials() })
+      const memberUrl = name === null ? url : `${url}/members/${name}`
+      return connect({ url: memberUrl, session: false, ...credentials() })
     },
-    ask: (path, init) => ask(`${url}${path}`, token, init),
+    request: (path, init) => fetchOrThrow(`${url}${path}`, token, init),
     authorization: token,
     user: user ?? null,
     isRoot: readable === null,
@@ -117,7 +117,7 @@ async function open(user?: string, token?: string): Promise<Session | null> {
 }
 
 /** Calls one of Quorate's own HTTP endpoints. Throws a QuorateError on an error status. */
-export async function ask(
+export async function fetchOrThrow(
   path: string,
   authorization: string | undefined,
   init: RequestInit = {},
@@ -129,11 +129,11 @@ export async function ask(
     credentials: 'omit',
   })
   if (response.ok) return response
-  throw rejectionOf(response.status, await response.text(), response.headers.get('quorate-reason'))
+  throw httpError(response.status, await response.text(), response.headers.get('quorate-reason'))
 }
 
 /** Returns the error for an HTTP status, a JSON body and a reason. */
-export function rejectionOf(status: number, text: string, reason: string | null): QuorateError {
+export function httpError(status: number, text: string, reason: string | null): QuorateError {
   const code = status === 503 ? 'UNAVAILABLE' : 'UNKNOWN'
   try {
     return new QuorateError(code, JSON.parse(text).message, { reason: reason ?? undefined })
@@ -146,19 +146,19 @@ export function rejectionOf(status: number, text: string, reason: string | null)
  * Provides the token once. The client asks again only after it has expired, which ends the session.
  */
 function once(token: string, onEnd: () => void): () => string {
-  let isGiven = false
+  let isUsed = false
   return () => {
-    if (isGiven) {
+    if (isUsed) {
       onEnd()
       throw new QuorateError('UNAUTHENTICATED', 'Your session has expired.')
     }
-    isGiven = true
+    isUsed = true
     return token
   }
 }
 
 /** Returns the ranges that a user may read, or null if the user has the root role. */
-async function readableBy(client: Client, name: string): Promise<readonly Span[] | null> {
+async function readableRanges(client: Client, name: string): Promise<readonly Span[] | null> {
   const { roles } = await client.call(UserGet, { name })
   if (roles.includes('root')) return null
   const responses = await Promise.all(roles.map((role) => client.call(RoleGet, { role })))
@@ -166,7 +166,7 @@ async function readableBy(client: Client, name: string): Promise<readonly Span[]
     .flatMap(({ perm }) => perm)
     .filter(({ permType }) => permType !== 'WRITE')
     .map(({ key, range_end }) => spanOf(toRaw(key), toRaw(range_end)))
-  return joined(spans)
+  return mergeSpans(spans)
 }
 
 /**
@@ -178,7 +178,7 @@ export function spanOf(key: Raw, end: Raw): Span {
 }
 
 /** Sorts ranges and merges those that overlap or touch. */
-function joined(spans: readonly Span[]): readonly Span[] {
+function mergeSpans(spans: readonly Span[]): readonly Span[] {
   const result: Span[] = []
   for (const span of spans.toSorted((a, b) => (a.from < b.from ? -1 : 1))) {
     const last = result.at(-1)

@@ -2,9 +2,9 @@
 
 import { AuthDisable, AuthEnable } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
-import { Failure, Question } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
-import { type Failed, useTries } from '../parts/tries.ts'
+import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { describeError } from '../parts/explain.ts'
+import { type LoadFailure, useRetry } from '../parts/tries.ts'
 import { logOut, type Session } from '../session.ts'
 import { type Access, type PartProps, readAccess } from './read.ts'
 import { Roles } from './roles.tsx'
@@ -12,22 +12,22 @@ import { Users } from './users.tsx'
 
 export function AccessView({ session }: { readonly session: Session }) {
   const [access, setAccess] = useState<Access | null>(null)
-  const [failed, setFailed] = useState<Failed | null>(null)
-  const tries = useTries(failed)
+  const [failed, setFailed] = useState<LoadFailure | null>(null)
+  const retries = useRetry(failed)
   const read = () => {
     readAccess(session).then(
       (found) => {
         setFailed(null)
         setAccess(found)
       },
-      (thrown) => setFailed({ why: explain(thrown) }),
+      (thrown) => setFailed({ message: describeError(thrown) }),
     )
   }
-  useEffect(read, [session, tries])
+  useEffect(read, [session, retries])
   if (failed !== null || access === null)
     return (
       <div class="page">
-        {failed === null ? <p class="hint">Loading…</p> : <Failure>{failed.why}</Failure>}
+        {failed === null ? <p class="hint">Loading…</p> : <Failure>{failed.message}</Failure>}
       </div>
     )
   const part = { session, access, onDone: read }
@@ -68,11 +68,11 @@ function AuthToggle({ session, access: { isEnabled, users } }: PartProps) {
         )}
       </div>
       {isConfirming && (
-        <Question
+        <ConfirmDialog
           title={`${isEnabled ? 'Disable' : 'Enable'} authentication?`}
           action={isEnabled ? 'Disable' : 'Enable'}
           isDangerous={isEnabled}
-          onResponse={toggle}
+          onConfirm={toggle}
           onClose={() => setConfirming(false)}
         >
           <p>
@@ -80,7 +80,7 @@ function AuthToggle({ session, access: { isEnabled, users } }: PartProps) {
               ? 'Anyone who can reach the cluster will be able to read and change everything. Users and roles are kept in case you enable it again.'
               : 'Every request will require a login, and clients without credentials will be rejected immediately. Make sure that you know the root password, because you will need it to log in here.'}
           </p>
-        </Question>
+        </ConfirmDialog>
       )}
     </section>
   )

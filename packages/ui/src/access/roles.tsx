@@ -1,7 +1,7 @@
 /** The roles table and the role editor. */
 import { RoleDelete } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
-import { Question } from '../parts/dialog.tsx'
+import { ConfirmDialog } from '../parts/dialog.tsx'
 import { Table } from '../parts/table.tsx'
 import { isSameRange, permissionRange, RANGES, type RangeKind, saveRole } from './change.ts'
 import { Grants } from './grants.tsx'
@@ -42,11 +42,11 @@ export function Roles(props: PartProps) {
         <RoleForm {...props} before={task === 'new' ? null : task.item} onClose={close} />
       )}
       {task !== null && task !== 'new' && task.kind === 'delete' && (
-        <Question
+        <ConfirmDialog
           title={`Delete role ${task.item.name}?`}
           action="Delete"
           isDangerous
-          onResponse={async () => {
+          onConfirm={async () => {
             await session.client.call(RoleDelete, { role: task.item.name })
             props.onDone()
           }}
@@ -57,7 +57,7 @@ export function Roles(props: PartProps) {
               ? 'No users have this role.'
               : `${holders(task.item.name).join(', ')} will lose the permissions that only this role grants.`}
           </p>
-        </Question>
+        </ConfirmDialog>
       )}
     </section>
   )
@@ -111,11 +111,11 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
       ? grants
       : [...grants.filter((item) => !isSameRange(item, range)), { ...range, reads, writes }]
   return (
-    <Question
+    <ConfirmDialog
       title={before === null ? 'Add role' : `Edit role ${before.name}`}
       action={before === null ? 'Add' : 'Save'}
       isReady={name !== '' && (range !== null || from === '')}
-      onResponse={async () => {
+      onConfirm={async () => {
         await saveRole(session.client, before, { name, grants: all }).finally(onDone)
       }}
       onClose={onClose}
@@ -197,6 +197,6 @@ function RoleForm({ session, before, onDone, onClose }: RoleFormProps) {
           Add another
         </button>
       </fieldset>
-    </Question>
+    </ConfirmDialog>
   )
 }

@@ -1,5 +1,5 @@
 /** The row actions shared by the users and roles tables. */
-import type { RowTask } from '../parts/table.tsx'
+import type { RowAction } from '../parts/table.tsx'
 
 export type Task<T> = 'new' | { readonly kind: 'edit' | 'delete'; readonly item: T }
 
@@ -7,7 +7,7 @@ export type Task<T> = 'new' | { readonly kind: 'edit' | 'delete'; readonly item:
 export function rowActions<T extends { readonly name: string }>(
   noun: 'user' | 'role',
   onChoose: (task: Task<T>) => void,
-): (item: T) => readonly RowTask[] {
+): (item: T) => readonly RowAction[] {
   return (item) => {
     const remove = {
       title: 'Delete',

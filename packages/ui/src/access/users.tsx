@@ -2,7 +2,7 @@
 import { UserDelete } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { rawOf } from '../keys/raw.ts'
-import { Question } from '../parts/dialog.tsx'
+import { ConfirmDialog } from '../parts/dialog.tsx'
 import { Table } from '../parts/table.tsx'
 import { saveUser } from './change.ts'
 import { Grants } from './grants.tsx'
@@ -53,18 +53,18 @@ export function Users(props: PartProps) {
               ),
           },
         ]}
-        isFaint={(user) => query !== '' && rightsText(rightsForQuery(user)) === 'no access'}
+        isDimmed={(user) => query !== '' && rightsText(rightsForQuery(user)) === 'no access'}
         tasks={session.isRoot ? rowActions('user', setTask) : null}
       />
       {task !== null && (task === 'new' || task.kind === 'edit') && (
         <UserForm {...props} before={task === 'new' ? null : task.item} onClose={close} />
       )}
       {task !== null && task !== 'new' && task.kind === 'delete' && (
-        <Question
+        <ConfirmDialog
           title={`Delete user ${task.item.name}?`}
           action="Delete"
           isDangerous
-          onResponse={async () => {
+          onConfirm={async () => {
             await session.client.call(UserDelete, { name: task.item.name })
             props.onDone()
           }}
@@ -74,7 +74,7 @@ export function Users(props: PartProps) {
             Clients logged in as {task.item.name} will lose access. The user's roles are not
             deleted.
           </p>
-        </Question>
+        </ConfirmDialog>
       )}
     </section>
   )
@@ -93,11 +93,11 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
   // The root role can be granted even if it was never created.
   const all = [...new Set(['root', ...access.roles.map((role) => role.name), ...selected])]
   return (
-    <Question
+    <ConfirmDialog
       title={before === null ? 'Add user' : `Edit user ${before.name}`}
       action={before === null ? 'Add' : 'Save'}
       isReady={name !== ''}
-      onResponse={async () => {
+      onConfirm={async () => {
         // Reload even after a failure, because some of the changes may have been applied.
         await saveUser(session.client, before, { name, roles: selected }, password).finally(onDone)
       }}
@@ -148,6 +148,6 @@ function UserForm({ session, access, before, onDone, onClose }: UserFormProps) {
         <p class="hint">Effective permissions</p>
         <Grants names={selected} roles={access.roles} />
       </div>
-    </Question>
+    </ConfirmDialog>
   )
 }

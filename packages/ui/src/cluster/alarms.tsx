@@ -3,8 +3,8 @@
 import { Alarm, type AlarmMember, Compact } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { defragment } from '../operations/maintenance.tsx'
-import { Failure, Question } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
+import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { describeError } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import type { ClusterInfo } from './poll.ts'
@@ -27,7 +27,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
     else
       session.client.call(Alarm, { action: 'GET' }).then(
         (response) => setAlarms(response.alarms),
-        (thrown) => setError(explain(thrown)),
+        (thrown) => setError(describeError(thrown)),
       )
   }, [session, alarmKey])
   const nameOf = (id: bigint) => look.members.find((member) => member.id === id)?.name ?? `${id}`
@@ -48,13 +48,13 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
         </section>
       ))}
       {selected !== null && (
-        <Question
+        <ConfirmDialog
           title={
             selected.alarm === 'NOSPACE' ? 'Free space and disarm the alarm?' : 'Disarm the alarm?'
           }
           action="Confirm"
           isDangerous
-          onResponse={async () => {
+          onConfirm={async () => {
             if (selected.alarm === 'NOSPACE') await freeSpace(session, look)
             const { memberID, alarm } = selected
             await session.client.call(Alarm, { action: 'DEACTIVATE', memberID, alarm })
@@ -67,7 +67,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
               ? `This discards all history up to revision ${look.revision} on every member and allows writes again. If the database is still over its quota, the next write raises the alarm again.`
               : 'This allows writes again. Do this only after you have replaced the corrupted member.'}
           </p>
-        </Question>
+        </ConfirmDialog>
       )}
     </>
   )

@@ -32,7 +32,7 @@ export function LeaderChanges({ session, look }: LeaderChangesProps) {
           { title: 'Time', cell: ({ at }) => at.toLocaleString() },
           { title: 'Term', className: 'number', cell: ({ term }) => term },
           { title: 'Leader', cell: ({ leader }) => leader ?? 'none' },
-          { title: 'Reason', cell: ({ why }) => why },
+          { title: 'Reason', cell: ({ reason: why }) => why },
         ]}
       />
     </section>

@@ -2,7 +2,7 @@
 import { MemberAdd, MemberPromote, MemberRemove, MoveLeader } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import { formatBytes } from '../keys/value.ts'
-import { Question } from '../parts/dialog.tsx'
+import { ConfirmDialog } from '../parts/dialog.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { leaderRtt, stateLabels } from './map.tsx'
@@ -75,7 +75,7 @@ function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
     {
       title: 'Region',
       cell: ({ region }) => region,
-      whole: ({ region }) => REGIONS[region]?.title,
+      tooltip: ({ region }) => REGIONS[region]?.title,
     },
     {
       title: 'State',
@@ -141,10 +141,10 @@ function TaskDialog({ session, look, task, member, onDone, onClose }: TaskProps)
   const voters = look.members.filter(({ isLearner }) => !isLearner).length
   if (task === 'lead')
     return (
-      <Question
+      <ConfirmDialog
         title={`Make ${name} the leader?`}
         action="Transfer leadership"
-        onResponse={async () => {
+        onConfirm={async () => {
           if (leader === null)
             throw new Error('There is no leader right now. Try again in a moment.')
           const at = session.member(leader.name)
@@ -158,14 +158,14 @@ function TaskDialog({ session, look, task, member, onDone, onClose }: TaskProps)
           Writes pause briefly. If automatic leader placement is enabled, leadership may move again
           later.
         </p>
-      </Question>
+      </ConfirmDialog>
     )
   if (task === 'promote')
     return (
-      <Question
+      <ConfirmDialog
         title={`Promote ${name} to a voter?`}
         action="Promote"
-        onResponse={async () => {
+        onConfirm={async () => {
           await client.call(MemberPromote, { ID })
           onDone()
         }}
@@ -174,14 +174,14 @@ function TaskDialog({ session, look, task, member, onDone, onClose }: TaskProps)
         <p>
           Once promoted, {name} counts toward the quorum. {describeTolerance(voters + 1)}
         </p>
-      </Question>
+      </ConfirmDialog>
     )
   return (
-    <Question
+    <ConfirmDialog
       title={`Remove ${name}?`}
       action="Remove"
       isDangerous
-      onResponse={async () => {
+      onConfirm={async () => {
         await client.call(MemberRemove, { ID })
         onDone()
       }}
@@ -193,7 +193,7 @@ function TaskDialog({ session, look, task, member, onDone, onClose }: TaskProps)
           ' It is the current leader, so writes pause for about a second during the election.'}
       </p>
       {!member.isLearner && <p>{describeTolerance(voters - 1)}</p>}
-    </Question>
+    </ConfirmDialog>
   )
 }
 
@@ -218,11 +218,11 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
   const [isLearner, setLearner] = useState(false)
   const voters = members.filter((member) => !member.isLearner).length
   return (
-    <Question
+    <ConfirmDialog
       title="Add member"
       action="Add"
       isReady={/^[a-z\d-]{1,63}$/.test(name)}
-      onResponse={async () => {
+      onConfirm={async () => {
         const peerURLs = [`http://${name}.${region}:2380`]
         await session.client.call(MemberAdd, { peerURLs, isLearner })
         onDone()
@@ -262,7 +262,7 @@ function AddMember({ session, look, onDone, onClose }: AddProps) {
           ? 'A learner serves only serializable reads and does not count toward the quorum.'
           : `It starts voting once it has caught up. ${describeTolerance(voters + 1)}`}
       </p>
-    </Question>
+    </ConfirmDialog>
   )
 }
 

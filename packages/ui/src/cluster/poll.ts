@@ -2,7 +2,7 @@
 import type { Client } from '@quorate/client'
 import { MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
-import { repeat } from '../parts/repeat.ts'
+import { startPolling } from '../parts/repeat.ts'
 import type { Session } from '../session.ts'
 import { type Bill, Meter } from './bill.ts'
 import { parseVitals, type Vitals } from './vitals.ts'
@@ -107,7 +107,7 @@ async function pollCluster(
 
 async function readVitals(session: Session, name: string): Promise<Vitals> {
   const signal = AbortSignal.timeout(TIMEOUT_MS)
-  const response = await session.ask(`/members/${name}/metrics`, { signal })
+  const response = await session.request(`/members/${name}/metrics`, { signal })
   return parseVitals(await response.text(), name)
 }
 
@@ -126,7 +126,7 @@ export function useClusterPolls(session: Session) {
       const next = await pollCluster(session, polled)
       if (!isStopped()) setPolls((past) => [...past, next].slice(-MAX_POLLS))
     }
-    const end = repeat(poll, POLL_MS, setError)
+    const end = startPolling(poll, POLL_MS, setError)
     return () => {
       end()
       for (const { client } of polled.values()) client.close()

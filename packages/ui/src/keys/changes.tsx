@@ -2,7 +2,7 @@
 import type { Change } from '@quorate/client'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
+import { describeError } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
 import { formatKey, prefixEnd, previewValue, type Raw, toRaw } from './raw.ts'
 import { follow } from './read.ts'
@@ -47,7 +47,7 @@ export function Changes({ session, raw }: ChangesProps) {
       seen.current = [...received, ...seen.current].slice(0, MAX_CHANGES)
       count += received.length
       frame ||= requestAnimationFrame(draw)
-    }).catch((thrown) => controller.signal.aborted || setError(explain(thrown)))
+    }).catch((thrown) => controller.signal.aborted || setError(describeError(thrown)))
     return () => {
       cancelAnimationFrame(frame)
       controller.abort()

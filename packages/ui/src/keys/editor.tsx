@@ -2,7 +2,7 @@
 import { type Entry, op } from '@quorate/client'
 import { useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
+import { describeError } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
 import { Diff } from './diff.tsx'
 import { availableFormats, FORMATS, type Format, format, parse } from './value.ts'
@@ -45,7 +45,7 @@ export function Editor(props: EditorProps) {
       if (succeeded) onDone(true)
       else setConflict({ theirs: results[0], mine })
     } catch (thrown) {
-      setError(explain(thrown))
+      setError(describeError(thrown))
     }
     setBusy(false)
   }

@@ -1,8 +1,8 @@
 /** The panel for all keys with a prefix. An empty prefix selects every key. */
 import { useEffect, useState } from 'preact/hooks'
-import { Failure, Question } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
-import { save, stamp } from '../parts/save.ts'
+import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { describeError } from '../parts/explain.ts'
+import { downloadFile, fileTimestamp } from '../parts/save.ts'
 import { clusterName, type Session } from '../session.ts'
 import { Changes } from './changes.tsx'
 import { parseItems } from './item.ts'
@@ -36,7 +36,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
     setError(null)
     await work().catch((thrown) => {
       setStatus(null)
-      setError(explain(thrown))
+      setError(describeError(thrown))
     })
   }
   const count = () =>
@@ -55,7 +55,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
         count,
         skipped: leftOut,
       } = await exportKeys(session, raw, (read) => setStatus(`${formatKeyCount(read)} read…`))
-      save(file, `${clusterName}-${stamp()}.json`)
+      downloadFile(file, `${clusterName}-${fileTimestamp()}.json`)
       const rest = leftOut === 0 ? '' : ` Skipped ${formatKeyCount(leftOut)} with a lease.`
       setStatus(`${formatKeyCount(count)} exported.${rest}`)
     })
@@ -138,11 +138,11 @@ function ImportDialog({ session, differences, same, onDone, onClose }: ImportPro
   useEffect(() => () => controller.abort(), [])
   const created = differences.filter(({ entry }) => entry === null).length
   return (
-    <Question
+    <ConfirmDialog
       title={`Import ${formatKeyCount(differences.length)}?`}
       action="Import"
       isReady={differences.length > 0}
-      onResponse={async () => {
+      onConfirm={async () => {
         const done = await importKeys(session, differences, controller.signal, (put) =>
           setProgress(`${formatKeyCount(put)} written…`),
         )
@@ -162,7 +162,7 @@ function ImportDialog({ session, differences, same, onDone, onClose }: ImportPro
         ))}
         {differences.length > MAX_LISTED && <li>and {differences.length - MAX_LISTED} more</li>}
       </ul>
-    </Question>
+    </ConfirmDialog>
   )
 }
 
@@ -175,12 +175,12 @@ function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
   const [typed, setTyped] = useState('')
   const name = formatKey(raw)
   return (
-    <Question
+    <ConfirmDialog
       title={`Delete ${many}?`}
       action="Delete all"
       isDangerous
       isReady={typed === name}
-      onResponse={() => session.client.delete({ prefix: toBytes(raw) })}
+      onConfirm={() => session.client.delete({ prefix: toBytes(raw) })}
       onClose={onClose}
     >
       <p>
@@ -195,6 +195,6 @@ function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
           onInput={(event) => setTyped(event.currentTarget.value)}
         />
       </label>
-    </Question>
+    </ConfirmDialog>
   )
 }

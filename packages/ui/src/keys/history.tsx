@@ -3,7 +3,7 @@
 import type { Entry } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
+import { describeError } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import { Diff } from './diff.tsx'
@@ -56,7 +56,7 @@ export function History({ session, entry, onRestore }: HistoryProps) {
    */
   const [base, setBase] = useState<bigint | null>(null)
   const read = (versions: readonly Entry[]) =>
-    loadOlder(session, versions).then(setPast, (thrown) => setError(explain(thrown)))
+    loadOlder(session, versions).then(setPast, (thrown) => setError(describeError(thrown)))
   useEffect(() => {
     void read([entry])
   }, [entry])

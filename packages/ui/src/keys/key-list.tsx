@@ -1,9 +1,9 @@
 /** The key browser: a lazily loaded tree or flat list of keys. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
-import { AGAIN_MS, type Failed, useTries } from '../parts/tries.ts'
-import { Virtual } from '../parts/virtual.tsx'
+import { describeError } from '../parts/explain.ts'
+import { type LoadFailure, RETRY_MS, useRetry } from '../parts/tries.ts'
+import { VirtualList } from '../parts/virtual.tsx'
 import type { Session } from '../session.ts'
 import { formatKey, formatKeyCount, type Raw, rawOf } from './raw.ts'
 import {
@@ -26,8 +26,8 @@ const SEPARATORS = [
 /** Returns the live tree of keys with this prefix, and the error if its watch has failed. */
 function useTree(session: Session, prefix: Raw, separator: string) {
   const [tree, setTree] = useState<KeyTree | null>(null)
-  const [failed, setFailed] = useState<Failed | null>(null)
-  const retries = useTries(failed)
+  const [failed, setFailed] = useState<LoadFailure | null>(null)
+  const retries = useRetry(failed)
   const [, draw] = useState(0)
   useEffect(() => {
     let frame = 0
@@ -41,13 +41,13 @@ function useTree(session: Session, prefix: Raw, separator: string) {
     const created = new KeyTree(session, prefix, separator, onChange)
     setTree(created)
     setFailed(null)
-    created.run().catch((thrown) => setFailed({ why: explain(thrown) }))
+    created.run().catch((thrown) => setFailed({ message: describeError(thrown) }))
     return () => {
       cancelAnimationFrame(frame)
       created.close()
     }
   }, [session, prefix, separator, retries])
-  return { tree, error: failed?.why ?? null }
+  return { tree, error: failed?.message ?? null }
 }
 
 export interface KeyListProps {
@@ -193,7 +193,7 @@ function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
       aria-activedescendant={active < 0 ? undefined : `row-${active}`}
       onKeyDown={onKeyDown}
     >
-      <Virtual count={rows.length} height={ROW_HEIGHT} active={active} wanted={focus}>
+      <VirtualList count={rows.length} height={ROW_HEIGHT} active={active} scrollKey={focus}>
         {(index) => {
           const row = rows[index] as Row
           if ('more' in row) return <MoreRow key={`more ${row.more.raw}`} row={row} tree={tree} />
@@ -208,7 +208,7 @@ function Tree({ tree, prefix, selected, onSelect }: TreeProps) {
             />
           )
         }}
-      </Virtual>
+      </VirtualList>
     </div>
   )
 }
@@ -264,8 +264,8 @@ function MoreRow({
     const load = () => {
       tree.load(more).catch((thrown) => {
         if (isStopped) return
-        setError(explain(thrown))
-        timer = setTimeout(load, AGAIN_MS)
+        setError(describeError(thrown))
+        timer = setTimeout(load, RETRY_MS)
       })
     }
     load()

@@ -1,11 +1,11 @@
 /** The panel for a single key: its value, metadata and actions. */
 import { type Entry, op } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
-import { Failure, Question } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
+import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { describeError } from '../parts/explain.ts'
 import { Facts } from '../parts/facts.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
-import { type Failed, useTries } from '../parts/tries.ts'
+import { type LoadFailure, useRetry } from '../parts/tries.ts'
 import type { Session } from '../session.ts'
 import { Editor, editableFormats } from './editor.tsx'
 import { History } from './history.tsx'
@@ -16,8 +16,8 @@ import { availableFormats, type Format, format, formatBytes, isEditable } from '
 /** Returns a key's entry and keeps it up to date. The entry is undefined while loading. */
 function useEntry(session: Session, raw: Raw) {
   const [entry, setEntry] = useState<Entry | null | undefined>(undefined)
-  const [failed, setFailed] = useState<Failed | null>(null)
-  const retries = useTries(failed)
+  const [failed, setFailed] = useState<LoadFailure | null>(null)
+  const retries = useRetry(failed)
   useEffect(() => {
     const key = toBytes(raw)
     const watcher = session.client.watch(key)
@@ -36,13 +36,13 @@ function useEntry(session: Session, raw: Raw) {
         setEntry(newest)
       }
     }
-    follow().catch((thrown) => isStopped || setFailed({ why: explain(thrown) }))
+    follow().catch((thrown) => isStopped || setFailed({ message: describeError(thrown) }))
     return () => {
       isStopped = true
       watcher.close()
     }
   }, [session, raw, retries])
-  return { entry, error: failed?.why ?? null }
+  return { entry, error: failed?.message ?? null }
 }
 
 export interface KeyPanelProps {
@@ -235,11 +235,11 @@ function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
       throw new Error('Not deleted: another client changed the key. Review it and try again.')
   }
   return (
-    <Question
+    <ConfirmDialog
       title="Delete this key?"
       action="Delete"
       isDangerous
-      onResponse={remove}
+      onConfirm={remove}
       onClose={onClose}
     >
       <p class="mono break">{formatKey(toRaw(keyBytes))}</p>
@@ -247,6 +247,6 @@ function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
         Watchers are notified immediately. Until the next compaction, you can still read the value
         at revision {String(revision)}.
       </p>
-    </Question>
+    </ConfirmDialog>
   )
 }

@@ -1,8 +1,8 @@
 /** The Latency tab: measures request latency from the browser to each member. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
-import { Wide } from '../parts/wide.tsx'
+import { describeError } from '../parts/explain.ts'
+import { HorizontalScroll } from '../parts/wide.tsx'
 import type { Session } from '../session.ts'
 import { KINDS, type Kind, measure, NEAREST, ROUNDS, readMembers, type Sample } from './measure.ts'
 
@@ -33,10 +33,10 @@ export function LatencyView({ session }: { readonly session: Session }) {
         key,
         signal,
         (sample) => setSamples((before) => [...before, sample]),
-        (by, thrown) => setFailures((before) => ({ ...before, [by]: explain(thrown) })),
+        (by, thrown) => setFailures((before) => ({ ...before, [by]: describeError(thrown) })),
       )
     } catch (thrown) {
-      if (!signal.aborted) setError(explain(thrown))
+      if (!signal.aborted) setError(describeError(thrown))
     }
     setBusy(false)
   }
@@ -98,7 +98,7 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
   const max = Math.max(...rows.flatMap(({ cells }) => cells.map(computeMedian)))
   return (
     <section aria-busy={isBusy}>
-      <Wide>
+      <HorizontalScroll>
         <table class="latency">
           <thead>
             <tr>
@@ -125,7 +125,7 @@ function Results({ members, samples, failures, isBusy }: ResultsProps) {
             ))}
           </tbody>
         </table>
-      </Wide>
+      </HorizontalScroll>
       <p class="hint" role="status">
         {isBusy
           ? 'Measuring…'

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { formatKey, previewValue } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { repeat } from '../parts/repeat.ts'
+import { startPolling } from '../parts/repeat.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { type Lease, type Leases, type Queue, readLeases } from './read.ts'
@@ -51,7 +51,7 @@ function useLeases(session: Session, limit: number) {
       const next = await readLeases(session, limit)
       if (!isStopped()) setFound(next)
     }
-    return repeat(poll, POLL_MS, setError)
+    return startPolling(poll, POLL_MS, setError)
   }, [session, limit])
   return { found, error }
 }
@@ -67,14 +67,14 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
         {
           title: "Holder's lease",
           className: 'mono',
-          cell: ({ places: [holder] }) => holder?.lease.toString(16),
+          cell: ({ entries: [holder] }) => holder?.lease.toString(16),
         },
         {
           title: 'Value',
           className: 'cut',
-          cell: ({ places: [holder] }) => holder && previewValue(holder.value, 200),
+          cell: ({ entries: [holder] }) => holder && previewValue(holder.value, 200),
         },
-        { title: 'Waiters', className: 'number', cell: ({ places }) => places.length - 1 },
+        { title: 'Waiters', className: 'number', cell: ({ entries: places }) => places.length - 1 },
       ]}
     />
   )
@@ -96,7 +96,7 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
         {
           title: 'Expires in',
           className: 'number',
-          cell: ({ endsMs }) => `${Math.max(0, Math.round((endsMs - now) / 1000))} s`,
+          cell: ({ expiresAtMs: endsMs }) => `${Math.max(0, Math.round((endsMs - now) / 1000))} s`,
         },
         { title: 'Granted TTL', className: 'number', cell: ({ ttl }) => `${ttl} s` },
         {
@@ -105,7 +105,7 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
           cell: ({ keys }) =>
             (keys.slice(0, MAX_LISTED_KEYS).map(formatKey).join(', ') || 'none') +
             (keys.length > MAX_LISTED_KEYS ? ` and ${keys.length - MAX_LISTED_KEYS} more` : ''),
-          whole: ({ keys }) => keys.map(formatKey).join('\n'),
+          tooltip: ({ keys }) => keys.map(formatKey).join('\n'),
         },
       ]}
     />

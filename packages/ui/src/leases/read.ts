@@ -9,7 +9,7 @@ export interface Lease {
   /** The granted TTL in seconds. */
   readonly ttl: number
   /** When the lease expires unless it is renewed, as a `Date.now()` timestamp. */
-  readonly endsMs: number
+  readonly expiresAtMs: number
   readonly keys: readonly Raw[]
 }
 
@@ -17,7 +17,7 @@ export interface Lease {
 export interface Queue {
   readonly name: Raw
   /** The holder, followed by the waiters. */
-  readonly places: readonly Entry[]
+  readonly entries: readonly Entry[]
 }
 
 export interface Leases {
@@ -27,37 +27,37 @@ export interface Leases {
 }
 
 /** Reads up to `limit` leases, with one request each. */
-export async function readLeases(session: Session, most: number): Promise<Leases> {
+export async function readLeases(session: Session, limit: number): Promise<Leases> {
   const { leases } = await session.client.call(LeaseLeases, {})
-  const asked = leases.slice(0, most).map(({ ID }) => readLease(session, ID))
-  const found = (await Promise.all(asked)).flatMap((lease) => lease ?? [])
+  const requests = leases.slice(0, limit).map(({ ID }) => readLease(session, ID))
+  const active = (await Promise.all(requests)).flatMap((lease) => lease ?? [])
   const names = new Set(
-    found.flatMap(({ id, keys }) => keys.flatMap((key) => queueOf(key, id) ?? [])),
+    active.flatMap(({ id, keys }) => keys.flatMap((key) => queueName(key, id) ?? [])),
   )
   const queues = [...names].sort().map(async (name): Promise<Queue> => {
-    const places = await session.client.getAll({ prefix: toBytes(`${name}/`) }, { sort: 'create' })
-    const isPlace = ({ keyBytes, lease }: Entry) => queueOf(toRaw(keyBytes), lease) === name
-    return { name, places: places.filter(isPlace) }
+    const entries = await session.client.getAll({ prefix: toBytes(`${name}/`) }, { sort: 'create' })
+    const isInQueue = ({ keyBytes, lease }: Entry) => queueName(toRaw(keyBytes), lease) === name
+    return { name, entries: entries.filter(isInQueue) }
   })
   return {
     count: leases.length,
-    leases: found.sort((a, b) => a.endsMs - b.endsMs),
-    queues: (await Promise.all(queues)).filter(({ places }) => places.length > 0),
+    leases: active.sort((a, b) => a.expiresAtMs - b.expiresAtMs),
+    queues: (await Promise.all(queues)).filter(({ entries }) => entries.length > 0),
   }
 }
 
 /** Returns null if the lease has expired. */
 async function readLease({ client }: Session, id: bigint): Promise<Lease | null> {
-  const ask = (keys: boolean) => client.call(LeaseTimeToLive, { ID: id, keys })
+  const fetchTtl = (keys: boolean) => client.call(LeaseTimeToLive, { ID: id, keys })
   // A user who may not read the lease's keys may still read its TTL.
-  const { TTL, grantedTTL, keys } = await ask(true).catch(() => ask(false))
+  const { TTL, grantedTTL, keys } = await fetchTtl(true).catch(() => fetchTtl(false))
   if (TTL < 0n) return null
-  const endsMs = Date.now() + Number(TTL) * 1000
-  return { id, ttl: Number(grantedTTL), endsMs, keys: keys.map(toRaw) }
+  const expiresAtMs = Date.now() + Number(TTL) * 1000
+  return { id, ttl: Number(grantedTTL), expiresAtMs, keys: keys.map(toRaw) }
 }
 
 /** Returns the lock or election that a key belongs to. etcd clients use `<name>/<lease in hex>`. */
-function queueOf(key: Raw, lease: bigint): Raw | null {
+function queueName(key: Raw, lease: bigint): Raw | null {
   const end = `/${lease.toString(16)}`
   return lease !== 0n && key.endsWith(end) ? key.slice(0, -end.length) : null
 }

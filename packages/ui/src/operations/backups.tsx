@@ -2,23 +2,24 @@
 
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
+import { describeError } from '../parts/explain.ts'
 import { Table } from '../parts/table.tsx'
 import { clusterName, deploymentURL, type Session } from '../session.ts'
 import { type Backup, backUp, listBackups } from './bucket.ts'
-import { type Restored, RestoreQuestion } from './restore.tsx'
+import { RestoreDialog, type Restored } from './restore.tsx'
 
 /** The number of backups shown initially. */
-const PAGE = 10
+const PAGE_SIZE = 10
 
 export function Backups({ session }: { readonly session: Session }) {
   /** Undefined while loading. Null if the deployment has no bucket. */
   const [backups, setBackups] = useState<readonly Backup[] | null | undefined>(undefined)
   const [error, setError] = useState<string | null>(null)
-  const [most, setMost] = useState(PAGE)
+  const [limit, setLimit] = useState(PAGE_SIZE)
   const [source, setSource] = useState<Backup | File | null>(null)
   const [restored, setRestored] = useState<Restored | null>(null)
-  const read = () => listBackups(session).then(setBackups, (thrown) => setError(explain(thrown)))
+  const read = () =>
+    listBackups(session).then(setBackups, (thrown) => setError(describeError(thrown)))
   useEffect(() => {
     void read()
   }, [session])
@@ -53,11 +54,11 @@ export function Backups({ session }: { readonly session: Session }) {
         <>
           <BackupTask session={session} onDone={read} />
           <Table
-            items={backups.slice(0, most)}
+            items={backups.slice(0, limit)}
             keyOf={({ key }) => key}
             empty={`No backups of ${clusterName} yet.`}
             columns={[
-              { title: 'Created', cell: ({ madeAt }) => madeAt.toLocaleString() },
+              { title: 'Created', cell: ({ createdAt: madeAt }) => madeAt.toLocaleString() },
               { title: 'Revision', className: 'number', cell: ({ revision }) => revision },
               { title: 'Object key', className: 'mono cut', cell: ({ key }) => key },
             ]}
@@ -69,15 +70,15 @@ export function Backups({ session }: { readonly session: Session }) {
               },
             ]}
           />
-          {backups.length > most && (
-            <button type="button" onClick={() => setMost(backups.length)}>
+          {backups.length > limit && (
+            <button type="button" onClick={() => setLimit(backups.length)}>
               Show all {backups.length}
             </button>
           )}
         </>
       )}
       {source !== null && (
-        <RestoreQuestion
+        <RestoreDialog
           session={session}
           source={source}
           onDone={setRestored}
@@ -95,16 +96,16 @@ interface BackupTaskProps {
 
 function BackupTask({ session, onDone }: BackupTaskProps) {
   const [isBusy, setBusy] = useState(false)
-  const [end, setEnd] = useState<string | null>(null)
+  const [result, setResult] = useState<string | null>(null)
   const [error, setError] = useState<string | null>(null)
   const run = async () => {
     setBusy(true)
     setError(null)
     try {
-      setEnd(await backUp(session))
+      setResult(await backUp(session))
       onDone()
     } catch (thrown) {
-      setError(explain(thrown))
+      setError(describeError(thrown))
     }
     setBusy(false)
   }
@@ -115,7 +116,7 @@ function BackupTask({ session, onDone }: BackupTaskProps) {
         <span class="hint">
           {isBusy
             ? 'Backing up…'
-            : (end ??
+            : (result ??
               'Saves a snapshot to the bucket if anything has changed since the last backup. Backups beyond the retention limit are deleted, oldest first.')}
         </span>
       </p>

@@ -1,30 +1,30 @@
 /** Requests to list, create and restore backups. */
 import { hasReason } from '../reason.ts'
-import { ask, deploymentURL, rejectionOf, type Session } from '../session.ts'
+import { deploymentURL, fetchOrThrow, httpError, type Session } from '../session.ts'
 
 export interface Backup {
   readonly key: string
-  readonly madeAt: Date
+  readonly createdAt: Date
   readonly revision: string
 }
 
 /** Matches a backup key such as `default/20260101T030000Z-r5-i6-ac7d.db`. */
 const KEY = /\/(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z-r(\d+)-/
 
-function backupOf(key: string): readonly Backup[] {
+function parseBackupKey(key: string): readonly Backup[] {
   const [, year, month, day, hour, minute, second, revision = ''] = KEY.exec(key) ?? []
   // Ignore objects that are not backups.
   if (year === undefined) return []
-  const madeAt = new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`)
-  return [{ key, madeAt, revision }]
+  const createdAt = new Date(`${year}-${month}-${day}T${hour}:${minute}:${second}Z`)
+  return [{ key, createdAt, revision }]
 }
 
 /** Returns the backups, newest first, or null if the deployment has no bucket. */
-export async function listBackups({ ask }: Session): Promise<readonly Backup[] | null> {
+export async function listBackups({ request: ask }: Session): Promise<readonly Backup[] | null> {
   try {
     const response = await ask('/backups')
     const { backups } = (await response.json()) as { readonly backups: readonly string[] }
-    return backups.flatMap(backupOf).reverse()
+    return backups.flatMap(parseBackupKey).reverse()
   } catch (error) {
     if (hasReason(error, 'noBackupBucket')) return null
     throw error
@@ -32,33 +32,33 @@ export async function listBackups({ ask }: Session): Promise<readonly Backup[] |
 }
 
 /** Creates a backup and returns a status message. */
-export async function backUp({ ask }: Session): Promise<string> {
+export async function backUp({ request: ask }: Session): Promise<string> {
   const response = await ask('/backup', { method: 'POST' })
   const { made, removed } = (await response.json()) as {
     readonly made: boolean
     readonly removed: readonly string[]
   }
   if (!made) return 'No backup needed: nothing has changed since the last one.'
-  const gone = removed.length === 0 ? '' : ` Old backups deleted: ${removed.length}.`
-  return `Backup created.${gone}`
+  const deleted = removed.length === 0 ? '' : ` Old backups deleted: ${removed.length}.`
+  return `Backup created.${deleted}`
 }
 
 /** Whether the current credentials may create clusters and, if so, which names are taken. */
-export type Makers =
+export type CreateAccess =
   | { readonly kind: 'allowed'; readonly taken: readonly string[] }
   /** Creating a cluster requires the deployment's root password. */
   | { readonly kind: 'owner' }
 
 /** Checks a user's token or the root password. Throws if the user may not create clusters. */
-export async function makersOf(authorization: string | undefined): Promise<Makers> {
+export async function checkCreateAccess(authorization: string | undefined): Promise<CreateAccess> {
   try {
-    const response = await ask(`${deploymentURL}/clusters`, authorization)
+    const response = await fetchOrThrow(`${deploymentURL}/clusters`, authorization)
     const { clusters } = (await response.json()) as {
       readonly clusters: readonly { readonly name: string; readonly state: string }[]
     }
     // An interrupted restore can be resumed under the same name.
-    const whole = clusters.filter(({ state }) => state !== 'creating')
-    return { kind: 'allowed', taken: whole.map(({ name }) => name) }
+    const complete = clusters.filter(({ state }) => state !== 'creating')
+    return { kind: 'allowed', taken: complete.map(({ name }) => name) }
   } catch (error) {
     if (hasReason(error, 'ownerRequired')) return { kind: 'owner' }
     if (hasReason(error, 'invalidAuthToken', 'permissionDenied'))
@@ -69,12 +69,12 @@ export async function makersOf(authorization: string | undefined): Promise<Maker
   }
 }
 
-export function ownersAuthorization(password: string): string {
+export function adminAuthorization(password: string): string {
   const bytes = new TextEncoder().encode(`root:${password}`)
   return `Basic ${btoa(String.fromCharCode(...bytes))}`
 }
 
-export interface Restoring {
+export interface RestoreOptions {
   /** The name of the new cluster. */
   readonly name: string
   /** A local file, or the key of a backup in the bucket. */
@@ -93,8 +93,8 @@ export interface Progress {
 }
 
 /** Restores a backup into a new cluster and returns its revision. */
-export function restore(restoring: Restoring): Promise<string> {
-  const { name, from, authorization, signal, onProgress } = restoring
+export function restore(options: RestoreOptions): Promise<string> {
+  const { name, from, authorization, signal, onProgress } = options
   const query = typeof from === 'string' ? `&from=${encodeURIComponent(from)}` : ''
   // `fetch` does not report upload progress.
   const request = new XMLHttpRequest()
@@ -111,10 +111,10 @@ export function restore(restoring: Restoring): Promise<string> {
     request.onload = () => {
       const { status, responseText } = request
       const reason = request.getResponseHeader('quorate-reason')
-      if (status !== 200) return reject(rejectionOf(status, responseText, reason))
+      if (status !== 200) return reject(httpError(status, responseText, reason))
       const { revision, error } = JSON.parse(responseText.trim().split('\n').at(-1) ?? '')
       if (error === undefined) resolve(revision)
-      else reject(rejectionOf(error.http_code, JSON.stringify(error), error.reason))
+      else reject(httpError(error.http_code, JSON.stringify(error), error.reason))
     }
     request.onerror = () =>
       reject(new Error('The connection was lost. Start the restore again to resume it.'))

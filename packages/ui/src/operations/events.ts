@@ -2,7 +2,7 @@
 import type { Session } from '../session.ts'
 
 /** The response of `GET …/members/<name>/events`. */
-interface Remembered {
+interface MemberEvents {
   readonly leaders: readonly {
     readonly time: string
     readonly term: string
@@ -18,23 +18,23 @@ export interface LeaderChange {
   readonly term: string
   /** Null if the cluster was left without a leader. */
   readonly leader: string | null
-  readonly why: string
+  readonly reason: string
 }
 
 /** An admin change, with the fields of the audit log: `change`, `user`, `from`, and so on. */
-export type Change = Readonly<Record<string, string>> & { readonly at: Date }
+export type AdminChange = Readonly<Record<string, string>> & { readonly at: Date }
 
 /** Fetches the events of all members, skipping unreachable ones. */
-async function askAll({ ask }: Session, members: readonly string[]) {
-  const asked = members.map(async (name) => {
+async function fetchEvents({ request: ask }: Session, members: readonly string[]) {
+  const requests = members.map(async (name) => {
     try {
       const response = await ask(`/members/${name}/events`, { signal: AbortSignal.timeout(5000) })
-      return [{ name, ...((await response.json()) as Remembered) }]
+      return [{ name, ...((await response.json()) as MemberEvents) }]
     } catch {
       return []
     }
   })
-  return (await Promise.all(asked)).flat()
+  return (await Promise.all(requests)).flat()
 }
 
 /** Returns the leader changes, newest first. */
@@ -42,29 +42,34 @@ export async function readLeaderChanges(
   session: Session,
   members: readonly string[],
 ): Promise<readonly LeaderChange[]> {
-  const remembered = await askAll(session, members)
-  const all = remembered.flatMap(({ name, leaders }) => leaders.map((one) => ({ name, ...one })))
+  const events = await fetchEvents(session, members)
+  const all = events.flatMap(({ name, leaders }) => leaders.map((event) => ({ name, ...event })))
   return all
     .flatMap(({ name, time, term, why, member = '' }): readonly LeaderChange[] => {
       const at = new Date(time)
       if (why === 'placement') return []
       if (why === 'no_majority')
         return [
-          { at, term, leader: null, why: `${name} lost contact with a quorum and stepped down.` },
+          {
+            at,
+            term,
+            leader: null,
+            reason: `${name} lost contact with a quorum and stepped down.`,
+          },
         ]
       if (why === 'silence')
-        return [{ at, term, leader: name, why: `${member} stopped responding.` }]
-      const isOwn = all.some(
-        (one) =>
-          one.why === 'placement' &&
-          one.name === member &&
-          one.member === name &&
-          Number(one.term) === Number(term) - 1,
+        return [{ at, term, leader: name, reason: `${member} stopped responding.` }]
+      const isAutomatic = all.some(
+        (event) =>
+          event.why === 'placement' &&
+          event.name === member &&
+          event.member === name &&
+          Number(event.term) === Number(term) - 1,
       )
-      const because = isOwn
+      const cause = isAutomatic
         ? `automatically: ${name} is preferred or closer to the writers`
         : 'on request'
-      return [{ at, term, leader: name, why: `${member} transferred leadership ${because}.` }]
+      return [{ at, term, leader: name, reason: `${member} transferred leadership ${cause}.` }]
     })
     .sort((a, b) => Number(b.at) - Number(a.at))
 }
@@ -73,13 +78,13 @@ export async function readLeaderChanges(
 export async function readChanges(
   session: Session,
   members: readonly string[],
-): Promise<readonly Change[]> {
-  const found = new Map<string, Change>()
-  for (const { changes } of await askAll(session, members))
+): Promise<readonly AdminChange[]> {
+  const found = new Map<string, AdminChange>()
+  for (const { changes } of await fetchEvents(session, members))
     for (const change of changes) {
       // A retry on another member is the same change.
       const key = `${change.trace} ${change.change}`
-      found.set(key, { ...change, at: new Date(change.time ?? 0) } as Change)
+      found.set(key, { ...change, at: new Date(change.time ?? 0) } as AdminChange)
     }
   return [...found.values()].sort((a, b) => Number(b.at) - Number(a.at))
 }

@@ -3,9 +3,9 @@ import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import type { ClusterInfo } from '../cluster/poll.ts'
 import { formatBytes } from '../keys/value.ts'
-import { Failure, Question } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
-import { save, stamp } from '../parts/save.ts'
+import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { describeError } from '../parts/explain.ts'
+import { downloadFile, fileTimestamp } from '../parts/save.ts'
 import { clusterName, type Session } from '../session.ts'
 
 export interface MaintenanceProps {
@@ -33,7 +33,7 @@ export function Maintenance({ session, look, onDone }: MaintenanceProps) {
       </div>
       <DefragmentTask session={session} look={look} onDone={onDone} />
       {isCompacting && (
-        <CompactQuestion
+        <CompactDialog
           session={session}
           newest={look.revision}
           onDone={onDone}
@@ -62,17 +62,17 @@ export async function defragment(
 
 function DefragmentTask({ session, look, onDone }: MaintenanceProps) {
   const [progress, setProgress] = useState<string | null>(null)
-  const [end, setEnd] = useState<string | null>(null)
+  const [result, setResult] = useState<string | null>(null)
   const [error, setError] = useState<string | null>(null)
   const run = async () => {
     setError(null)
-    setEnd(null)
+    setResult(null)
     try {
       await defragment(session, look, (name) => setProgress(`Defragmenting ${name}…`))
-      setEnd('Done. Compacted data has been removed from all reachable members.')
+      setResult('Done. Compacted data has been removed from all reachable members.')
       onDone()
     } catch (thrown) {
-      setError(explain(thrown))
+      setError(describeError(thrown))
     }
     setProgress(null)
   }
@@ -82,7 +82,7 @@ function DefragmentTask({ session, look, onDone }: MaintenanceProps) {
         <b>Defragment</b>
         <span class="hint">
           {progress ??
-            end ??
+            result ??
             'Members remove compacted data automatically. This waits for each member to finish. Reads and writes continue.'}
         </span>
       </p>
@@ -101,16 +101,16 @@ interface CompactProps {
   readonly onClose: () => void
 }
 
-function CompactQuestion({ session, newest, onDone, onClose }: CompactProps) {
+function CompactDialog({ session, newest, onDone, onClose }: CompactProps) {
   const [text, setText] = useState(String(newest))
   const revision = /^\d{1,18}$/.test(text) ? BigInt(text) : 0n
   return (
-    <Question
+    <ConfirmDialog
       title="Compact history?"
       action="Compact"
       isDangerous
       isReady={revision > 0n}
-      onResponse={async () => {
+      onConfirm={async () => {
         await session.client.call(Compact, { revision })
         onDone()
       }}
@@ -128,7 +128,7 @@ function CompactQuestion({ session, newest, onDone, onClose }: CompactProps) {
         Versions older than this revision can no longer be read, and watches that are further behind
         are canceled. This cannot be undone.
       </p>
-    </Question>
+    </ConfirmDialog>
   )
 }
 
@@ -141,12 +141,12 @@ function SnapshotTask({ session }: { readonly session: Session }) {
     setAbort(controller)
     setError(null)
     try {
-      const file = await snapshot(session, controller.signal, (got, left) =>
-        setProgress(`${formatBytes(got)} of ${formatBytes(got + left)}`),
+      const file = await snapshot(session, controller.signal, (received, remaining) =>
+        setProgress(`${formatBytes(received)} of ${formatBytes(received + remaining)}`),
       )
-      save(file, `${clusterName}-${stamp()}.db`)
+      downloadFile(file, `${clusterName}-${fileTimestamp()}.db`)
     } catch (thrown) {
-      if (!controller.signal.aborted) setError(explain(thrown))
+      if (!controller.signal.aborted) setError(describeError(thrown))
     }
     setAbort(null)
     setProgress(null)
@@ -171,22 +171,23 @@ function SnapshotTask({ session }: { readonly session: Session }) {
 function snapshot(
   session: Session,
   signal: AbortSignal,
-  onProgress: (got: number, left: number) => void,
+  onProgress: (received: number, remaining: number) => void,
 ): Promise<Blob> {
   const parts: BlobPart[] = []
-  let got = 0
-  let left = 1
+  let received = 0
+  let remaining = 1
   return new Promise((resolve, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason))
     const opening = session.client.open(Snapshot, {}, signal, {
       onMessage: ({ blob, remaining_bytes }) => {
         parts.push(new Blob([blob as BlobPart]))
-        got += blob.length
-        left = Number(remaining_bytes)
-        onProgress(got, left)
+        received += blob.length
+        remaining = Number(remaining_bytes)
+        onProgress(received, remaining)
       },
       // A complete snapshot is whole pages followed by a 32-byte checksum.
-      onEnd: (why) => (left === 0 && got % 512 === 32 ? resolve(new Blob(parts)) : reject(why)),
+      onEnd: (error) =>
+        remaining === 0 && received % 512 === 32 ? resolve(new Blob(parts)) : reject(error),
     })
     opening.then((stream) => signal.addEventListener('abort', () => stream.close()), reject)
   })

@@ -2,17 +2,17 @@
 import { useEffect, useState } from 'preact/hooks'
 import type { MemberInfo } from '../cluster/poll.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { repeat } from '../parts/repeat.ts'
+import { startPolling } from '../parts/repeat.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
-import { type Change, readChanges } from './events.ts'
+import { type AdminChange, readChanges } from './events.ts'
 
 /** The poll interval, in milliseconds. */
-const EVERY_MS = 10_000
+const POLL_MS = 10_000
 /** The number of changes shown initially. */
-const PAGE = 10
+const PAGE_SIZE = 10
 /** Fields that have their own column, or are useful only in the log. */
-const TOLD = ['at', 'time', 'change', 'user', 'proof', 'from', 'trace', 'outcome']
+const HIDDEN_FIELDS = ['at', 'time', 'change', 'user', 'proof', 'from', 'trace', 'outcome']
 
 export interface RecentChangesProps {
   readonly session: Session
@@ -20,16 +20,16 @@ export interface RecentChangesProps {
 }
 
 export function RecentChanges({ session, members }: RecentChangesProps) {
-  const [changes, setChanges] = useState<readonly Change[] | null>(null)
+  const [changes, setChanges] = useState<readonly AdminChange[] | null>(null)
   const [error, setError] = useState<string | null>(null)
-  const [most, setMost] = useState(PAGE)
+  const [limit, setLimit] = useState(PAGE_SIZE)
   const names = members.map(({ name }) => name).join()
   useEffect(() => {
-    const look = async (isOver: () => boolean) => {
+    const poll = async (isStopped: () => boolean) => {
       const found = await readChanges(session, names.split(','))
-      if (!isOver()) setChanges(found)
+      if (!isStopped()) setChanges(found)
     }
-    return repeat(look, EVERY_MS, setError)
+    return startPolling(poll, POLL_MS, setError)
   }, [session, names])
   return (
     <section>
@@ -43,19 +43,22 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
         <p class="hint">Loading…</p>
       ) : (
         <Table
-          items={changes.slice(0, most)}
+          items={changes.slice(0, limit)}
           keyOf={({ trace, change }) => `${trace} ${change}`}
           empty="No admin changes yet. Writes to keys are not listed here."
           columns={[
             { title: 'Time', cell: ({ at }) => at.toLocaleString() },
-            { title: 'User', cell: whoOf },
-            { title: 'Change', cell: (change) => <What change={change} members={members} /> },
+            { title: 'User', cell: actorName },
+            {
+              title: 'Change',
+              cell: (change) => <ChangeDetails change={change} members={members} />,
+            },
             { title: 'Source', cell: ({ from }) => from },
           ]}
         />
       )}
-      {changes !== null && changes.length > most && (
-        <button type="button" onClick={() => setMost(changes.length)}>
+      {changes !== null && changes.length > limit && (
+        <button type="button" onClick={() => setLimit(changes.length)}>
           Show all {changes.length}
         </button>
       )}
@@ -64,17 +67,17 @@ export function RecentChanges({ session, members }: RecentChangesProps) {
 }
 
 /** Returns who made a change. There is no user if authentication is disabled. */
-function whoOf({ user, proof }: Change): string {
+function actorName({ user, proof }: AdminChange): string {
   return user || (proof === 'root password' ? 'admin' : 'anonymous')
 }
 
-interface WhatProps {
-  readonly change: Change
+interface ChangeDetailsProps {
+  readonly change: AdminChange
   readonly members: readonly MemberInfo[]
 }
 
-function What({ change, members }: WhatProps) {
-  const details = Object.entries(change).filter(([name]) => !TOLD.includes(name))
+function ChangeDetails({ change, members }: ChangeDetailsProps) {
+  const details = Object.entries(change).filter(([name]) => !HIDDEN_FIELDS.includes(name))
   const nameOf = (value: string) =>
     members.find(({ id }) => id.toString(16) === value)?.name ?? value
   return (

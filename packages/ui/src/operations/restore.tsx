@@ -1,14 +1,14 @@
 /** The restore dialog: asks for the new cluster's name and shows progress. */
 import { useEffect, useState } from 'preact/hooks'
 import { formatBytes } from '../keys/value.ts'
-import { Failure, Question } from '../parts/dialog.tsx'
-import { explain } from '../parts/explain.ts'
+import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { describeError } from '../parts/explain.ts'
 import { clusterName, type Session } from '../session.ts'
 import {
+  adminAuthorization,
   type Backup,
-  type Makers,
-  makersOf,
-  ownersAuthorization,
+  type CreateAccess,
+  checkCreateAccess,
   type Progress,
   restore,
 } from './bucket.ts'
@@ -25,8 +25,8 @@ export interface RestoreProps {
   readonly onClose: () => void
 }
 
-export function RestoreQuestion({ session, source, onDone, onClose }: RestoreProps) {
-  const [makers, setMakers] = useState<Makers | null>(null)
+export function RestoreDialog({ session, source, onDone, onClose }: RestoreProps) {
+  const [access, setAccess] = useState<CreateAccess | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [name, setName] = useState(`${clusterName}-restored`)
   const [password, setPassword] = useState('')
@@ -34,15 +34,17 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
   const [progress, setProgress] = useState<Progress | null>(null)
   const [controller] = useState(() => new AbortController())
   useEffect(() => {
-    makersOf(session.authorization).then(setMakers, (thrown) => setError(explain(thrown)))
+    checkCreateAccess(session.authorization).then(setAccess, (thrown) =>
+      setError(describeError(thrown)),
+    )
     return () => controller.abort()
   }, [session])
-  const isTaken = makers?.kind === 'allowed' && makers.taken.includes(name)
+  const isTaken = access?.kind === 'allowed' && access.taken.includes(name)
   const run = async () => {
     let { authorization } = session
-    if (makers?.kind === 'owner') {
-      authorization = ownersAuthorization(password)
-      if ((await makersOf(authorization)).kind === 'owner')
+    if (access?.kind === 'owner') {
+      authorization = adminAuthorization(password)
+      if ((await checkCreateAccess(authorization)).kind === 'owner')
         throw new Error('Incorrect root password for this deployment.')
     }
     const from = source instanceof File ? source : source.key
@@ -56,17 +58,17 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
     }
   }
   return (
-    <Question
+    <ConfirmDialog
       title={source instanceof File ? `Restore ${source.name}?` : 'Restore this backup?'}
       action="Restore"
-      isReady={makers !== null && !isTaken && /^[a-z\d-]{1,63}$/.test(name)}
-      onResponse={run}
+      isReady={access !== null && !isTaken && /^[a-z\d-]{1,63}$/.test(name)}
+      onConfirm={run}
       onClose={onClose}
     >
       <p>
         This creates a new cluster from the backup
         {!(source instanceof File) &&
-          ` of ${source.madeAt.toLocaleString()}, at revision ${source.revision}`}
+          ` of ${source.createdAt.toLocaleString()}, at revision ${source.revision}`}
         , including keys with their history, leases, users and roles. The cluster {clusterName} is
         not changed, and apps keep using it until you point them to the new one.
       </p>
@@ -80,7 +82,7 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
         />
       </label>
       {isTaken && <p role="status">A cluster with this name already exists.</p>}
-      {makers?.kind === 'owner' && (
+      {access?.kind === 'owner' && (
         <label>
           Root password of the deployment (required to create clusters)
           <input
@@ -91,13 +93,13 @@ export function RestoreQuestion({ session, source, onDone, onClose }: RestorePro
           />
         </label>
       )}
-      {progress !== null && <HowFar {...progress} />}
-    </Question>
+      {progress !== null && <RestoreProgress {...progress} />}
+    </ConfirmDialog>
   )
 }
 
 /** Shows restore progress. A small backup completes without reporting any. */
-function HowFar({ step, done, total }: Progress) {
+function RestoreProgress({ step, done, total }: Progress) {
   const isKnown = done < total
   const part = `${formatBytes(done)} of ${formatBytes(total)} ${step === 'send' ? 'uploaded' : 'restored'}.`
   return (

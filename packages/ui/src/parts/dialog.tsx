@@ -1,29 +1,21 @@
 /** A modal dialog that asks for confirmation before an action. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
-import { explain } from './explain.ts'
+import { describeError } from './explain.ts'
 
-export interface QuestionProps {
+export interface ConfirmDialogProps {
   readonly title: string
   /** The label of the confirm button, as a verb. */
   readonly action: string
   readonly isDangerous?: boolean
   readonly isReady?: boolean
   readonly children: ComponentChildren
-  readonly onResponse: () => Promise<unknown>
+  readonly onConfirm: () => Promise<unknown>
   readonly onClose: () => void
 }
 
-export function Question(props: QuestionProps) {
-  const {
-    title,
-    action,
-    isDangerous = false,
-    isReady = true,
-    children,
-    onResponse,
-    onClose,
-  } = props
+export function ConfirmDialog(props: ConfirmDialogProps) {
+  const { title, action, isDangerous = false, isReady = true, children, onConfirm, onClose } = props
   const dialog = useRef<HTMLDialogElement>(null)
   const id = useId()
   const [isBusy, setBusy] = useState(false)
@@ -34,22 +26,22 @@ export function Question(props: QuestionProps) {
     // Elements outside the dialog cannot take the focus until it is removed.
     return () => queueMicrotask(() => opener instanceof HTMLElement && opener.focus())
   }, [])
-  const response = async (event: Event) => {
+  const submit = async (event: Event) => {
     event.preventDefault()
     setBusy(true)
     setError(null)
     try {
-      await onResponse()
+      await onConfirm()
       // If the user has closed this dialog in the meantime, another one may be open.
       if (dialog.current !== null) onClose()
     } catch (thrown) {
-      setError(explain(thrown))
+      setError(describeError(thrown))
       setBusy(false)
     }
   }
   return (
     <dialog ref={dialog} aria-labelledby={id} onClose={onClose}>
-      <form onSubmit={response}>
+      <form onSubmit={submit}>
         <h2 id={id}>{title}</h2>
         {children}
         {error !== null && <Failure>{error}</Failure>}

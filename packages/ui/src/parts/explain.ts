@@ -30,7 +30,7 @@ const ADVICE: Readonly<Partial<Record<Reason, string>>> = {
   tooManyRequests: 'The cluster is overloaded. Try again in a moment.',
 }
 
-export function explain(error: unknown): string {
+export function describeError(error: unknown): string {
   if (!(error instanceof QuorateError))
     return error instanceof Error ? error.message : String(error)
   const advice = ADVICE[error.reason as Reason]

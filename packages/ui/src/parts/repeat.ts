@@ -1,29 +1,29 @@
-import { explain } from './explain.ts'
+import { describeError } from './explain.ts'
 
 /**
  * Calls `poll` immediately and again `ms` after each call ends, except while the page is hidden.
  * `onError` receives the error message, or null after a success. Returns a function that stops
  * polling. A call in flight may still finish, and should check `isStopped`.
  */
-export function repeat(
-  look: (isOver: () => boolean) => Promise<void>,
+export function startPolling(
+  poll: (isStopped: () => boolean) => Promise<void>,
   ms: number,
-  onError: (why: string | null) => void,
+  onError: (message: string | null) => void,
 ): () => void {
-  let over = false
+  let stopped = false
   let timer: ReturnType<typeof setTimeout> | undefined
-  const turn = async (): Promise<void> => {
+  const tick = async (): Promise<void> => {
     try {
-      if (!document.hidden) await look(() => over)
-      if (!over) onError(null)
+      if (!document.hidden) await poll(() => stopped)
+      if (!stopped) onError(null)
     } catch (thrown) {
-      if (!over) onError(explain(thrown))
+      if (!stopped) onError(describeError(thrown))
     }
-    if (!over) timer = setTimeout(turn, ms)
+    if (!stopped) timer = setTimeout(tick, ms)
   }
-  void turn()
+  void tick()
   return () => {
-    over = true
+    stopped = true
     clearTimeout(timer)
   }
 }

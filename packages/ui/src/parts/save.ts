@@ -1,5 +1,5 @@
 /** Downloads a file in the browser. */
-export function save(file: Blob, name: string): void {
+export function downloadFile(file: Blob, name: string): void {
   const link = document.createElement('a')
   link.href = URL.createObjectURL(file)
   link.download = name
@@ -9,6 +9,6 @@ export function save(file: Blob, name: string): void {
 }
 
 /** Returns the current time for use in a file name. */
-export function stamp(): string {
+export function fileTimestamp(): string {
   return new Date().toISOString().slice(0, 19).replace(/:/g, '')
 }

@@ -1,6 +1,6 @@
 /** A generic table. The first column is the row header. */
 import type { ComponentChildren } from 'preact'
-import { Wide } from './wide.tsx'
+import { HorizontalScroll } from './wide.tsx'
 
 export interface Column<T> {
   readonly title: string
@@ -8,11 +8,11 @@ export interface Column<T> {
   readonly className?: string
   readonly cell: (item: T) => ComponentChildren
   /** The full text of a truncated cell. */
-  readonly whole?: (item: T) => string | undefined
+  readonly tooltip?: (item: T) => string | undefined
 }
 
 /** An action button in a row. */
-export interface RowTask {
+export interface RowAction {
   readonly title: string
   /** The accessible name, which includes the item's name for screen readers. */
   readonly label: string
@@ -27,15 +27,15 @@ export interface TableProps<T> {
   /** The text shown if there are no items. */
   readonly empty: string
   /** Null if the user may not act on any item. */
-  readonly tasks?: ((item: T) => readonly RowTask[]) | null
-  readonly isFaint?: (item: T) => boolean
+  readonly tasks?: ((item: T) => readonly RowAction[]) | null
+  readonly isDimmed?: (item: T) => boolean
 }
 
 export function Table<T>(props: TableProps<T>) {
-  const { columns, items, keyOf, empty, tasks = null, isFaint } = props
+  const { columns, items, keyOf, empty, tasks = null, isDimmed } = props
   if (items.length === 0) return <p class="empty">{empty}</p>
   return (
-    <Wide>
+    <HorizontalScroll>
       <table>
         <thead>
           <tr>
@@ -53,15 +53,15 @@ export function Table<T>(props: TableProps<T>) {
         </thead>
         <tbody>
           {items.map((item) => (
-            <tr key={keyOf(item)} class={isFaint?.(item) ? 'hint' : undefined}>
-              {columns.map(({ title, className, cell, whole }, i) => {
+            <tr key={keyOf(item)} class={isDimmed?.(item) ? 'hint' : undefined}>
+              {columns.map(({ title, className, cell, tooltip }, i) => {
                 const Cell = i === 0 ? 'th' : 'td'
                 return (
                   <Cell
                     key={title}
                     scope={i === 0 ? 'row' : undefined}
                     class={className}
-                    title={whole?.(item)}
+                    title={tooltip?.(item)}
                   >
                     {cell(item)}
                   </Cell>
@@ -86,6 +86,6 @@ export function Table<T>(props: TableProps<T>) {
           ))}
         </tbody>
       </table>
-    </Wide>
+    </HorizontalScroll>
   )
 }

@@ -3,31 +3,31 @@ import type { ComponentChildren } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 
 /** Extra rows rendered above and below the viewport, so that scrolling shows no gaps. */
-const SPARE = 12
+const OVERSCAN = 12
 
-export interface VirtualProps {
+export interface VirtualListProps {
   readonly count: number
   /** The row height, in pixels. */
   readonly height: number
   /** The row to scroll into view whenever `scrollKey` changes. */
   readonly active: number
-  readonly wanted: unknown
+  readonly scrollKey: unknown
   readonly children: (index: number) => ComponentChildren
 }
 
-export function Virtual({ count, height, active, wanted, children }: VirtualProps) {
+export function VirtualList({ count, height, active, scrollKey, children }: VirtualListProps) {
   const box = useRef<HTMLDivElement>(null)
-  const [{ top, room }, setView] = useState({ top: 0, room: 800 })
+  const [{ top, viewport: room }, setView] = useState({ top: 0, viewport: 800 })
   useLayoutEffect(() => {
     const element = box.current
     if (element === null) return
-    const look = () => setView({ top: element.scrollTop, room: element.clientHeight })
-    const observer = new ResizeObserver(look)
+    const measure = () => setView({ top: element.scrollTop, viewport: element.clientHeight })
+    const observer = new ResizeObserver(measure)
     observer.observe(element)
-    element.addEventListener('scroll', look, { passive: true })
+    element.addEventListener('scroll', measure, { passive: true })
     return () => {
       observer.disconnect()
-      element.removeEventListener('scroll', look)
+      element.removeEventListener('scroll', measure)
     }
   }, [])
   useLayoutEffect(() => {
@@ -37,9 +37,9 @@ export function Virtual({ count, height, active, wanted, children }: VirtualProp
     if (at < element.scrollTop) element.scrollTop = at
     else if (at + height > element.scrollTop + element.clientHeight)
       element.scrollTop = at + height - element.clientHeight
-  }, [wanted, height])
-  const first = Math.max(0, Math.floor(top / height) - SPARE)
-  const end = Math.min(count, Math.ceil((top + room) / height) + SPARE)
+  }, [scrollKey, height])
+  const first = Math.max(0, Math.floor(top / height) - OVERSCAN)
+  const end = Math.min(count, Math.ceil((top + room) / height) + OVERSCAN)
   const shown = Array.from({ length: Math.max(0, end - first) }, (_, i) => children(first + i))
   return (
     <div class="virtual" ref={box} role="presentation">

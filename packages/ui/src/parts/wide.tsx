@@ -2,20 +2,20 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 
-export function Wide({ children }: { readonly children: ComponentChildren }) {
+export function HorizontalScroll({ children }: { readonly children: ComponentChildren }) {
   const box = useRef<HTMLDivElement>(null)
-  const [isCut, setCut] = useState(false)
+  const [overflows, setOverflows] = useState(false)
   useEffect(() => {
     const element = box.current
     if (element === null) return
-    const look = () => setCut(element.scrollWidth > element.clientWidth)
-    const observer = new ResizeObserver(look)
+    const measure = () => setOverflows(element.scrollWidth > element.clientWidth)
+    const observer = new ResizeObserver(measure)
     observer.observe(element)
     if (element.firstElementChild !== null) observer.observe(element.firstElementChild)
     return () => observer.disconnect()
   }, [])
   return (
-    <div class="wide" ref={box} tabIndex={isCut ? 0 : undefined}>
+    <div class="wide" ref={box} tabIndex={overflows ? 0 : undefined}>
       {children}
     </div>
   )

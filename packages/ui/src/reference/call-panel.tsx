@@ -1,7 +1,7 @@
 /** The reference page for one API endpoint: its request fields and a form to try it. */
 import { useState } from 'preact/hooks'
-import { type Call, nameOf, type OpenAPI, resolved, type Schema } from './document.ts'
-import { Trial } from './trial.tsx'
+import { type Call, messageName, type OpenAPI, resolveSchema, type Schema } from './document.ts'
+import { TryIt } from './trial.tsx'
 
 export function CallPanel({ call, document }: { call: Call; document: OpenAPI }) {
   return (
@@ -10,14 +10,14 @@ export function CallPanel({ call, document }: { call: Call; document: OpenAPI })
       <p class="mono">POST {call.path}</p>
       {call.description && <Prose text={call.description} />}
       <Fields schema={call.request} document={document} />
-      <Trial call={call} document={document} />
+      <TryIt call={call} document={document} />
     </article>
   )
 }
 
 /** Lists the fields of a message. Nested messages can be expanded. */
 function Fields({ schema, document }: { schema: Schema; document: OpenAPI }) {
-  const { description, properties = {} } = resolved(schema, document)
+  const { description, properties = {} } = resolveSchema(schema, document)
   const fields = Object.entries(properties)
   if (fields.length === 0) return null
   return (
@@ -35,9 +35,14 @@ function Fields({ schema, document }: { schema: Schema; document: OpenAPI }) {
 function Field(props: { name: string; field: Schema; document: OpenAPI }) {
   const { name, field, document } = props
   const [isOpen, setOpen] = useState(false)
-  const one = field.items ?? field
-  const message = nameOf(one)
-  const type = message || one.enum?.join(' | ') || one.contentEncoding || one.format || one.type
+  const element = field.items ?? field
+  const message = messageName(element)
+  const type =
+    message ||
+    element.enum?.join(' | ') ||
+    element.contentEncoding ||
+    element.format ||
+    element.type
   return (
     <>
       <dt class="mono">{name}</dt>
@@ -50,7 +55,7 @@ function Field(props: { name: string; field: Schema; document: OpenAPI }) {
         {message && (
           <details onToggle={(event) => setOpen(event.currentTarget.open)}>
             <summary>Show fields</summary>
-            {isOpen && <Fields schema={one} document={document} />}
+            {isOpen && <Fields schema={element} document={document} />}
           </details>
         )}
       </dd>

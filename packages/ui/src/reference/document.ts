@@ -46,7 +46,7 @@ export interface Call {
   readonly example: unknown
 }
 
-export function callsOf({ paths }: OpenAPI): readonly Call[] {
+export function listCalls({ paths }: OpenAPI): readonly Call[] {
   return Object.entries(paths).map(([path, { post }]) => {
     const request = post.requestBody.content['application/json']
     return {
@@ -63,36 +63,42 @@ export function callsOf({ paths }: OpenAPI): readonly Call[] {
 }
 
 /** Returns the name of the message that a schema refers to, or an empty string. */
-export function nameOf({ $ref = '' }: Schema): string {
+export function messageName({ $ref = '' }: Schema): string {
   return $ref.slice($ref.lastIndexOf('/') + 1)
 }
 
 /** Follows a schema's `$ref`, if it has one. */
-export function resolved(schema: Schema, { components }: OpenAPI): Schema {
-  return components.schemas[nameOf(schema)] ?? schema
+export function resolveSchema(schema: Schema, { components }: OpenAPI): Schema {
+  return components.schemas[messageName(schema)] ?? schema
 }
 
 /** Returns the path and decoded text of each base64 field in a message that contains text. */
-export function textsIn(value: unknown, schema: Schema, document: OpenAPI): [string, string][] {
-  const { items, properties = {}, contentEncoding } = resolved(schema, document)
+export function decodedFields(
+  value: unknown,
+  schema: Schema,
+  document: OpenAPI,
+): [string, string][] {
+  const { items, properties = {}, contentEncoding } = resolveSchema(schema, document)
   if (Array.isArray(value) && items !== undefined)
-    return value.flatMap((one, i) => within(`[${i}]`, textsIn(one, items, document)))
+    return value.flatMap((item, i) => withPrefix(`[${i}]`, decodedFields(item, items, document)))
   if (typeof value === 'string') {
-    const text = contentEncoding === 'base64' ? decoded(value) : null
+    const text = contentEncoding === 'base64' ? decodeBase64(value) : null
     return text === null ? [] : [['', text]]
   }
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([name, field]) => {
-    const its = properties[name]
-    return its === undefined ? [] : within(`.${name}`, textsIn(field, its, document))
+    const property = properties[name]
+    return property === undefined
+      ? []
+      : withPrefix(`.${name}`, decodedFields(field, property, document))
   })
 }
 
-function within(step: string, found: [string, string][]): [string, string][] {
-  return found.map(([way, text]) => [step + way, text])
+function withPrefix(step: string, found: [string, string][]): [string, string][] {
+  return found.map(([path, text]) => [step + path, text])
 }
 
-function decoded(base64: string): string | null {
+function decodeBase64(base64: string): string | null {
   try {
     const bytes = Uint8Array.from(atob(base64), (char) => char.charCodeAt(0))
     const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false }).decode(bytes)
@@ -102,6 +108,6 @@ function decoded(base64: string): string | null {
   }
 }
 
-export function encoded(text: string): string {
+export function encodeBase64(text: string): string {
   return btoa(String.fromCharCode(...new TextEncoder().encode(text)))
 }

@@ -3,7 +3,7 @@ import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
 import { CallPanel } from './call-panel.tsx'
-import { callsOf, type OpenAPI } from './document.ts'
+import { listCalls, type OpenAPI } from './document.ts'
 
 function Reference() {
   const [document, setDocument] = useState<OpenAPI | null>(null)
@@ -11,12 +11,12 @@ function Reference() {
   const [id, setId] = useState(location.hash.slice(1))
   const [search, setSearch] = useState('')
   useEffect(() => {
-    const look = () => setId(location.hash.slice(1))
-    addEventListener('hashchange', look)
+    const onHashChange = () => setId(location.hash.slice(1))
+    addEventListener('hashchange', onHashChange)
     fetch('openapi.json')
       .then((response) => response.json())
       .then(setDocument, (thrown) => setError(`Could not load openapi.json: ${String(thrown)}`))
-    return () => removeEventListener('hashchange', look)
+    return () => removeEventListener('hashchange', onHashChange)
   }, [])
   if (error !== null)
     return (
@@ -25,9 +25,9 @@ function Reference() {
       </main>
     )
   if (document === null) return <main class="alone hint">Loading…</main>
-  const calls = callsOf(document)
+  const calls = listCalls(document)
   const words = search.toLowerCase().split(/\s+/)
-  const found = calls.filter(({ path, summary, tag }) =>
+  const matches = calls.filter(({ path, summary, tag }) =>
     words.every((word) => `${path} ${summary} ${tag}`.toLowerCase().includes(word)),
   )
   const shown = calls.find((call) => call.id === id)
@@ -50,12 +50,12 @@ function Reference() {
             onInput={(event) => setSearch(event.currentTarget.value)}
           />
           {document.tags.map(({ name }) => {
-            const own = found.filter(({ tag }) => tag === name)
+            const inTag = matches.filter(({ tag }) => tag === name)
             return (
-              own.length > 0 && (
+              inTag.length > 0 && (
                 <section key={name}>
                   <h2>{name}</h2>
-                  {own.map((call) => (
+                  {inTag.map((call) => (
                     <a
                       key={call.id}
                       href={`#${call.id}`}
@@ -68,7 +68,7 @@ function Reference() {
               )
             )
           })}
-          {found.length === 0 && <p class="empty">No matching endpoints.</p>}
+          {matches.length === 0 && <p class="empty">No matching endpoints.</p>}
         </nav>
         {shown === undefined ? (
           <article class="call">

@@ -1,7 +1,7 @@
 /** The "Try it" form: sends a request to the cluster and shows the response. */
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
-import { type Call, encoded, type OpenAPI, type Schema, textsIn } from './document.ts'
+import { type Call, decodedFields, encodeBase64, type OpenAPI, type Schema } from './document.ts'
 
 /** The cluster's base URL. This page is served at `<base>/docs`. */
 const url = location.href.replace(/\/docs\/?(?:[?#].*)?$/, '')
@@ -12,30 +12,30 @@ function login(): { user?: string; token?: string } {
 }
 
 /** The maximum number of characters shown. A longer response is aborted. */
-const SHOWN = 300_000
+const MAX_RESPONSE_CHARS = 300_000
 
-interface CallResponse {
+interface RawResponse {
   readonly status: number
   /** The JSON lines received so far. */
   readonly text: string
 }
 
-export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
+export function TryIt({ call, document }: { call: Call; document: OpenAPI }) {
   const [body, setBody] = useState(() => JSON.stringify(call.example, null, 2))
-  const [response, setResponse] = useState<CallResponse | null>(null)
+  const [response, setResponse] = useState<RawResponse | null>(null)
   const [error, setError] = useState<string | null>(null)
-  const [isOut, setOut] = useState(false)
-  const leaving = useRef<AbortController | null>(null)
-  useEffect(() => () => leaving.current?.abort(), [])
+  const [isPending, setPending] = useState(false)
+  const inFlight = useRef<AbortController | null>(null)
+  useEffect(() => () => inFlight.current?.abort(), [])
   const { user, token } = login()
 
   async function send(event: Event): Promise<void> {
     event.preventDefault()
-    leaving.current = new AbortController()
-    const { signal } = leaving.current
+    inFlight.current = new AbortController()
+    const { signal } = inFlight.current
     setResponse(null)
     setError(null)
-    setOut(true)
+    setPending(true)
     try {
       const headers = token === undefined ? {} : { authorization: token }
       const response = await fetch(url + call.path, { method: 'POST', headers, body, signal })
@@ -48,8 +48,8 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
         text += value ?? ''
         setResponse({ status, text })
         if (done) break
-        if (text.length > SHOWN) {
-          leaving.current.abort()
+        if (text.length > MAX_RESPONSE_CHARS) {
+          inFlight.current.abort()
           setError('The response is too large and has been truncated.')
           break
         }
@@ -58,11 +58,11 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
       if (!signal.aborted) setError(`Request failed: ${String(thrown)}`)
     }
     // The user may have stopped this request and sent another.
-    if (leaving.current?.signal === signal) setOut(false)
+    if (inFlight.current?.signal === signal) setPending(false)
   }
   function stop(): void {
-    leaving.current?.abort()
-    setOut(false)
+    inFlight.current?.abort()
+    setPending(false)
   }
 
   return (
@@ -78,10 +78,10 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
           onInput={(event) => setBody(event.currentTarget.value)}
         />
       </label>
-      <Texts text={body} schema={call.request} document={document} />
+      <DecodedFields text={body} schema={call.request} document={document} />
       <Encoder />
       <div class="bar">
-        {isOut ? (
+        {isPending ? (
           <button type="button" onClick={stop}>
             Stop
           </button>
@@ -101,9 +101,9 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
       {response && (
         <section aria-live="polite">
           <h3>Response {response.status}</h3>
-          <pre class="mono">{indented(response.text)}</pre>
+          <pre class="mono">{prettyPrint(response.text)}</pre>
           {response.status === 200 && (
-            <Texts text={response.text} schema={call.response} document={document} />
+            <DecodedFields text={response.text} schema={call.response} document={document} />
           )}
         </section>
       )}
@@ -112,16 +112,16 @@ export function Trial({ call, document }: { call: Call; document: OpenAPI }) {
 }
 
 /** Shows the decoded text of base64 fields. */
-function Texts(props: { text: string; schema: Schema; document: OpenAPI }) {
+function DecodedFields(props: { text: string; schema: Schema; document: OpenAPI }) {
   const found = props.text
     .split(/\n(?=\{)/)
-    .flatMap((json) => textsIn(parsed(json), props.schema, props.document))
+    .flatMap((json) => decodedFields(tryParse(json), props.schema, props.document))
   if (found.length === 0) return null
   return (
     <ul class="texts mono">
-      {found.slice(0, 50).map(([way, text], i) => (
+      {found.slice(0, 50).map(([path, text], i) => (
         <li key={i}>
-          <span class="hint">{way.slice(1)}</span> {text}
+          <span class="hint">{path.slice(1)}</span> {text}
         </li>
       ))}
     </ul>
@@ -135,13 +135,13 @@ function Encoder() {
       Text to base64
       <span class="bar">
         <input value={text} onInput={(event) => setText(event.currentTarget.value)} />
-        <output class="mono">{encoded(text)}</output>
+        <output class="mono">{encodeBase64(text)}</output>
       </span>
     </label>
   )
 }
 
-function parsed(json: string): unknown {
+function tryParse(json: string): unknown {
   try {
     return JSON.parse(json)
   } catch {
@@ -150,12 +150,12 @@ function parsed(json: string): unknown {
 }
 
 /** Pretty-prints each JSON line. An incomplete line is left as is. */
-function indented(lines: string): string {
+function prettyPrint(lines: string): string {
   return lines
     .trimEnd()
     .split('\n')
     .map((line) => {
-      const value = parsed(line)
+      const value = tryParse(line)
       return value === null ? line : JSON.stringify(value, null, 2)
     })
     .join('\n')
