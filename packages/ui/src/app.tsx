@@ -6,8 +6,8 @@ import { KeysView } from './keys/keys-view.tsx'
 import { LatencyView } from './latency/latency-view.tsx'
 import { LeasesView } from './leases/leases-view.tsx'
 import { OperationsView } from './operations/operations-view.tsx'
+import { describeError } from './parts/describe-error.ts'
 import { Failure } from './parts/dialog.tsx'
-import { describeError } from './parts/explain.ts'
 import { clusterName, keepAlive, logIn, logOut, resume, type Session } from './session.ts'
 
 const VIEWS = {

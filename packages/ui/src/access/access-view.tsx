@@ -2,9 +2,9 @@
 
 import { AuthDisable, AuthEnable } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
-import { type LoadFailure, useRetry } from '../parts/tries.ts'
+import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { logOut, type Session } from '../session.ts'
 import { type Access, type PartProps, readAccess } from './read.ts'
 import { Roles } from './roles.tsx'

@@ -2,7 +2,7 @@
 import type { Client } from '@quorate/client'
 import { MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
-import { startPolling } from '../parts/repeat.ts'
+import { startPolling } from '../parts/polling.ts'
 import type { Session } from '../session.ts'
 import { type Bill, Meter } from './bill.ts'
 import { parseVitals, type Vitals } from './vitals.ts'

@@ -1,8 +1,8 @@
 /** A live feed of key changes. */
 import type { Change } from '@quorate/client'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
 import { formatKey, prefixEnd, previewValue, type Raw, toRaw } from './raw.ts'
 import { follow } from './read.ts'

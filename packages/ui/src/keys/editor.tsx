@@ -1,8 +1,8 @@
 /** The value editor. It saves with compare-and-swap, so it never overwrites a concurrent change. */
 import { type Entry, op } from '@quorate/client'
 import { useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
 import type { Session } from '../session.ts'
 import { Diff } from './diff.tsx'
 import { availableFormats, FORMATS, type Format, format, parse } from './value.ts'

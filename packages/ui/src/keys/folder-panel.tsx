@@ -1,8 +1,8 @@
 /** The panel for all keys with a prefix. An empty prefix selects every key. */
 import { useEffect, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
-import { downloadFile, fileTimestamp } from '../parts/save.ts'
+import { downloadFile, fileTimestamp } from '../parts/download.ts'
 import { clusterName, type Session } from '../session.ts'
 import { Changes } from './changes.tsx'
 import { parseItems } from './item.ts'

@@ -2,8 +2,8 @@
 
 import type { Entry } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
 import { hasReason } from '../reason.ts'
 import type { Session } from '../session.ts'
 import { Diff } from './diff.tsx'

@@ -1,8 +1,8 @@
 /** The key browser: a lazily loaded tree or flat list of keys. */
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
-import { type LoadFailure, RETRY_MS, useRetry } from '../parts/tries.ts'
+import { type LoadFailure, RETRY_MS, useRetry } from '../parts/retry.ts'
 import { VirtualList } from '../parts/virtual.tsx'
 import type { Session } from '../session.ts'
 import { formatKey, formatKeyCount, type Raw, rawOf } from './raw.ts'

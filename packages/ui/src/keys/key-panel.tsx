@@ -1,11 +1,11 @@
 /** The panel for a single key: its value, metadata and actions. */
 import { type Entry, op } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
 import { Facts } from '../parts/facts.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
-import { type LoadFailure, useRetry } from '../parts/tries.ts'
+import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import type { Session } from '../session.ts'
 import { Editor, editableFormats } from './editor.tsx'
 import { History } from './history.tsx'

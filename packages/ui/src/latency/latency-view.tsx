@@ -1,8 +1,8 @@
 /** The Latency tab: measures request latency from the browser to each member. */
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
-import { HorizontalScroll } from '../parts/wide.tsx'
+import { HorizontalScroll } from '../parts/horizontal-scroll.tsx'
 import type { Session } from '../session.ts'
 import { KINDS, type Kind, measure, NEAREST, ROUNDS, readMembers, type Sample } from './measure.ts'
 

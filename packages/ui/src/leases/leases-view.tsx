@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { formatKey, previewValue } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { startPolling } from '../parts/repeat.ts'
+import { startPolling } from '../parts/polling.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { type Lease, type Leases, type Queue, readLeases } from './read.ts'

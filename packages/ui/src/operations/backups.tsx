@@ -1,8 +1,8 @@
 /** Lists, creates and restores backups in the deployment's bucket. */
 
 import { useEffect, useState } from 'preact/hooks'
+import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
 import { Table } from '../parts/table.tsx'
 import { clusterName, deploymentURL, type Session } from '../session.ts'
 import { type Backup, backUp, listBackups } from './bucket.ts'

@@ -3,9 +3,9 @@ import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import type { ClusterInfo } from '../cluster/poll.ts'
 import { formatBytes } from '../keys/value.ts'
+import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
-import { downloadFile, fileTimestamp } from '../parts/save.ts'
+import { downloadFile, fileTimestamp } from '../parts/download.ts'
 import { clusterName, type Session } from '../session.ts'
 
 export interface MaintenanceProps {

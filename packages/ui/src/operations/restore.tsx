@@ -1,8 +1,8 @@
 /** The restore dialog: asks for the new cluster's name and shows progress. */
 import { useEffect, useState } from 'preact/hooks'
 import { formatBytes } from '../keys/value.ts'
+import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
-import { describeError } from '../parts/explain.ts'
 import { clusterName, type Session } from '../session.ts'
 import {
   adminAuthorization,

@@ -1,7 +1,7 @@
 /** A modal dialog that asks for confirmation before an action. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
-import { describeError } from './explain.ts'
+import { describeError } from './describe-error.ts'
 
 export interface ConfirmDialogProps {
   readonly title: string

@@ -1,6 +1,6 @@
 /** A generic table. The first column is the row header. */
 import type { ComponentChildren } from 'preact'
-import { HorizontalScroll } from './wide.tsx'
+import { HorizontalScroll } from './horizontal-scroll.tsx'
 
 export interface Column<T> {
   readonly title: string

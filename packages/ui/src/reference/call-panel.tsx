@@ -1,7 +1,7 @@
 /** The reference page for one API endpoint: its request fields and a form to try it. */
 import { useState } from 'preact/hooks'
 import { type Call, messageName, type OpenAPI, resolveSchema, type Schema } from './document.ts'
-import { TryIt } from './trial.tsx'
+import { TryIt } from './try-it.tsx'
 
 export function CallPanel({ call, document }: { call: Call; document: OpenAPI }) {
   return (

@@ -1,4 +1,4 @@
-import { describeError } from './explain.ts'
+import { describeError } from './describe-error.ts'
 
 /**
  * Calls `poll` immediately and again `ms` after each call ends, except while the page is hidden.
