@@ -1,6 +1,6 @@
 /**
- * Bounds on what clients can make the port open to the cluster. They apply to the process, not to
- * one port, because file descriptors do. docs/guides/etcd-clients.md lists them.
+ * Limits on the upstream resources that clients can make the proxy use. They apply to the whole
+ * process, as the file descriptor limit does. docs/guides/etcd-clients.md lists them.
  */
 import type { Client } from './client.ts'
 import { Code, StatusError } from './status.ts'
@@ -65,7 +65,7 @@ export class Slots {
     }
   }
 
-  /** Resolves with true when a slot has been handed over, with false if the wait ends first. */
+  /** Resolves to true when a slot is granted, or to false on timeout or abort. */
   #turn({ waiting }: Queue, signal: AbortSignal): Promise<boolean> {
     return new Promise((resolve) => {
       const settle = (isGranted: boolean): void => {
@@ -138,7 +138,7 @@ function maxOpenFiles(): number {
 const FILES = maxOpenFiles()
 const WAIT_MS = 30_000
 
-/** Bounds that give one address half of the total. */
+/** Returns limits that allow a single address half of the total. */
 function shared(total: number) {
   return { total: Math.floor(total), perAddress: Math.floor(total / 2) }
 }
@@ -177,7 +177,7 @@ export const DECOMPRESSIONS = new Slots({
 
 /**
  * Relayed HTTP requests that end by themselves, and the handshakes of watch sockets. Each uses up
- * to two descriptors of the port.
+ * to two of the proxy's file descriptors.
  */
 export const REQUESTS = new Slots({
   name: 'concurrent HTTP requests',
@@ -197,8 +197,8 @@ export const UPLOADS = new Slots({
 const MAX_STREAMS = Math.min(FILES / 3, 40_000)
 
 /**
- * Connections that last as long as the client wants: the sockets of gRPC watch streams, and relayed
- * WebSockets, HTTP streams and lock waits. Some clients open one gRPC stream per watch.
+ * Long-lived connections: the sockets of gRPC watch streams, and relayed WebSockets, HTTP streams
+ * and lock waits. Some clients open one gRPC stream per watch.
  */
 export const STREAMS = new Slots({
   name: 'open watch streams, WebSockets and HTTP streams',

@@ -1,7 +1,7 @@
-/** How a call ends, and how that is written in gRPC and in JSON. */
+/** Call statuses, and their encoding in gRPC and JSON. */
 import { STATUS_CODES } from 'node:http'
 
-/** The gRPC status codes that the port uses itself. The cluster may return any other. */
+/** The gRPC status codes that the proxy generates. The cluster may return any other. */
 export const Code = {
   OK: 0,
   Canceled: 1,
@@ -53,10 +53,12 @@ export class StatusError extends Error {
   }
 }
 
-/** The error for a failed connection to the cluster, or for a response that is not from it. */
+/**
+ * Returns the error for a failed upstream connection, or for a response not sent by the cluster.
+ */
 export function unreachable(cause: unknown): StatusError {
   const detail = cause instanceof Error ? cause.message : cause
-  const text = `quorate: the cluster can't be reached: ${detail}`
+  const text = `quorate: cannot reach the cluster: ${detail}`
   return new StatusError({ code: Code.Unavailable, text, reason: 'unreachable' })
 }
 

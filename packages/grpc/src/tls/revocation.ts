@@ -1,9 +1,9 @@
-/** Certificate revocation lists. As in etcd, only the serial numbers count. */
+/** Certificate revocation lists. As in etcd, only the serial numbers are compared. */
 import { fromBER, Integer, Sequence, UTCTime } from 'asn1js'
 
 /** The operator supplies the file, and the parser's defaults allow only about 3,000 entries. */
 const NO_LIMITS = { maxNodes: Infinity, maxContentLength: Infinity }
-const NOT_A_LIST = 'it is not a certificate revocation list'
+const NOT_A_LIST = 'not a certificate revocation list'
 
 /** Returns the revoked serial numbers in a DER or PEM file. Throws if it is neither. */
 export function revokedSerials(file: Buffer): ReadonlySet<string> {

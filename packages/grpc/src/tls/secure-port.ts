@@ -1,4 +1,4 @@
-/** TLS for a port, configured as by etcd's flags. */
+/** TLS termination, with options that mirror etcd's flags. */
 import { constants, createPrivateKey, X509Certificate } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import type { Socket } from 'node:net'
@@ -24,7 +24,7 @@ export interface TlsOptions {
    * public authorities are trusted.
    */
   readonly clientCertAuth?: boolean
-  /** etcd's `--tls-min-version` and `--cipher-suites`; without them TLS 1.2 and Node's ciphers. */
+  /** etcd's `--tls-min-version` and `--cipher-suites`. Defaults: TLS 1.2 and Node's ciphers. */
   readonly bounds?: Pick<SecureContextOptions, 'minVersion' | 'ciphers'>
   /** Receives the reasons for rejected clients, and errors about changed files. */
   readonly log?: (line: string) => void
@@ -98,7 +98,7 @@ export class SecurePort {
       cert: certificate,
       key: parseFile(key, (bytes) => {
         if (new X509Certificate(certificate).checkPrivateKey(createPrivateKey(bytes))) return bytes
-        throw new TypeError(`it is not the key of ${cert}`)
+        throw new TypeError(`the key does not match ${cert}`)
       }),
       ...(trustedCa !== undefined && { ca: parseFile(trustedCa, certificateIn) }),
       minVersion: 'TLSv1.2',
@@ -116,28 +116,28 @@ export class SecurePort {
     try {
       this.#server.setSecureContext(this.#read())
     } catch (error) {
-      this.#options.log?.(`the files of TLS have changed and can't be used: ${String(error)}`)
+      this.#options.log?.(`cannot reload the TLS files: ${String(error)}`)
     }
   }
 
   /** Returns the reason to reject a client whose certificate is validly signed, or null. */
   #rejection(socket: TLSSocket): string | null {
     let certificate = socket.getPeerX509Certificate()
-    if (certificate === undefined) return 'the client shows no certificate'
+    if (certificate === undefined) return 'the client presented no certificate'
     for (; certificate !== undefined; certificate = certificate.issuerCertificate)
       if (this.#revoked.has(serialOf(certificate.serialNumber)))
-        return `its certificate ${certificate.serialNumber} is revoked`
+        return `certificate ${certificate.serialNumber} is revoked`
     return null
   }
 
   #onRefused(why: string): void {
     const { log, onRefused } = this.#options
     if (onRefused) onRefused(why)
-    else log?.(`a client was sent away by TLS: ${why}`)
+    else log?.(`rejected a TLS client: ${why}`)
   }
 }
 
-/** Returns a text that changes whenever one of the files does. */
+/** Returns a string that changes whenever one of the files does. */
 function fingerprintOf(files: TlsFiles): string {
   return Object.values(files)
     .map((file) => {

@@ -7,7 +7,7 @@ import { createHmac } from 'node:crypto'
 
 /** The header that carries the assertion of a client's address. */
 export const CLIENT_HEADER = 'quorate-client-token'
-/** Asserted instead of an address when the port opens a session for all its clients. */
+/** Asserted instead of an address when the proxy opens a session that all its clients share. */
 export const PORT_ITSELF = 'port'
 
 /** Short, so that a leaked assertion soon becomes useless. */

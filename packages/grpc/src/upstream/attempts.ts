@@ -15,7 +15,7 @@ export class Attempts {
    */
   #firstSent: { readonly wall: number; readonly monotonic: number } | null = null
 
-  /** Unless `waits` is set, `backOff` always gives up. */
+  /** If `waits` is false, `backOff` always throws. */
   constructor(timeoutMs: number | null = null, { waits } = { waits: true }) {
     this.#waits = waits
     this.#deadline = Date.now() + (timeoutMs ?? DEFAULT_TIMEOUT_MS)

@@ -8,7 +8,7 @@ import { SessionLost } from './session.ts'
 import { SessionPool } from './session-pool.ts'
 
 /**
- * The port reaches its cluster under two identities, which cannot share sessions. A cluster
+ * The proxy reaches its cluster under two identities, which cannot share sessions. A cluster
  * without authentication may reject the calls that are `forwarded` for other machines.
  */
 export interface Clusters {
@@ -16,7 +16,7 @@ export interface Clusters {
   readonly forwarded: Cluster
 }
 
-/** The port's connections to the cluster. */
+/** The proxy's connections to the cluster. */
 export class Cluster {
   readonly link: Link
   readonly sessions: SessionPool

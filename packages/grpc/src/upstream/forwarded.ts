@@ -1,6 +1,6 @@
 /**
- * The headers in which a proxy names the client that it forwards a call for. The Worker checks the
- * same headers (src/worker/http/gate.ts), and its test compares the two.
+ * The headers in which a reverse proxy identifies the original client. The Worker checks the same
+ * headers (src/worker/http/gate.ts), and its test compares the two lists.
  */
 import type { IncomingHttpHeaders } from 'node:http2'
 
@@ -14,7 +14,7 @@ const NAMES = [
 ] as const
 const LOOPBACK = /^(for=)?"?\[?(127\.[\d.]+|::1|localhost)\]?(:\d+)?"?$/i
 
-/** Whether a proxy forwards the call for a client that is not on this machine. */
+/** Reports whether a reverse proxy forwarded the call for a client on another machine. */
 export function isForwarded(headers: IncomingHttpHeaders): boolean {
   return NAMES.some((name) => {
     const hops = headers[name]?.toString().split(',') ?? []

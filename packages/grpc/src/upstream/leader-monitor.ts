@@ -1,7 +1,8 @@
 /**
- * etcd ends a stream that has the metadata `hasleader` when its member loses the leader, even if
- * the stream is idle. A member does that only for watch streams. For keepalive and observe streams
- * the port therefore keeps one empty watch stream open per identity, and passes its error on.
+ * etcd ends a stream with the `hasleader` metadata when its member loses the leader, even if the
+ * stream is idle. A Quorate member does that only for watch streams. For keepalive and observe
+ * streams, the proxy therefore keeps one empty watch stream open per identity and forwards its
+ * error.
  */
 import type { Caller } from '../client.ts'
 import { statusOfFailure } from '../guard.ts'
@@ -26,7 +27,7 @@ export class LeaderMonitors {
     this.#link = link
   }
 
-  /** Resolves with the error "no leader". Stays pending if the caller leaves before that. */
+  /** Resolves to the "no leader" status. Stays pending if the call ends first. */
   leaderLost(caller: Caller): Promise<Status> {
     const key = JSON.stringify([caller.token, caller.client.user])
     const monitor: Monitor = this.#monitors.get(key) ?? {

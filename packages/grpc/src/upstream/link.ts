@@ -13,7 +13,7 @@ export interface TcpRoute {
   readonly headers: Readonly<Record<string, string>>
 }
 
-/** Where the cluster is. */
+/** The address of the cluster. */
 export interface Upstream {
   /** For example `http://127.0.0.1:2379` or `https://worker/clusters/prod`. */
   readonly url: URL
@@ -23,7 +23,7 @@ export interface Upstream {
   readonly watchRoute?: () => TcpRoute | null
   /** The certificate authorities (PEM) to trust for an `https` URL, instead of Node's. */
   readonly ca?: string
-  /** Extra headers for the WebSockets and logins that the port makes. */
+  /** Extra headers for the proxy's WebSocket and login requests. */
   readonly headers?: Readonly<Record<string, string>>
 }
 
@@ -31,7 +31,7 @@ export interface Upstream {
 const [CONNECT_MS, RETRY_MS] = [5000, 20]
 /** How long an idle connection to the cluster is kept. workerd closes it after 15 s. */
 const IDLE_MS = 10_000
-/** Idle connections that are kept for reuse. */
+/** The maximum number of idle connections kept for reuse. */
 const MAX_IDLE = 32
 const POST_TIMEOUT_MS = 60_000
 const HANDSHAKE_TIMEOUT_MS = 10_000
@@ -39,7 +39,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000
 const TCP_KEEPALIVE_MS = 15_000
 const MAX_TEXT_CHARS = 64 * 1024
 
-/** The cluster's address, the port's credentials, and pooled HTTP connections. */
+/** The cluster's address, the proxy's credentials, and pooled HTTP connections. */
 export class Link {
   readonly upstream: Upstream
   /** Whether the cluster is on this machine. */
@@ -47,7 +47,7 @@ export class Link {
   readonly #assertions: Assertions | null
   readonly #agent = new Agent({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE })
 
-  /** `assertions` is null if the port does not know the cluster's secret. */
+  /** `assertions` is null if the proxy does not have the cluster's secret. */
   constructor(upstream: Upstream, assertions: Assertions | null = null) {
     const { socketPath, url } = upstream
     this.upstream = upstream
@@ -98,8 +98,8 @@ export class Link {
     try {
       const response = await new Promise<IncomingMessage>((resolve, reject) => {
         request.on('response', resolve).on('error', reject)
-        // Node emits no error if the cluster switches protocols unasked.
-        request.on('close', () => reject('it closed the connection')).end(bytes)
+        // Node emits no error if the cluster switches protocols unexpectedly.
+        request.on('close', () => reject('connection closed')).end(bytes)
       })
       if (response.statusCode !== 200) throw await errorOf(response)
       return JSON.parse(await textOf(response))
@@ -218,7 +218,7 @@ class PlainSocket extends Socket {
 async function errorOf(response: IncomingMessage): Promise<StatusError> {
   const body = await textOf(response).catch(() => '')
   const error = parseError(body, response.headers['quorate-reason'])
-  return error ?? unreachable(`it responded with HTTP status ${response.statusCode}`)
+  return error ?? unreachable(`unexpected HTTP status ${response.statusCode}`)
 }
 
 /** Reads a short response body. Rejects if it is cut off or too long. */
@@ -227,7 +227,7 @@ async function textOf(response: IncomingMessage): Promise<string> {
   for await (const chunk of response.setEncoding('utf8')) {
     text += chunk
     if (text.length > MAX_TEXT_CHARS)
-      throw new Error(`its response is longer than ${MAX_TEXT_CHARS} characters`)
+      throw new Error(`the response is longer than ${MAX_TEXT_CHARS} characters`)
   }
   return text
 }

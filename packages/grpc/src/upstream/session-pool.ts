@@ -7,7 +7,7 @@ import type { Attempts } from './attempts.ts'
 import type { Link } from './link.ts'
 import { Session, type SessionCall, type SessionRequest } from './session.ts'
 
-/** While more request bytes than this wait for the cluster, the port stops reading requests. */
+/** The proxy stops reading requests while more than this many bytes are queued for the cluster. */
 const MAX_BUFFERED_BYTES = 32 * 1024 * 1024
 const POLL_MS = 5
 
@@ -19,9 +19,9 @@ export class SessionPool {
   #opening: Promise<void> | null = null
   #drained: Promise<void> | null = null
   /**
-   * The token that opens the next shared session: none at first, then the last one that worked.
-   * If callers tried their own tokens in turn, each would wait for all the bad ones before it.
-   * Null if it was rejected: each caller then tries its own token. A port that knows the cluster's
+   * The token that opens the next shared session: none at first, then the last one that worked. If
+   * callers tried their own tokens in turn, each would wait for all the bad ones before it. Null if
+   * it was rejected, in which case each caller tries its own token. A proxy that has the cluster's
    * secret needs no token.
    */
   #sharedToken: string | null = ''
@@ -41,7 +41,7 @@ export class SessionPool {
       // Other waiting calls have filled the new session. The next one can be opened at once.
       const isFilled = failure === undefined && this.#available() !== undefined
       if (isFilled && !attempts.isExpired && !caller.signal.aborted) continue
-      await attempts.backOff(failure ?? unreachable('no session was opened in time'), caller.signal)
+      await attempts.backOff(failure ?? unreachable('timed out opening a session'), caller.signal)
       session = this.#available(request)
     }
     // No await since the check, so no other caller can have used up the session's capacity.
@@ -147,7 +147,7 @@ function isTransient(error: unknown): error is StatusError {
   return error instanceof StatusError && error.status.code === Code.Unavailable
 }
 
-/** Returns an error that is worth a retry, and throws any other. */
+/** Returns `error` if it is retryable, and otherwise throws it. */
 function transient(error: unknown): StatusError {
   if (isTransient(error)) return error
   throw error

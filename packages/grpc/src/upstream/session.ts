@@ -14,13 +14,13 @@ import type { Link } from './link.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
 
-/** The response bytes of one call that may be in flight, at first and at most. */
+/** The initial and maximum flow-control window for one call's responses, in bytes. */
 const [INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES] = [256 * 1024, 8 * 1024 * 1024]
 /** Consumed bytes are acknowledged in steps of at least this size. */
 const ACK_BYTES = INITIAL_WINDOW_BYTES / 4
 /**
- * A message is sent once it has this many bytes. The server closes the session above 8 MiB; one
- * call adds up to 2 MiB of request, and up to 2 MiB of `told`.
+ * A message is sent once it has this many bytes. The server closes the session above 8 MiB, and one
+ * call adds up to 2 MiB of request and up to 2 MiB of `resumeAfter`.
  */
 const MESSAGE_BYTES = 3 * 1024 * 1024
 /** Upper bound for the encoding of one call, login, request or cancel, without its payload. */
@@ -120,10 +120,12 @@ export class Session {
     return this.#socket.bufferedAmount + this.#messageBytes
   }
 
-  /** Starts a call. `ageMs` is the time since its first attempt. Throws if the caller has left. */
+  /**
+   * Starts a call. `ageMs` is the time since its first attempt. Throws if the caller has aborted.
+   */
   start(request: SessionRequest, caller: Caller, ageMs = 0): SessionCall {
     caller.signal.throwIfAborted()
-    // The server reads a message's calls before its cancels, so it still counts cancelled calls.
+    // The server reads a message's calls before its cancels, so it still counts canceled calls.
     const cancels = this.#message.cancels.length
     const isWaiting = WAITING_METHODS.has(request.method)
     if (this.#calls.size + cancels >= MAX_CALLS || (isWaiting && cancels > 0)) this.#flush()
@@ -202,7 +204,7 @@ export class Session {
     this.#message = new ClientMessage()
     this.#messageBytes = 0
     if (this.#socket.readyState !== WebSocket.OPEN) return
-    // A call that is cancelled before it is sent costs the cluster nothing.
+    // Drop calls that were canceled before being sent.
     if (message.cancels.length > 0)
       message.calls = message.calls.filter(({ id }) => this.#calls.has(id ?? 0))
     this.#socket.send(ClientMessage.encode(message).finish())
@@ -252,13 +254,13 @@ export class Session {
 /** One call in a session: its unread responses and its flow-control window. */
 export class SessionCall {
   readonly isMovable: boolean
-  /** The value for the header `Server-Timing`. Only JSON calls have one. */
+  /** The value of the `Server-Timing` header. Only JSON calls have one. */
   timing = ''
   readonly #session: Session
   readonly #id: number
   readonly #signal: AbortSignal
   readonly #responses: CallResponse[] = []
-  /** Thrown once the queued answers have been read. */
+  /** Thrown once the queued responses have been read. */
   #error: unknown = null
   #isOpen = true
   #wakeReader: (() => void) | null = null

@@ -71,7 +71,7 @@ export class WatchSocket {
 async function connect(link: Link, caller: Caller, requireLeader: boolean): Promise<WebSocket> {
   const { client, signal } = caller
   // The caller is not authenticated until the handshake is over, so only a few run at a time. A
-  // handshake is not aborted when the caller cancels, or cancelling would bypass that limit.
+  // handshake is not aborted when the caller cancels, or canceling would bypass that limit.
   const releaseHandshake = await REQUESTS.acquire(client, signal)
   let releaseStream = (): void => {}
   try {

@@ -1,9 +1,9 @@
-/** When `npm start` was the way in, npm's death is ours: it can't pass on a SIGKILL. */
+/** Detects that the npm process which started the server has died. npm cannot forward SIGKILL. */
 import { readFileSync } from 'node:fs'
 
 /**
- * Calls `gone` once when npm, or the shell between it and us, is no more. Nothing to watch if npm
- * did not start us.
+ * Calls `onExit` once when npm, or the shell that it spawned, exits. Does nothing if this process
+ * was not started by npm.
  */
 export function watchNpm(gone: () => void): void {
   if (process.env.npm_lifecycle_event === undefined) return
@@ -19,7 +19,7 @@ export function watchNpm(gone: () => void): void {
 
 interface Ancestor {
   readonly pid: number
-  /** Tells this process from a later one with the same number. */
+  /** Distinguishes this process from a later one with the same PID. */
   readonly startTime: string
 }
 
@@ -28,7 +28,7 @@ function ancestorsUpToNpm(): Ancestor[] {
   let pid = process.ppid
   for (let i = 0; i < 4 && pid > 1; i++) {
     const stat = readStat(pid)
-    if (!stat) break // not Linux: the parent is all that is watched
+    if (!stat) break // Not Linux, so only the parent is watched.
     chain.push({ pid, startTime: stat.startTime })
     if (/npm/.test(readCommand(pid))) return chain
     pid = stat.parent

@@ -1,19 +1,19 @@
 /**
- * The Worker as it is, but each member lives in a process of its own: `npm start -- --separate`.
- * What is for a member elsewhere goes to the socket of its process. That socket lies in the data
- * directory, so it is its owner's alone. Nothing in src/ knows of it.
+ * Wraps the Worker for `npm start -- --separate`, where each member runs in its own process.
+ * Requests for another member go to the Unix socket of that member's process. The sockets are in
+ * the data directory, which only its owner can access. The code in src/ is unaware of this.
  */
 import type { DurableObject } from 'cloudflare:workers'
 import { homeOf } from './homes.ts'
 
-/** As the starter writes it (config.ts): `PROCESS_<name>` leads to each other process. */
+/** The bindings from runtime/config.ts, including `PROCESS_<name>` for each other process. */
 interface Env extends Readonly<Record<string, unknown>> {
   readonly MEMBERS: DurableObjectNamespace
-  /** The name of this process; undefined: it is the only one. */
+  /** The name of this process. Undefined if it is the only one. */
   readonly QUORATE_PROCESS?: string
 }
 
-/** The processes that are cut off from all others: `cut` in faults.ts says which. */
+/** The processes that are partitioned from all others. Set by the `c` command in faults.ts. */
 let cut: ReadonlySet<string> = new Set()
 
 type Class = new (ctx: DurableObjectState, env: never) => DurableObject
@@ -30,7 +30,7 @@ function withAll(env: Env): Env {
     const process = env[`PROCESS_${home}`] as Fetcher
     const isCut = (): boolean => cut.has(home) || cut.has(self)
     const fetch = async (url: string, init?: RequestInit): Promise<Response> => {
-      if (isCut()) throw new Error(`${home} can't be reached from ${self}`)
+      if (isCut()) throw new Error(`${home} is unreachable from ${self}`)
       const response = await process.fetch(url, init)
       if (response.webSocket !== null) endWhenCut(response.webSocket, isCut)
       return response
@@ -41,7 +41,7 @@ function withAll(env: Env): Env {
   return { ...env, MEMBERS: all as unknown as DurableObjectNamespace }
 }
 
-/** Nothing passes a wire that is cut: whoever tries finds the socket closed. */
+/** Closes the socket on any attempt to send or receive during a partition. */
 function endWhenCut(socket: WebSocket, isCut: () => boolean): void {
   const send = socket.send.bind(socket)
   socket.send = (message) => (isCut() ? socket.close() : send(message))
@@ -52,17 +52,17 @@ function endWhenCut(socket: WebSocket, isCut: () => boolean): void {
   })
 }
 
-/** The edge, over the members of all processes. */
+/** Wraps the edge so that it can reach the members in all processes. */
 export function apartApp(app: ExportedHandler<Env>): ExportedHandler<Env> {
   return {
     fetch(request, env, ctx) {
-      if (!app.fetch) throw new TypeError('the Worker has no fetch')
+      if (!app.fetch) throw new TypeError('the Worker has no fetch handler')
       return app.fetch(request, withAll(env), ctx)
     },
   }
 }
 
-/** The class of the members' objects, whose peers are in other processes. */
+/** Wraps the member class so that it can reach peers in other processes. */
 export function apartMember(Member: Class): Class {
   return class extends Member {
     constructor(ctx: DurableObjectState, env: never) {
@@ -72,8 +72,8 @@ export function apartMember(Member: Class): Class {
 }
 
 /**
- * What comes from the other processes for the objects of this one; and, for no object, from the
- * starter: who is cut off.
+ * Handles requests from other processes to this process's objects. A request without an object name
+ * comes from the starter, and sets the list of partitioned processes.
  */
 export const inside: ExportedHandler<Env> = {
   async fetch(request, { MEMBERS }) {

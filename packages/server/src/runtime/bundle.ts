@@ -34,10 +34,10 @@ export function bundle(entry: string, members: readonly string[], separate = fal
     `export * from ${name(entry)}`,
     ...(separate
       ? [
-          `import { apartApp, apartMember, inside } from ${beside('../cluster/apart.worker.ts')}`,
+          `import { wrapEdge, wrapMember, inside } from ${beside('../cluster/apart.worker.ts')}`,
           `import worker, { QuorateMember as Member } from ${name(entry)}`,
-          `const app = apartApp(worker)`,
-          `export const QuorateMember = apartMember(Member)`,
+          `const app = wrapEdge(worker)`,
+          `export const QuorateMember = wrapMember(Member)`,
           `export { inside }`,
         ]
       : [`import app from ${name(entry)}`]),
