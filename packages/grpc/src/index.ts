@@ -5,7 +5,7 @@ import type { Server } from 'node:net'
 import { type ConnectionOptions, GrpcServer } from './grpc/server.ts'
 import { HttpServer } from './http/server.ts'
 import { createPlainListener, createTlsListener, OpenConnections } from './listener.ts'
-import { SecurePort, type TlsOptions } from './tls/secure-port.ts'
+import { type TlsOptions, TlsTerminator } from './tls/secure-port.ts'
 import { Assertions } from './upstream/assertions.ts'
 import { Cluster } from './upstream/cluster.ts'
 import { Link, type Upstream } from './upstream/link.ts'
@@ -13,7 +13,7 @@ import { Link, type Upstream } from './upstream/link.ts'
 export { createMixedListener, createTlsListener } from './listener.ts'
 export { selfSigned } from './tls/certificates.ts'
 export { revokedSerials, serialOf } from './tls/revocation.ts'
-export { SecurePort, TlsFileError, type TlsFiles, type TlsOptions } from './tls/secure-port.ts'
+export { TlsFileError, type TlsFiles, type TlsOptions, TlsTerminator } from './tls/secure-port.ts'
 export type { TcpRoute, Upstream } from './upstream/link.ts'
 
 export interface GrpcProxy {
@@ -90,7 +90,7 @@ export function createProxy(upstream: Upstream, options: ProxyOptions = {}): Grp
 function createListener(grpc: GrpcServer, http: HttpServer, tls?: TlsOptions): Server {
   if (tls === undefined)
     return createPlainListener((socket, isHttp2) => (isHttp2 ? grpc : http).accept(socket))
-  const secure = new SecurePort(tls, (socket) =>
+  const secure = new TlsTerminator(tls, (socket) =>
     (socket.alpnProtocol === 'h2' ? grpc : http).accept(socket),
   )
   return createTlsListener((socket) => secure.accept(socket))

@@ -55,7 +55,7 @@ export class Slots {
         signal.throwIfAborted()
         const queue = this.#queue(level.key)
         if (queue.used < level.limit) queue.used++
-        else if (!(await this.#turn(queue, signal))) throw this.#exhausted(level)
+        else if (!(await this.#waitForSlot(queue, signal))) throw this.#exhausted(level)
         held.push(level)
       }
       return release
@@ -66,7 +66,7 @@ export class Slots {
   }
 
   /** Resolves to true when a slot is granted, or to false on timeout or abort. */
-  #turn({ waiting }: Queue, signal: AbortSignal): Promise<boolean> {
+  #waitForSlot({ waiting }: Queue, signal: AbortSignal): Promise<boolean> {
     return new Promise((resolve) => {
       const settle = (isGranted: boolean): void => {
         waiting.delete(grant)

@@ -12,7 +12,7 @@ import { afterAll, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { turns } from '../../../test/harness/event-loop.ts'
 import { rounds } from '../../../test/harness/seed.ts'
-import { SecurePort, TlsFileError, type TlsOptions } from '../src/index.ts'
+import { TlsFileError, type TlsOptions, TlsTerminator } from '../src/index.ts'
 import { basicConstraints, issue, selfSigned } from '../src/tls/certificates.ts'
 import { Client, noise } from './client.ts'
 import { ECHO, fakePort } from './fake.ts'
@@ -192,7 +192,7 @@ test('a file that is no good is named before anybody can call', async () => {
     [{ cert, key, trustedCa: key }, key],
     [{ cert, key, crl: key }, key],
   ] as const) {
-    const open = () => new SecurePort({ files: wrong }, () => {})
+    const open = () => new TlsTerminator({ files: wrong }, () => {})
     expect(open).toThrow(TlsFileError)
     expect(open).toThrow(why)
   }

@@ -11,7 +11,7 @@ import type { GrpcCall } from './call.ts'
 export async function snapshot(call: GrpcCall, { sessions }: Cluster): Promise<void> {
   const { requireLeader, timeoutMs } = call
   const request = { method: RPCS.Snapshot.id, request: await call.receiveOnly(), requireLeader }
-  const upstream = await sessions.startAlone(request, call, new Attempts(timeoutMs))
+  const upstream = await sessions.startDedicated(request, call, new Attempts(timeoutMs))
   for (let blob = await upstream.receive(); blob !== null; blob = await upstream.receive())
     await call.send(blob)
 }

@@ -29,7 +29,7 @@ export interface TlsOptions {
   /** Receives the reasons for rejected clients, and errors about changed files. */
   readonly log?: (line: string) => void
   /** Receives the reasons for rejected clients instead of `log`. */
-  readonly onRefused?: (why: string) => void
+  readonly onRefused?: (reason: string) => void
 }
 
 /** etcd's timeout. */
@@ -39,7 +39,7 @@ const HANDSHAKE_MS = 10_000
 export class TlsFileError extends Error {}
 
 /** Terminates TLS, and reloads the files when they change. */
-export class SecurePort {
+export class TlsTerminator {
   readonly #options: TlsOptions
   readonly #server: Server
   #revoked: ReadonlySet<string> = new Set()
@@ -68,17 +68,17 @@ export class SecurePort {
     this.#server.on('secureConnection', (socket) => {
       socket.on('error', () => socket.destroy())
       const admit = (): void => {
-        const rejection = requestCert ? this.#rejection(socket) : null
+        const rejection = requestCert ? this.#rejectionReason(socket) : null
         if (rejection === null) serve(socket)
         else {
-          this.#onRefused(rejection)
+          this.#reportRejection(rejection)
           socket.destroy()
         }
       }
       guard(admit, () => socket.destroy())()
     })
     this.#server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
-      this.#onRefused(String(socket.authorizationError ?? error.reason ?? error.message))
+      this.#reportRejection(String(socket.authorizationError ?? error.reason ?? error.message))
       // Node leaves this to the listener, even after a handshake timeout.
       socket.destroy()
     })
@@ -93,14 +93,14 @@ export class SecurePort {
   #read(): SecureContextOptions {
     const { cert, key, trustedCa, crl } = this.#options.files
     if (crl !== undefined) this.#revoked = parseFile(crl, revokedSerials)
-    const certificate = parseFile(cert, certificateIn)
+    const certificate = parseFile(cert, validateCertificate)
     return {
       cert: certificate,
       key: parseFile(key, (bytes) => {
         if (new X509Certificate(certificate).checkPrivateKey(createPrivateKey(bytes))) return bytes
         throw new TypeError(`the key does not match ${cert}`)
       }),
-      ...(trustedCa !== undefined && { ca: parseFile(trustedCa, certificateIn) }),
+      ...(trustedCa !== undefined && { ca: parseFile(trustedCa, validateCertificate) }),
       minVersion: 'TLSv1.2',
       ...this.#options.bounds,
       // A resumed TLS session presents no certificate, so it would outlive a revocation.
@@ -121,7 +121,7 @@ export class SecurePort {
   }
 
   /** Returns the reason to reject a client whose certificate is validly signed, or null. */
-  #rejection(socket: TLSSocket): string | null {
+  #rejectionReason(socket: TLSSocket): string | null {
     let certificate = socket.getPeerX509Certificate()
     if (certificate === undefined) return 'the client presented no certificate'
     for (; certificate !== undefined; certificate = certificate.issuerCertificate)
@@ -130,10 +130,10 @@ export class SecurePort {
     return null
   }
 
-  #onRefused(why: string): void {
+  #reportRejection(reason: string): void {
     const { log, onRefused } = this.#options
-    if (onRefused) onRefused(why)
-    else log?.(`rejected a TLS client: ${why}`)
+    if (onRefused) onRefused(reason)
+    else log?.(`rejected a TLS client: ${reason}`)
   }
 }
 
@@ -151,7 +151,7 @@ function fingerprintOf(files: TlsFiles): string {
     .join()
 }
 
-function certificateIn(bytes: Buffer): Buffer {
+function validateCertificate(bytes: Buffer): Buffer {
   return new X509Certificate(bytes) && bytes
 }
 

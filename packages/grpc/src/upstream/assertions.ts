@@ -8,7 +8,7 @@ import { createHmac } from 'node:crypto'
 /** The header that carries the assertion of a client's address. */
 export const CLIENT_HEADER = 'quorate-client-token'
 /** Asserted instead of an address when the proxy opens a session that all its clients share. */
-export const PORT_ITSELF = 'port'
+export const PROXY_ADDRESS = 'port'
 
 /** Short, so that a leaked assertion soon becomes useless. */
 const LIFETIME_MS = 600_000

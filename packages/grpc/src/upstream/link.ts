@@ -101,8 +101,8 @@ export class Link {
         // Node emits no error if the cluster switches protocols unexpectedly.
         request.on('close', () => reject('connection closed')).end(bytes)
       })
-      if (response.statusCode !== 200) throw await errorOf(response)
-      return JSON.parse(await textOf(response))
+      if (response.statusCode !== 200) throw await readError(response)
+      return JSON.parse(await readText(response))
     } catch (error) {
       throw error instanceof StatusError ? error : unreachable(error)
     } finally {
@@ -142,7 +142,7 @@ export class Link {
       // Once the socket is open, its close event follows every error.
       socket.on('error', (error) => reject(unreachable(error)))
       socket.once('unexpected-response', (_, response) => {
-        void errorOf(response).then((error) => {
+        void readError(response).then((error) => {
           reject(error)
           socket.terminate()
         })
@@ -215,14 +215,14 @@ class PlainSocket extends Socket {
 }
 
 /** Reads the error in a failed response. Never rejects. */
-async function errorOf(response: IncomingMessage): Promise<StatusError> {
-  const body = await textOf(response).catch(() => '')
+async function readError(response: IncomingMessage): Promise<StatusError> {
+  const body = await readText(response).catch(() => '')
   const error = parseError(body, response.headers['quorate-reason'])
   return error ?? unreachable(`unexpected HTTP status ${response.statusCode}`)
 }
 
 /** Reads a short response body. Rejects if it is cut off or too long. */
-async function textOf(response: IncomingMessage): Promise<string> {
+async function readText(response: IncomingMessage): Promise<string> {
   let text = ''
   for await (const chunk of response.setEncoding('utf8')) {
     text += chunk

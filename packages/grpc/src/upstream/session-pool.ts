@@ -35,7 +35,7 @@ export class SessionPool {
   async start(request: SessionRequest, caller: Caller, attempts: Attempts): Promise<SessionCall> {
     let session = this.#available(request)
     while (session === undefined) {
-      const failure = await this.#openShared(caller).catch(transient)
+      const failure = await this.#openShared(caller).catch(throwUnlessTransient)
       session = this.#available(request)
       if (session !== undefined) break
       // Other waiting calls have filled the new session. The next one can be opened at once.
@@ -49,7 +49,7 @@ export class SessionPool {
   }
 
   /** Starts a call in a new session, so that it has a session's whole lifetime to itself. */
-  async startAlone(
+  async startDedicated(
     request: SessionRequest,
     caller: Caller,
     attempts: Attempts,
@@ -61,7 +61,7 @@ export class SessionPool {
         session = await this.#open(this.#link.tokenOf(caller))
       } catch (error) {
         release()
-        await attempts.backOff(transient(error), caller.signal)
+        await attempts.backOff(throwUnlessTransient(error), caller.signal)
         continue
       }
       void session.closed.then(release)
@@ -148,7 +148,7 @@ function isTransient(error: unknown): error is StatusError {
 }
 
 /** Returns `error` if it is retryable, and otherwise throws it. */
-function transient(error: unknown): StatusError {
+function throwUnlessTransient(error: unknown): StatusError {
   if (isTransient(error)) return error
   throw error
 }

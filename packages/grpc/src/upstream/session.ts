@@ -9,7 +9,7 @@ import { RPCS } from '../generated/rpcs.ts'
 import { quorate } from '../generated/session.js'
 import { guard } from '../guard.ts'
 import { Code, STOPPED, StatusError } from '../status.ts'
-import { PORT_ITSELF } from './assertions.ts'
+import { PROXY_ADDRESS } from './assertions.ts'
 import type { Link } from './link.ts'
 
 const { ClientMessage, ServerMessage } = quorate.session
@@ -79,7 +79,7 @@ export class Session {
 
   /** `token` only admits the session: each call has its own login. Rejects with a StatusError. */
   static async open(link: Link, token: string): Promise<Session> {
-    const socket = await link.openWebSocket('/v3/session', { token, address: PORT_ITSELF })
+    const socket = await link.openWebSocket('/v3/session', { token, address: PROXY_ADDRESS })
     return new Session(socket, link)
   }
 

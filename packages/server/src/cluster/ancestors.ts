@@ -5,14 +5,14 @@ import { readFileSync } from 'node:fs'
  * Calls `onExit` once when npm, or the shell that it spawned, exits. Does nothing if this process
  * was not started by npm.
  */
-export function watchNpm(gone: () => void): void {
+export function watchNpm(onExit: () => void): void {
   if (process.env.npm_lifecycle_event === undefined) return
   const chain = ancestorsUpToNpm()
   const parent = process.ppid
   const timer = setInterval(() => {
-    if (process.ppid === parent && chain.every(isSame)) return
+    if (process.ppid === parent && chain.every(isStillRunning)) return
     clearInterval(timer)
-    gone()
+    onExit()
   }, 250)
   timer.unref()
 }
@@ -36,7 +36,7 @@ function ancestorsUpToNpm(): Ancestor[] {
   return chain.slice(0, 1)
 }
 
-function isSame({ pid, startTime }: Ancestor): boolean {
+function isStillRunning({ pid, startTime }: Ancestor): boolean {
   const stat = readStat(pid)
   return stat !== undefined && stat.startTime === startTime && stat.state !== 'Z'
 }

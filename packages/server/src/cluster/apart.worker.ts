@@ -14,59 +14,59 @@ interface Env extends Readonly<Record<string, unknown>> {
 }
 
 /** The processes that are partitioned from all others. Set by the `c` command in faults.ts. */
-let cut: ReadonlySet<string> = new Set()
+let partitioned: ReadonlySet<string> = new Set()
 
 type Class = new (ctx: DurableObjectState, env: never) => DurableObject
 
-function withAll(env: Env): Env {
+function withRemoteMembers(env: Env): Env {
   const { MEMBERS, QUORATE_PROCESS: self } = env
   if (self === undefined) return env
   const get = (
     id: DurableObjectId,
     options?: DurableObjectNamespaceGetDurableObjectOptions,
   ): DurableObjectStub => {
-    const home = homeOf(id.name ?? '', (name) => name === self || `PROCESS_${name}` in env)
-    if (home === self) return MEMBERS.get(id, options)
-    const process = env[`PROCESS_${home}`] as Fetcher
-    const isCut = (): boolean => cut.has(home) || cut.has(self)
+    const target = homeOf(id.name ?? '', (name) => name === self || `PROCESS_${name}` in env)
+    if (target === self) return MEMBERS.get(id, options)
+    const process = env[`PROCESS_${target}`] as Fetcher
+    const isPartitioned = (): boolean => partitioned.has(target) || partitioned.has(self)
     const fetch = async (url: string, init?: RequestInit): Promise<Response> => {
-      if (isCut()) throw new Error(`${home} is unreachable from ${self}`)
+      if (isPartitioned()) throw new Error(`${target} is unreachable from ${self}`)
       const response = await process.fetch(url, init)
-      if (response.webSocket !== null) endWhenCut(response.webSocket, isCut)
+      if (response.webSocket !== null) closeOnPartition(response.webSocket, isPartitioned)
       return response
     }
     return { fetch } as unknown as DurableObjectStub
   }
-  const all = { idFromName: (name: string) => MEMBERS.idFromName(name), get }
-  return { ...env, MEMBERS: all as unknown as DurableObjectNamespace }
+  const namespace = { idFromName: (name: string) => MEMBERS.idFromName(name), get }
+  return { ...env, MEMBERS: namespace as unknown as DurableObjectNamespace }
 }
 
 /** Closes the socket on any attempt to send or receive during a partition. */
-function endWhenCut(socket: WebSocket, isCut: () => boolean): void {
+function closeOnPartition(socket: WebSocket, isPartitioned: () => boolean): void {
   const send = socket.send.bind(socket)
-  socket.send = (message) => (isCut() ? socket.close() : send(message))
+  socket.send = (message) => (isPartitioned() ? socket.close() : send(message))
   socket.addEventListener('message', (event) => {
-    if (!isCut()) return
+    if (!isPartitioned()) return
     event.stopImmediatePropagation()
     socket.close()
   })
 }
 
 /** Wraps the edge so that it can reach the members in all processes. */
-export function apartApp(app: ExportedHandler<Env>): ExportedHandler<Env> {
+export function wrapEdge(app: ExportedHandler<Env>): ExportedHandler<Env> {
   return {
     fetch(request, env, ctx) {
       if (!app.fetch) throw new TypeError('the Worker has no fetch handler')
-      return app.fetch(request, withAll(env), ctx)
+      return app.fetch(request, withRemoteMembers(env), ctx)
     },
   }
 }
 
 /** Wraps the member class so that it can reach peers in other processes. */
-export function apartMember(Member: Class): Class {
+export function wrapMember(Member: Class): Class {
   return class extends Member {
     constructor(ctx: DurableObjectState, env: never) {
-      super(ctx, withAll(env) as never)
+      super(ctx, withRemoteMembers(env) as never)
     }
   }
 }
@@ -79,7 +79,7 @@ export const inside: ExportedHandler<Env> = {
   async fetch(request, { MEMBERS }) {
     const object = decodeURIComponent(new URL(request.url).pathname.slice(1))
     if (object === '') {
-      cut = new Set((await request.json()) as string[])
+      partitioned = new Set((await request.json()) as string[])
       return new Response()
     }
     return MEMBERS.get(MEMBERS.idFromName(object)).fetch(request)

@@ -2,7 +2,7 @@
 import { Agent, createServer, type RequestListener, request } from 'node:http'
 import { createServer as createPort, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
-import { SecurePort, type TlsOptions } from '@quorate/grpc'
+import { type TlsOptions, TlsTerminator } from '@quorate/grpc'
 import { listen } from './listen.ts'
 import type { Log } from './log.ts'
 import type { ListenURL } from './urls.ts'
@@ -62,6 +62,6 @@ function inTurn(listener: RequestListener): RequestListener {
 }
 
 function secured(tls: TlsOptions, serve: (socket: Socket) => void) {
-  const secure = new SecurePort(tls, serve, ['http/1.1'])
+  const secure = new TlsTerminator(tls, serve, ['http/1.1'])
   return createPort((socket) => secure.accept(socket))
 }

@@ -19,10 +19,10 @@ import {
 import {
   createTlsListener,
   revokedSerials,
-  SecurePort,
   serialOf,
   type TlsFiles,
   type TlsOptions,
+  TlsTerminator,
 } from '@quorate/grpc'
 import { MIN_SECRET_CHARS } from '../../../../src/limits.ts'
 import type { Birth } from './data.ts'
@@ -285,7 +285,7 @@ function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
         refused(why)
         socket.destroy()
       }
-      const port = new SecurePort({ files, clientCertAuth, bounds, log: refused }, look)
+      const port = new TlsTerminator({ files, clientCertAuth, bounds, log: refused }, look)
       return (socket) => port.accept(socket)
     },
     // Read for each connection: they may be renewed.
