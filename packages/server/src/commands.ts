@@ -1,4 +1,4 @@
-/** The command lines of the server: each parses its arguments, runs, and reports errors. */
+/** The server's commands. Each parses its arguments, runs, and reports errors. */
 import { TlsFileError } from '@quorate/grpc'
 import { ETCD_VERSION } from '../../../src/version.ts'
 import { HELP as CLUSTER_HELP, OptionError, parseOptions } from './cluster/options.ts'

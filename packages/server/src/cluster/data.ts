@@ -1,4 +1,6 @@
-/** A local cluster's data directory: its initial members, and where each keeps its data. */
+/**
+ * The data directory of a local cluster, which records its initial members and holds their data.
+ */
 import { renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
@@ -17,8 +19,8 @@ import {
 import { DEFAULT_MEMBERS, DEFAULT_REGIONS, OptionError, type Options } from './options.ts'
 
 /**
- * Versions of what lies in a data directory: all members' data together, or each member's by
- * itself. Another one is refused, never guessed at.
+ * The data directory formats: one store for all members, or one per member. Any other format is
+ * rejected.
  */
 const FORMAT = 1
 const SEPARATE_FORMAT = 2
@@ -29,22 +31,22 @@ export interface InitialMember {
   readonly region: string
 }
 
-/** How a cluster was, or will be, founded. */
+/** The settings that are fixed when a cluster is bootstrapped. */
 interface Birth {
   readonly founders: readonly InitialMember[]
-  /** Each member has a process, and data, of its own. */
+  /** Whether each member has its own process and storage. */
   readonly separate: boolean
 }
 
 export interface DataDir extends Birth {
   readonly path: string
-  /** There was a cluster in it before. */
+  /** Whether the directory already held a cluster. */
   readonly known: boolean
-  /** Open while the directory is in use; whoever inherits it holds the lock too. */
+  /** The file descriptor of the lock. A child process that inherits it also holds the lock. */
   readonly lock: number
 }
 
-/** Opens, and if need be makes, the directory. */
+/** Opens and locks the directory, creating it if necessary. */
 export async function openDataDir(
   path: string,
   { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
@@ -59,23 +61,23 @@ export async function openDataDir(
   return { path, ...birth, known: known !== undefined, lock }
 }
 
-/** Where the objects of a process keep their data; null: the one of the common port. */
+/** Returns the storage directory of a member's process, or of the shared process if null. */
 export function objectsDir({ path }: DataDir, member: string | null): string {
   return makeDir(path, member === null ? 'objects' : join('members', member))
 }
 
 /**
- * Says on disk who the founders are: nothing else is written before, so that a start which is
- * refused leaves another one free to choose.
+ * Writes the bootstrap record. Nothing else is written before it, so after a rejected start the
+ * next one can still choose different settings.
  */
 export function foundDataDir({ path, founders: initialMembers, separate, known }: DataDir): void {
   if (known) return
   writeBirthFile(path, { format: separate ? SEPARATE_FORMAT : FORMAT, founders: initialMembers })
-  // The directory may lie in an app's repository, where nobody wants to publish it.
+  // The directory may be inside an app's repository, and should not be committed.
   writeFileSync(join(path, IGNORE), '*\n', { mode: OWN_FILE })
 }
 
-/** Takes that back where the start failed and no member has stored anything. */
+/** Undoes `initDataDir` after a failed start, unless a member has already stored data. */
 export function unfoundDataDir({ path, founders: initialMembers, separate, known }: DataDir): void {
   if (known) return
   const own = separate
@@ -105,17 +107,17 @@ function refuseChange(
   const was = initialMembers.map((initialMember) => initialMember.region).join(',')
   if (members !== undefined && members !== initialMembers.length) {
     throw new OptionError(
-      `${path} has a cluster founded with ${initialMembers.length} members, not ${members}: take another --data-dir for a new cluster.`,
+      `${path} has a cluster that was created with ${initialMembers.length} members, not ${members}. Use a different --data-dir for a new cluster.`,
     )
   }
   if (regions !== undefined && regions.join(',') !== was) {
     throw new OptionError(
-      `${path} has a cluster founded in ${was}, not ${regions.join(',')}: take another --data-dir for a new cluster.`,
+      `${path} has a cluster that was created in ${was}, not ${regions.join(',')}. Use a different --data-dir for a new cluster.`,
     )
   }
   if (separate === true && !wasSeparate) {
     throw new OptionError(
-      `${path} has a cluster whose members keep their data together: take another --data-dir for one with --separate.`,
+      `${path} has a cluster that was created without --separate. Use a different --data-dir for a new cluster.`,
     )
   }
 }
@@ -125,10 +127,10 @@ function readBirth(path: string): Birth | undefined {
   if (birth === undefined) return undefined
   const broken = damaged(path)
   if (birth.format === ONE_MEMBER_FORMAT)
-    throw new DataDirError(`${path} has a single member, which \`quorate etcd\` runs.`)
+    throw new DataDirError(`${path} belongs to a self-hosted member. Run it with \`quorate etcd\`.`)
   if (birth.format !== FORMAT && birth.format !== SEPARATE_FORMAT) {
     throw new DataDirError(
-      `${path} belongs to another version of Quorate: its format is ${birth.format}, this version reads ${FORMAT} and ${SEPARATE_FORMAT}.`,
+      `${path} belongs to another version of Quorate: its format is ${birth.format}, but this version reads ${FORMAT} and ${SEPARATE_FORMAT}.`,
     )
   }
   if (!('founders' in birth) || !Array.isArray(birth.founders) || birth.founders.length === 0)
@@ -149,8 +151,9 @@ function readBirth(path: string): Birth | undefined {
 }
 
 /**
- * Says who the members' processes are now, for whoever wants to stop one. Where that can't be
- * written, as on a full disk, they run all the same; and nobody is told of those that are gone.
+ * Writes members.json, which lists the members' current processes so that users can signal them. If
+ * the write fails, for example on a full disk, the members keep running and the stale file is
+ * removed.
  */
 export function writeMembers(dir: string, members: readonly object[]): void {
   const [file, temporary] = [join(dir, MEMBERS), join(dir, `${MEMBERS}.new`)]
@@ -160,11 +163,11 @@ export function writeMembers(dir: string, members: readonly object[]): void {
   } catch (error) {
     removeMembers(dir)
     const why = error instanceof Error ? error.message : error
-    process.stderr.write(`quorate: ${file} can't be written: ${why}\n`)
+    process.stderr.write(`quorate: cannot write ${file}: ${why}\n`)
   }
 }
 
-/** No member has a process any more. */
+/** Removes members.json. */
 export function removeMembers(dir: string): void {
   rmSync(join(dir, MEMBERS), { force: true })
 }

@@ -1,15 +1,15 @@
-/** Distances that `npm start --rtt` emulates, as the Worker that does so reads them. */
+/** The network latencies that `npm start --rtt` emulates. */
 export interface Distances {
-  /** The region that callers are in. */
+  /** The region of the clients. */
   readonly caller: string
   /**
-   * Milliseconds there and back, by region and region, in either order. A pair that is not there is
-   * not apart.
+   * Round-trip times in milliseconds, indexed by two regions in either order. A missing pair has no
+   * latency.
    */
   readonly rtt: Readonly<Record<string, Readonly<Record<string, number>>>>
 }
 
-/** One way, milliseconds. */
+/** Returns the one-way latency between two regions, in milliseconds. */
 export function between({ rtt }: Distances, a: string, b: string): number {
   return (rtt[a]?.[b] ?? rtt[b]?.[a] ?? 0) / 2
 }

@@ -1,6 +1,6 @@
 /**
- * The Worker as it is, but far from its members, and they from each other: `npm start --rtt`. Half
- * a round trip passes before each message is heard. Nothing in src/ knows of it.
+ * Wraps the Worker for `npm start --rtt`. Every message between the edge and a member, or between
+ * members, is delayed by half a round trip. The code in src/ is unaware of this.
  */
 import { QuorateMember as Member } from '../../../../src/durable/index.ts'
 import type { PeerStream, Ports, StreamEvents, Transport } from '../../../../src/ports.ts'
@@ -24,7 +24,7 @@ export default {
   },
 } satisfies ExportedHandler<Env>
 
-/** The way from the callers to the members. */
+/** Wraps the namespace so that calls from the edge to the members are delayed. */
 function farMembers(members: DurableObjectNamespace, distances: Distances): DurableObjectNamespace {
   const get = (
     id: DurableObjectId,
@@ -47,7 +47,7 @@ function farMembers(members: DurableObjectNamespace, distances: Distances): Dura
   } as unknown as DurableObjectNamespace
 }
 
-/** A socket whose messages take their time, in order. */
+/** Relays a WebSocket, delaying its messages and preserving their order. */
 async function relay(member: WebSocket, ms: number): Promise<Response> {
   const { 0: client, 1: server } = new WebSocketPair()
   const carry = (from: WebSocket, to: WebSocket): void => {
@@ -70,12 +70,12 @@ async function relay(member: WebSocket, ms: number): Promise<Response> {
   return new Response(null, { status: 101, webSocket: client })
 }
 
-/** To a socket that may be closed by now. */
+/** Ignores the error from using a socket that has closed. */
 function quietly(send: () => void): void {
   try {
     send()
   } catch {
-    // Its end is told by an event of its own.
+    // The socket's close event reports this.
   }
 }
 
@@ -85,7 +85,7 @@ export class QuorateMember extends Member {
     const env = this.env as unknown as Env
     const names = (env.QUORATE_MEMBERS ?? '').split(',')
     const regions = (env.QUORATE_REGIONS ?? '').split(',')
-    // Before it is initialized: as an initial member of the default cluster.
+    // An uninitialized member uses the region configured for it in the default cluster.
     const first = regions[names.indexOf(object.slice(object.indexOf('/') + 1))] ?? ''
     const distances = JSON.parse(env.QUORATE_RTT) as Distances
     const away = (region: string): number => between(distances, this.region || first, region)

@@ -1,4 +1,4 @@
-/** What a person at the terminal may do to members that have processes of their own: `k m2`. */
+/** Interactive fault injection for `--separate`, with terminal commands such as `k m2`. */
 import { spawnSync } from 'node:child_process'
 import { request } from 'node:http'
 import { createInterface } from 'node:readline'
@@ -11,7 +11,7 @@ import type { InitialMember } from './data.ts'
 export interface FaultyMember extends InitialMember {
   readonly runtime: Runtime
   readonly pid: () => number | undefined
-  /** Where its API answers: a socket's file or a port. */
+  /** The address of the member's API: a Unix socket or a TCP port. */
   readonly address: string
 }
 
@@ -21,15 +21,15 @@ const HELP = `  k m2  kills a member     p m2  pauses it     c m2  cuts it off f
 const STATES = { k: 'killed', p: 'paused', c: 'cut off' } as const
 type Fault = keyof typeof STATES
 
-/** How long the others may take to find a leader, and one of them to say who it is. */
+/** The timeouts for electing a leader and for a single request, in milliseconds. */
 const LEADER_MS = 15_000
 const RESPONSE_MS = 5000
-/** A process that dies meanwhile forgets who is cut off. */
+/** How often the partition list is resent, because a restarted process loses it. */
 const REMIND_MS = 500
 
 /**
- * Reads commands from stdin until its end. Sockets' files are looked for in the working directory.
- * `processes`: the names of all that there are.
+ * Reads fault commands from stdin until it ends. `processes` names every process. Unix socket paths
+ * are relative to the working directory.
  */
 export function offerFaults(members: readonly FaultyMember[], processes: readonly string[]): void {
   const { stdin, stdout } = process
@@ -51,7 +51,7 @@ export function offerFaults(members: readonly FaultyMember[], processes: readonl
     if (fault === 'p') signal(pid(), 'SIGCONT')
   }
   const harm = (member: FaultyMember, fault: Fault) => {
-    // Who is dead can neither die nor pause: to heal it first would only bring it back.
+    // A killed member cannot be killed or paused, and healing it first would restart it.
     if (faults.get(member.name) === 'k' && fault !== 'c') return
     heal(member)
     faults.set(member.name, fault)
@@ -64,24 +64,25 @@ export function offerFaults(members: readonly FaultyMember[], processes: readonl
     const own = ++reports
     const states = members.map(({ name, region }) => {
       const fault = faults.get(name)
-      return `  ${name.padEnd(8)}${region.padEnd(10)}${fault ? STATES[fault] : 'well'}\n`
+      return `  ${name.padEnd(8)}${region.padEnd(10)}${fault ? STATES[fault] : 'up'}\n`
     })
     print(`\n${states.join('')}\n`)
     const well = members.filter(({ name }) => !faults.has(name))
     if (well.length <= members.length / 2) {
-      const count = `${well.length} of ${members.length} members is no majority`
-      return print(`  ${count}: nothing but serializable reads is answered\n\n`)
+      const count = `no quorum (${well.length} of ${members.length} members are up)`
+      return print(` ${count}: only serializable reads are served\n\n`)
     }
     const leader = await leaderOf(well, () => own !== reports)
-    if (leader !== undefined) print(`  ${leader} leads\n\n`)
+    if (leader !== undefined) print(` ${leader} is the leader\n\n`)
   }
 
-  if (stdin.isTTY) print(`\nSee what a lost region does:\n\n${HELP}\n`)
+  if (stdin.isTTY)
+    print(`\nTo simulate the loss of a region, type a command and press Enter:\n\n${HELP}\n`)
   const lines = createInterface({ input: stdin })
   lines.on('line', async (line) => {
     const [verb = '', ...names] = line.trim().split(/[\s,]+/)
     const chosen = members.filter(({ name }) => names.includes(name))
-    // The first call of all makes the cluster, and needs every member for that.
+    // The first call bootstraps the cluster, which requires all members.
     if (verb in STATES) {
       made ??= wake(members[0])
       await made
@@ -98,7 +99,9 @@ export function offerFaults(members: readonly FaultyMember[], processes: readonl
   })
 }
 
-/** A job in the background that reads from its terminal is stopped. */
+/**
+ * Reports whether this is a background job, which would be stopped if it read from the terminal.
+ */
 function isInBackground(): boolean {
   const { stdout } = spawnSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)])
   const [own, foreground] = String(stdout ?? '')
@@ -111,17 +114,20 @@ function signal(pid: number | undefined, name: NodeJS.Signals): void {
   try {
     if (pid !== undefined) process.kill(pid, name)
   } catch {
-    // It is gone: what starts in its place is well.
+    // The process has exited, and its replacement is not paused.
   }
 }
 
-/** Undefined: nobody leads for long, or they don't tell strangers, or nobody asks any more. */
+/**
+ * Returns the name of the leader. Returns undefined on timeout, if authentication is required, or
+ * if `isCanceled` returns true.
+ */
 async function leaderOf(
   members: readonly FaultyMember[],
   isOver: () => boolean,
 ): Promise<string | undefined> {
   const end = performance.now() + LEADER_MS
-  // Members that sleep look for a leader once somebody wants to know more than one of them can say.
+  // Sleeping members elect a leader only when a request needs a quorum.
   for (const member of members) void wake(member)
   while (performance.now() < end && !isOver()) {
     const says = await Promise.all(members.map(({ address }) => status(address)))

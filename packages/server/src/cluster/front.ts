@@ -1,6 +1,6 @@
 /**
- * The ports of a cluster on this machine: each has gRPC and JSON, in front of the workerd that
- * serves it (packages/grpc).
+ * The gRPC proxies of a local cluster. Each port has one, which serves gRPC and JSON in front of a
+ * workerd process.
  */
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -10,22 +10,22 @@ import type { Runtime } from '../runtime/runtime.ts'
 import type { DataDir } from './data.ts'
 import { HOST, type Ports } from './ports.ts'
 
-/** By port number. None listens yet. */
+/** The proxies, by port number. */
 export type Servers = ReadonlyMap<number, GrpcProxy>
 
-/** Throws where the files of TLS can't be used. */
+/** Creates the proxies without listening. Throws if the TLS files cannot be used. */
 export function openPorts(
   ports: Ports,
   { path }: DataDir,
   options: ProxyOptions,
   runtimes: readonly Runtime[],
 ): Servers {
-  // Where the sockets of workerd lie: a path to one may have 107 bytes.
+  // Use relative paths for workerd's sockets, because a socket path is limited to 107 bytes.
   process.chdir(join(path, 'run'))
   const all = [{ name: 'cluster', port: ports.common }, ...ports.members]
   return new Map(
     all.map(({ name, port }) => {
-      // Behind the port there is no TLS.
+      // The connection from the proxy to workerd does not use TLS.
       const url = new URL(`http://${HOST}:${port}`)
       const runtime = runtimes.find((one) => one.serves(name))
       const watchRoute = () => runtime?.watchRoute(name) ?? null
@@ -34,7 +34,7 @@ export function openPorts(
   )
 }
 
-/** Resolves with false where a port is taken. */
+/** Starts listening on all ports. Resolves to false if a port is in use. */
 export async function listen(servers: Servers): Promise<boolean> {
   try {
     await Promise.all(

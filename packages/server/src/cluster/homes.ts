@@ -1,11 +1,11 @@
-/** In which process an object lives, where members have processes of their own. */
+/** Maps objects to processes when each member runs in its own process. */
 
-/** The process of the common port, and of all members that have none of their own. */
+/** The process that serves the cluster's port and hosts all members without their own process. */
 export const EDGE = 'edge'
 
 /**
- * `object`: as the members call it, `<cluster>/<member>`, with a generation or an id behind a dot.
- * Members of the same name share a process, whatever their cluster.
+ * Returns the process that hosts `object`, a name of the form `<cluster>/<member>` with an optional
+ * generation or ID after a dot. Members with the same name share a process, even across clusters.
  */
 export function homeOf(object: string, isProcess: (name: string) => boolean): string {
   const member = /\/([^/.]+)/.exec(object)?.[1] ?? ''

@@ -1,8 +1,8 @@
-/** What of workerd's output is for the person at the terminal. */
+/** Filters workerd's output for the terminal. */
 
 /**
- * A structured line of a member about its everyday, one JSON object of level debug or info; or
- * workerd's own words, with addresses of its code, on another process that is gone.
+ * Reports whether a line is routine: a member's JSON log line at level debug or info, or workerd's
+ * error and stack trace for a connection to a process that has exited.
  */
 export function isEveryday(line: string): boolean {
   return /^\{"level":"(?:debug|info)",|^workerd\/.* error: .*\(os error \d+\)|^stack: \/.*sentryErrorContext/.test(

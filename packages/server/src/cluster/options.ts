@@ -1,4 +1,4 @@
-/** What `npm start` may be told: flags, then environment, then defaults. */
+/** The options of `npm start`. Flags override environment variables, which override defaults. */
 
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -15,38 +15,40 @@ import { parseQuota } from '../../../../src/member/proposal/quota.ts'
 import type { TlsFlags } from '../runtime/tls.ts'
 
 export interface Options {
-  /** The common port; 0 = any free one. */
+  /** The cluster's port, or 0 to pick a free one. */
   readonly port: number
   readonly dataDir: string
-  /** Undefined: as the data directory was made, or {@link DEFAULT_MEMBERS}. */
+  /** If undefined, the value recorded in the data directory, or {@link DEFAULT_MEMBERS}. */
   readonly members: number | undefined
   readonly regions: readonly string[] | undefined
-  /** etcd's --auto-compaction-mode and --auto-compaction-retention, as the members read them. */
+  /** etcd's --auto-compaction-mode and --auto-compaction-retention, passed on to the members. */
   readonly compaction: { readonly mode: string; readonly retention: string }
   /** etcd's --quota-backend-bytes. */
   readonly quotaBytes: number
   /** The memory budget of each workerd process. */
   readonly memoryBytes: number
-  /** etcd's --corrupt-check-time, as the members read it. */
+  /** etcd's --corrupt-check-time, passed on to the members. */
   readonly corruptCheckTime: string
   /**
-   * Who should lead, as the members read it (src/member/leadership/placement.ts); empty: whoever is
-   * asked for most writes.
+   * The preferred leaders (see src/member/leadership/placement.ts). If empty, leadership moves to
+   * the member that receives the most writes.
    */
   readonly leaders: string
-  /** gRPC and JSON on each port, by a server of ours; else JSON alone, by workerd itself. */
+  /**
+   * If true, the gRPC proxy serves gRPC and JSON on each port. Otherwise workerd serves JSON only.
+   */
   readonly front: boolean
-  /** What etcd's flags of these names say of the ports' TLS; undefined: they have none. */
+  /** The TLS settings for all ports. Undefined if TLS is off. */
   readonly tls: TlsFlags | undefined
   /** The Worker's main module. */
   readonly entry: string
-  /** Distances to emulate, as given; undefined: none. */
+  /** The unparsed value of --rtt. Undefined if no latency is emulated. */
   readonly rtt: string | undefined
-  /** Each member runs in a process of its own; undefined: as the data directory was made. */
+  /** Whether each member runs in its own process. If undefined, the data directory decides. */
   readonly separate: boolean | undefined
-  /** A process that dies is started again. */
+  /** Whether to restart a process that exits. */
   readonly restarts: boolean
-  /** Show what members log of their everyday too: elections, wakes, sleeps. */
+  /** Whether to show routine log lines too, such as elections, wakes and sleeps. */
   readonly verbose: boolean
 }
 
@@ -54,7 +56,7 @@ const WORKER = fileURLToPath(new URL('../../../../src/worker/main.ts', import.me
 const DEFAULT_PORT = 2379
 export const DEFAULT_MEMBERS = 3
 export const MAX_MEMBERS = 9
-/** Where members are placed when nobody says otherwise: far apart first. */
+/** The default regions of the members. The first ones are the farthest apart. */
 export const DEFAULT_REGIONS = [
   'wnam',
   'weur',
@@ -66,7 +68,7 @@ export const DEFAULT_REGIONS = [
   'apac-se',
   'sam',
 ] as const
-/** The common port and one for each member, from two above it on. */
+/** The highest cluster port that leaves room for the member ports, which start two above it. */
 export const HIGHEST_PORT = 65535 - 1 - MAX_MEMBERS
 
 export const HELP = `npm start -- [options], or: quorate dev [options]
@@ -114,7 +116,7 @@ A flag wins over the environment variable named at its right. Members and region
 cluster's birth: given for a directory that has a cluster, they must be the same.
 `
 
-/** A value nobody can start with; its message is for the person who gave it. */
+/** An invalid option. The message is shown to the user. */
 export class OptionError extends Error {}
 
 export function parseOptions(
@@ -134,7 +136,7 @@ export function parseOptions(
   }
   const port = pick(flags.port, 'port', 'PORT')
   const dataDir = pick(flags['data-dir'], 'data-dir', 'DATA_DIR')
-  if (dataDir?.text === '') throw new OptionError('--data-dir: a directory is needed')
+  if (dataDir?.text === '') throw new OptionError('--data-dir must not be empty')
   const members = pick(flags.members, 'members', 'MEMBERS')
   const count = members && integer(members, 1, MAX_MEMBERS)
   const regions = pick(flags.regions, 'regions', 'REGIONS')
@@ -229,7 +231,7 @@ function readFlags(argv: readonly string[]) {
 
 function tlsFlags(flags: ReturnType<typeof readFlags>): TlsFlags | undefined {
   const pathOf = (name: 'cert-file' | 'key-file' | 'trusted-ca-file' | 'client-crl-file') => {
-    if (flags[name] === '') throw new OptionError(`--${name}: a file is needed`)
+    if (flags[name] === '') throw new OptionError(`--${name} must not be empty`)
     return flags[name] && resolve(flags[name])
   }
   const [cert, key] = [pathOf('cert-file'), pathOf('key-file')]
@@ -238,20 +240,18 @@ function tlsFlags(flags: ReturnType<typeof readFlags>): TlsFlags | undefined {
   const validity = flags['self-signed-cert-validity']
   const years = integer({ text: validity ?? '1', from: '--self-signed-cert-validity' }, 1, 100)
   if ((cert === undefined) !== (key === undefined))
-    throw new OptionError('--cert-file and --key-file: one needs the other')
+    throw new OptionError('--cert-file and --key-file must be set together')
   const isAsked = clientCertAuth || trustedCa !== undefined
   if (crl !== undefined && !isAsked)
-    throw new OptionError(
-      '--client-crl-file: nobody is asked for a certificate; see --client-cert-auth',
-    )
+    throw new OptionError('--client-crl-file requires --client-cert-auth or --trusted-ca-file')
   if (cert === undefined && !flags['auto-tls']) {
     if (isAsked || validity !== undefined)
       throw new OptionError(
-        'the ports speak no TLS: give them a certificate by --cert-file and --key-file, or --auto-tls',
+        'TLS options require a certificate. Set --cert-file and --key-file, or --auto-tls',
       )
     return undefined
   }
-  if (flags['no-front']) throw new OptionError('--no-front: workerd alone speaks no TLS here')
+  if (flags['no-front']) throw new OptionError('--no-front cannot be combined with TLS')
   const pair = cert === undefined || key === undefined ? null : { cert, key }
   return { pair, years, trustedCa, clientCertAuth, crl }
 }
@@ -281,7 +281,7 @@ function integer({ text, from }: Given, lowest: number, highest: number): number
 function duration(given: Given | undefined): string {
   if (parseDuration(given?.text) === null)
     throw new OptionError(
-      `${given?.from}: ${JSON.stringify(given?.text)} is no duration such as "10m" or "1h30m"`,
+      `${given?.from}: ${JSON.stringify(given?.text)} is not a duration such as "10m" or "1h30m"`,
     )
   return given?.text || '0'
 }
@@ -291,7 +291,7 @@ function leaderList(given: Given | undefined): string {
   for (const name of names) {
     if (!/^[a-z0-9-]{1,63}$/.test(name))
       throw new OptionError(
-        `${given?.from}: ${JSON.stringify(name)} is the name of neither a member nor a region`,
+        `${given?.from}: ${JSON.stringify(name)} is not a valid member or region name`,
       )
   }
   return names.join(',')
@@ -301,11 +301,13 @@ function regionList({ text, from }: Given, members: number | undefined): string[
   const regions = text.split(',').map((name) => name.trim())
   for (const region of regions) {
     if (!isRegion(region))
-      throw new OptionError(`${from}: ${JSON.stringify(region)} is none of ${REGIONS.join(' ')}`)
+      throw new OptionError(
+        `${from}: unknown region ${JSON.stringify(region)}. Valid regions: ${REGIONS.join(', ')}`,
+      )
   }
   if (members !== undefined && regions.length !== members) {
     throw new OptionError(
-      `${from}: ${regions.length} regions for ${members} members; each member needs one`,
+      `${from}: ${regions.length} regions for ${members} members. List one region per member`,
     )
   }
   return regions

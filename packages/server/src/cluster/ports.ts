@@ -1,26 +1,25 @@
-/** Which ports the cluster gets. */
+/** Chooses the TCP ports of a local cluster. */
 import { createServer } from 'node:net'
 import { HIGHEST_PORT, MAX_MEMBERS } from './options.ts'
 
 export const HOST = '127.0.0.1'
 
 export interface Ports {
-  /** What they speak: TLS or not. */
   readonly scheme: 'http' | 'https'
   readonly common: number
   /**
-   * One a member: the founders', then spare ones for members added later; a spare one that is taken
-   * is left out.
+   * One port per initial member, followed by spare ports for members added later. Spare ports that
+   * are in use are omitted.
    */
   readonly members: readonly { readonly name: string; readonly port: number }[]
 }
 
-/** How a port is called. */
+/** Returns the URL for a port. */
 export function urlAt({ scheme }: Ports, port: number | undefined): string {
   return `${scheme}://${HOST}:${port}`
 }
 
-/** A port that somebody else has. */
+/** A required port is in use or cannot be opened. */
 export class PortTakenError extends Error {}
 
 export async function choosePorts(
@@ -30,8 +29,8 @@ export async function choosePorts(
 ): Promise<Ports> {
   if (wanted !== 0) return portsFrom(wanted, initialMembers, scheme)
   for (let tries = 0; ; tries++) {
-    // Below the range from which the kernel takes a client's own ports, and above 10080, the last
-    // one that browsers and fetch refuse to call.
+    // Stay below the kernel's ephemeral port range, and above 10080, the highest port that browsers
+    // and fetch block.
     const base = 10_100 + Math.floor(Math.random() * Math.min(20_000, HIGHEST_PORT - 10_100))
     try {
       return await portsFrom(base, initialMembers, scheme)
@@ -59,7 +58,7 @@ async function portsFrom(
 }
 
 function taken(port: number, whose: string): string {
-  return `port ${port} on ${HOST} is taken (it would be the port of ${whose}): stop what listens there, or choose another with --port.`
+  return `port ${port} on ${HOST} is in use (needed for ${whose}). Stop the process that listens on it, or choose another with --port.`
 }
 
 function isFree(port: number): Promise<boolean> {
@@ -68,7 +67,9 @@ function isFree(port: number): Promise<boolean> {
     server.once('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EADDRINUSE') resolve(false)
       else if (error.code === 'EACCES')
-        reject(new PortTakenError(`port ${port} may not be opened by this user.`))
+        reject(
+          new PortTakenError(`permission denied for port ${port}. Choose another with --port.`),
+        )
       else reject(error)
     })
     server.listen({ port, host: HOST, exclusive: true }, () => server.close(() => resolve(true)))

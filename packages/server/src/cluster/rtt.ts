@@ -1,22 +1,21 @@
 /**
- * Reads the distances that `npm start --rtt` emulates: round trips between regions, and where the
- * callers are.
+ * Parses `npm start --rtt`: the round-trip times between regions, and the region of the clients.
  */
 import { readFileSync } from 'node:fs'
 import { distance, regionPoint } from '../../../../src/worker/routing/proximity.ts'
 import type { Distances } from './distances.ts'
 
-/**
- * A round trip over the great circle in fibre that does not follow it, and what the machines at
- * both ends take.
- */
+/** Round-trip time per kilometer of great-circle distance, allowing for indirect fiber routes. */
 const MS_PER_KM = 0.0135
 const MS_AT_BOTH_ENDS = 4
 const LONGEST_MS = 10_000
 
 export class DistancesError extends Error {}
 
-/** `world:<region>`: by the map, for callers in that region; else a file of JSON. */
+/**
+ * Parses the value of --rtt. `world:<region>` estimates latencies from geographic distance, with
+ * the clients in that region. Any other value is the path of a JSON file.
+ */
 export function readDistances(text: string, regions: readonly string[]): Distances {
   const world = /^world:([a-z-]+)$/.exec(text)
   if (world) return byTheMap(world[1] ?? '', regions)
@@ -30,8 +29,7 @@ export function readDistances(text: string, regions: readonly string[]): Distanc
 }
 
 function byTheMap(caller: string, regions: readonly string[]): Distances {
-  if (regionPoint(caller) === null)
-    throw new DistancesError(`world:${caller}: there is no such region`)
+  if (regionPoint(caller) === null) throw new DistancesError(`world:${caller}: unknown region`)
   const all = [...new Set([caller, ...regions])]
   const rtt = Object.fromEntries(
     all.map((from) => [
@@ -44,7 +42,7 @@ function byTheMap(caller: string, regions: readonly string[]): Distances {
 
 function roundTrip(from: string, to: string): number {
   const place = regionPoint(from)
-  if (place === null) throw new DistancesError(`there is no region ${from}`)
+  if (place === null) throw new DistancesError(`unknown region ${from}`)
   return Math.round(distance(place, to) * MS_PER_KM + MS_AT_BOTH_ENDS)
 }
 
@@ -59,12 +57,12 @@ function checked(json: unknown, from: string, regions: readonly string[]): Dista
       for (const region of [a, b]) {
         if (!known.has(region))
           throw new DistancesError(
-            `${from}: nothing is in ${region}: neither a member nor the callers`,
+            `${from}: region ${region} is not used by any member or by "caller"`,
           )
       }
       if (typeof ms !== 'number' || !(ms >= 0 && ms <= LONGEST_MS))
         throw new DistancesError(
-          `${from}: ${a} to ${b}: ${JSON.stringify(ms)} is no number of milliseconds up to ${LONGEST_MS}`,
+          `${from}: ${a} to ${b}: ${JSON.stringify(ms)} is not a number of milliseconds from 0 to ${LONGEST_MS}`,
         )
     }
   }

@@ -1,4 +1,4 @@
-/** `npm start`: a cluster on this machine, from nothing to the first curl. */
+/** Starts a local cluster, for `npm start` and `quorate dev`. */
 
 import { randomBytes } from 'node:crypto'
 import { dirname, join, relative } from 'node:path'
@@ -37,15 +37,15 @@ import { OptionError, type Options } from './options.ts'
 import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'
 import { readDistances } from './rtt.ts'
 
-/** workerd exited before the cluster served. */
+/** workerd exited before the cluster was ready. */
 export class StartError extends Error {}
 
 /**
- * Starts a cluster on this machine and resolves when it serves. The cluster takes over the process:
- * it changes the working directory and the umask, and exits after SIGINT, SIGTERM or SIGHUP.
+ * Starts a local cluster and resolves when it is ready. The cluster takes over the process: it
+ * changes the working directory and the umask, and exits after SIGINT, SIGTERM or SIGHUP.
  */
 export async function startCluster(options: Options): Promise<void> {
-  // Of what is made from here on, by workerd too, nothing is for others (runtime/data-dir.ts).
+  // Make all new files private, including those that workerd creates (see runtime/data-dir.ts).
   process.umask(0o077)
   const data = await openDataDir(options.dataDir, options)
   const ports = await choosePorts(
@@ -69,7 +69,7 @@ export async function startCluster(options: Options): Promise<void> {
     process.exit(0)
   }
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, stop)
-  // Whoever read our output may be gone; that alone is no reason to stop.
+  // Keep running if the reader of stdout or stderr goes away.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
   watchNpm(stop)
   const started = await Promise.all(runtimes.map((runtime) => runtime.start()))
@@ -81,8 +81,8 @@ export async function startCluster(options: Options): Promise<void> {
       await choosePorts(
         ports.common,
         data.founders.map((initialMember) => initialMember.name),
-      ) // says which port, should it be that
-      throw new StartError('workerd did not start; what it said is above.')
+      ) // Throws a more specific error if a port is in use.
+      throw new StartError('workerd failed to start. See its output above.')
     }
     return
   }
@@ -92,7 +92,7 @@ export async function startCluster(options: Options): Promise<void> {
   if (data.separate) takeFaults(options, data, ports, pids, runtimes)
 }
 
-/** Members with processes of their own can be harmed from the terminal. */
+/** Enables the terminal commands that kill, pause and partition member processes. */
 function takeFaults(
   { front }: Options,
   data: DataDir,
@@ -100,7 +100,7 @@ function takeFaults(
   pids: ReadonlyMap<string, number>,
   runtimes: readonly Runtime[],
 ): void {
-  // Where the sockets lie.
+  // Socket paths are relative to this directory.
   process.chdir(join(data.path, 'run'))
   const members = processesOf(data, ports, front).flatMap(({ member, sockets }, i) => {
     const initialMember = data.founders.find(({ name }) => name === member)
@@ -111,7 +111,7 @@ function takeFaults(
   offerFaults(members, [EDGE, ...members.map(({ name }) => name)])
 }
 
-/** The servers of the ports. */
+/** Creates the gRPC proxies. Throws an OptionError if TLS cannot be set up. */
 function open(
   { tls }: Options,
   data: DataDir,
@@ -125,19 +125,19 @@ function open(
   } catch (error) {
     unfoundDataDir(data)
     const why = error instanceof Error ? error.message : error
-    throw new OptionError(`the ports can't speak TLS: ${why}`)
+    throw new OptionError(`cannot set up TLS: ${why}`)
   }
 }
 
-/** What runs as one process: the sockets that it opens, and whose data it keeps. */
+/** A workerd process, with its sockets and the member whose data it stores. */
 interface Process {
   readonly name: string
   readonly sockets: readonly Socket[]
-  /** The member that it is for; null: all that have none of their own. */
+  /** The member that it hosts, or null if it hosts all members without their own process. */
   readonly member: string | null
 }
 
-/** One process for all, or the common port's and one for each founder. */
+/** Returns a single process, or with --separate, one for the edge and one per initial member. */
 function processesOf(
   { founders: initialMembers, separate }: DataDir,
   ports: Ports,
@@ -168,7 +168,7 @@ function processesOf(
   ]
 }
 
-/** How each process is run. `pids` learns the process ids, by name. */
+/** Writes the run files and returns each process's options. PIDs are recorded in `pids` by name. */
 function prepare(
   options: Options,
   data: DataDir,
@@ -202,7 +202,8 @@ function prepare(
         QUORATE_SUBREQUEST_LIMIT: String(LOCAL_SUBREQUEST_LIMIT),
         QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
         QUORATE_LEADERS: options.leaders,
-        QUORATE_TRACE_URL: '', // there is no way out of this machine, and nothing to learn
+        // There is no outbound network access, and no data center to look up.
+        QUORATE_TRACE_URL: '',
         QUORATE_CLIENT_URLS: ports.members
           .map((member) => `${member.name}=${urlAt(ports, member.port)}`)
           .join(','),
@@ -214,7 +215,7 @@ function prepare(
       ],
     }),
   )
-  // All that could be refused has been.
+  // All validation has passed, so the directory can now be written.
   foundDataDir(data)
   writeRunFile(data.path, 'worker.js', worker)
   return processes.map(({ name, sockets, member }, i) => {
@@ -242,7 +243,7 @@ function prepare(
   })
 }
 
-/** What `members.json` says of each founder. */
+/** Returns the contents of members.json. */
 function membersNow(data: DataDir, ports: Ports, pids: ReadonlyMap<string, number>): object[] {
   return data.founders.map(({ name, region }) => ({
     name,
@@ -254,10 +255,10 @@ function membersNow(data: DataDir, ports: Ports, pids: ReadonlyMap<string, numbe
 }
 
 /**
- * How passwords are hashed, which keys sign tokens, who gets in, how many backups stay
- * (src/worker/identity/password.ts, jwt.ts, gate.ts, backups.ts), as in a deployment. Not
- * Cloudflare's word for client certificates: it verifies none here. The ports do, and have a secret
- * of their own with the members, another one at each start.
+ * Returns the environment variables passed on to the Worker: password hashing, JWT keys, access
+ * control and backup retention, as in a deployment. The setting that trusts Cloudflare's client
+ * certificate checks is excluded, because the gRPC proxies verify certificates here. The proxies
+ * share a secret with the members, which by default is generated on each start.
  */
 function authEnv(all: Readonly<Record<string, string | undefined>>): Record<string, string> {
   const env: Record<string, string> = { [GRPC_SECRET]: randomBytes(32).toString('hex') }

@@ -1,4 +1,4 @@
-/** `--listen-client-urls`: ports with gRPC and JSON. */
+/** Serves gRPC and JSON on `--listen-client-urls`. */
 import type { Server } from 'node:net'
 import {
   createMixedListener,
@@ -14,9 +14,9 @@ import type { Log } from './log.ts'
 import type { Address, ListenURL } from './urls.ts'
 
 /**
- * `upstream`: where the member's Worker answers. `options.tls` applies to URLs with TLS. An
- * address that is named with TLS and without speaks both, as in etcd. Adds each port to `ports`,
- * for the shutdown. Throws if one is taken.
+ * Starts a gRPC proxy to `upstream` for each URL, and adds it to `proxies` for the shutdown.
+ * `options.tls` applies only to TLS URLs. As in etcd, an address that is listed both with and
+ * without TLS accepts both. Throws if an address is in use.
  */
 export async function serveClients(
   urls: readonly ListenURL[],
@@ -27,7 +27,7 @@ export async function serveClients(
 ): Promise<void> {
   const { tls, ...plain } = options
   const serverFor = (address: Address, same: readonly ListenURL[]): Server => {
-    // Behind the port there is no TLS.
+    // The connection from the proxy to workerd does not use TLS.
     const url = new URL(`http://localhost${'port' in address ? `:${address.port}` : ''}`)
     const open = (options: ProxyOptions): Server => {
       const port = createProxy({ ...upstream, url }, options)
@@ -50,11 +50,11 @@ export async function serveClients(
   for (const { text: address, isSecure } of urls) {
     log('info', `serving client traffic ${isSecure ? 'securely' : 'insecurely'}`, { address })
     if (!isSecure && tls?.clientCertAuth)
-      log('warn', 'whoever calls without TLS is asked for no certificate', { address })
+      log('warn', 'clients that connect without TLS are not asked for a certificate', { address })
   }
 }
 
-/** The flags for client connections. Throws a FlagError. */
+/** Parses the flags for client connections. Throws a FlagError. */
 export function connectionOptions(flags: Flags): ProxyOptions {
   const invalid = (name: keyof Flags): never => {
     throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)

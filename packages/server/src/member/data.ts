@@ -1,4 +1,4 @@
-/** The data directory of one member, and what it remembers of the start that made it. */
+/** The data directory of a self-hosted member, and the record of its first start. */
 import { existsSync, readdirSync } from 'node:fs'
 import { open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
@@ -6,12 +6,14 @@ import { ONE_MEMBER_FORMAT, readBirthFile, writeBirthFile } from '../runtime/dat
 import { FlagError } from './flags.ts'
 import type { InitialMember } from './urls.ts'
 
-/** How the member came to be. What flags say of that counts once, as in etcd. */
+/**
+ * How the member was bootstrapped. As in etcd, the flags for this apply only on the first start.
+ */
 export interface Birth {
-  /** The member as its object is called; null: it was added to a cluster that was there. */
+  /** The member's name within its object name. Null if it joined an existing cluster. */
   readonly key: string | null
   readonly founders: readonly InitialMember[]
-  /** Of a founder: the SHA-256 of its `--initial-cluster-token`, in hex. */
+  /** For an initial member, the SHA-256 hash of its `--initial-cluster-token`, in hex. */
   readonly token?: string
 }
 
@@ -21,7 +23,7 @@ export interface Home {
   readonly birth: Birth
 }
 
-/** Below the data directory: where workerd keeps the member. */
+/** The subdirectory of the data directory in which workerd stores the member. */
 export const MEMBER_DIR = 'member'
 
 /** Reads the locked directory. If it has no member yet, `newMember` describes the new one. */
@@ -29,10 +31,10 @@ export function openHome(path: string, lock: number, newMember: () => Birth): Ho
   const known = readBirthFile(path)
   if (known !== undefined && known.format !== ONE_MEMBER_FORMAT)
     throw new FlagError(
-      `${path} has a cluster of npm start: its keys move by a snapshot, with --initial-snapshot`,
+      `${path} belongs to a cluster created by npm start. To migrate its keys, save a snapshot and pass it to --initial-snapshot`,
     )
   const members = join(path, MEMBER_DIR)
-  // Of a start that failed before there was a member, as where a port was taken, nothing counts.
+  // Ignore the record of a start that failed before creating a member, such as on a busy port.
   if (known !== undefined && existsSync(members) && readdirSync(members).length > 0)
     return { path, lock, birth: known as unknown as Birth }
   const birth = newMember()
