@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { between } from '../../packages/server/src/cluster/distances.ts'
+import { oneWayMs } from '../../packages/server/src/cluster/distances.ts'
 import { readDistances } from '../../packages/server/src/cluster/rtt.ts'
 import { temporaryDir } from '../cleanup.ts'
 import { Connection, call, post } from '../http.ts'
@@ -180,7 +180,7 @@ type OneWay = (a: number, b: number) => number
 
 function distancesOf(regions: readonly string[]): OneWay {
   const distances = readDistances(`world:${regions[0]}`, regions)
-  return (a, b) => (a === b ? 0 : between(distances, regions[a] ?? '', regions[b] ?? ''))
+  return (a, b) => (a === b ? 0 : oneWayMs(distances, regions[a] ?? '', regions[b] ?? ''))
 }
 
 /** The way from the leader to the nearest voters that make a quorum with it, and back. */

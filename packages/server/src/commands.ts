@@ -2,7 +2,7 @@
 import { TlsFileError } from '@quorate/grpc'
 import { ETCD_VERSION } from '../../../src/version.ts'
 import { HELP as CLUSTER_HELP, OptionError, parseOptions } from './cluster/options.ts'
-import { PortTakenError } from './cluster/ports.ts'
+import { PortUnavailableError } from './cluster/ports.ts'
 import { DistancesError } from './cluster/rtt.ts'
 import { StartError, startCluster } from './cluster/start.ts'
 import { FlagError, HELP as MEMBER_HELP, readFlags } from './member/flags.ts'
@@ -15,7 +15,7 @@ const EXPECTED = [
   DistancesError,
   FlagError,
   OptionError,
-  PortTakenError,
+  PortUnavailableError,
   StartError,
   TlsFileError,
 ]

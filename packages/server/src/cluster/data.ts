@@ -24,7 +24,7 @@ import { DEFAULT_MEMBERS, DEFAULT_REGIONS, OptionError, type Options } from './o
  */
 const FORMAT = 1
 const SEPARATE_FORMAT = 2
-const MEMBERS = 'members.json'
+const MEMBERS_FILE = 'members.json'
 
 export interface InitialMember {
   readonly name: string
@@ -32,16 +32,16 @@ export interface InitialMember {
 }
 
 /** The settings that are fixed when a cluster is bootstrapped. */
-interface Birth {
+interface ClusterLayout {
   readonly founders: readonly InitialMember[]
   /** Whether each member has its own process and storage. */
   readonly separate: boolean
 }
 
-export interface DataDir extends Birth {
+export interface DataDir extends ClusterLayout {
   readonly path: string
   /** Whether the directory already held a cluster. */
-  readonly known: boolean
+  readonly hadCluster: boolean
   /** The file descriptor of the lock. A child process that inherits it also holds the lock. */
   readonly lock: number
 }
@@ -52,13 +52,16 @@ export async function openDataDir(
   { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
 ): Promise<DataDir> {
   const lock = await lockDir(path, 'npm start')
-  const known = readBirth(path)
-  if (known) refuseChange(path, known, { members, regions, separate })
-  const birth = known ?? {
-    founders: found(members ?? regions?.length ?? DEFAULT_MEMBERS, regions ?? DEFAULT_REGIONS),
+  const existing = readLayout(path)
+  if (existing) checkUnchanged(path, existing, { members, regions, separate })
+  const record = existing ?? {
+    founders: createInitialMembers(
+      members ?? regions?.length ?? DEFAULT_MEMBERS,
+      regions ?? DEFAULT_REGIONS,
+    ),
     separate: separate ?? false,
   }
-  return { path, ...birth, known: known !== undefined, lock }
+  return { path, ...record, hadCluster: existing !== undefined, lock }
 }
 
 /** Returns the storage directory of a member's process, or of the shared process if null. */
@@ -70,7 +73,12 @@ export function objectsDir({ path }: DataDir, member: string | null): string {
  * Writes the bootstrap record. Nothing else is written before it, so after a rejected start the
  * next one can still choose different settings.
  */
-export function foundDataDir({ path, founders: initialMembers, separate, known }: DataDir): void {
+export function initDataDir({
+  path,
+  founders: initialMembers,
+  separate,
+  hadCluster: known,
+}: DataDir): void {
   if (known) return
   writeBirthFile(path, { format: separate ? SEPARATE_FORMAT : FORMAT, founders: initialMembers })
   // The directory may be inside an app's repository, and should not be committed.
@@ -78,41 +86,46 @@ export function foundDataDir({ path, founders: initialMembers, separate, known }
 }
 
 /** Undoes `initDataDir` after a failed start, unless a member has already stored data. */
-export function unfoundDataDir({ path, founders: initialMembers, separate, known }: DataDir): void {
+export function rollBackDataDir({
+  path,
+  founders: initialMembers,
+  separate,
+  hadCluster: known,
+}: DataDir): void {
   if (known) return
-  const own = separate
+  const memberDirs = separate
     ? [...initialMembers.map(({ name }) => join('members', name)), 'members']
     : []
   try {
     for (const name of ['run', TLS_DIR]) rmSync(join(path, name), { recursive: true, force: true })
-    for (const name of ['objects', 'backups', ...own]) rmdirSync(join(path, name))
+    for (const name of ['objects', 'backups', ...memberDirs]) rmdirSync(join(path, name))
   } catch {
     return
   }
   for (const name of [IGNORE, BIRTH]) rmSync(join(path, name), { force: true })
 }
 
-function found(count: number, regions: readonly string[]): InitialMember[] {
+function createInitialMembers(count: number, regions: readonly string[]): InitialMember[] {
   return Array.from({ length: count }, (_, i) => ({
     name: `m${i + 1}`,
     region: regions[i] ?? 'wnam',
   }))
 }
 
-function refuseChange(
+function checkUnchanged(
   path: string,
-  { founders: initialMembers, separate: wasSeparate }: Birth,
+  { founders: initialMembers, separate: wasSeparate }: ClusterLayout,
   { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
 ): void {
-  const was = initialMembers.map((initialMember) => initialMember.region).join(',')
+  const recordedRegions = initialMembers.map((initialMember) => initialMember.region).join(',')
   if (members !== undefined && members !== initialMembers.length) {
     throw new OptionError(
       `${path} has a cluster that was created with ${initialMembers.length} members, not ${members}. Use a different --data-dir for a new cluster.`,
     )
   }
-  if (regions !== undefined && regions.join(',') !== was) {
+  if (regions !== undefined && regions.join(',') !== recordedRegions) {
     throw new OptionError(
-      `${path} has a cluster that was created in ${was}, not ${regions.join(',')}. Use a different --data-dir for a new cluster.`,
+      `${path} has a cluster that was created in ${recordedRegions}, not ${regions.join(',')}. Use a different --data-dir for a new cluster.`,
     )
   }
   if (separate === true && !wasSeparate) {
@@ -122,32 +135,32 @@ function refuseChange(
   }
 }
 
-function readBirth(path: string): Birth | undefined {
-  const birth = readBirthFile(path)
-  if (birth === undefined) return undefined
-  const broken = damaged(path)
-  if (birth.format === ONE_MEMBER_FORMAT)
+function readLayout(path: string): ClusterLayout | undefined {
+  const record = readBirthFile(path)
+  if (record === undefined) return undefined
+  const damagedError = damaged(path)
+  if (record.format === ONE_MEMBER_FORMAT)
     throw new DataDirError(`${path} belongs to a self-hosted member. Run it with \`quorate etcd\`.`)
-  if (birth.format !== FORMAT && birth.format !== SEPARATE_FORMAT) {
+  if (record.format !== FORMAT && record.format !== SEPARATE_FORMAT) {
     throw new DataDirError(
-      `${path} belongs to another version of Quorate: its format is ${birth.format}, but this version reads ${FORMAT} and ${SEPARATE_FORMAT}.`,
+      `${path} belongs to another version of Quorate: its format is ${record.format}, but this version reads ${FORMAT} and ${SEPARATE_FORMAT}.`,
     )
   }
-  if (!('founders' in birth) || !Array.isArray(birth.founders) || birth.founders.length === 0)
-    throw broken
-  const initialMembers = birth.founders.map((initialMember: unknown) => {
+  if (!('founders' in record) || !Array.isArray(record.founders) || record.founders.length === 0)
+    throw damagedError
+  const initialMembers = record.founders.map((initialMember: unknown) => {
     if (
       typeof initialMember !== 'object' ||
       initialMember === null ||
       !('name' in initialMember) ||
       !('region' in initialMember)
     )
-      throw broken
+      throw damagedError
     if (typeof initialMember.name !== 'string' || typeof initialMember.region !== 'string')
-      throw broken
+      throw damagedError
     return { name: initialMember.name, region: initialMember.region }
   })
-  return { founders: initialMembers, separate: birth.format === SEPARATE_FORMAT }
+  return { founders: initialMembers, separate: record.format === SEPARATE_FORMAT }
 }
 
 /**
@@ -156,18 +169,18 @@ function readBirth(path: string): Birth | undefined {
  * removed.
  */
 export function writeMembers(dir: string, members: readonly object[]): void {
-  const [file, temporary] = [join(dir, MEMBERS), join(dir, `${MEMBERS}.new`)]
+  const [file, temporary] = [join(dir, MEMBERS_FILE), join(dir, `${MEMBERS_FILE}.new`)]
   try {
     writeFileSync(temporary, `${JSON.stringify(members, null, 2)}\n`, { mode: OWN_FILE })
     renameSync(temporary, file)
   } catch (error) {
     removeMembers(dir)
-    const why = error instanceof Error ? error.message : error
-    process.stderr.write(`quorate: cannot write ${file}: ${why}\n`)
+    const detail = error instanceof Error ? error.message : error
+    process.stderr.write(`quorate: cannot write ${file}: ${detail}\n`)
   }
 }
 
 /** Removes members.json. */
 export function removeMembers(dir: string): void {
-  rmSync(join(dir, MEMBERS), { force: true })
+  rmSync(join(dir, MEMBERS_FILE), { force: true })
 }

@@ -10,6 +10,6 @@ export interface Distances {
 }
 
 /** Returns the one-way latency between two regions, in milliseconds. */
-export function between({ rtt }: Distances, a: string, b: string): number {
+export function oneWayMs({ rtt }: Distances, a: string, b: string): number {
   return (rtt[a]?.[b] ?? rtt[b]?.[a] ?? 0) / 2
 }

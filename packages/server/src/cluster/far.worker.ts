@@ -6,40 +6,47 @@ import { QuorateMember as Member } from '../../../../src/durable/index.ts'
 import type { PeerStream, Ports, StreamEvents, Transport } from '../../../../src/ports.ts'
 import worker, { type Env as WorkerEnv } from '../../../../src/worker/main.ts'
 import { regionPoint } from '../../../../src/worker/routing/proximity.ts'
-import { between, type Distances } from './distances.ts'
+import { type Distances, oneWayMs } from './distances.ts'
 
 type Env = WorkerEnv & { readonly QUORATE_RTT: string }
 
-function pause(ms: number): Promise<void> {
+function sleep(ms: number): Promise<void> {
   return ms > 0 ? new Promise((resolve) => setTimeout(resolve, ms)) : Promise.resolve()
 }
 
 export default {
   fetch(request, env, ctx) {
     const distances = JSON.parse(env.QUORATE_RTT) as Distances
-    const place = regionPoint(distances.caller)
-    const cf = place === null ? {} : { latitude: String(place[0]), longitude: String(place[1]) }
-    const away = new Request(request, { cf } as RequestInit)
-    return worker.fetch(away, { ...env, MEMBERS: farMembers(env.MEMBERS, distances) }, ctx)
+    const point = regionPoint(distances.caller)
+    const cf = point === null ? {} : { latitude: String(point[0]), longitude: String(point[1]) }
+    const locatedRequest = new Request(request, { cf } as RequestInit)
+    return worker.fetch(
+      locatedRequest,
+      { ...env, MEMBERS: delayedMembers(env.MEMBERS, distances) },
+      ctx,
+    )
   },
 } satisfies ExportedHandler<Env>
 
 /** Wraps the namespace so that calls from the edge to the members are delayed. */
-function farMembers(members: DurableObjectNamespace, distances: Distances): DurableObjectNamespace {
+function delayedMembers(
+  members: DurableObjectNamespace,
+  distances: Distances,
+): DurableObjectNamespace {
   const get = (
     id: DurableObjectId,
     options?: DurableObjectNamespaceGetDurableObjectOptions,
   ): DurableObjectStub => {
-    const ms = between(distances, distances.caller, options?.locationHint ?? '')
+    const ms = oneWayMs(distances, distances.caller, options?.locationHint ?? '')
     const stub = members.get(id, options)
-    const fetchFar = async (url: string, init?: RequestInit): Promise<Response> => {
-      await pause(ms)
+    const delayedFetch = async (url: string, init?: RequestInit): Promise<Response> => {
+      await sleep(ms)
       const response = await stub.fetch(url, init)
       if (response.webSocket !== null) return relay(response.webSocket, ms)
-      await pause(ms)
+      await sleep(ms)
       return response
     }
-    return { fetch: fetchFar } as unknown as DurableObjectStub
+    return { fetch: delayedFetch } as unknown as DurableObjectStub
   }
   return {
     idFromName: (name: string) => members.idFromName(name),
@@ -50,28 +57,31 @@ function farMembers(members: DurableObjectNamespace, distances: Distances): Dura
 /** Relays a WebSocket, delaying its messages and preserving their order. */
 async function relay(member: WebSocket, ms: number): Promise<Response> {
   const { 0: client, 1: server } = new WebSocketPair()
-  const carry = (from: WebSocket, to: WebSocket): void => {
+  const forward = (from: WebSocket, to: WebSocket): void => {
     from.binaryType = 'arraybuffer'
     from.addEventListener('message', ({ data }) =>
-      setTimeout(() => quietly(() => to.send(data as string)), ms),
+      setTimeout(() => ignoreErrors(() => to.send(data as string)), ms),
     )
     from.addEventListener('close', ({ code, reason }) =>
       setTimeout(
-        () => quietly(() => (code === 1005 || code === 1006 ? to.close() : to.close(code, reason))),
+        () =>
+          ignoreErrors(() =>
+            code === 1005 || code === 1006 ? to.close() : to.close(code, reason),
+          ),
         ms,
       ),
     )
   }
-  await pause(ms)
-  carry(member, server)
-  carry(server, member)
+  await sleep(ms)
+  forward(member, server)
+  forward(server, member)
   member.accept()
   server.accept()
   return new Response(null, { status: 101, webSocket: client })
 }
 
 /** Ignores the error from using a socket that has closed. */
-function quietly(send: () => void): void {
+function ignoreErrors(send: () => void): void {
   try {
     send()
   } catch {
@@ -86,48 +96,49 @@ export class QuorateMember extends Member {
     const names = (env.QUORATE_MEMBERS ?? '').split(',')
     const regions = (env.QUORATE_REGIONS ?? '').split(',')
     // An uninitialized member uses the region configured for it in the default cluster.
-    const first = regions[names.indexOf(object.slice(object.indexOf('/') + 1))] ?? ''
+    const initialRegion = regions[names.indexOf(object.slice(object.indexOf('/') + 1))] ?? ''
     const distances = JSON.parse(env.QUORATE_RTT) as Distances
-    const away = (region: string): number => between(distances, this.region || first, region)
-    return { ...ports, transport: farTransport(ports.transport, away) }
+    const latencyTo = (region: string): number =>
+      oneWayMs(distances, this.region || initialRegion, region)
+    return { ...ports, transport: delayedTransport(ports.transport, latencyTo) }
   }
 }
 
-function farTransport(transport: Transport, away: (region: string) => number): Transport {
+function delayedTransport(transport: Transport, latencyTo: (region: string) => number): Transport {
   return {
     request(to, body, timeoutMs, done) {
-      const ms = away(to.region)
-      const left = timeoutMs - 2 * ms
+      const ms = latencyTo(to.region)
+      const remainingMs = timeoutMs - 2 * ms
       setTimeout(
         () =>
-          transport.request(to, body, Math.max(left, 1), (result) =>
+          transport.request(to, body, Math.max(remainingMs, 1), (result) =>
             setTimeout(() => done(result), ms),
           ),
         ms,
       )
     },
     stream(to, events) {
-      const ms = away(to.region)
-      const far = new Map<PeerStream, PeerStream>()
-      const of = (near: PeerStream): PeerStream => {
-        const known = far.get(near)
-        if (known !== undefined) return known
-        const made: PeerStream = {
-          send: (body) => void setTimeout(() => near.send(body), ms),
+      const ms = latencyTo(to.region)
+      const wrappers = new Map<PeerStream, PeerStream>()
+      const wrap = (inner: PeerStream): PeerStream => {
+        const existing = wrappers.get(inner)
+        if (existing !== undefined) return existing
+        const wrapper: PeerStream = {
+          send: (body) => void setTimeout(() => inner.send(body), ms),
           get buffered() {
-            return near.buffered
+            return inner.buffered
           },
-          close: (reason) => near.close(reason),
+          close: (reason) => inner.close(reason),
         }
-        far.set(near, made)
-        return made
+        wrappers.set(inner, wrapper)
+        return wrapper
       }
-      const late: StreamEvents = {
-        open: (stream) => void setTimeout(() => events.open(of(stream)), 2 * ms),
-        message: (stream, body) => void setTimeout(() => events.message(of(stream), body), ms),
-        close: (stream, reason) => void setTimeout(() => events.close(of(stream), reason), ms),
+      const delayedEvents: StreamEvents = {
+        open: (stream) => void setTimeout(() => events.open(wrap(stream)), 2 * ms),
+        message: (stream, body) => void setTimeout(() => events.message(wrap(stream), body), ms),
+        close: (stream, reason) => void setTimeout(() => events.close(wrap(stream), reason), ms),
       }
-      return of(transport.stream(to, late))
+      return wrap(transport.stream(to, delayedEvents))
     },
   }
 }

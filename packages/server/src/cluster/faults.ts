@@ -22,27 +22,32 @@ const STATES = { k: 'killed', p: 'paused', c: 'cut off' } as const
 type Fault = keyof typeof STATES
 
 /** The timeouts for electing a leader and for a single request, in milliseconds. */
-const LEADER_MS = 15_000
-const RESPONSE_MS = 5000
+const LEADER_TIMEOUT_MS = 15_000
+const REQUEST_TIMEOUT_MS = 5000
 /** How often the partition list is resent, because a restarted process loses it. */
-const REMIND_MS = 500
+const RESEND_MS = 500
 
 /**
  * Reads fault commands from stdin until it ends. `processes` names every process. Unix socket paths
  * are relative to the working directory.
  */
-export function offerFaults(members: readonly FaultyMember[], processes: readonly string[]): void {
+export function readFaultCommands(
+  members: readonly FaultyMember[],
+  processes: readonly string[],
+): void {
   const { stdin, stdout } = process
   if (stdin.isTTY && isInBackground()) return
   const print = (text: string) => void stdout.write(text)
   const faults = new Map<string, Fault>()
-  const tellAll = () => {
-    const cut = members.filter(({ name }) => faults.get(name) === 'c').map(({ name }) => name)
-    const tell = (name: string) =>
-      ask(`${UNIX}${insideSocket(name)}`, '/', cut).catch(() => undefined)
-    for (const name of processes) void tell(name)
+  const broadcastPartitions = () => {
+    const partitioned = members
+      .filter(({ name }) => faults.get(name) === 'c')
+      .map(({ name }) => name)
+    const send = (name: string) =>
+      httpCall(`${UNIX}${insideSocket(name)}`, '/', partitioned).catch(() => undefined)
+    for (const name of processes) void send(name)
   }
-  setInterval(() => [...faults.values()].includes('c') && tellAll(), REMIND_MS).unref()
+  setInterval(() => [...faults.values()].includes('c') && broadcastPartitions(), RESEND_MS).unref()
 
   const heal = ({ name, runtime, pid }: FaultyMember) => {
     const fault = faults.get(name)
@@ -50,7 +55,7 @@ export function offerFaults(members: readonly FaultyMember[], processes: readonl
     if (fault === 'k') runtime.revive()
     if (fault === 'p') signal(pid(), 'SIGCONT')
   }
-  const harm = (member: FaultyMember, fault: Fault) => {
+  const inject = (member: FaultyMember, fault: Fault) => {
     // A killed member cannot be killed or paused, and healing it first would restart it.
     if (faults.get(member.name) === 'k' && fault !== 'c') return
     heal(member)
@@ -58,21 +63,21 @@ export function offerFaults(members: readonly FaultyMember[], processes: readonl
     if (fault === 'k') member.runtime.kill()
     if (fault === 'p') signal(member.pid(), 'SIGSTOP')
   }
-  let made: Promise<unknown> | undefined
+  let bootstrapped: Promise<unknown> | undefined
   let reports = 0
   const report = async () => {
-    const own = ++reports
+    const reportId = ++reports
     const states = members.map(({ name, region }) => {
       const fault = faults.get(name)
       return `  ${name.padEnd(8)}${region.padEnd(10)}${fault ? STATES[fault] : 'up'}\n`
     })
     print(`\n${states.join('')}\n`)
-    const well = members.filter(({ name }) => !faults.has(name))
-    if (well.length <= members.length / 2) {
-      const count = `no quorum (${well.length} of ${members.length} members are up)`
+    const healthy = members.filter(({ name }) => !faults.has(name))
+    if (healthy.length <= members.length / 2) {
+      const count = `no quorum (${healthy.length} of ${members.length} members are up)`
       return print(` ${count}: only serializable reads are served\n\n`)
     }
-    const leader = await leaderOf(well, () => own !== reports)
+    const leader = await findLeader(healthy, () => reportId !== reports)
     if (leader !== undefined) print(` ${leader} is the leader\n\n`)
   }
 
@@ -84,17 +89,17 @@ export function offerFaults(members: readonly FaultyMember[], processes: readonl
     const chosen = members.filter(({ name }) => names.includes(name))
     // The first call bootstraps the cluster, which requires all members.
     if (verb in STATES) {
-      made ??= wake(members[0])
-      await made
+      bootstrapped ??= wake(members[0])
+      await bootstrapped
     }
     if (verb === 'r' && names.length === 0) members.forEach(heal)
     else if (verb in STATES && chosen.length === names.length && names.length > 0)
-      for (const member of chosen) harm(member, verb as Fault)
+      for (const member of chosen) inject(member, verb as Fault)
     else if (verb !== '?') {
       if (verb !== '') print(`${HELP}  members: ${members.map(({ name }) => name).join(' ')}\n`)
       return
     }
-    tellAll()
+    broadcastPartitions()
     await report()
   })
 }
@@ -104,10 +109,10 @@ export function offerFaults(members: readonly FaultyMember[], processes: readonl
  */
 function isInBackground(): boolean {
   const { stdout } = spawnSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)])
-  const [own, foreground] = String(stdout ?? '')
+  const [group, foreground] = String(stdout ?? '')
     .trim()
     .split(/\s+/)
-  return foreground !== undefined && own !== foreground
+  return foreground !== undefined && group !== foreground
 }
 
 function signal(pid: number | undefined, name: NodeJS.Signals): void {
@@ -122,48 +127,50 @@ function signal(pid: number | undefined, name: NodeJS.Signals): void {
  * Returns the name of the leader. Returns undefined on timeout, if authentication is required, or
  * if `isCanceled` returns true.
  */
-async function leaderOf(
+async function findLeader(
   members: readonly FaultyMember[],
-  isOver: () => boolean,
+  isCanceled: () => boolean,
 ): Promise<string | undefined> {
-  const end = performance.now() + LEADER_MS
+  const end = performance.now() + LEADER_TIMEOUT_MS
   // Sleeping members elect a leader only when a request needs a quorum.
   for (const member of members) void wake(member)
-  while (performance.now() < end && !isOver()) {
-    const says = await Promise.all(members.map(({ address }) => status(address)))
-    const index = says.findIndex((one) => one?.leader !== undefined && one.leader === one.self)
-    if (isOver()) return undefined
+  while (performance.now() < end && !isCanceled()) {
+    const statuses = await Promise.all(members.map(({ address }) => status(address)))
+    const index = statuses.findIndex(
+      (reply) => reply?.leader !== undefined && reply.leader === reply.self,
+    )
+    if (isCanceled()) return undefined
     if (index >= 0) return members[index]?.name
-    if (says.some((one) => one?.refused)) return undefined
+    if (statuses.some((reply) => reply?.isDenied)) return undefined
     await sleep(100)
   }
   return undefined
 }
 
 function wake(member: FaultyMember | undefined): Promise<unknown> {
-  return ask(member?.address ?? '', '/health').catch(() => undefined)
+  return httpCall(member?.address ?? '', '/health').catch(() => undefined)
 }
 
 async function status(address: string) {
   try {
-    const response = JSON.parse(await ask(address, '/v3/maintenance/status', {}))
+    const response = JSON.parse(await httpCall(address, '/v3/maintenance/status', {}))
     return {
       leader: response.leader as string | undefined,
       self: response.header?.member_id as string | undefined,
-      refused: response.code === 16 || response.code === 7,
+      isDenied: response.code === 16 || response.code === 7,
     }
   } catch {
     return undefined
   }
 }
 
-function ask(address: string, path: string, body?: unknown): Promise<string> {
+function httpCall(address: string, path: string, body?: unknown): Promise<string> {
   const [host, port] = address.split(':')
-  const where = address.startsWith(UNIX)
+  const target = address.startsWith(UNIX)
     ? { socketPath: address.slice(UNIX.length) }
     : { host, port }
   const method = body === undefined ? 'GET' : 'POST'
-  const options = { ...where, path, method, signal: AbortSignal.timeout(RESPONSE_MS) }
+  const options = { ...target, path, method, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }
   return new Promise((resolve, reject) => {
     request(options, (response) => text(response).then(resolve, reject))
       .on('error', reject)

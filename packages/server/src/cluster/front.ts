@@ -11,15 +11,15 @@ import type { DataDir } from './data.ts'
 import { HOST, type Ports } from './ports.ts'
 
 /** The proxies, by port number. */
-export type Servers = ReadonlyMap<number, GrpcProxy>
+export type Proxies = ReadonlyMap<number, GrpcProxy>
 
 /** Creates the proxies without listening. Throws if the TLS files cannot be used. */
-export function openPorts(
+export function createProxies(
   ports: Ports,
   { path }: DataDir,
   options: ProxyOptions,
   runtimes: readonly Runtime[],
-): Servers {
+): Proxies {
   // Use relative paths for workerd's sockets, because a socket path is limited to 107 bytes.
   process.chdir(join(path, 'run'))
   const all = [{ name: 'cluster', port: ports.common }, ...ports.members]
@@ -27,7 +27,7 @@ export function openPorts(
     all.map(({ name, port }) => {
       // The connection from the proxy to workerd does not use TLS.
       const url = new URL(`http://${HOST}:${port}`)
-      const runtime = runtimes.find((one) => one.serves(name))
+      const runtime = runtimes.find((candidate) => candidate.serves(name))
       const watchRoute = () => runtime?.watchRoute(name) ?? null
       return [port, createProxy({ url, socketPath: portSocket(name), watchRoute }, options)]
     }),
@@ -35,10 +35,10 @@ export function openPorts(
 }
 
 /** Starts listening on all ports. Resolves to false if a port is in use. */
-export async function listen(servers: Servers): Promise<boolean> {
+export async function listen(proxies: Proxies): Promise<boolean> {
   try {
     await Promise.all(
-      [...servers].map(([port, { server }]) =>
+      [...proxies].map(([port, { server }]) =>
         once(server.listen({ port, host: HOST, exclusive: true }), 'listening'),
       ),
     )

@@ -129,7 +129,7 @@ export function parseOptions(
     flag: string | undefined,
     flagName: string,
     variable: string,
-  ): Given | undefined => {
+  ): OptionValue | undefined => {
     if (flag !== undefined) return { text: flag, from: `--${flagName}` }
     const text = env[variable]
     return text === undefined || text === '' ? undefined : { text, from: variable }
@@ -187,7 +187,7 @@ export function parseOptions(
   }
 }
 
-interface Given {
+interface OptionValue {
   readonly text: string
   readonly from: string
 }
@@ -241,11 +241,11 @@ function tlsFlags(flags: ReturnType<typeof readFlags>): TlsFlags | undefined {
   const years = integer({ text: validity ?? '1', from: '--self-signed-cert-validity' }, 1, 100)
   if ((cert === undefined) !== (key === undefined))
     throw new OptionError('--cert-file and --key-file must be set together')
-  const isAsked = clientCertAuth || trustedCa !== undefined
-  if (crl !== undefined && !isAsked)
+  const requiresClientCert = clientCertAuth || trustedCa !== undefined
+  if (crl !== undefined && !requiresClientCert)
     throw new OptionError('--client-crl-file requires --client-cert-auth or --trusted-ca-file')
   if (cert === undefined && !flags['auto-tls']) {
-    if (isAsked || validity !== undefined)
+    if (requiresClientCert || validity !== undefined)
       throw new OptionError(
         'TLS options require a certificate. Set --cert-file and --key-file, or --auto-tls',
       )
@@ -256,7 +256,10 @@ function tlsFlags(flags: ReturnType<typeof readFlags>): TlsFlags | undefined {
   return { pair, years, trustedCa, clientCertAuth, crl }
 }
 
-function compaction(mode: Given | undefined, retention: Given | undefined): Options['compaction'] {
+function compaction(
+  mode: OptionValue | undefined,
+  retention: OptionValue | undefined,
+): Options['compaction'] {
   const texts = { mode: mode?.text || 'periodic', retention: retention?.text || '0' }
   try {
     parseRetention(texts.mode, texts.retention)
@@ -268,36 +271,36 @@ function compaction(mode: Given | undefined, retention: Given | undefined): Opti
   return texts
 }
 
-function integer({ text, from }: Given, lowest: number, highest: number): number {
+function integer({ text, from }: OptionValue, min: number, max: number): number {
   const value = /^\d{1,15}$/.test(text) ? Number(text) : Number.NaN
-  if (!(value >= lowest && value <= highest)) {
+  if (!(value >= min && value <= max)) {
     throw new OptionError(
-      `${from}: ${JSON.stringify(text)} is not a whole number from ${lowest} to ${highest}`,
+      `${from}: ${JSON.stringify(text)} is not a whole number from ${min} to ${max}`,
     )
   }
   return value
 }
 
-function duration(given: Given | undefined): string {
-  if (parseDuration(given?.text) === null)
+function duration(option: OptionValue | undefined): string {
+  if (parseDuration(option?.text) === null)
     throw new OptionError(
-      `${given?.from}: ${JSON.stringify(given?.text)} is not a duration such as "10m" or "1h30m"`,
+      `${option?.from}: ${JSON.stringify(option?.text)} is not a duration such as "10m" or "1h30m"`,
     )
-  return given?.text || '0'
+  return option?.text || '0'
 }
 
-function leaderList(given: Given | undefined): string {
-  const names = parseLeaderPreference(given?.text) ?? ['off']
+function leaderList(option: OptionValue | undefined): string {
+  const names = parseLeaderPreference(option?.text) ?? ['off']
   for (const name of names) {
     if (!/^[a-z0-9-]{1,63}$/.test(name))
       throw new OptionError(
-        `${given?.from}: ${JSON.stringify(name)} is not a valid member or region name`,
+        `${option?.from}: ${JSON.stringify(name)} is not a valid member or region name`,
       )
   }
   return names.join(',')
 }
 
-function regionList({ text, from }: Given, members: number | undefined): string[] {
+function regionList({ text, from }: OptionValue, members: number | undefined): string[] {
   const regions = text.split(',').map((name) => name.trim())
   for (const region of regions) {
     if (!isRegion(region))

@@ -20,22 +20,22 @@ export function urlAt({ scheme }: Ports, port: number | undefined): string {
 }
 
 /** A required port is in use or cannot be opened. */
-export class PortTakenError extends Error {}
+export class PortUnavailableError extends Error {}
 
 export async function choosePorts(
-  wanted: number,
+  requestedPort: number,
   initialMembers: readonly string[],
   scheme: Ports['scheme'] = 'http',
 ): Promise<Ports> {
-  if (wanted !== 0) return portsFrom(wanted, initialMembers, scheme)
-  for (let tries = 0; ; tries++) {
+  if (requestedPort !== 0) return portsFrom(requestedPort, initialMembers, scheme)
+  for (let attempts = 0; ; attempts++) {
     // Stay below the kernel's ephemeral port range, and above 10080, the highest port that browsers
     // and fetch block.
     const base = 10_100 + Math.floor(Math.random() * Math.min(20_000, HIGHEST_PORT - 10_100))
     try {
       return await portsFrom(base, initialMembers, scheme)
     } catch (error) {
-      if (!(error instanceof PortTakenError) || tries > 100) throw error
+      if (!(error instanceof PortUnavailableError) || attempts > 100) throw error
     }
   }
 }
@@ -45,20 +45,20 @@ async function portsFrom(
   initialMembers: readonly string[],
   scheme: Ports['scheme'],
 ): Promise<Ports> {
-  if (!(await isFree(common))) throw new PortTakenError(taken(common, 'the cluster'))
+  if (!(await isFree(common))) throw new PortUnavailableError(inUseMessage(common, 'the cluster'))
   const members: { name: string; port: number }[] = []
   for (let i = 0; i < MAX_MEMBERS; i++) {
     const port = common + 2 + i
     const initialMember = initialMembers[i]
     if (await isFree(port)) members.push({ name: initialMember ?? `m${i + 1}`, port })
     else if (initialMember !== undefined)
-      throw new PortTakenError(taken(port, `member ${initialMember}`))
+      throw new PortUnavailableError(inUseMessage(port, `member ${initialMember}`))
   }
   return { scheme, common, members }
 }
 
-function taken(port: number, whose: string): string {
-  return `port ${port} on ${HOST} is in use (needed for ${whose}). Stop the process that listens on it, or choose another with --port.`
+function inUseMessage(port: number, purpose: string): string {
+  return `port ${port} on ${HOST} is in use (needed for ${purpose}). Stop the process that listens on it, or choose another with --port.`
 }
 
 function isFree(port: number): Promise<boolean> {
@@ -68,7 +68,9 @@ function isFree(port: number): Promise<boolean> {
       if (error.code === 'EADDRINUSE') resolve(false)
       else if (error.code === 'EACCES')
         reject(
-          new PortTakenError(`permission denied for port ${port}. Choose another with --port.`),
+          new PortUnavailableError(
+            `permission denied for port ${port}. Choose another with --port.`,
+          ),
         )
       else reject(error)
     })

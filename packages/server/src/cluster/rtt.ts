@@ -7,8 +7,8 @@ import type { Distances } from './distances.ts'
 
 /** Round-trip time per kilometer of great-circle distance, allowing for indirect fiber routes. */
 const MS_PER_KM = 0.0135
-const MS_AT_BOTH_ENDS = 4
-const LONGEST_MS = 10_000
+const ENDPOINT_OVERHEAD_MS = 4
+const MAX_RTT_MS = 10_000
 
 export class DistancesError extends Error {}
 
@@ -18,17 +18,17 @@ export class DistancesError extends Error {}
  */
 export function readDistances(text: string, regions: readonly string[]): Distances {
   const world = /^world:([a-z-]+)$/.exec(text)
-  if (world) return byTheMap(world[1] ?? '', regions)
+  if (world) return estimateDistances(world[1] ?? '', regions)
   let json: unknown
   try {
     json = JSON.parse(readFileSync(text, 'utf8'))
   } catch (error) {
     throw new DistancesError(`${text}: ${error instanceof Error ? error.message : String(error)}`)
   }
-  return checked(json, text, regions)
+  return validateDistances(json, text, regions)
 }
 
-function byTheMap(caller: string, regions: readonly string[]): Distances {
+function estimateDistances(caller: string, regions: readonly string[]): Distances {
   if (regionPoint(caller) === null) throw new DistancesError(`world:${caller}: unknown region`)
   const all = [...new Set([caller, ...regions])]
   const rtt = Object.fromEntries(
@@ -41,12 +41,12 @@ function byTheMap(caller: string, regions: readonly string[]): Distances {
 }
 
 function roundTrip(from: string, to: string): number {
-  const place = regionPoint(from)
-  if (place === null) throw new DistancesError(`unknown region ${from}`)
-  return Math.round(distance(place, to) * MS_PER_KM + MS_AT_BOTH_ENDS)
+  const point = regionPoint(from)
+  if (point === null) throw new DistancesError(`unknown region ${from}`)
+  return Math.round(distance(point, to) * MS_PER_KM + ENDPOINT_OVERHEAD_MS)
 }
 
-function checked(json: unknown, from: string, regions: readonly string[]): Distances {
+function validateDistances(json: unknown, from: string, regions: readonly string[]): Distances {
   const { caller, rtt } = (json ?? {}) as { caller?: unknown; rtt?: unknown }
   if (typeof caller !== 'string') throw new DistancesError(`${from}: "caller" must name a region`)
   if (typeof rtt !== 'object' || rtt === null)
@@ -60,9 +60,9 @@ function checked(json: unknown, from: string, regions: readonly string[]): Dista
             `${from}: region ${region} is not used by any member or by "caller"`,
           )
       }
-      if (typeof ms !== 'number' || !(ms >= 0 && ms <= LONGEST_MS))
+      if (typeof ms !== 'number' || !(ms >= 0 && ms <= MAX_RTT_MS))
         throw new DistancesError(
-          `${from}: ${a} to ${b}: ${JSON.stringify(ms)} is not a number of milliseconds from 0 to ${LONGEST_MS}`,
+          `${from}: ${a} to ${b}: ${JSON.stringify(ms)} is not a number of milliseconds from 0 to ${MAX_RTT_MS}`,
         )
     }
   }

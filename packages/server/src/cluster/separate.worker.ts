@@ -4,7 +4,7 @@
  * the data directory, which only its owner can access. The code in src/ is unaware of this.
  */
 import type { DurableObject } from 'cloudflare:workers'
-import { homeOf } from './homes.ts'
+import { processFor } from './homes.ts'
 
 /** The bindings from runtime/config.ts, including `PROCESS_<name>` for each other process. */
 interface Env extends Readonly<Record<string, unknown>> {
@@ -25,7 +25,7 @@ function withRemoteMembers(env: Env): Env {
     id: DurableObjectId,
     options?: DurableObjectNamespaceGetDurableObjectOptions,
   ): DurableObjectStub => {
-    const target = homeOf(id.name ?? '', (name) => name === self || `PROCESS_${name}` in env)
+    const target = processFor(id.name ?? '', (name) => name === self || `PROCESS_${name}` in env)
     if (target === self) return MEMBERS.get(id, options)
     const process = env[`PROCESS_${target}`] as Fetcher
     const isPartitioned = (): boolean => partitioned.has(target) || partitioned.has(self)

@@ -21,18 +21,18 @@ import { tlsOptions } from '../runtime/tls.ts'
 import { watchNpm } from './ancestors.ts'
 import {
   type DataDir,
-  foundDataDir,
+  initDataDir,
   objectsDir,
   openDataDir,
   removeMembers,
-  unfoundDataDir,
+  rollBackDataDir,
   writeMembers,
 } from './data.ts'
-import { offerFaults } from './faults.ts'
-import { listen, openPorts, type Servers } from './front.ts'
+import { readFaultCommands } from './faults.ts'
+import { createProxies, listen, type Proxies } from './front.ts'
 import { greeting } from './greeting.ts'
 import { EDGE } from './homes.ts'
-import { isEveryday } from './lines.ts'
+import { isRoutineLine } from './lines.ts'
 import { OptionError, type Options } from './options.ts'
 import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'
 import { readDistances } from './rtt.ts'
@@ -55,15 +55,17 @@ export async function startCluster(options: Options): Promise<void> {
   )
   const env = authEnv(process.env)
   const pids = new Map<string, number>()
-  const place = relative('', data.path) || '.'
-  const runtimes = prepare(options, data, ports, env, pids).map((one) => new Runtime(one))
-  const servers = options.front ? open(options, data, ports, env, runtimes) : null
-  if (servers !== null) await serveProcessMetrics(() => pids.values())
+  const relativeDir = relative('', data.path) || '.'
+  const runtimes = prepare(options, data, ports, env, pids).map(
+    (runtimeOptions) => new Runtime(runtimeOptions),
+  )
+  const proxies = options.front ? setUpProxies(options, data, ports, env, runtimes) : null
+  if (proxies !== null) await serveProcessMetrics(() => pids.values())
   let stopping = false
   const stop = async () => {
     if (stopping) return
     stopping = true
-    await shutDown(servers?.values() ?? [])
+    await shutDown(proxies?.values() ?? [])
     await Promise.all(runtimes.map((runtime) => runtime.stop()))
     removeMembers(data.path)
     process.exit(0)
@@ -73,11 +75,11 @@ export async function startCluster(options: Options): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
   watchNpm(stop)
   const started = await Promise.all(runtimes.map((runtime) => runtime.start()))
-  const isServed = !started.includes(false) && (servers === null || (await listen(servers)))
+  const isServed = !started.includes(false) && (proxies === null || (await listen(proxies)))
   if (!isServed) {
     if (!stopping) {
       await Promise.all(runtimes.map((runtime) => runtime.stop()))
-      unfoundDataDir(data)
+      rollBackDataDir(data)
       await choosePorts(
         ports.common,
         data.founders.map((initialMember) => initialMember.name),
@@ -88,12 +90,12 @@ export async function startCluster(options: Options): Promise<void> {
   }
   if (stopping) return
   const authRequired = 'QUORATE_ROOT_PASSWORD' in env
-  process.stdout.write(greeting(data, ports, pids, place, { ...options, authRequired }))
-  if (data.separate) takeFaults(options, data, ports, pids, runtimes)
+  process.stdout.write(greeting(data, ports, pids, relativeDir, { ...options, authRequired }))
+  if (data.separate) enableFaultCommands(options, data, ports, pids, runtimes)
 }
 
 /** Enables the terminal commands that kill, pause and partition member processes. */
-function takeFaults(
+function enableFaultCommands(
   { front }: Options,
   data: DataDir,
   ports: Ports,
@@ -108,24 +110,24 @@ function takeFaults(
     if (initialMember === undefined || address === undefined || runtime === undefined) return []
     return [{ ...initialMember, address, runtime, pid: () => pids.get(initialMember.name) }]
   })
-  offerFaults(members, [EDGE, ...members.map(({ name }) => name)])
+  readFaultCommands(members, [EDGE, ...members.map(({ name }) => name)])
 }
 
 /** Creates the gRPC proxies. Throws an OptionError if TLS cannot be set up. */
-function open(
+function setUpProxies(
   { tls }: Options,
   data: DataDir,
   ports: Ports,
   { [GRPC_SECRET]: secret = '' }: Readonly<Record<string, string>>,
   runtimes: readonly Runtime[],
-): Servers {
-  if (tls === undefined) return openPorts(ports, data, { secret }, runtimes)
+): Proxies {
+  if (tls === undefined) return createProxies(ports, data, { secret }, runtimes)
   try {
-    return openPorts(ports, data, { tls: tlsOptions(data.path, tls), secret }, runtimes)
+    return createProxies(ports, data, { tls: tlsOptions(data.path, tls), secret }, runtimes)
   } catch (error) {
-    unfoundDataDir(data)
-    const why = error instanceof Error ? error.message : error
-    throw new OptionError(`cannot set up TLS: ${why}`)
+    rollBackDataDir(data)
+    const detail = error instanceof Error ? error.message : error
+    throw new OptionError(`cannot set up TLS: ${detail}`)
   }
 }
 
@@ -146,20 +148,21 @@ function processesOf(
   const addressOf = (name: string, port: number): string =>
     front ? `${UNIX}${portSocket(name)}` : `${HOST}:${port}`
   const cluster: Socket = { name: 'cluster', address: addressOf('cluster', ports.common) }
-  const own = ports.members.map(({ name, port }): Socket => {
+  const memberSockets = ports.members.map(({ name, port }): Socket => {
     return { name, address: addressOf(name, port), entrypoint: name }
   })
   const watch = front ? [WATCH_SOCKET] : []
-  if (!separate) return [{ name: 'workerd', sockets: [cluster, ...own, ...watch], member: null }]
+  if (!separate)
+    return [{ name: 'workerd', sockets: [cluster, ...memberSockets, ...watch], member: null }]
   const inside = (process: string): Socket => {
     return { name: 'inside', address: `${UNIX}${insideSocket(process)}`, entrypoint: 'inside' }
   }
   const isInitialMember = (name: string): boolean =>
     initialMembers.some((initialMember) => initialMember.name === name)
-  const shared = own.filter(({ name }) => !isInitialMember(name))
+  const shared = memberSockets.filter(({ name }) => !isInitialMember(name))
   return [
     { name: EDGE, sockets: [cluster, ...shared, inside(EDGE), ...watch], member: null },
-    ...own
+    ...memberSockets
       .filter(({ name }) => isInitialMember(name))
       .map((socket) => {
         const { name } = socket
@@ -216,7 +219,7 @@ function prepare(
     }),
   )
   // All validation has passed, so the directory can now be written.
-  foundDataDir(data)
+  initDataDir(data)
   writeRunFile(data.path, 'worker.js', worker)
   return processes.map(({ name, sockets, member }, i) => {
     const configFile = writeRunFile(data.path, `${name}.capnp`, configs[i] ?? '')
@@ -233,18 +236,18 @@ function prepare(
       sockets: sockets.map((socket) => socket.name),
       env,
       log: (line) => {
-        if (options.verbose || !isEveryday(line)) process.stderr.write(`${line}\n`)
+        if (options.verbose || !isRoutineLine(line)) process.stderr.write(`${line}\n`)
       },
       onBegin: (pid) => {
         pids.set(name, pid)
-        if (data.separate) writeMembers(data.path, membersNow(data, ports, pids))
+        if (data.separate) writeMembers(data.path, describeMembers(data, ports, pids))
       },
     }
   })
 }
 
 /** Returns the contents of members.json. */
-function membersNow(data: DataDir, ports: Ports, pids: ReadonlyMap<string, number>): object[] {
+function describeMembers(data: DataDir, ports: Ports, pids: ReadonlyMap<string, number>): object[] {
   return data.founders.map(({ name, region }) => ({
     name,
     region,
@@ -260,9 +263,9 @@ function membersNow(data: DataDir, ports: Ports, pids: ReadonlyMap<string, numbe
  * certificate checks is excluded, because the gRPC proxies verify certificates here. The proxies
  * share a secret with the members, which by default is generated on each start.
  */
-function authEnv(all: Readonly<Record<string, string | undefined>>): Record<string, string> {
+function authEnv(source: Readonly<Record<string, string | undefined>>): Record<string, string> {
   const env: Record<string, string> = { [GRPC_SECRET]: randomBytes(32).toString('hex') }
-  for (const [name, value] of Object.entries(all)) {
+  for (const [name, value] of Object.entries(source)) {
     if (/^QUORATE_(OPEN|GRPC_SECRET|(JWT|PASSWORD|ROOT|BACKUP)_[A-Z0-9_]+)$/.test(name) && value)
       env[name] = value
   }

@@ -22,22 +22,22 @@ export async function serveClients(
   urls: readonly ListenURL[],
   upstream: Omit<Upstream, 'url'>,
   options: ProxyOptions,
-  ports: Pick<GrpcProxy, 'shutdown'>[],
+  proxies: Pick<GrpcProxy, 'shutdown'>[],
   log: Log,
 ): Promise<void> {
   const { tls, ...plain } = options
-  const serverFor = (address: Address, same: readonly ListenURL[]): Server => {
+  const serverFor = (address: Address, listedUrls: readonly ListenURL[]): Server => {
     // The connection from the proxy to workerd does not use TLS.
     const url = new URL(`http://localhost${'port' in address ? `:${address.port}` : ''}`)
     const open = (options: ProxyOptions): Server => {
-      const port = createProxy({ ...upstream, url }, options)
-      ports.push(port)
-      return port.server
+      const proxy = createProxy({ ...upstream, url }, options)
+      proxies.push(proxy)
+      return proxy.server
     }
-    if (same.every(({ isSecure }) => isSecure)) return open(options)
-    if (!same.some(({ isSecure }) => isSecure)) return open(plain)
+    if (listedUrls.every(({ isSecure }) => isSecure)) return open(options)
+    if (!listedUrls.some(({ isSecure }) => isSecure)) return open(plain)
     const mixed = createMixedListener(open(options), open(plain))
-    ports.push({ shutdown: async () => void mixed.close() })
+    proxies.push({ shutdown: async () => void mixed.close() })
     return mixed
   }
   const byAddress = new Map<string, ListenURL[]>()
@@ -45,8 +45,9 @@ export async function serveClients(
     const key = JSON.stringify(url.address)
     byAddress.set(key, [...(byAddress.get(key) ?? []), url])
   }
-  for (const same of byAddress.values())
-    if (same[0]) await listen(serverFor(same[0].address, same), same[0].address)
+  for (const listedUrls of byAddress.values())
+    if (listedUrls[0])
+      await listen(serverFor(listedUrls[0].address, listedUrls), listedUrls[0].address)
   for (const { text: address, isSecure } of urls) {
     log('info', `serving client traffic ${isSecure ? 'securely' : 'insecurely'}`, { address })
     if (!isSecure && tls?.clientCertAuth)

@@ -9,7 +9,7 @@ import type { InitialMember } from './urls.ts'
 /**
  * How the member was bootstrapped. As in etcd, the flags for this apply only on the first start.
  */
-export interface Birth {
+export interface BootstrapRecord {
   /** The member's name within its object name. Null if it joined an existing cluster. */
   readonly key: string | null
   readonly founders: readonly InitialMember[]
@@ -17,29 +17,33 @@ export interface Birth {
   readonly token?: string
 }
 
-export interface Home {
+export interface MemberDir {
   readonly path: string
   readonly lock: number
-  readonly birth: Birth
+  readonly bootstrap: BootstrapRecord
 }
 
 /** The subdirectory of the data directory in which workerd stores the member. */
 export const MEMBER_DIR = 'member'
 
 /** Reads the locked directory. If it has no member yet, `newMember` describes the new one. */
-export function openHome(path: string, lock: number, newMember: () => Birth): Home {
-  const known = readBirthFile(path)
-  if (known !== undefined && known.format !== ONE_MEMBER_FORMAT)
+export function openMemberDir(
+  path: string,
+  lock: number,
+  newMember: () => BootstrapRecord,
+): MemberDir {
+  const existing = readBirthFile(path)
+  if (existing !== undefined && existing.format !== ONE_MEMBER_FORMAT)
     throw new FlagError(
       `${path} belongs to a cluster created by npm start. To migrate its keys, save a snapshot and pass it to --initial-snapshot`,
     )
   const members = join(path, MEMBER_DIR)
   // Ignore the record of a start that failed before creating a member, such as on a busy port.
-  if (known !== undefined && existsSync(members) && readdirSync(members).length > 0)
-    return { path, lock, birth: known as unknown as Birth }
-  const birth = newMember()
-  writeBirthFile(path, { format: ONE_MEMBER_FORMAT, ...birth })
-  return { path, lock, birth }
+  if (existing !== undefined && existsSync(members) && readdirSync(members).length > 0)
+    return { path, lock, bootstrap: existing as unknown as BootstrapRecord }
+  const bootstrap = newMember()
+  writeBirthFile(path, { format: ONE_MEMBER_FORMAT, ...bootstrap })
+  return { path, lock, bootstrap }
 }
 
 /** Replaces a file atomically, and durably once this resolves. */

@@ -22,7 +22,7 @@ import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
 import { Runtime } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { connectionOptions, serveClients } from './clients.ts'
-import { type Birth, type Home, MEMBER_DIR, openHome } from './data.ts'
+import { type BootstrapRecord, MEMBER_DIR, type MemberDir, openMemberDir } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { type Log, openLog } from './log.ts'
 import { serveMetrics } from './metrics.ts'
@@ -62,15 +62,15 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   const storage = new StorageGuard(path, log, (message) => fatal(log, message))
   // Check first: `openHome` could otherwise create a new member in place of a lost one.
   storage.checkBeforeStart()
-  const home = openHome(path, lock, () => birthOf(flags))
+  const home = openMemberDir(path, lock, () => birthOf(flags))
   const tls = tlsOf(flags, home, log)
-  const peers = peerListenURLs(listed, flags, home.birth.founders, (text) => log('warn', text))
+  const peers = peerListenURLs(listed, flags, home.bootstrap.founders, (text) => log('warn', text))
   const security = peerSecurity(flags, peers, () => pairOf(tls().files), {
     env: process.env,
-    birth: home.birth,
+    birth: home.bootstrap,
   })
   if (security.warning !== undefined) log('warn', security.warning)
-  const settings = settingsOf(flags, home.birth, clients, process.env)
+  const settings = settingsOf(flags, home.bootstrap, clients, process.env)
   const options = {
     ...connectionOptions(flags),
     secret: settings.secrets[GRPC_SECRET] ?? '',
@@ -86,7 +86,7 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   const charge = {
     socket: insideSocket(STARTER),
     // One of them makes the cluster.
-    makes: home.birth.key !== null && home.birth.founders[0]?.key === home.birth.key,
+    makes: home.bootstrap.key !== null && home.bootstrap.founders[0]?.key === home.bootstrap.key,
     snapshot,
     storage,
     password: settings.secrets.QUORATE_ROOT_PASSWORD,
@@ -118,7 +118,7 @@ function fatal(log: Log, message: string): never {
 }
 
 /** What the flags say of a member that is not there yet. */
-function birthOf(flags: Flags): Birth {
+function birthOf(flags: Flags): BootstrapRecord {
   const own = urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
   const state = flags['initial-cluster-state']
   if (state === 'existing') return { key: null, founders: [] }
@@ -142,7 +142,7 @@ function birthOf(flags: Flags): Birth {
 }
 
 /** TLS of the clients' ports; made once it is asked for. */
-function tlsOf(flags: Flags, home: Home, log: Log) {
+function tlsOf(flags: Flags, home: MemberDir, log: Log) {
   const fileOf = (name: 'cert-file' | 'key-file' | 'trusted-ca-file' | 'client-crl-file') =>
     flags[name] === '' ? undefined : resolve(flags[name])
   // At once: by the time that somebody asks, the process is in another directory.
@@ -186,7 +186,7 @@ function hostsOf(flags: Flags): readonly string[] {
 
 /** The Worker, and how workerd runs it. */
 function prepare(
-  { path, lock }: Home,
+  { path, lock }: MemberDir,
   { vars, secrets }: Settings,
   storage: StorageGuard,
   log: Log,

@@ -25,7 +25,7 @@ import {
   TlsTerminator,
 } from '@quorate/grpc'
 import { MIN_SECRET_CHARS } from '../../../../src/limits.ts'
-import type { Birth } from './data.ts'
+import type { BootstrapRecord } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { localSecret } from './local-secret.ts'
 import { addressRejection } from './peer-address.ts'
@@ -48,7 +48,7 @@ export interface PeerSecurity {
 /** Settings other than flags that affect peer authentication. */
 export interface PeerContext {
   readonly env: Readonly<Record<string, string | undefined>>
-  readonly birth: Birth
+  readonly birth: BootstrapRecord
 }
 
 const HANDSHAKE_MS = 10_000

@@ -18,7 +18,7 @@ import {
 } from '../../../../src/member/background/retention.ts'
 import { parseQuota } from '../../../../src/member/proposal/quota.ts'
 import { GRPC_SECRET } from '../runtime/ports.ts'
-import type { Birth } from './data.ts'
+import type { BootstrapRecord } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { isFar, type ListenURL, urlsIn } from './urls.ts'
 import { ADDED } from './wire.ts'
@@ -37,7 +37,7 @@ export interface Settings {
 /** Throws a FlagError. */
 export function settingsOf(
   flags: Flags,
-  { key, founders: initialMembers, token = '' }: Birth,
+  { key, founders: initialMembers, token = '' }: BootstrapRecord,
   clients: readonly ListenURL[],
   env: Readonly<Record<string, string | undefined>>,
 ): Settings {
