@@ -119,7 +119,7 @@ describe.concurrent('a start that fails founds nothing', () => {
     ['distances that are nowhere', ['--rtt', 'nowhere.json']],
     ['distances of nobody', ['--rtt', 'world:nowhere']],
     ['a main module that is nowhere', ['--entry', 'nowhere.ts']],
-    ['a main module without members', ['--entry', 'packages/server/src/cluster/lines.ts']],
+    ['a main module without members', ['--entry', 'packages/server/src/cluster/log-filter.ts']],
     ['a leader that is none', ['--leaders', 'm1,M 1']],
   ] as const)('%s', async ([, flags], { dir }) => {
     await expectNothingFounded(dir, flags)
@@ -147,7 +147,7 @@ describe.concurrent('a start that fails founds nothing', () => {
     })
     kill(first.child.pid, 'SIGTERM')
     await first.exited
-    for (const entry of ['packages/server/src/cluster/lines.ts', 'nowhere.ts']) {
+    for (const entry of ['packages/server/src/cluster/log-filter.ts', 'nowhere.ts']) {
       const failed = startStub(dir, '--entry', entry)
       expect(await failed.exited).not.toBe(0)
     }

@@ -4,7 +4,7 @@
  * the data directory, which only its owner can access. The code in src/ is unaware of this.
  */
 import type { DurableObject } from 'cloudflare:workers'
-import { processFor } from './homes.ts'
+import { processFor } from './processes.ts'
 
 /** The bindings from runtime/config.ts, including `PROCESS_<name>` for each other process. */
 interface Env extends Readonly<Record<string, unknown>> {

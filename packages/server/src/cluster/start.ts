@@ -29,12 +29,12 @@ import {
   writeMembers,
 } from './data.ts'
 import { readFaultCommands } from './faults.ts'
-import { createProxies, listen, type Proxies } from './front.ts'
 import { greeting } from './greeting.ts'
-import { EDGE } from './homes.ts'
-import { isRoutineLine } from './lines.ts'
+import { isRoutineLine } from './log-filter.ts'
 import { OptionError, type Options } from './options.ts'
 import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'
+import { EDGE } from './processes.ts'
+import { createProxies, listen, type Proxies } from './proxies.ts'
 import { readDistances } from './rtt.ts'
 
 /** workerd exited before the cluster was ready. */
