@@ -113,11 +113,8 @@ export class StepChecker {
   private readonly byId = new Map<bigint, SimNode>()
   private readonly leaders = new Map<number, bigint>()
   private readonly votes = new Map<string, bigint>()
-  private readonly entries = new Map<
-    string,
-    { readonly checkHash: number; readonly before: number }
-  >()
-  private readonly hashes = new Map<number, { readonly checkHash: number; readonly by: string }>()
+  private readonly entries = new Map<string, { readonly hash: number; readonly before: number }>()
+  private readonly hashes = new Map<number, { readonly hash: number; readonly by: string }>()
   private readonly members = new MemberChecker()
   /** Entries that a removed member reported as committed, keyed by recipient, index and term. */
   private readonly reportedCommitted = new Set<string>()
@@ -451,8 +448,8 @@ export class StepChecker {
     const checkHash = hashOf(checkEntry.data) ^ checkEntry.type
     const key = `${index} ${term}`
     const known = this.entries.get(key)
-    if (known === undefined) this.entries.set(key, { checkHash, before })
-    else if (known.checkHash !== checkHash)
+    if (known === undefined) this.entries.set(key, { hash: checkHash, before })
+    else if (known.hash !== checkHash)
       violated(`${node.object}: entry ${index} of term ${term} differs from another member's`)
     else if (before !== known.before && before !== -1 && known.before !== -1) {
       violated(
@@ -608,11 +605,11 @@ export class StepChecker {
     if (checkHash === null) return
     const known = this.hashes.get(seen.applied)
     if (known === undefined) {
-      this.hashes.set(seen.applied, { checkHash, by: node.object })
+      this.hashes.set(seen.applied, { hash: checkHash, by: node.object })
       return
     }
     this.hashesCompared++
-    if (known.checkHash !== checkHash)
+    if (known.hash !== checkHash)
       violated(
         `${node.object} and ${known.by} applied ${seen.applied} entries but have different data`,
       )
