@@ -226,16 +226,16 @@ export class Cluster {
   /** Waits up to `ms` for all members to become healthy, and returns those that did not. */
   async waitForHealth(ms: number): Promise<readonly Member[]> {
     const end = performance.now() + ms
-    const waitForHealth = new Set(this.members)
+    const unhealthy = new Set(this.members)
     const wait = async (member: Member): Promise<void> => {
       while (!(await member.isHealthy(1000))) {
         if (performance.now() > end) return
         await sleep(POLL_MS)
       }
-      waitForHealth.delete(member)
+      unhealthy.delete(member)
     }
     await Promise.all(this.members.map(wait))
-    return [...waitForHealth]
+    return [...unhealthy]
   }
 
   async end(): Promise<void> {

@@ -101,20 +101,20 @@ export class Backups {
   /** Takes a snapshot from a healed cluster, which must succeed. */
   takeWhenHealed(node: SimNode): RecordedSnapshot {
     const { loop } = this.world
-    let snapshots: RecordedSnapshot | null | undefined
+    let snapshot: RecordedSnapshot | null | undefined
     this.take(node, 0, false, (t) => {
-      snapshots = t
+      snapshot = t
     })
-    loop.run(loop.now + 60_000, () => snapshots !== undefined)
-    if (!snapshots) violated(`${node.object} failed to provide a snapshot after the cluster healed`)
-    return snapshots
+    loop.run(loop.now + 60_000, () => snapshot !== undefined)
+    if (!snapshot) violated(`${node.object} failed to provide a snapshot after the cluster healed`)
+    return snapshot
   }
 
   private take(
     node: SimNode,
     paceMs: number,
     disruptive: boolean,
-    done: (snapshots: RecordedSnapshot | null) => void,
+    done: (snapshot: RecordedSnapshot | null) => void,
   ): void {
     const progress: SnapshotInProgress = {
       node,
@@ -131,7 +131,7 @@ export class Backups {
     this.request(progress, startRequest, (response) => {
       const state = quorate.member.BackupState.decode(response.body ?? EMPTY)
       const { index, revision, compacted } = state
-      const snapshots: RecordedSnapshot = {
+      const snapshot: RecordedSnapshot = {
         member: node.object,
         index: num(index),
         revision: num(revision),
@@ -141,17 +141,17 @@ export class Backups {
         hash: null,
       }
       progress.incarnation = node.incarnationCount
-      progress.index = snapshots.index
-      this.hash(snapshots, node)
+      progress.index = snapshot.index
+      this.hash(snapshot, node)
       if (disruptive && this.prng.chance(0.5)) this.interfere(progress)
       const first = response.next ?? EMPTY
       this.pass(progress, first, true, () =>
         this.pass(progress, first, false, () => {
           this.world.faults.hit('snapshot taken')
           if (progress.survivedRestart) this.world.faults.hit('snapshot survived restart')
-          if (this.compactedSince(snapshots)) this.world.faults.hit('snapshot survived compaction')
-          this.snapshots.push(snapshots)
-          done(snapshots)
+          if (this.compactedSince(snapshot)) this.world.faults.hit('snapshot survived compaction')
+          this.snapshots.push(snapshot)
+          done(snapshot)
         }),
       )
     })
@@ -164,12 +164,12 @@ export class Backups {
   }
 
   /** Records the HashKV, which is comparable only if the compacted revision has not changed. */
-  private hash(snapshots: RecordedSnapshot, node: SimNode): void {
-    const body = etcd.HashKVRequest.encode({ revision: snapshots.revision }).finish()
+  private hash(snapshot: RecordedSnapshot, node: SimNode): void {
+    const body = etcd.HashKVRequest.encode({ revision: snapshot.revision }).finish()
     send(this.world, node, { method: Method.HASH_KV, body, timeoutMs: TIMEOUT_MS }, (response) => {
       if (response === null || response.code) return
       const { hash, compactRevision } = etcd.HashKVResponse.decode(response.body ?? EMPTY)
-      if (num(compactRevision) === snapshots.compacted) snapshots.hash = hash
+      if (num(compactRevision) === snapshot.compacted) snapshot.hash = hash
     })
   }
 

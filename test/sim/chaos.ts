@@ -105,13 +105,13 @@ export class Chaos {
     net.blocked.clear()
     net.congested.clear()
     clients.loss = 0
-    for (const randomNode of nodes) {
-      randomNode.downUntil = 0
-      randomNode.serviceTimeMs = 0.05
-      randomNode.diskMs = 2
-      randomNode.clockFrozen = null
-      randomNode.disk.throwIn = 0
-      randomNode.scheduleAlarm()
+    for (const node of nodes) {
+      node.downUntil = 0
+      node.serviceTimeMs = 0.05
+      node.diskMs = 2
+      node.clockFrozen = null
+      node.disk.throwIn = 0
+      node.scheduleAlarm()
     }
   }
 
@@ -128,19 +128,19 @@ export class Chaos {
     return this.prng.pick(this.world.nodes.filter((n) => n.usable))
   }
 
-  private kill(randomNode: SimNode, cause: TerminationCause): void {
+  private kill(node: SimNode, cause: TerminationCause): void {
     const { faults, loop } = this.world
-    if (!randomNode.alive) return
-    const work = randomNode.incarnation?.member?.inspect().longWork ?? null
+    if (!node.alive) return
+    const work = node.incarnation?.member?.inspect().longWork ?? null
     if (work !== null)
       faults.hit(work.includes('snapshot') ? 'snapshot cut by a crash' : 'long work cut by a crash')
-    if (randomNode.incarnation?.member?.inspect().role === 2) faults.hit('leader crashed')
+    if (node.incarnation?.member?.inspect().role === 2) faults.hit('leader crashed')
     faults.hit(cause === 'eviction' ? 'eviction' : cause === 'wipe' ? 'storage wiped' : 'crash')
-    if (randomNode.alive && randomNode.timers === 0) faults.hit('killed asleep')
-    randomNode.terminate(cause)
+    if (node.alive && node.timers === 0) faults.hit('killed asleep')
+    node.terminate(cause)
     if (cause !== 'eviction')
-      randomNode.downUntil = loop.now + (this.prng.chance(0.4) ? 0 : this.prng.exponential(1500))
-    randomNode.scheduleAlarm()
+      node.downUntil = loop.now + (this.prng.chance(0.4) ? 0 : this.prng.exponential(1500))
+    node.scheduleAlarm()
   }
 
   private crash(): void {
@@ -156,7 +156,7 @@ export class Chaos {
 
   private crashAll(): void {
     if (!this.prng.chance(0.3)) return
-    for (const randomNode of this.world.nodes) this.kill(randomNode, 'crash')
+    for (const node of this.world.nodes) this.kill(node, 'crash')
     this.world.faults.hit('everyone crashed')
   }
 
@@ -177,10 +177,10 @@ export class Chaos {
 
   /** Keeps a member down until its peers have truncated the entries that it needs. */
   private longOutage(): void {
-    const randomNode = this.randomNode()
-    this.kill(randomNode, 'crash')
-    randomNode.downUntil = this.world.loop.now + this.prng.between(3000, 12_000)
-    randomNode.scheduleAlarm()
+    const node = this.randomNode()
+    this.kill(node, 'crash')
+    node.downUntil = this.world.loop.now + this.prng.between(3000, 12_000)
+    node.scheduleAlarm()
   }
 
   private throwInTurn(): void {
@@ -294,47 +294,47 @@ export class Chaos {
   }
 
   private slowMember(): void {
-    const randomNode = this.randomNode()
-    randomNode.serviceTimeMs = this.prng.pick([2, 10, 60])
+    const node = this.randomNode()
+    node.serviceTimeMs = this.prng.pick([2, 10, 60])
     this.world.faults.hit('slow member')
     this.world.loop.after(this.prng.exponential(3000), () => {
-      randomNode.serviceTimeMs = 0.05
+      node.serviceTimeMs = 0.05
     })
   }
 
   private slowDisk(): void {
-    const randomNode = this.randomNode()
-    randomNode.diskMs = this.prng.pick([20, 100, 600])
+    const node = this.randomNode()
+    node.diskMs = this.prng.pick([20, 100, 600])
     this.world.faults.hit('slow disk')
     this.world.loop.after(this.prng.exponential(3000), () => {
-      randomNode.diskMs = 2
+      node.diskMs = 2
     })
   }
 
   private clockJump(): void {
     const { clockJumps } = this.world
     if (clockJumps.length === 0) return
-    const randomNode = this.randomNode()
+    const node = this.randomNode()
     const ms = this.prng.pick(clockJumps)
     const forwards = this.prng.chance(0.5)
-    randomNode.jump(forwards ? ms : -ms)
+    node.jump(forwards ? ms : -ms)
     this.world.faults.hit(forwards ? 'clock jump forwards' : 'clock jump backwards')
   }
 
   private freezeClock(): void {
     if (this.world.clockJumps.length === 0) return
-    const randomNode = this.randomNode()
-    randomNode.clockFrozen = randomNode.now()
+    const node = this.randomNode()
+    node.clockFrozen = node.now()
     this.world.faults.hit('clock stand-still')
     this.world.loop.after(this.prng.exponential(3000), () => {
-      randomNode.clockFrozen = null
+      node.clockFrozen = null
     })
   }
 
   /** Breaks the connections of watch clients. */
   private cutSockets(): void {
-    for (const randomNode of this.world.nodes) {
-      for (const socket of [...randomNode.sockets]) {
+    for (const node of this.world.nodes) {
+      for (const socket of [...node.sockets]) {
         if (!this.prng.chance(0.5)) continue
         this.world.faults.hit('socket of watches cut')
         socket.breakConnection()

@@ -75,28 +75,28 @@ export class AuthModel {
     }
   }
 
-  private checkOp(caller: LoggedCaller, checkOp: KvOp): string | null {
-    switch (checkOp.kind) {
+  private checkOp(caller: LoggedCaller, op: KvOp): string | null {
+    switch (op.kind) {
       case 'range':
-        return this.checkRange(caller, checkOp.key, checkOp.end, READ)
+        return this.checkRange(caller, op.key, op.end, READ)
       case 'put':
         return (
-          this.checkRange(caller, checkOp.key, '', WRITE) ??
-          (checkOp.prevKv ? this.checkRange(caller, checkOp.key, '', READ) : null)
+          this.checkRange(caller, op.key, '', WRITE) ??
+          (op.prevKv ? this.checkRange(caller, op.key, '', READ) : null)
         )
       case 'delete':
         return (
-          this.checkRange(caller, checkOp.key, checkOp.end, WRITE) ??
-          (checkOp.prevKv ? this.checkRange(caller, checkOp.key, checkOp.end, READ) : null)
+          this.checkRange(caller, op.key, op.end, WRITE) ??
+          (op.prevKv ? this.checkRange(caller, op.key, op.end, READ) : null)
         )
       case 'txn': {
         // Check both branches, regardless of which one runs.
-        for (const { key } of checkOp.compare) {
+        for (const { key } of op.compare) {
           const error = this.checkRange(caller, key, '', READ)
           if (error !== null) return error
         }
         return (
-          [...checkOp.success, ...checkOp.failure]
+          [...op.success, ...op.failure]
             .map((o) => this.checkOp(caller, o))
             .find((error) => error !== null) ?? null
         )

@@ -278,14 +278,11 @@ export class StepChecker {
     w.earlyTerms = [...w.lateTerms]
     w.checkedCommit = 0
     // Durable entries stay committed, since they needed no other member. The rest are lost.
-    for (const { entry: checkEntry } of w.unconfirmed.splice(0)) {
-      if (
-        w.lateTerms[checkEntry.index] !== checkEntry.term ||
-        this.committed[checkEntry.index] !== undefined
-      )
+    for (const { entry } of w.unconfirmed.splice(0)) {
+      if (w.lateTerms[entry.index] !== entry.term || this.committed[entry.index] !== undefined)
         continue
-      this.committed[checkEntry.index] = checkEntry
-      this.lastCommit = Math.max(this.lastCommit, checkEntry.index)
+      this.committed[entry.index] = entry
+      this.lastCommit = Math.max(this.lastCommit, entry.index)
     }
     w.soleVoterUntil = 0
     w.maxCommit = w.durableCommit
@@ -439,17 +436,17 @@ export class StepChecker {
     index: number,
     term: number,
   ): void {
-    const checkEntry = seen.entryAt(index)
-    if (checkEntry === null) return
-    w.observed.set(index, { term, type: checkEntry.type, data: checkEntry.data.slice() })
-    this.members.checkAppend(node, seen, index, checkEntry.type)
+    const entry = seen.entryAt(index)
+    if (entry === null) return
+    w.observed.set(index, { term, type: entry.type, data: entry.data.slice() })
+    this.members.checkAppend(node, seen, index, entry.type)
     if (seen.conf.voters.length === 1) return // A sole voter may lose and replace the entry.
     const before = seen.termOf(index - 1) ?? -1
-    const checkHash = hashOf(checkEntry.data) ^ checkEntry.type
+    const hash = hashOf(entry.data) ^ entry.type
     const key = `${index} ${term}`
     const known = this.entries.get(key)
-    if (known === undefined) this.entries.set(key, { hash: checkHash, before })
-    else if (known.hash !== checkHash)
+    if (known === undefined) this.entries.set(key, { hash, before })
+    else if (known.hash !== hash)
       violated(`${node.object}: entry ${index} of term ${term} differs from another member's`)
     else if (before !== known.before && before !== -1 && known.before !== -1) {
       violated(
@@ -500,11 +497,11 @@ export class StepChecker {
     this.leaders.set(seen.term, seen.id)
     // Leader Completeness: the leader's log contains every entry committed in earlier terms.
     for (let i = this.lastCommit; i >= seen.firstIndex; i--) {
-      const checkEntry = this.committed[i]
-      if (checkEntry === undefined || checkEntry.byTerm >= seen.term) continue
-      if (i > seen.lastIndex || seen.termOf(i) !== checkEntry.term) {
+      const entry = this.committed[i]
+      if (entry === undefined || entry.byTerm >= seen.term) continue
+      if (i > seen.lastIndex || seen.termOf(i) !== entry.term) {
         violated(
-          `${node.object}, the leader of term ${seen.term}, lacks entry ${i} of term ${checkEntry.term}, committed in term ${checkEntry.byTerm}`,
+          `${node.object}, the leader of term ${seen.term}, lacks entry ${i} of term ${entry.term}, committed in term ${entry.byTerm}`,
         )
       }
       break
@@ -527,10 +524,10 @@ export class StepChecker {
     for (let i = w.checkedCommit + 1; i <= seen.commit; i++) {
       const known = this.committed[i]
       if (i < seen.firstIndex) {
-        const checkEntry =
+        const entry =
           isSoleVoter && known === undefined ? (seen.appended(i) ?? w.observed.get(i)) : undefined
-        if (checkEntry !== undefined)
-          w.unconfirmed.push({ entry: committedEntry(i, checkEntry, seen.term), confs })
+        if (entry !== undefined)
+          w.unconfirmed.push({ entry: committedEntry(i, entry, seen.term), confs })
         continue
       }
       const term = seen.termOf(i)
@@ -542,9 +539,9 @@ export class StepChecker {
           )
         continue
       }
-      const checkEntry = seen.entryAt(i)
-      if (checkEntry === null) violated(`${node.object}: committed entry ${i} cannot be read`)
-      w.unconfirmed.push({ entry: committedEntry(i, { term, ...checkEntry }, seen.term), confs })
+      const entry = seen.entryAt(i)
+      if (entry === null) violated(`${node.object}: committed entry ${i} cannot be read`)
+      w.unconfirmed.push({ entry: committedEntry(i, { term, ...entry }, seen.term), confs })
     }
     for (const i of w.observed.keys()) if (i <= seen.commit) w.observed.delete(i)
     w.checkedCommit = seen.commit
@@ -552,8 +549,8 @@ export class StepChecker {
 
   private confirm(node: SimNode, w: TrackedNode): void {
     for (const commit of w.unconfirmed.splice(0)) {
-      const { entry: checkEntry, confs } = commit
-      const { index, term } = checkEntry
+      const { entry, confs } = commit
+      const { index, term } = entry
       if (w.earlyTerms[index] !== term) {
         w.unconfirmed.push(commit)
         continue
@@ -567,7 +564,7 @@ export class StepChecker {
         continue
       }
       this.checkQuorum(node, confs, index, term)
-      this.committed[index] = checkEntry
+      this.committed[index] = entry
       this.lastCommit = Math.max(this.lastCommit, index)
     }
   }
@@ -575,10 +572,10 @@ export class StepChecker {
   /** A committed entry must be durable on a quorum of each half of a joint configuration. */
   private checkQuorum(node: SimNode, confs: readonly Conf[], index: number, term: number): void {
     if (this.lastCommit === 0 && index === 1) return // The first entry needs no quorum.
-    const quorumShortfall = confs.map((conf) => this.quorumShortfall(conf, index, term))
-    if (quorumShortfall.every((text) => text !== null))
+    const shortfalls = confs.map((conf) => this.quorumShortfall(conf, index, term))
+    if (shortfalls.every((text) => text !== null))
       violated(
-        `${node.object}: entry ${index} of term ${term} is committed but durable on only ${quorumShortfall.join(', or ')} voters`,
+        `${node.object}: entry ${index} of term ${term} is committed but durable on only ${shortfalls.join(', or ')} voters`,
       )
   }
 
@@ -601,15 +598,15 @@ export class StepChecker {
   }
 
   private checkHash(node: SimNode, seen: Inspection): void {
-    const checkHash = this.corrupted ? null : seen.hashKV()
-    if (checkHash === null) return
+    const hash = this.corrupted ? null : seen.hashKV()
+    if (hash === null) return
     const known = this.hashes.get(seen.applied)
     if (known === undefined) {
-      this.hashes.set(seen.applied, { hash: checkHash, by: node.object })
+      this.hashes.set(seen.applied, { hash, by: node.object })
       return
     }
     this.hashesCompared++
-    if (known.hash !== checkHash)
+    if (known.hash !== hash)
       violated(
         `${node.object} and ${known.by} applied ${seen.applied} entries but have different data`,
       )
