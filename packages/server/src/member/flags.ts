@@ -1,23 +1,23 @@
 /**
- * etcd's flags, as `quorate etcd` takes them: from the command line, from `ETCD_*` variables, or
- * from the file that `--config-file` names, which then counts alone, as in etcd.
+ * Parses etcd's flags for `quorate etcd`, from the command line and `ETCD_*` variables. As in etcd,
+ * `--config-file` replaces both.
  */
 import { readFileSync } from 'node:fs'
 import { parse as parseYAML } from 'yaml'
 import { MAX_REQUEST_BYTES } from '../../../../src/limits.ts'
 
-/** What an etcd would not start with either; or what would not be as it was asked for. */
+/** A configuration that etcd would also reject, or that Quorate cannot honor. */
 export class FlagError extends Error {
   readonly exitCode: number
 
-  /** etcd ends with 2 where a flag can't be read, and with 1 where its value is no good. */
+  /** Like etcd, exits with 2 if a flag cannot be parsed and with 1 if its value is invalid. */
   constructor(message: string, exitCode = 1) {
     super(message)
     this.exitCode = exitCode
   }
 }
 
-/** Flags that have a meaning here, with etcd's defaults. */
+/** The supported flags, with etcd's defaults. */
 const TAKEN = {
   name: 'default',
   'data-dir': '',
@@ -70,7 +70,7 @@ const TAKEN = {
   'log-level': 'info',
   'log-format': 'json',
   'log-outputs': 'default',
-  // Quorate's own.
+  // Flags specific to Quorate.
   'peer-secret-file': '',
   'insecure-peers': false,
   'initial-snapshot': '',
@@ -83,8 +83,8 @@ export type Flags = {
 }
 
 /**
- * Flags that only say how an etcd goes about its work: speed, memory, files. A member has its own
- * ways, so they are taken, and the log says that they change nothing.
+ * Flags that only tune etcd's internals, such as speed, memory and files. They are accepted with a
+ * warning that they have no effect.
  */
 const WITHOUT_EFFECT = `snapshot-count max-snapshots max-wals snapshot-catchup-entries memory-mlock
 backend-bbolt-freelist-type backend-batch-interval backend-batch-limit raft-read-timeout
@@ -118,8 +118,8 @@ const IGNORED: Fixed = {
   'wal-dir': { value: '', why: 'the log and the keys are in one database in --data-dir' },
   'unsafe-no-fsync': { value: 'false', why: 'acknowledged writes are always on disk' },
   'pre-vote': { value: 'true', why: 'elections always start with a pre-vote' },
-  'max-learners': { value: '1', why: 'a cluster has one learner at a time' },
-  'enable-v2': { value: 'false', why: 'there is no v2 API' },
+  'max-learners': { value: '1', why: 'a cluster can have only one learner at a time' },
+  'enable-v2': { value: 'false', why: 'the v2 API is not supported' },
   'enable-distributed-tracing': {
     value: 'false',
     why: 'responses report their timing in the Server-Timing header instead',
@@ -151,7 +151,7 @@ const FIXED: Fixed = {
   'discovery-srv': { value: '', why: DISCOVERY },
 }
 
-/** Go's flags: these need no value. */
+/** Boolean flags, which need no value, as in Go. */
 const SWITCHES: ReadonlySet<string> = new Set([
   ...Object.entries(TAKEN).flatMap(([name, value]) => (typeof value === 'boolean' ? [name] : [])),
   ...Object.entries({ ...FIXED, ...IGNORED }).flatMap(([name, { value }]) =>
@@ -168,10 +168,10 @@ const SWITCHES: ReadonlySet<string> = new Set([
 
 type Texts = ReadonlyMap<string, string>
 
-/** What to do instead of starting a member. */
+/** An action to run instead of starting a member. */
 export type Other = 'help' | 'version'
 
-/** `note` hears what changes nothing. Throws a FlagError. */
+/** Parses the flags. Calls `warn` for each setting that has no effect. Throws a FlagError. */
 export function readFlags(
   argv: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
@@ -205,13 +205,13 @@ const EMPTY_IS_DEFAULT = ['tls-min-version', 'log-format', 'auto-compaction-rete
 function checkUnsupported(name: string, text: string, note: (text: string) => void): void {
   const fixed = FIXED[name] ?? IGNORED[name]
   if (fixed === undefined) {
-    note(`--${name} changes nothing here`)
+    note(`--${name} has no effect`)
     return
   }
   const { value, why } = fixed
   const given = SWITCHES.has(name) ? String(truth(name, text)) : text
   if (given === value || given === '') return
-  // A cost above the default asks for stronger hashes than the member makes.
+  // A cost above the default requests stronger hashes than the member creates.
   if (name in FIXED || (name === 'bcrypt-cost' && Number(given) > Number(value)))
     throw new FlagError(`--${name} ${JSON.stringify(text)} is not supported: ${why}`)
   note(`--${name} is ignored: ${why}`)
@@ -230,7 +230,7 @@ const KEY_PAIRS = [
   ['peer-client-cert-file', 'peer-client-key-file'],
 ] as const
 
-/** Reports supported flags that would do less than they say in this combination. */
+/** Reports supported flags that are incomplete or ineffective in this combination. */
 function checkCombinations(flags: Flags, note: (text: string) => void): void {
   for (const [cert, key] of KEY_PAIRS)
     if ((flags[cert] === '') !== (flags[key] === ''))
@@ -264,17 +264,17 @@ function truth(name: string, text: string): boolean {
   throw new FlagError(`invalid boolean value ${JSON.stringify(text)} for -${name}: parse error`, 2)
 }
 
-/** Until etcd 3.6 some flags began so. */
+/** Strips the `experimental-` prefix, which some flags had until etcd 3.6. */
 function nameOf(text: string): string {
   return text.replace(/^experimental-/, '')
 }
 
-/** With one dash or two, and the value behind `=` or a space, as Go has it. */
+/** Parses arguments as Go does: one or two dashes, and the value after `=` or a space. */
 function fromArguments(argv: readonly string[]): Texts | Other {
   const texts = new Map<string, string>()
   const rest = [...argv]
   if (rest[0] === 'gateway' || rest[0] === 'grpc-proxy')
-    throw new FlagError(`there is no ${rest[0]} here: etcd's own works in front of a member`)
+    throw new FlagError(`${rest[0]} is not supported: run etcd's own in front of a member`)
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
     const [, written, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(arg) ?? []
     if (written === undefined)
@@ -304,13 +304,13 @@ function fromVariables(
   return texts
 }
 
-/** Sections of the file, and how its keys begin as flags. */
+/** The sections of the config file, and the flag prefix for the keys in each. */
 const SECTIONS: Readonly<Record<string, string>> = {
   'client-transport-security': '',
   'peer-transport-security': 'peer-',
   'discovery-config': 'discovery-',
 }
-/** Keys of these sections that are not called as their flags are. */
+/** Keys in these sections whose flags have a different name. */
 const IN_SECTION: Readonly<Record<string, string>> = {
   'peer-allowed-cn': 'peer-cert-allowed-cn',
   'peer-allowed-hostname': 'peer-cert-allowed-hostname',
@@ -318,7 +318,7 @@ const IN_SECTION: Readonly<Record<string, string>> = {
   'allowed-cn': 'client-cert-allowed-cn',
   'allowed-hostname': 'client-cert-allowed-hostname',
 }
-/** Keys of the file that are nanoseconds, where their flags are durations. */
+/** Config file keys whose values are in nanoseconds, although their flags take durations. */
 const NANOSECONDS = /^(watch-progress-notify-interval|corrupt-check-time|grpc-keepalive-.*)$/
 
 function fromFile(file: string, note: (text: string) => void): Texts {
@@ -340,9 +340,9 @@ function fromFile(file: string, note: (text: string) => void): Texts {
       else if (value !== null && value !== '') {
         const written = nameOf(`${prefix}${key}`)
         const name = IN_SECTION[written] ?? written
-        // As in etcd, whose own example has keys of versions that are long gone.
+        // Only warn, because etcd ignores unknown keys and its own sample file has obsolete ones.
         if (!isKnown(name)) {
-          note(`${file}: there is no flag --${name}`)
+          note(`${file}: unknown flag --${name}`)
           continue
         }
         texts.set(name, flagText(name, Array.isArray(value) ? value.join(',') : String(value)))
@@ -353,7 +353,7 @@ function fromFile(file: string, note: (text: string) => void): Texts {
   return texts
 }
 
-/** Converts a value of the file to the syntax of its flag. */
+/** Converts a value from the config file to the syntax of its flag. */
 function flagText(name: string, text: string): string {
   if (NANOSECONDS.test(name) && /^\d+$/.test(text)) return `${Number(text) / 1e6}ms`
   if (name === 'self-signed-cert-validity' && text === '0') return TAKEN[name]

@@ -1,16 +1,19 @@
-/** Opens a port, or a Unix socket. */
+/** Listens on a TCP port or a Unix socket. */
 import { once } from 'node:events'
 import { lstatSync, rmSync } from 'node:fs'
 import { connect, type Server } from 'node:net'
 import type { Address } from './urls.ts'
 
-/** Throws what the system says where the address is taken. */
+/** Starts listening. Throws the system's error if the address is in use. */
 export async function listen(server: Server, address: Address): Promise<void> {
   if ('path' in address && (await isLeftOver(address.path))) rmSync(address.path)
   await once(server.listen({ ...address, exclusive: true }), 'listening')
 }
 
-/** A socket's file outlives its process. etcd removes whatever is there: another's socket too. */
+/**
+ * Reports whether `path` is a socket file left by a dead process. etcd skips this check, and so
+ * removes another process's live socket too.
+ */
 async function isLeftOver(path: string): Promise<boolean> {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isSocket()) return false
   const probe = connect(path)

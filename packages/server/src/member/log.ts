@@ -1,4 +1,4 @@
-/** The log, as etcd writes it: JSON, a line each, or for who reads it at a console. */
+/** Writes the log in etcd's formats: one JSON object per line, or text for a console. */
 import { openSync, writeSync } from 'node:fs'
 import { FlagError, type Flags } from './flags.ts'
 import { ADDED } from './wire.ts'
@@ -8,11 +8,11 @@ export type Level = (typeof LEVELS)[number]
 
 export interface Log {
   (level: Level, text: string, fields?: object): void
-  /** What a member writes, a JSON object a line, and whatever else workerd says. */
+  /** Logs a line of workerd's output, which is either a member's JSON log entry or plain text. */
   readonly line: (line: string) => void
 }
 
-/** Throws a FlagError. */
+/** Creates the logger. Throws a FlagError if a logging flag is invalid. */
 export function openLog(
   flags: Pick<Flags, 'name' | 'log-level' | 'log-format' | 'log-outputs'>,
 ): Log {
@@ -42,7 +42,7 @@ export function openLog(
   return Object.assign(log, { line })
 }
 
-/** workerd's own words on another member that is gone, with addresses of its code. */
+/** workerd's routine error and stack trace for a connection to a peer that is down. */
 const EVERYDAY = /^workerd\/.* error: |^stack: \//
 
 /** The member sees some of these only as "internal error". */
@@ -60,15 +60,17 @@ interface Output {
   write(text: string): void
 }
 
-/** A line that can't be written is lost, as in etcd: no full disk of logs ends a member. */
+/** Opens the log outputs. As in etcd, write errors are ignored, so a full log disk is not fatal. */
 function outputsOf(text: string): readonly Output[] {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
   return text.split(',').map((name) => {
-    // Under systemd that is the journal.
+    // Under systemd, stderr goes to the journal.
     if (['default', 'stderr', 'systemd/journal'].includes(name)) return process.stderr
     if (name === 'stdout') return process.stdout
     if (!/^\.{0,2}\//.test(name) && name.includes(':'))
-      throw new FlagError(`--log-outputs: ${JSON.stringify(name)} is stdout, stderr or a file`)
+      throw new FlagError(
+        `--log-outputs: ${JSON.stringify(name)} is not stdout, stderr or a file path`,
+      )
     const file = openSync(name, 'a', 0o600)
     return {
       write: (line) => {

@@ -1,18 +1,19 @@
-/** The addresses of peers that have names. */
+/** Resolves the host names of peers. */
 import type { LookupAddress } from 'node:dns'
 import { lookup } from 'node:dns/promises'
 import type { LookupFunction } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** How long a name server is waited for where it has answered before. */
+/** How long to wait for DNS before using a cached result, in milliseconds. */
 const TIMEOUT_MS = 500
 
 type Addresses = readonly LookupAddress[]
 
 /**
- * Looks for each name once at a time. Node has two threads for all names, and a name server may
- * take ten seconds to give up on that of a machine which is gone: asked with every call, it would
- * hold up the names of those that live. Where it is slow or fails, its last answer serves.
+ * Returns a lookup function that runs at most one query per name at a time, and falls back to the
+ * last result if DNS is slow or fails. Node has two threads for all lookups, and the query for a
+ * dead machine can take ten seconds to fail. Repeating it for every call would block the lookups
+ * for live peers.
  */
 export function peerLookup(
   ask: (name: string) => Promise<Addresses> = (name) => lookup(name, { all: true }),

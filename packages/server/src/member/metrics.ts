@@ -1,4 +1,4 @@
-/** `--listen-metrics-urls`: ports that say how the member is, and nothing else. */
+/** Serves `--listen-metrics-urls`, which expose only metrics and health checks. */
 import { Agent, createServer, type RequestListener, request } from 'node:http'
 import { createServer as createPort, type Socket } from 'node:net'
 import { buffer } from 'node:stream/consumers'
@@ -14,8 +14,8 @@ const agent = new Agent({ maxSockets: 32 })
 const MAX_PIPELINED = 1024
 
 /**
- * `socketPath`: where the member's Worker answers. `tls`: of the clients' ports, for https URLs;
- * who has to show a certificate there has to here.
+ * Starts the metrics listeners, which forward to the Worker at `socketPath`. HTTPS URLs use the TLS
+ * settings of the client ports, including any client certificate requirement.
  */
 export async function serveMetrics(
   urls: readonly ListenURL[],
@@ -29,7 +29,7 @@ export async function serveMetrics(
     const own = { host: 'localhost', ...(authorization !== undefined && { authorization }) }
     const fail = (): void => void (answer.headersSent || answer.writeHead(503).end())
     request({ agent, socketPath, path, headers: own }, (response) => {
-      // Read in full, so that a client that does not read holds no connection of the pool.
+      // Buffer the response, so that a stalled client does not hold a pooled connection.
       buffer(response)
         .then((body) => answer.writeHead(response.statusCode ?? 502, response.headers).end(body))
         .catch(fail)

@@ -1,7 +1,7 @@
 /**
- * The Worker as it is, for one member on a machine of its own. Its object is the only one here. The
- * other members are reached by their peer URLs, which the membership has; the starter (peers.ts)
- * carries what is said there and back. Nothing in src/ knows of the way.
+ * Wraps the Worker for a self-hosted member, which is the only Durable Object in its process. Other
+ * members are reached at the peer URLs in the membership, through the starter (peers.ts). The code
+ * in src/ is unaware of this.
  */
 
 import { parseMachine } from '../../../../src/cluster/machine.ts'
@@ -30,36 +30,36 @@ import { corruptionOf, lossOf, type Position, positionOf } from './position.ts'
 import { PEER_URLS_HEADER, type Status, TOKEN_HEADER } from './wire.ts'
 
 interface OwnEnv extends Env {
-  /** By which this member is found until it is one, as `<cluster>/<name>`. */
+  /** This member's object name until it is initialized, as `<cluster>/<name>`. */
   readonly QUORATE_SELF: string
   readonly QUORATE_MACHINE: string
-  /** The digest of `--initial-cluster-token`; empty: this member is no founder. */
+  /** The hash of `--initial-cluster-token`. Empty if this is not an initial member. */
   readonly QUORATE_CLUSTER_TOKEN: string
   /** The recorded `Position` when workerd started, as JSON; `null` if there is none. */
   readonly QUORATE_POSITION: string
-  /** The starter, for what is to reach the others. */
+  /** The starter's relay for requests to peers. */
   readonly PROCESS_peers: Fetcher
 }
 
 const HAND_OVER_MS = 2000
-/** For so long time may stand still. */
+/** How long the object's clock may stand still before the member restarts, in milliseconds. */
 const STANDSTILL_MS = 500
-/** How often the log repeats what goes wrong all the time. */
+/** The minimum interval between log lines about a persistent error, in milliseconds. */
 const REMIND_MS = 10_000
 
-const CLOCK_PUT_BACK = 'the clock was put back'
+const CLOCK_PUT_BACK = 'the system clock was set back'
 const SHUTTING_DOWN = 'quorate: the member is shutting down'
 
-/** The one object of this process, since it was first called. */
+/** The only object in this process. Null until it is first called. */
 let here: QuorateMember | null = null
-/** Where members are, or were: one that was removed is still to hear of it. */
+/** Peer URLs by object name. Removed members are kept, because they still need to be notified. */
 const known = new Map<string, readonly string[]>()
 
-/** What is known of the database. It outlives the object, which reopens the file on a restart. */
+/** The state of the database. It outlives the object, which reopens the file on a restart. */
 const storage = {
   /** The latest durable position; undefined until it is read from the environment. */
   position: undefined as Position | null | undefined,
-  /** The full check has passed, and no error has cast doubt on it since. */
+  /** Whether the full check has passed, with no storage error since. */
   isChecked: false,
   damage: null as string | null,
   /** Why the member last restarted itself, until the starter has fetched it. */
@@ -94,7 +94,7 @@ function urlsOf(object: string, { QUORATE_MACHINE }: OwnEnv): readonly string[] 
   return known.get(object) ?? parseMachine(QUORATE_MACHINE)?.peerURLs[initialMember] ?? []
 }
 
-/** The members of all machines, as objects. */
+/** Returns `env` with a MEMBERS namespace that also reaches the members on other machines. */
 function withPeers(env: OwnEnv): OwnEnv {
   const { MEMBERS, QUORATE_SELF, PROCESS_peers: peers } = env
   const get = (id: DurableObjectId): DurableObjectStub => {
@@ -133,18 +133,18 @@ function remind(text: string, fields: Readonly<Record<string, string>>): void {
 }
 
 /**
- * What the disk did not take, as a full one, ends the member's life before it could say so: those
- * who called it are told, and would take it for lost.
+ * Logs and rethrows the error of a call to the member. A failed disk write, for example on a full
+ * disk, resets the object before it can log anything, so only its callers see the cause.
  */
 function onFailed(error: unknown): never {
   suspect(String(error))
-  if (/SQLITE_/.test(String(error))) remind('the disk fails the member', { reason: String(error) })
+  if (/SQLITE_/.test(String(error))) remind('member storage failed', { reason: String(error) })
   throw error
 }
 
 export class QuorateMember extends Member {
   readonly #name: string
-  /** The time in here, and since when it is that outside. */
+  /** The last reading of the object's clock, and the outside time at which it was first seen. */
   #time = { here: 0, since: 0 }
 
   constructor(ctx: DurableObjectState, env: OwnEnv) {
@@ -177,9 +177,9 @@ export class QuorateMember extends Member {
   }
 
   /**
-   * How the member is; begins its life where nobody has called it yet. `now`: the time outside. In
-   * an object time never goes back: when the machine's clock is put back by an hour, time stands
-   * still in here for an hour, and no timer goes off. Another life has the right time.
+   * Returns the member's status, starting the member if necessary. `now` is the time outside the
+   * object. An object's clock never runs backward: if the system clock is set back an hour, the
+   * object's clock stops for an hour and no timer fires. Restarting the object fixes that.
    */
   async status(now: number): Promise<Status> {
     const here = Date.now()
@@ -223,7 +223,10 @@ export class QuorateMember extends Member {
     this.ctx.abort(SHUTTING_DOWN)
   }
 
-  /** Has another member lead, as an etcd does that stops: nobody has to wait for an election. */
+  /**
+   * Transfers leadership before a shutdown, as etcd does, so that clients need not wait for an
+   * election.
+   */
   async handOver(): Promise<void> {
     const replica = this.member?.replica
     if (replica?.role !== Role.Leader) return
@@ -240,23 +243,23 @@ export class QuorateMember extends Member {
   }
 }
 
-const OTHER_TOKEN = 'a peer has another --initial-cluster-token'
+const OTHER_TOKEN = 'a peer has a different --initial-cluster-token'
 
 /**
- * As in etcd, founders with different tokens make no cluster together. A member that was added has
- * none; and once there is a cluster, its id keeps others out.
+ * As in etcd, initial members with different tokens cannot form a cluster. A member that was added
+ * later has no token, and once the cluster exists, its ID keeps other clusters out.
  */
 function hasOtherToken({ headers }: Request, { QUORATE_CLUSTER_TOKEN: own }: OwnEnv): boolean {
   return here?.self === undefined && own !== '' && (headers.get(TOKEN_HEADER) ?? own) !== own
 }
 
-/** What comes from the other machines. */
+/** Handles requests from peers. */
 export const inside: ExportedHandler<OwnEnv> = {
   async fetch(request, env) {
     const { origin, pathname } = new URL(request.url)
     const isOfMember = origin === PEER_ORIGIN || origin === EDGE_ORIGIN
     if (!isOfMember || !pathname.startsWith(`/${DEFAULT_CLUSTER}/`))
-      return new Response('no member of this cluster is here', { status: 404 })
+      return new Response('the requested member is not on this machine', { status: 404 })
     if (hasOtherToken(request, env)) {
       remind(OTHER_TOKEN, {})
       return new Response(OTHER_TOKEN, { status: 412 })
@@ -265,7 +268,7 @@ export const inside: ExportedHandler<OwnEnv> = {
   },
 }
 
-/** The member's status, with what is known of its storage. Throws if the member fails. */
+/** Returns the member's status and the state of its storage. Throws if the member fails. */
 async function statusOf(env: OwnEnv): Promise<Status> {
   try {
     const status = await own(env).status(Date.now()).catch(onFailed)
@@ -291,7 +294,7 @@ async function enableAuth(env: OwnEnv, caller: Caller) {
   )
 }
 
-/** What comes from the starter: it has the cluster made. */
+/** Handles control requests from the starter, such as status, bootstrap and shutdown. */
 export const starter: ExportedHandler<OwnEnv> = {
   async fetch(request, env, ctx) {
     const { pathname } = new URL(request.url)
@@ -312,7 +315,7 @@ export const starter: ExportedHandler<OwnEnv> = {
       return new Response()
     }
     if (pathname === '/make' || pathname === '/enable-auth') {
-      // By HTTP somebody would first be asked who may do so, and of a majority not all can answer.
+      // Bypass the HTTP API, whose authorization check needs a quorum that may not exist yet.
       const waitUntil = (promise: Promise<unknown>): void => ctx.waitUntil(promise)
       const caller = { env: withPeers(env), cf: undefined, autoCreate: true, waitUntil }
       const { code, message } = await (pathname === '/make'
@@ -321,8 +324,8 @@ export const starter: ExportedHandler<OwnEnv> = {
       return new Response(message, { status: code ? 503 : 200 })
     }
     if (!pathname.endsWith('/recover')) return worker.fetch(request, withPeers(env), ctx)
-    // Whoever reaches this socket has the member's data. As with etcd, it need not be said who root
-    // is, of whom the others may have known more.
+    // Anyone who can reach this socket can already read the member's data. So, as in etcd, recovery
+    // needs no root password, which the lost members may have changed.
     const password = crypto.randomUUID()
     const asked = new Request(request)
     asked.headers.set('authorization', `Basic ${btoa(`root:${password}`)}`)
@@ -332,9 +335,9 @@ export const starter: ExportedHandler<OwnEnv> = {
 
 const ADDRESS = 'cf-connecting-ip'
 
-const OTHER_CLUSTER = 'quorate: a machine has a member of one cluster, and no others'
+const OTHER_CLUSTER = 'quorate: a self-hosted member serves only the default cluster'
 
-const NO_MEMBER_YET = 'quorate: this member waits for its cluster'
+const NO_MEMBER_YET = 'quorate: this member has not joined its cluster yet'
 
 function rejection(status: number, code: Code, message: string): Response {
   const headers = { 'quorate-reason': new EtcdError(code, message).reason }
@@ -342,8 +345,8 @@ function rejection(status: number, code: Code, message: string): Response {
 }
 
 /**
- * Cloudflare says from where somebody calls; here he could say so himself, and the audit log would
- * have it. On a loopback name it only tells that a proxy passes the call on.
+ * Removes `cf-connecting-ip`. Cloudflare sets that header, but here a client could forge it and
+ * falsify the audit log. It is kept for a loopback host, where it only marks a forwarded call.
  */
 function ofNobody(request: Request): Request {
   if (!request.headers.has(ADDRESS) || isLoopback(new URL(request.url).host)) return request
@@ -352,14 +355,14 @@ function ofNobody(request: Request): Request {
   return same
 }
 
-/** The port of clients: this member answers, as soon as it is one. */
+/** Handles client requests. They are rejected until this member has joined its cluster. */
 export default {
   fetch(request, env, ctx) {
     const [, named] = /^\/clusters\/([^/]+)/.exec(new URL(request.url).pathname) ?? []
     const cluster = named ?? request.headers.get('quorate-cluster') ?? DEFAULT_CLUSTER
     if (cluster !== DEFAULT_CLUSTER) return rejection(501, Code.Unimplemented, OTHER_CLUSTER)
-    // Else a call on this machine could make a cluster of its own of a member that is to be added.
-    // And one that answers has its vote: whoever sees that may take another machine away.
+    // Otherwise a local call could bootstrap a new cluster on a member that is meant to join one.
+    // Also, a member that responds must be a voter, because an operator may then stop another.
     if (here?.self === undefined || here.self.joining)
       return rejection(503, Code.Unavailable, NO_MEMBER_YET)
     const port = memberPort(worker as ExportedHandler, here.self.name)

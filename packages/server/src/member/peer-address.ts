@@ -1,10 +1,11 @@
-/** Whether the machine that shows a certificate is one that it names (etcd's checkCertSAN). */
+/** Checks that a peer connects from an address named in its certificate (etcd's checkCertSAN). */
 import { lookup, lookupService } from 'node:dns/promises'
 import type { TLSSocket } from 'node:tls'
 
 /**
- * Why a certificate does not count where it is shown; null: it does, as one that names no machine
- * does everywhere. An address has to be in it, or to belong to a name that is.
+ * Returns the reason to reject the peer's certificate, or null. The peer's address must be in the
+ * certificate, or belong to a host name in it. A certificate with no addresses or host names is
+ * accepted from anywhere.
  */
 export async function addressRejection(socket: TLSSocket): Promise<string | null> {
   const certificate = socket.getPeerX509Certificate()
@@ -13,13 +14,16 @@ export async function addressRejection(socket: TLSSocket): Promise<string | null
   const namesMachines = hosts.length > 0 || names.some((name) => name.startsWith('IP Address:'))
   if (certificate === undefined || !namesMachines) return null
   const address = socket.remoteAddress?.replace(/^::ffff:/, '')
-  if (address === undefined) return 'it has left, or calls by a Unix socket, which has no address'
+  if (address === undefined) return 'the peer has no address: it disconnected or uses a Unix socket'
   if (certificate.checkIP(address) !== undefined) return null
-  const why = `its certificate is of ${names.join()}, and it calls from ${address}`
+  const why = `the certificate is for ${names.join()}, but the peer connected from ${address}`
   return hosts.length > 0 && (await isOf(address, hosts)) ? null : why
 }
 
-/** Known by the first answer that says so: some names may have none, and that can take long. */
+/**
+ * Reports whether `address` belongs to one of `hosts`. Resolves on the first match, because a
+ * failing lookup can take a long time.
+ */
 function isOf(address: string, hosts: readonly string[]): Promise<boolean> {
   const looks = [
     lookupService(address, 0).then(({ hostname }) =>

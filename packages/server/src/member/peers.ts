@@ -1,7 +1,6 @@
 /**
- * Carries what members on machines of their own say to each other. Their Workers speak HTTP and
- * WebSockets; here it goes from one machine to another, between ends that know each other
- * (security.ts).
+ * Relays HTTP and WebSocket traffic between the Workers of self-hosted members, over connections
+ * that are authenticated as configured in security.ts.
  */
 import { once } from 'node:events'
 import {
@@ -29,16 +28,16 @@ import type { PeerSecurity } from './security.ts'
 import { addressOf, isFar, isSecureURL, type ListenURL } from './urls.ts'
 import { PEER_URLS_HEADER } from './wire.ts'
 
-/** How long a machine that does not answer is tried before its next URL is. */
+/** How long to try connecting to a peer URL before moving on to the next, in milliseconds. */
 const CONNECT_MS = 5000
 /** How long a peer may take to respond: at least the longest timeout of a member. */
 const RESPONSE_MS = 60_000
-/** How often the log says that a peer is a stranger: it is tried again all the time. */
+/** The minimum interval between warnings about failed peer connections, which are retried often. */
 const WARN_MS = 10_000
 /** A request option that the agent passes on to `dial`: the peer's URL is https or unixs. */
 const WANTS_TLS = 'wantsTls'
 
-/** Takes what other members say on to the Worker, at a socket's file. Throws if a port is taken. */
+/** Forwards peer connections to the Worker's Unix socket at `path`. Throws if a port is in use. */
 export async function acceptPeers(
   urls: readonly ListenURL[],
   path: string,
@@ -54,7 +53,7 @@ export async function acceptPeers(
   }
 }
 
-/** Joins two connections: what ends or breaks one does the same to the other. */
+/** Pipes two connections into each other. If one closes or fails, the other is destroyed. */
 function join(a: Duplex, b: Duplex): void {
   const carry = (from: Duplex, to: Duplex): void => {
     from.pipe(to)
@@ -65,7 +64,7 @@ function join(a: Duplex, b: Duplex): void {
   carry(b, a)
 }
 
-/** Takes what the Worker has to say to the machines of the others. Listens on a socket's file. */
+/** Listens on the Unix socket at `path`, and forwards the Worker's requests to its peers. */
 export async function callPeers(path: string, security: PeerSecurity, log: Log): Promise<void> {
   let warnAt = 0
   const warn = (text: string, fields: object): void => {
@@ -113,7 +112,9 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
       socket.end('HTTP/1.1 502 Bad Gateway\r\nConnection: close\r\nContent-Length: 0\r\n\r\n')
     }
     reach(agent, from, Buffer.alloc(0), urlsOf(from), failed, (asked) => {
-      asked.once('response', () => asked.destroy(new Error('no WebSocket')))
+      asked.once('response', () =>
+        asked.destroy(new Error('the peer rejected the WebSocket upgrade')),
+      )
       asked.once('upgrade', ({ rawHeaders }, peer, first) => {
         const headers = rawHeaders.map((text, i) => (i % 2 === 0 ? `${text}: ` : `${text}\r\n`))
         socket.write(`HTTP/1.1 101 Switching Protocols\r\n${headers.join('')}\r\n`)
@@ -129,7 +130,9 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
 async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise<Socket> {
   const tls = security.call()
   if (tls === null && WANTS_TLS in options)
-    throw new Error('its URL requires TLS, but --listen-peer-urls of this member is not https')
+    throw new Error(
+      "the peer's URL requires TLS, but this member's --listen-peer-urls is not https",
+    )
   // Node would take it from the Host header, which is the Worker's.
   const servername = isIP(options.host ?? '') === 0 ? (options.host ?? '') : ''
   const socket =
@@ -137,7 +140,7 @@ async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise
       ? connect(options as NetConnectOpts)
       : connectTls({ ...(options as object), ...tls, servername })
   const timer = setTimeout(
-    () => socket.destroy(new Error(`no connection after ${CONNECT_MS / 1000} s`)),
+    () => socket.destroy(new Error(`connection timed out after ${CONNECT_MS / 1000} s`)),
     CONNECT_MS,
   )
   // Covers the time until the agent has added its own listener.
@@ -147,7 +150,7 @@ async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise
   if (security.isLocalOnly && !options.socketPath && isFar({ address: { host, port } })) {
     socket.destroy()
     throw new Error(
-      'it is not on loopback and peers are not authenticated: ' +
+      'the peer is not on loopback and peers are not authenticated: ' +
         'use --peer-secret-file or peer certificates on all members, or --insecure-peers',
     )
   }
@@ -165,8 +168,8 @@ function urlsOf({ headers }: IncomingMessage): readonly string[] {
 }
 
 /**
- * Asks at the first URL at which a machine can be reached. `asking` hears of each try, `failed`
- * that there is no answer, or no more of one.
+ * Sends a request to the first of the URLs that accepts a connection. Calls `onAttempt` for each
+ * attempt, and `onFailure` if all fail or the connection breaks.
  */
 function reach(
   agent: Agent,

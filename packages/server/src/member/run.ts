@@ -1,6 +1,6 @@
 /**
- * `quorate etcd`: one member of a cluster on a machine of its own, as etcd's own binary runs one.
- * This process has the ports; the member's Worker runs in workerd, in a process beside it.
+ * `quorate etcd`: runs one self-hosted member, as the etcd binary does. This process, the starter,
+ * owns the ports, and the member's Worker runs in a workerd child process.
  */
 import { createHash } from 'node:crypto'
 import { chmodSync, rmSync } from 'node:fs'
@@ -38,7 +38,7 @@ const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'
 
 /** The process ID of workerd, once it runs. */
 const workerd: number[] = []
-/** The client ports that are open. */
+/** The gRPC proxies on the client ports. */
 const ports: Pick<GrpcProxy, 'shutdown'>[] = []
 
 /**
@@ -46,11 +46,11 @@ const ports: Pick<GrpcProxy, 'shutdown'>[] = []
  * `warnings` are logged first, because the flags decide where the log goes.
  */
 export async function runMember(flags: Flags, warnings: readonly string[] = []): Promise<void> {
-  // Of what is made from here on, by workerd too, nothing is for others.
+  // Make all new files private, including those that workerd creates.
   const umask = process.umask(0o077)
   const log = openLog(flags)
   for (const warning of warnings) log('warn', warning)
-  // All of them have gRPC and JSON.
+  // Every client URL serves both gRPC and JSON.
   const clients = (['listen-client-urls', 'listen-client-http-urls'] as const).flatMap((name) =>
     listenURLs(flags[name], name),
   )
@@ -60,7 +60,7 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   const snapshot = flags['initial-snapshot'] && resolve(flags['initial-snapshot'])
   const lock = await lockDir(path, 'quorate etcd')
   const storage = new StorageGuard(path, log, (message) => fatal(log, message))
-  // Check first: `openHome` could otherwise create a new member in place of a lost one.
+  // Check first: `openMemberDir` could otherwise create a new member in place of a lost one.
   storage.checkBeforeStart()
   const home = openMemberDir(path, lock, () => birthOf(flags))
   const tls = tlsOf(flags, home, log)
@@ -78,14 +78,14 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   }
   const runtime = prepare(home, settings, storage, log)
   stopBySignal(runtime, storage, log)
-  // A path to a socket's file may have 107 bytes.
+  // Use relative socket paths, because a socket path is limited to 107 bytes.
   process.chdir(join(path, 'run'))
   await serveProcessMetrics(() => workerd)
   rmSync(insideSocket(PEERS), { force: true })
   await callPeers(insideSocket(PEERS), security, log)
   const charge = {
     socket: insideSocket(STARTER),
-    // One of them makes the cluster.
+    // The first initial member bootstraps the cluster.
     makes: home.bootstrap.key !== null && home.bootstrap.founders[0]?.key === home.bootstrap.key,
     snapshot,
     storage,
@@ -95,7 +95,7 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   let started: Promise<boolean> | undefined
   const start = async (): Promise<void> => {
     started ??= runtime.start()
-    if (!(await started)) fatal(log, 'workerd did not start; what it said is above')
+    if (!(await started)) fatal(log, 'workerd failed to start; see its output above')
   }
   if (flags['force-new-cluster']) await forceNewCluster(charge, path, start)
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
@@ -117,14 +117,14 @@ function fatal(log: Log, message: string): never {
   process.exit(1)
 }
 
-/** What the flags say of a member that is not there yet. */
+/** Builds the bootstrap record of a new member from the flags. */
 function birthOf(flags: Flags): BootstrapRecord {
   const own = urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
   const state = flags['initial-cluster-state']
   if (state === 'existing') return { key: null, founders: [] }
   if (state !== 'new')
     throw new FlagError(
-      `--initial-cluster-state: ${JSON.stringify(state)} is neither new nor existing`,
+      `--initial-cluster-state: ${JSON.stringify(state)} must be "new" or "existing"`,
     )
   const cluster = flags['initial-cluster'] || own.map((url) => `${flags.name}=${url}`).join()
   const initialMembers = initialMembersIn(cluster)
@@ -141,11 +141,11 @@ function birthOf(flags: Flags): BootstrapRecord {
   return { key: self.key, founders: initialMembers, token }
 }
 
-/** TLS of the clients' ports; made once it is asked for. */
+/** Returns a function that builds the TLS options for the client ports on demand. */
 function tlsOf(flags: Flags, home: MemberDir, log: Log) {
   const fileOf = (name: 'cert-file' | 'key-file' | 'trusted-ca-file' | 'client-crl-file') =>
     flags[name] === '' ? undefined : resolve(flags[name])
-  // At once: by the time that somebody asks, the process is in another directory.
+  // Resolve the paths now, before the process changes its working directory.
   const [cert, key] = [fileOf('cert-file'), fileOf('key-file')]
   const [trustedCa, crl] = [fileOf('trusted-ca-file'), fileOf('client-crl-file')]
   return () => {
@@ -155,7 +155,7 @@ function tlsOf(flags: Flags, home: MemberDir, log: Log) {
     const years = flags['self-signed-cert-validity']
     if (pair === null && !/^[1-9]\d{0,2}$/.test(years))
       throw new FlagError(
-        `--self-signed-cert-validity: ${JSON.stringify(years)} is no number of years`,
+        `--self-signed-cert-validity: ${JSON.stringify(years)} is not a valid number of years`,
       )
     const clientCertAuth = flags['client-cert-auth']
     const options = tlsOptions(
@@ -172,19 +172,19 @@ function tlsOf(flags: Flags, home: MemberDir, log: Log) {
   }
 }
 
-/** The certificate and key alone: the CA and the CRL of clients do not apply to peers. */
+/** Returns only the certificate and key, because the client CA and CRL do not apply to peers. */
 function pairOf({ cert, key }: TlsFiles): TlsFiles {
   return { cert, key }
 }
 
-/** By which clients call this member. */
+/** Returns the host names and addresses that clients use to reach this member. */
 function hostsOf(flags: Flags): readonly string[] {
   const names = ['listen-client-urls', 'listen-client-http-urls', 'advertise-client-urls'] as const
   const urls = names.flatMap((name) => urlsIn(flags[name], name))
   return urls.map(addressOf).flatMap((address) => ('host' in address ? [address.host] : []))
 }
 
-/** The Worker, and how workerd runs it. */
+/** Writes the Worker bundle and workerd's configuration, and returns the runtime. */
 function prepare(
   { path, lock }: MemberDir,
   { vars, secrets }: Settings,
@@ -231,7 +231,7 @@ function prepare(
   })
 }
 
-/** etcd ends by the signal itself, once all is in order. */
+/** Shuts down gracefully on SIGINT or SIGTERM, then re-raises the signal, as etcd does. */
 function stopBySignal(runtime: Runtime, storage: StorageGuard, log: Log): void {
   let isStopping = false
   const stop = async (signal: NodeJS.Signals): Promise<void> => {

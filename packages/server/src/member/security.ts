@@ -1,7 +1,6 @@
 /**
- * How members on machines of their own know each other: by a secret that all share, which is a
- * pre-shared key of TLS 1.3; or by certificates, with etcd's flags. Who knows neither gets no
- * further than the handshake.
+ * Peer authentication for self-hosted members, with either a shared secret (a TLS 1.3 pre-shared
+ * key) or certificates configured by etcd's flags. A peer that has neither fails the handshake.
  */
 import { hkdfSync, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -35,9 +34,9 @@ type Serve = (socket: Socket) => void
 type Warn = (why: string) => void
 
 export interface PeerSecurity {
-  /** What takes a peer's connection, and gives it to `serve` once it is known whose it is. */
+  /** Returns a connection handler that authenticates the peer and then calls `serve`. */
   guard(serve: Serve, refused: Warn): Serve
-  /** What a new connection to a peer says of us, and asks of the peer; null: no TLS. */
+  /** Returns the TLS options for an outgoing peer connection, or null for plaintext. */
   call(): ConnectionOptions | null
   /** Peers are not authenticated, so only those on this machine may be dialed. */
   readonly isLocalOnly?: boolean
@@ -78,12 +77,15 @@ const VERIFYING_FLAGS = [
 ] as const
 
 const HOW_TO_AUTHENTICATE =
-  'give all members a secret by --peer-secret-file, ' +
-  'or certificates by --peer-cert-file, --peer-key-file and --peer-trusted-ca-file with https URLs'
+  'give all members a shared secret with --peer-secret-file, ' +
+  'or use https peer URLs with --peer-cert-file, --peer-key-file and --peer-trusted-ca-file'
 
 const OPEN: PeerSecurity = { guard: (serve) => serve, call: () => null }
 
-/** `pair`: makes a certificate of our own. Throws a FlagError where a network could listen in. */
+/**
+ * Selects the peer authentication method. `pair` creates a self-signed certificate. Throws a
+ * FlagError if unauthenticated peers could connect over the network.
+ */
 export function peerSecurity(
   flags: Flags,
   urls: readonly ListenURL[],
@@ -95,20 +97,20 @@ export function peerSecurity(
     const unused = CERTIFICATE_FLAGS.find(isSet)
     if (unused !== undefined)
       throw new FlagError(
-        `--${unused}: peers know each other by --peer-secret-file or by certificates, not by both`,
+        `--${unused} cannot be combined with --peer-secret-file: use either certificates or a secret`,
       )
     return bySecret(secretIn(flags['peer-secret-file']))
   }
   const [isSecure = false, ...others] = urls.map((url) => url.isSecure)
   if (others.some((other) => other !== isSecure))
-    throw new FlagError('--listen-peer-urls: some are https and some are http')
+    throw new FlagError('--listen-peer-urls: http and https URLs cannot be mixed')
   const cert = flags['peer-cert-file']
   if (isSecure && cert !== '' && verifiesPeers(flags)) return byCertificate(flags, filesOf(flags))
   const far = urls.find(isFar)
   if (far !== undefined && !flags['insecure-peers'])
     throw new FlagError(
-      `whoever reaches ${far.text} could be a member of the cluster: ${HOW_TO_AUTHENTICATE}; ` +
-        'or say --insecure-peers where the network itself lets nobody else in',
+      `anyone who can reach ${far.text} could act as a cluster member: ${HOW_TO_AUTHENTICATE}; ` +
+        'or set --insecure-peers if the network is trusted',
     )
   if (isSecure && cert === '' && !flags['peer-auto-tls'])
     throw new FlagError('--listen-peer-urls: https needs --peer-cert-file and --peer-key-file')
@@ -163,7 +165,7 @@ function byLocalSecret(flags: Flags, { env, birth }: PeerContext): PeerSecurity 
   }
 }
 
-/** Responds to plain HTTP with an error, since the operator has not asked for TLS on this port. */
+/** Responds to plain HTTP with an error, since the operator did not configure TLS on this port. */
 function withHttpError({ guard, call }: PeerSecurity): PeerSecurity {
   return {
     call,
@@ -187,7 +189,7 @@ function secretIn(file: string): string {
   }
   if (secret.length < MIN_SECRET_CHARS)
     throw new FlagError(
-      `--peer-secret-file: ${file} has less than ${MIN_SECRET_CHARS} characters: openssl rand -hex 32 makes a good one`,
+      `--peer-secret-file: ${file} has fewer than ${MIN_SECRET_CHARS} characters. Generate one with: openssl rand -hex 32`,
     )
   return secret
 }
@@ -205,7 +207,7 @@ function bySecret(secret: string): PeerSecurity {
       server.on('secureConnection', serve)
       server.on('tlsClientError', (_, socket) => {
         refused('the peer has a different peer secret, or none')
-        // Node leaves that to whoever hears of it, where the handshake took too long.
+        // Node leaves this to the listener after a handshake timeout.
         socket.destroy()
       })
       return (socket) => server.emit('connection', socket)
@@ -216,12 +218,13 @@ function bySecret(secret: string): PeerSecurity {
       // A server may ignore the offered key and present a certificate. Node runs this check only
       // in that case. It is explicit so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable it.
       rejectUnauthorized: true,
-      checkServerIdentity: () => new Error('it presented a certificate instead of the peer secret'),
+      checkServerIdentity: () =>
+        new Error('the peer presented a certificate instead of the peer secret'),
     }),
   }
 }
 
-/** Whole paths: the files are read again and again, and the process goes to another directory. */
+/** Returns an absolute path, because the files are reread after the working directory changes. */
 function pathIn(flag: string): string {
   return flag === '' ? '' : resolve(flag)
 }
@@ -236,24 +239,28 @@ function filesOf(flags: Flags): TlsFiles {
   }
 }
 
-/** What `--tls-min-version` and `--cipher-suites` ask of all ports. Throws a FlagError. */
+/**
+ * Parses `--tls-min-version` and `--cipher-suites`, which apply to all ports. Throws a FlagError.
+ */
 export function tlsBounds(
   flags: Pick<Flags, 'tls-min-version' | 'cipher-suites'>,
 ): NonNullable<TlsOptions['bounds']> {
   const version = flags['tls-min-version']
   if (version !== 'TLS1.2' && version !== 'TLS1.3')
-    throw new FlagError(`--tls-min-version ${JSON.stringify(version)} is not to be had`)
+    throw new FlagError(
+      `--tls-min-version ${JSON.stringify(version)} is not supported: use TLS1.2 or TLS1.3`,
+    )
   const suites = flags['cipher-suites'].split(',').filter((name) => name !== '')
   return {
     minVersion: version === 'TLS1.2' ? 'TLSv1.2' : 'TLSv1.3',
-    // As in Go, those of TLS 1.3 are not chosen.
+    // As in Go, the TLS 1.3 cipher suites are always enabled.
     ...(suites.length > 0 && { ciphers: [...TLS13, ...suites.map(cipher)].join(':') }),
   }
 }
 
 const TLS13 = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256']
 
-/** OpenSSL's name of a cipher suite, of which etcd's flag has the standard's. */
+/** Converts the IANA name of a cipher suite, which etcd's flag uses, to OpenSSL's name. */
 function cipher(name: string): string {
   if (TLS13.includes(name)) return name
   const own = name
@@ -263,7 +270,7 @@ function cipher(name: string): string {
     .replace('POLY1305_SHA256', 'POLY1305')
     .replaceAll('_', '-')
   if (!getCiphers().includes(own.toLowerCase()))
-    throw new FlagError(`--cipher-suites: ${JSON.stringify(name)} is not to be had`)
+    throw new FlagError(`--cipher-suites: ${JSON.stringify(name)} is not supported`)
   return own
 }
 
@@ -288,7 +295,7 @@ function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
       const port = new TlsTerminator({ files, clientCertAuth, bounds, log: refused }, look)
       return (socket) => port.accept(socket)
     },
-    // Read for each connection: they may be renewed.
+    // Read the files for each connection, because they may have been renewed.
     call: () => ({
       ...bounds,
       cert: readFileSync(cert),
@@ -305,7 +312,7 @@ function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
   }
 }
 
-/** Why the CRL rejects a certificate or one of its issuers; null if it does not. */
+/** Returns a rejection reason if the CRL lists the certificate or an issuer, and otherwise null. */
 function revocationOf(leaf: PeerCertificate, crl: string | undefined): string | null {
   if (crl === undefined) return null
   let revoked: ReadonlySet<string>
@@ -314,10 +321,10 @@ function revocationOf(leaf: PeerCertificate, crl: string | undefined): string | 
   } catch (error) {
     return `--peer-crl-file cannot be read: ${error instanceof Error ? error.message : error}`
   }
-  // A root is its own issuer. Iterating a set visits what is added, once.
+  // A root is its own issuer. Iterating over a set visits each added element exactly once.
   const chain = new Set([leaf as DetailedPeerCertificate])
   for (const { serialNumber, issuerCertificate } of chain) {
-    if (revoked.has(serialOf(serialNumber))) return `its certificate ${serialNumber} is revoked`
+    if (revoked.has(serialOf(serialNumber))) return `certificate ${serialNumber} is revoked`
     if (issuerCertificate) chain.add(issuerCertificate)
   }
   return null
@@ -346,11 +353,13 @@ function allowedOf(flags: Flags): Allowed {
   return { names, hosts }
 }
 
-/** Why an authority's word for a peer is not enough; null: it is. */
+/**
+ * Returns a rejection reason if the certificate has none of the allowed names, and otherwise null.
+ */
 function nameRejection(certificate: PeerCertificate, { names, hosts }: Allowed): string | null {
   if (names.length + hosts.length === 0) return null
   // If there are several common names, the last one is used, as in etcd.
   const own = [certificate.subject?.CN ?? ''].flat().at(-1) ?? ''
   const isHost = hosts.some((host) => hostError(host, certificate) === undefined)
-  return names.includes(own) || isHost ? null : `its certificate name ${own} is not allowed`
+  return names.includes(own) || isHost ? null : `certificate name ${own} is not allowed`
 }
