@@ -18,7 +18,7 @@ export class FlagError extends Error {
 }
 
 /** The supported flags, with etcd's defaults. */
-const TAKEN = {
+const SUPPORTED = {
   name: 'default',
   'data-dir': '',
   'listen-client-urls': 'http://localhost:2379',
@@ -77,7 +77,7 @@ const TAKEN = {
   sleep: false,
 } as const
 
-type Defaults = typeof TAKEN
+type Defaults = typeof SUPPORTED
 export type Flags = {
   readonly [K in keyof Defaults]: Defaults[K] extends boolean ? boolean : string
 }
@@ -112,7 +112,7 @@ discovery-password`.split(/\s+/)
 /** Flags with only one supported value. `why` is shown for any other. */
 type Fixed = Readonly<Record<string, { readonly value: string; readonly why: string }>>
 
-const NO_OWN_CALLS = 'a member never connects to its own client port'
+const NO_SELF_CONNECTIONS = 'a member never connects to its own client port'
 /** Another value is ignored with a warning: the member is at least as safe without it. */
 const IGNORED: Fixed = {
   'wal-dir': { value: '', why: 'the log and the keys are in one database in --data-dir' },
@@ -124,8 +124,8 @@ const IGNORED: Fixed = {
     value: 'false',
     why: 'responses report their timing in the Server-Timing header instead',
   },
-  'client-cert-file': { value: '', why: NO_OWN_CALLS },
-  'client-key-file': { value: '', why: NO_OWN_CALLS },
+  'client-cert-file': { value: '', why: NO_SELF_CONNECTIONS },
+  'client-key-file': { value: '', why: NO_SELF_CONNECTIONS },
   'bcrypt-cost': {
     value: '10',
     why: 'passwords are hashed with PBKDF2, or with bcrypt at cost 10 (QUORATE_PASSWORD_SCHEME)',
@@ -153,7 +153,9 @@ const FIXED: Fixed = {
 
 /** Boolean flags, which need no value, as in Go. */
 const SWITCHES: ReadonlySet<string> = new Set([
-  ...Object.entries(TAKEN).flatMap(([name, value]) => (typeof value === 'boolean' ? [name] : [])),
+  ...Object.entries(SUPPORTED).flatMap(([name, value]) =>
+    typeof value === 'boolean' ? [name] : [],
+  ),
   ...Object.entries({ ...FIXED, ...IGNORED }).flatMap(([name, { value }]) =>
     /^(true|false)$/.test(value) ? [name] : [],
   ),
@@ -166,55 +168,56 @@ const SWITCHES: ReadonlySet<string> = new Set([
   ),
 ])
 
-type Texts = ReadonlyMap<string, string>
+type RawFlags = ReadonlyMap<string, string>
 
 /** An action to run instead of starting a member. */
-export type Other = 'help' | 'version'
+export type InfoAction = 'help' | 'version'
 
 /** Parses the flags. Calls `warn` for each setting that has no effect. Throws a FlagError. */
 export function readFlags(
   argv: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
-  note: (text: string) => void,
-): Flags | Other {
-  const said = fromArguments(argv)
-  if (said === 'help' || said === 'version') return said
-  const file = said.get('config-file') ?? env.ETCD_CONFIG_FILE ?? ''
-  const given = new Map([...fromVariables(env, note), ...said])
-  given.delete('config-file')
+  warn: (text: string) => void,
+): Flags | InfoAction {
+  const args = fromArguments(argv)
+  if (args === 'help' || args === 'version') return args
+  const file = args.get('config-file') ?? env.ETCD_CONFIG_FILE ?? ''
+  const explicit = new Map([...fromVariables(env, warn), ...args])
+  explicit.delete('config-file')
   if (file !== '')
-    for (const name of given.keys()) note(`--${name} is ignored because --config-file is set`)
-  const texts = file === '' ? given : fromFile(file, note)
-  if (file === '' && texts.has('listen-client-urls') && !texts.has('advertise-client-urls'))
+    for (const name of explicit.keys()) warn(`--${name} is ignored because --config-file is set`)
+  const rawFlags = file === '' ? explicit : fromFile(file, warn)
+  if (file === '' && rawFlags.has('listen-client-urls') && !rawFlags.has('advertise-client-urls'))
     throw new FlagError(
       '--advertise-client-urls is required when --listen-client-urls is set explicitly',
     )
-  const flags: Record<string, string | boolean> = { ...TAKEN }
-  for (const [name, text] of texts) {
+  const flags: Record<string, string | boolean> = { ...SUPPORTED }
+  for (const [name, text] of rawFlags) {
     if (text === '' && EMPTY_IS_DEFAULT.includes(name)) continue
-    if (Object.hasOwn(TAKEN, name)) flags[name] = SWITCHES.has(name) ? truth(name, text) : text
-    else checkUnsupported(name, text, note)
+    if (Object.hasOwn(SUPPORTED, name))
+      flags[name] = SWITCHES.has(name) ? parseBoolean(name, text) : text
+    else checkUnsupported(name, text, warn)
   }
-  checkCombinations(flags as unknown as Flags, note)
+  checkCombinations(flags as unknown as Flags, warn)
   return flags as unknown as Flags
 }
 
 const EMPTY_IS_DEFAULT = ['tls-min-version', 'log-format', 'auto-compaction-retention']
 
 /** Warns about a flag that has no effect, or throws if ignoring it would be unsafe. */
-function checkUnsupported(name: string, text: string, note: (text: string) => void): void {
+function checkUnsupported(name: string, text: string, warn: (text: string) => void): void {
   const fixed = FIXED[name] ?? IGNORED[name]
   if (fixed === undefined) {
-    note(`--${name} has no effect`)
+    warn(`--${name} has no effect`)
     return
   }
   const { value, why } = fixed
-  const given = SWITCHES.has(name) ? String(truth(name, text)) : text
-  if (given === value || given === '') return
+  const actual = SWITCHES.has(name) ? String(parseBoolean(name, text)) : text
+  if (actual === value || actual === '') return
   // A cost above the default requests stronger hashes than the member creates.
-  if (name in FIXED || (name === 'bcrypt-cost' && Number(given) > Number(value)))
+  if (name in FIXED || (name === 'bcrypt-cost' && Number(actual) > Number(value)))
     throw new FlagError(`--${name} ${JSON.stringify(text)} is not supported: ${why}`)
-  note(`--${name} is ignored: ${why}`)
+  warn(`--${name} is ignored: ${why}`)
 }
 
 const CLIENT_TLS = [
@@ -231,77 +234,82 @@ const KEY_PAIRS = [
 ] as const
 
 /** Reports supported flags that are incomplete or ineffective in this combination. */
-function checkCombinations(flags: Flags, note: (text: string) => void): void {
+function checkCombinations(flags: Flags, warn: (text: string) => void): void {
   for (const [cert, key] of KEY_PAIRS)
     if ((flags[cert] === '') !== (flags[key] === ''))
       throw new FlagError(`--${cert} and --${key} must be set together`)
   const clients = `${flags['listen-client-urls']},${flags['listen-client-http-urls']}`
   if (!/(^|,)\s*(https|unixs):/i.test(clients))
-    for (const name of CLIENT_TLS.filter((one) => flags[one]))
-      note(`--${name} does not protect clients: no URL in --listen-client-urls is https`)
+    for (const name of CLIENT_TLS.filter((flag) => flags[flag]))
+      warn(`--${name} does not protect clients: no URL in --listen-client-urls is https`)
   if (flags['client-crl-file'] !== '' && !flags['client-cert-auth'] && !flags['trusted-ca-file'])
-    note('--client-crl-file has no effect without --client-cert-auth or --trusted-ca-file')
-  if (flags['auth-token-ttl'] !== TAKEN['auth-token-ttl'] && flags['auth-token'].startsWith('jwt'))
-    note('--auth-token-ttl applies to simple tokens only: set ttl= in --auth-token instead')
+    warn('--client-crl-file has no effect without --client-cert-auth or --trusted-ca-file')
+  if (
+    flags['auth-token-ttl'] !== SUPPORTED['auth-token-ttl'] &&
+    flags['auth-token'].startsWith('jwt')
+  )
+    warn('--auth-token-ttl applies to simple tokens only: set ttl= in --auth-token instead')
   if (flags['listen-client-http-urls'] !== '')
-    note(
+    warn(
       '--listen-client-http-urls does not separate protocols: all client URLs serve gRPC and HTTP',
     )
   if (Number(flags['max-request-bytes']) > MAX_REQUEST_BYTES)
-    note(
+    warn(
       `--max-request-bytes is capped at ${MAX_REQUEST_BYTES}: larger requests fail with "request is too large"`,
     )
 }
 
 function isKnown(name: string): boolean {
   const isListed = ['config-file', ...WITHOUT_EFFECT, ...OLD_SWITCHES, ...UNUSED].includes(name)
-  return isListed || [TAKEN, FIXED, IGNORED].some((flags) => Object.hasOwn(flags, name))
+  return isListed || [SUPPORTED, FIXED, IGNORED].some((flags) => Object.hasOwn(flags, name))
 }
 
-function truth(name: string, text: string): boolean {
+function parseBoolean(name: string, text: string): boolean {
   if (/^(1|t|T|true|True|TRUE)$/.test(text)) return true
   if (/^(0|f|F|false|False|FALSE)$/.test(text)) return false
   throw new FlagError(`invalid boolean value ${JSON.stringify(text)} for -${name}: parse error`, 2)
 }
 
 /** Strips the `experimental-` prefix, which some flags had until etcd 3.6. */
-function nameOf(text: string): string {
+function stripExperimental(text: string): string {
   return text.replace(/^experimental-/, '')
 }
 
 /** Parses arguments as Go does: one or two dashes, and the value after `=` or a space. */
-function fromArguments(argv: readonly string[]): Texts | Other {
-  const texts = new Map<string, string>()
+function fromArguments(argv: readonly string[]): RawFlags | InfoAction {
+  const rawFlags = new Map<string, string>()
   const rest = [...argv]
   if (rest[0] === 'gateway' || rest[0] === 'grpc-proxy')
     throw new FlagError(`${rest[0]} is not supported: run etcd's own in front of a member`)
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
-    const [, written, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(arg) ?? []
-    if (written === undefined)
+    const [, rawName, value] = /^--?([a-z][\w-]*)(?:=(.*))?$/s.exec(arg) ?? []
+    if (rawName === undefined)
       throw new FlagError(`${JSON.stringify(arg)} is not a valid flag`, arg.startsWith('-') ? 2 : 1)
-    if (written === 'help' || written === 'h') return 'help'
-    if (written === 'version') return 'version'
-    const name = nameOf(written)
-    if (!isKnown(name)) throw new FlagError(`flag provided but not defined: -${written}`, 2)
+    if (rawName === 'help' || rawName === 'h') return 'help'
+    if (rawName === 'version') return 'version'
+    const name = stripExperimental(rawName)
+    if (!isKnown(name)) throw new FlagError(`flag provided but not defined: -${rawName}`, 2)
     const text = value ?? (SWITCHES.has(name) ? 'true' : rest.shift())
-    if (text === undefined) throw new FlagError(`flag needs an argument: -${written}`, 2)
-    texts.set(name, text)
+    if (text === undefined) throw new FlagError(`flag needs an argument: -${rawName}`, 2)
+    rawFlags.set(name, text)
   }
-  return texts
+  return rawFlags
 }
 
 function fromVariables(
   env: Readonly<Record<string, string | undefined>>,
-  note: (text: string) => void,
-): Texts {
-  const texts = new Map<string, string>()
+  warn: (text: string) => void,
+): RawFlags {
+  const rawFlags = new Map<string, string>()
   for (const [variable, text] of Object.entries(env)) {
     if (!variable.startsWith('ETCD_') || text === undefined || text === '') continue
-    const name = nameOf(variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'))
-    if (isKnown(name)) texts.set(name, text)
-    else note(`unrecognized environment variable ${variable}`)
+    const name = stripExperimental(
+      variable.slice('ETCD_'.length).toLowerCase().replaceAll('_', '-'),
+    )
+    if (isKnown(name)) rawFlags.set(name, text)
+    else warn(`unrecognized environment variable ${variable}`)
   }
-  return texts
+  return rawFlags
 }
 
 /** The sections of the config file, and the flag prefix for the keys in each. */
@@ -321,42 +329,42 @@ const IN_SECTION: Readonly<Record<string, string>> = {
 /** Config file keys whose values are in nanoseconds, although their flags take durations. */
 const NANOSECONDS = /^(watch-progress-notify-interval|corrupt-check-time|grpc-keepalive-.*)$/
 
-function fromFile(file: string, note: (text: string) => void): Texts {
+function fromFile(file: string, warn: (text: string) => void): RawFlags {
   let root: unknown
   try {
     root = parseYAML(readFileSync(file, 'utf8'), { merge: true })
   } catch (error) {
     throw new FlagError(`${file}: ${error instanceof Error ? error.message : error}`)
   }
-  const texts = new Map<string, string>()
+  const rawFlags = new Map<string, string>()
   const read = (table: unknown, prefix: string, where: string): void => {
     if (table !== null && (typeof table !== 'object' || Array.isArray(table)))
       throw new FlagError(`${file}: ${where} must be a map of keys and values`)
-    for (const [spelled, value] of Object.entries(table ?? {})) {
+    for (const [rawKey, value] of Object.entries(table ?? {})) {
       // etcd matches keys without regard to case.
-      const key = spelled.toLowerCase()
+      const key = rawKey.toLowerCase()
       const section = table === root && Object.hasOwn(SECTIONS, key) ? SECTIONS[key] : undefined
       if (section !== undefined) read(value, section, key)
       else if (value !== null && value !== '') {
-        const written = nameOf(`${prefix}${key}`)
-        const name = IN_SECTION[written] ?? written
+        const rawName = stripExperimental(`${prefix}${key}`)
+        const name = IN_SECTION[rawName] ?? rawName
         // Only warn, because etcd ignores unknown keys and its own sample file has obsolete ones.
         if (!isKnown(name)) {
-          note(`${file}: unknown flag --${name}`)
+          warn(`${file}: unknown flag --${name}`)
           continue
         }
-        texts.set(name, flagText(name, Array.isArray(value) ? value.join(',') : String(value)))
+        rawFlags.set(name, flagText(name, Array.isArray(value) ? value.join(',') : String(value)))
       }
     }
   }
   read(root, '', 'the top level')
-  return texts
+  return rawFlags
 }
 
 /** Converts a value from the config file to the syntax of its flag. */
 function flagText(name: string, text: string): string {
   if (NANOSECONDS.test(name) && /^\d+$/.test(text)) return `${Number(text) / 1e6}ms`
-  if (name === 'self-signed-cert-validity' && text === '0') return TAKEN[name]
+  if (name === 'self-signed-cert-validity' && text === '0') return SUPPORTED[name]
   // etcd reads YAML 1.1, which has more words for booleans.
   if (SWITCHES.has(name) && /^(y|yes|on|n|no|off)$/i.test(text))
     return String(/^(y|on)/i.test(text))
@@ -370,7 +378,7 @@ Runs one member of a cluster, as etcd does: with etcd's flags, its ETCD_* variab
 
 Flags as in etcd:
 
-${listed(Object.keys(TAKEN).slice(0, -4))}
+${formatFlagList(Object.keys(SUPPORTED).slice(0, -4))}
 
 And its own:
 
@@ -385,7 +393,7 @@ And its own:
 QUORATE_ROOT_PASSWORD closes a new cluster: it has a user root, and auth is on.
 `
 
-function listed(names: readonly string[]): string {
+function formatFlagList(names: readonly string[]): string {
   const lines: string[] = []
   for (const name of names) {
     const last = lines.at(-1)

@@ -6,7 +6,7 @@ import type { Address } from './urls.ts'
 
 /** Starts listening. Throws the system's error if the address is in use. */
 export async function listen(server: Server, address: Address): Promise<void> {
-  if ('path' in address && (await isLeftOver(address.path))) rmSync(address.path)
+  if ('path' in address && (await isStaleSocket(address.path))) rmSync(address.path)
   await once(server.listen({ ...address, exclusive: true }), 'listening')
 }
 
@@ -14,7 +14,7 @@ export async function listen(server: Server, address: Address): Promise<void> {
  * Reports whether `path` is a socket file left by a dead process. etcd skips this check, and so
  * removes another process's live socket too.
  */
-async function isLeftOver(path: string): Promise<boolean> {
+async function isStaleSocket(path: string): Promise<boolean> {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isSocket()) return false
   const probe = connect(path)
   try {

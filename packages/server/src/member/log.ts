@@ -16,39 +16,40 @@ export interface Log {
 export function openLog(
   flags: Pick<Flags, 'name' | 'log-level' | 'log-format' | 'log-outputs'>,
 ): Log {
-  const least = LEVELS.indexOf(flags['log-level'] as Level)
-  if (least < 0) throw new FlagError(`unrecognized log level ${JSON.stringify(flags['log-level'])}`)
+  const minLevel = LEVELS.indexOf(flags['log-level'] as Level)
+  if (minLevel < 0)
+    throw new FlagError(`unrecognized log level ${JSON.stringify(flags['log-level'])}`)
   const format = flags['log-format']
   if (format !== 'json' && format !== 'console')
     throw new FlagError(`unknown log format ${JSON.stringify(format)}`)
-  const outputs = outputsOf(flags['log-outputs'])
+  const outputs = openOutputs(flags['log-outputs'])
   const write = (caller: string, level: Level, msg: string, fields: object = {}): void => {
-    if (LEVELS.indexOf(level) < least) return
+    if (LEVELS.indexOf(level) < minLevel) return
     const ts = new Date().toISOString()
-    const more = JSON.stringify(fields)
+    const fieldsJson = JSON.stringify(fields)
     const line =
       format === 'json'
         ? JSON.stringify({ level, ts, caller, msg, ...fields })
-        : `${ts}\t${level}\t${msg}${more === '{}' ? '' : `\t${more}`}`
+        : `${ts}\t${level}\t${msg}${fieldsJson === '{}' ? '' : `\t${fieldsJson}`}`
     for (const output of outputs) output.write(`${line}\n`)
   }
-  const log = (...said: [Level, string, object?]): void => write('quorate/etcd', ...said)
+  const log = (...args: [Level, string, object?]): void => write('quorate/etcd', ...args)
   const line = (text: string): void => {
-    const { level, event, ...fields } = read(text)
+    const { level, event, ...fields } = parseLine(text)
     if (fields.member === ADDED) fields.member = flags.name
     if (typeof event === 'string') write('quorate/member', level as Level, event, fields)
-    else write('workerd', EVERYDAY.test(text) && !DAMAGE.test(text) ? 'debug' : 'warn', text)
+    else write('workerd', ROUTINE.test(text) && !DAMAGE.test(text) ? 'debug' : 'warn', text)
   }
   return Object.assign(log, { line })
 }
 
 /** workerd's routine error and stack trace for a connection to a peer that is down. */
-const EVERYDAY = /^workerd\/.* error: |^stack: \//
+const ROUTINE = /^workerd\/.* error: |^stack: \//
 
 /** The member sees some of these only as "internal error". */
 const DAMAGE = /SQLITE_(CORRUPT|NOTADB)/
 
-function read(text: string): Record<string, unknown> {
+function parseLine(text: string): Record<string, unknown> {
   try {
     return text.startsWith('{') ? JSON.parse(text) : {}
   } catch {
@@ -61,7 +62,7 @@ interface Output {
 }
 
 /** Opens the log outputs. As in etcd, write errors are ignored, so a full log disk is not fatal. */
-function outputsOf(text: string): readonly Output[] {
+function openOutputs(text: string): readonly Output[] {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
   return text.split(',').map((name) => {
     // Under systemd, stderr goes to the journal.

@@ -16,19 +16,19 @@ type Addresses = readonly LookupAddress[]
  * for live peers.
  */
 export function peerLookup(
-  ask: (name: string) => Promise<Addresses> = (name) => lookup(name, { all: true }),
+  resolveName: (name: string) => Promise<Addresses> = (name) => lookup(name, { all: true }),
 ): LookupFunction {
-  const asking = new Map<string, Promise<Addresses>>()
-  const known = new Map<string, Addresses>()
-  const askAndKeep = async (name: string): Promise<Addresses> => {
-    const addresses = await ask(name).finally(() => asking.delete(name))
-    known.set(name, addresses)
+  const pending = new Map<string, Promise<Addresses>>()
+  const cache = new Map<string, Addresses>()
+  const resolveAndCache = async (name: string): Promise<Addresses> => {
+    const addresses = await resolveName(name).finally(() => pending.delete(name))
+    cache.set(name, addresses)
     return addresses
   }
   const find = (name: string): Promise<Addresses> => {
-    const fresh = asking.get(name) ?? askAndKeep(name)
-    asking.set(name, fresh)
-    const last = known.get(name)
+    const fresh = pending.get(name) ?? resolveAndCache(name)
+    pending.set(name, fresh)
+    const last = cache.get(name)
     if (last === undefined) return fresh
     return Promise.race([fresh.catch(() => last), sleep(TIMEOUT_MS, last)])
   }

@@ -23,23 +23,31 @@ export async function serveMetrics(
   tls: () => TlsOptions,
   log: Log,
 ): Promise<void> {
-  const listener: RequestListener = ({ method, url: path = '', headers }, answer) => {
-    if (method !== 'GET' || !PATHS.test(path)) return void answer.writeHead(404).end()
+  const listener: RequestListener = ({ method, url: path = '', headers }, clientResponse) => {
+    if (method !== 'GET' || !PATHS.test(path)) return void clientResponse.writeHead(404).end()
     const { authorization } = headers
-    const own = { host: 'localhost', ...(authorization !== undefined && { authorization }) }
-    const fail = (): void => void (answer.headersSent || answer.writeHead(503).end())
-    request({ agent, socketPath, path, headers: own }, (response) => {
+    const forwardedHeaders = {
+      host: 'localhost',
+      ...(authorization !== undefined && { authorization }),
+    }
+    const fail = (): void =>
+      void (clientResponse.headersSent || clientResponse.writeHead(503).end())
+    request({ agent, socketPath, path, headers: forwardedHeaders }, (response) => {
       // Buffer the response, so that a stalled client does not hold a pooled connection.
       buffer(response)
-        .then((body) => answer.writeHead(response.statusCode ?? 502, response.headers).end(body))
+        .then((body) =>
+          clientResponse.writeHead(response.statusCode ?? 502, response.headers).end(body),
+        )
         .catch(fail)
     })
       .on('error', fail)
       .end()
   }
   for (const { text, address, isSecure } of urls) {
-    const plain = createServer(inTurn(listener))
-    const server = isSecure ? secured(tls(), (socket) => plain.emit('connection', socket)) : plain
+    const plain = createServer(serially(listener))
+    const server = isSecure
+      ? createSecureServer(tls(), (socket) => plain.emit('connection', socket))
+      : plain
     await listen(server, address)
     log('info', 'serving metrics', { address: text })
   }
@@ -48,7 +56,7 @@ export async function serveMetrics(
 /**
  * Serves one request per connection at a time, so that one client cannot fill the agent's queue.
  */
-function inTurn(listener: RequestListener): RequestListener {
+function serially(listener: RequestListener): RequestListener {
   const pending = new WeakMap<Socket, number>()
   return (request, response) => {
     const { socket } = request
@@ -61,7 +69,7 @@ function inTurn(listener: RequestListener): RequestListener {
   }
 }
 
-function secured(tls: TlsOptions, serve: (socket: Socket) => void) {
+function createSecureServer(tls: TlsOptions, serve: (socket: Socket) => void) {
   const secure = new TlsTerminator(tls, serve, ['http/1.1'])
   return createPort((socket) => secure.accept(socket))
 }

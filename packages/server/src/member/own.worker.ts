@@ -26,10 +26,10 @@ import { clusterClient } from '../../../../src/worker/routing/cluster-client.ts'
 import { createCluster } from '../../../../src/worker/routing/cluster-creation.ts'
 import { defaultRecord } from '../../../../src/worker/routing/cluster-locations.ts'
 import { memberPort } from '../runtime/member-port.worker.ts'
-import { corruptionOf, lossOf, type Position, positionOf } from './position.ts'
+import { findCorruption, findDataLoss, type Position, positionOf } from './position.ts'
 import { PEER_URLS_HEADER, type Status, TOKEN_HEADER } from './wire.ts'
 
-interface OwnEnv extends Env {
+interface MemberEnv extends Env {
   /** This member's object name until it is initialized, as `<cluster>/<name>`. */
   readonly QUORATE_SELF: string
   readonly QUORATE_MACHINE: string
@@ -43,17 +43,17 @@ interface OwnEnv extends Env {
 
 const HAND_OVER_MS = 2000
 /** How long the object's clock may stand still before the member restarts, in milliseconds. */
-const STANDSTILL_MS = 500
+const MAX_CLOCK_STALL_MS = 500
 /** The minimum interval between log lines about a persistent error, in milliseconds. */
-const REMIND_MS = 10_000
+const LOG_INTERVAL_MS = 10_000
 
-const CLOCK_PUT_BACK = 'the system clock was set back'
+const CLOCK_SET_BACK = 'the system clock was set back'
 const SHUTTING_DOWN = 'quorate: the member is shutting down'
 
 /** The only object in this process. Null until it is first called. */
-let here: QuorateMember | null = null
+let instance: QuorateMember | null = null
 /** Peer URLs by object name. Removed members are kept, because they still need to be notified. */
-const known = new Map<string, readonly string[]>()
+const knownUrls = new Map<string, readonly string[]>()
 
 /** The state of the database. It outlives the object, which reopens the file on a restart. */
 const storage = {
@@ -69,13 +69,13 @@ const storage = {
 }
 
 /** Throws unless the member may use its database. */
-function checkStorage(ctx: DurableObjectState, env: OwnEnv): void {
+function checkStorage(ctx: DurableObjectState, env: MemberEnv): void {
   storage.position ??= JSON.parse(env.QUORATE_POSITION) as Position | null
   const sql = durableSql(ctx.storage, { read: 0, written: 0 })
   try {
-    if (!storage.isChecked) storage.damage ??= corruptionOf(sql)
+    if (!storage.isChecked) storage.damage ??= findCorruption(sql)
     storage.isChecked = true
-    if (storage.position !== null) storage.damage ??= lossOf(sql, storage.position)
+    if (storage.position !== null) storage.damage ??= findDataLoss(sql, storage.position)
   } catch (error) {
     if (!/SQLITE_(CORRUPT|NOTADB)/.test(String(error))) throw error
     storage.damage = `the database is corrupt (${error})`
@@ -84,51 +84,51 @@ function checkStorage(ctx: DurableObjectState, env: OwnEnv): void {
 }
 
 /** An error's text may quote a caller, so it only causes a check when the object restarts. */
-function suspect(reason: string): void {
+function recheckIfStorageError(reason: string): void {
   if (/SQLITE_(CORRUPT|NOTADB|IOERR)/.test(reason)) storage.isChecked = false
 }
 
-function urlsOf(object: string, { QUORATE_MACHINE }: OwnEnv): readonly string[] {
-  for (const { object, peerURLs } of here?.members ?? []) known.set(object, peerURLs)
+function peerUrlsOf(object: string, { QUORATE_MACHINE }: MemberEnv): readonly string[] {
+  for (const { object, peerURLs } of instance?.members ?? []) knownUrls.set(object, peerURLs)
   const initialMember = object.slice(object.indexOf('/') + 1)
-  return known.get(object) ?? parseMachine(QUORATE_MACHINE)?.peerURLs[initialMember] ?? []
+  return knownUrls.get(object) ?? parseMachine(QUORATE_MACHINE)?.peerURLs[initialMember] ?? []
 }
 
 /** Returns `env` with a MEMBERS namespace that also reaches the members on other machines. */
-function withPeers(env: OwnEnv): OwnEnv {
+function withPeers(env: MemberEnv): MemberEnv {
   const { MEMBERS, QUORATE_SELF, PROCESS_peers: peers } = env
   const get = (id: DurableObjectId): DurableObjectStub => {
     const object = id.name ?? ''
-    if (object === QUORATE_SELF || object === here?.self?.object)
+    if (object === QUORATE_SELF || object === instance?.self?.object)
       return {
         fetch: async (...call) =>
-          own(env)
+          localStub(env)
             .fetch(...call)
             .catch(onFailed),
       } as DurableObjectStub
     const fetch = (url: string, init: RequestInit = {}): Promise<Response> => {
       const headers = new Headers(init.headers)
-      headers.set(PEER_URLS_HEADER, urlsOf(object, env).join())
+      headers.set(PEER_URLS_HEADER, peerUrlsOf(object, env).join())
       if (env.QUORATE_CLUSTER_TOKEN !== '') headers.set(TOKEN_HEADER, env.QUORATE_CLUSTER_TOKEN)
       return peers.fetch(url, { ...init, headers })
     }
     return { fetch } as unknown as DurableObjectStub
   }
-  const all = { idFromName: (name: string) => MEMBERS.idFromName(name), get }
-  return { ...env, MEMBERS: all as unknown as DurableObjectNamespace }
+  const namespace = { idFromName: (name: string) => MEMBERS.idFromName(name), get }
+  return { ...env, MEMBERS: namespace as unknown as DurableObjectNamespace }
 }
 
-function own({ MEMBERS }: OwnEnv): DurableObjectStub<QuorateMember> {
+function localStub({ MEMBERS }: MemberEnv): DurableObjectStub<QuorateMember> {
   if (storage.isClosed) throw new Error(SHUTTING_DOWN)
   const stub: DurableObjectStub = MEMBERS.get(MEMBERS.idFromName(DEFAULT_CLUSTER))
   return stub as unknown as DurableObjectStub<QuorateMember>
 }
 
-let remindAt = 0
+let nextLogAt = 0
 
-function remind(text: string, fields: Readonly<Record<string, string>>): void {
-  if (Date.now() < remindAt) return
-  remindAt = Date.now() + REMIND_MS
+function logThrottled(text: string, fields: Readonly<Record<string, string>>): void {
+  if (Date.now() < nextLogAt) return
+  nextLogAt = Date.now() + LOG_INTERVAL_MS
   log('error', text, fields)
 }
 
@@ -137,8 +137,9 @@ function remind(text: string, fields: Readonly<Record<string, string>>): void {
  * disk, resets the object before it can log anything, so only its callers see the cause.
  */
 function onFailed(error: unknown): never {
-  suspect(String(error))
-  if (/SQLITE_/.test(String(error))) remind('member storage failed', { reason: String(error) })
+  recheckIfStorageError(String(error))
+  if (/SQLITE_/.test(String(error)))
+    logThrottled('member storage failed', { reason: String(error) })
   throw error
 }
 
@@ -147,13 +148,13 @@ export class QuorateMember extends Member {
   /** The last reading of the object's clock, and the outside time at which it was first seen. */
   #time = { here: 0, since: 0 }
 
-  constructor(ctx: DurableObjectState, env: OwnEnv) {
+  constructor(ctx: DurableObjectState, env: MemberEnv) {
     // Every event passes here first, alarms too: a member with lost storage never votes or serves.
     if (storage.isClosed) throw new Error(SHUTTING_DOWN)
     checkStorage(ctx, env)
     super(ctx, withPeers(env))
     this.#name = env.QUORATE_SELF
-    here = this
+    instance = this
     bounds.txnOps = parseMachine(env.QUORATE_MACHINE)?.maxTxnOps ?? bounds.txnOps
     bounds.requestBytes = parseMachine(env.QUORATE_MACHINE)?.maxRequestBytes ?? bounds.requestBytes
   }
@@ -161,8 +162,8 @@ export class QuorateMember extends Member {
   protected override ports(object: string): Ports {
     const ports = super.ports(object)
     const abort = (reason: string): void => {
-      suspect(reason)
-      if (reason !== CLOCK_PUT_BACK) storage.failure = reason
+      recheckIfStorageError(reason)
+      if (reason !== CLOCK_SET_BACK) storage.failure = reason
       ports.host.abort(reason)
     }
     return { ...ports, host: { ...ports.host, abort } }
@@ -182,14 +183,15 @@ export class QuorateMember extends Member {
    * object's clock stops for an hour and no timer fires. Restarting the object fixes that.
    */
   async status(now: number): Promise<Status> {
-    const here = Date.now()
-    if (here !== this.#time.here || now < this.#time.since) this.#time = { here, since: now }
-    else if (now - this.#time.since > STANDSTILL_MS) this.member?.end(CLOCK_PUT_BACK)
+    const objectTime = Date.now()
+    if (objectTime !== this.#time.here || now < this.#time.since)
+      this.#time = { here: objectTime, since: now }
+    else if (now - this.#time.since > MAX_CLOCK_STALL_MS) this.member?.end(CLOCK_SET_BACK)
     await this.#open()
     const replica = this.member?.replica ?? null
     if (replica === null)
       return { state: this.member?.membersVersion ? 'removed' : 'uninitialized' }
-    await this.#notePosition()
+    await this.#publishPosition()
     const { identity, membership, ownMachine, leader, store } = replica
     return {
       state: leader !== NO_MEMBER && ownMachine.isPublished ? 'ready' : 'starting',
@@ -197,7 +199,7 @@ export class QuorateMember extends Member {
       cluster: identity.cluster.toString(16),
       name: replica.self?.name ?? '',
       members: membership.members.length,
-      needsAuth: isAuthRequired(this.env as OwnEnv) && !store.auth.enabled,
+      needsAuth: isAuthRequired(this.env as MemberEnv) && !store.auth.enabled,
     }
   }
 
@@ -207,7 +209,7 @@ export class QuorateMember extends Member {
   }
 
   /** Publishes the position only after the writes that led to it are on disk. */
-  async #notePosition(): Promise<void> {
+  async #publishPosition(): Promise<void> {
     const replica = this.member?.replica
     if (!replica) return
     const position = positionOf(replica, storage.position ?? null)
@@ -219,7 +221,7 @@ export class QuorateMember extends Member {
   async closeStorage(): Promise<void> {
     await this.#open()
     storage.isClosed = true
-    await this.#notePosition()
+    await this.#publishPosition()
     this.ctx.abort(SHUTTING_DOWN)
   }
 
@@ -243,35 +245,40 @@ export class QuorateMember extends Member {
   }
 }
 
-const OTHER_TOKEN = 'a peer has a different --initial-cluster-token'
+const TOKEN_MISMATCH = 'a peer has a different --initial-cluster-token'
 
 /**
  * As in etcd, initial members with different tokens cannot form a cluster. A member that was added
  * later has no token, and once the cluster exists, its ID keeps other clusters out.
  */
-function hasOtherToken({ headers }: Request, { QUORATE_CLUSTER_TOKEN: own }: OwnEnv): boolean {
-  return here?.self === undefined && own !== '' && (headers.get(TOKEN_HEADER) ?? own) !== own
+function hasTokenMismatch(
+  { headers }: Request,
+  { QUORATE_CLUSTER_TOKEN: token }: MemberEnv,
+): boolean {
+  return (
+    instance?.self === undefined && token !== '' && (headers.get(TOKEN_HEADER) ?? token) !== token
+  )
 }
 
 /** Handles requests from peers. */
-export const inside: ExportedHandler<OwnEnv> = {
+export const inside: ExportedHandler<MemberEnv> = {
   async fetch(request, env) {
     const { origin, pathname } = new URL(request.url)
-    const isOfMember = origin === PEER_ORIGIN || origin === EDGE_ORIGIN
-    if (!isOfMember || !pathname.startsWith(`/${DEFAULT_CLUSTER}/`))
+    const isInternal = origin === PEER_ORIGIN || origin === EDGE_ORIGIN
+    if (!isInternal || !pathname.startsWith(`/${DEFAULT_CLUSTER}/`))
       return new Response('the requested member is not on this machine', { status: 404 })
-    if (hasOtherToken(request, env)) {
-      remind(OTHER_TOKEN, {})
-      return new Response(OTHER_TOKEN, { status: 412 })
+    if (hasTokenMismatch(request, env)) {
+      logThrottled(TOKEN_MISMATCH, {})
+      return new Response(TOKEN_MISMATCH, { status: 412 })
     }
-    return own(env).fetch(request).catch(onFailed)
+    return localStub(env).fetch(request).catch(onFailed)
   },
 }
 
 /** Returns the member's status and the state of its storage. Throws if the member fails. */
-async function statusOf(env: OwnEnv): Promise<Status> {
+async function fetchStatus(env: MemberEnv): Promise<Status> {
   try {
-    const status = await own(env).status(Date.now()).catch(onFailed)
+    const status = await localStub(env).status(Date.now()).catch(onFailed)
     const { position, failure } = storage
     storage.failure = null
     return { ...status, ...(position && { position }), ...(failure !== null && { failure }) }
@@ -282,36 +289,37 @@ async function statusOf(env: OwnEnv): Promise<Status> {
 }
 
 /** Creates the user root and enables auth, unless auth is enabled already. */
-async function enableAuth(env: OwnEnv, caller: Caller) {
-  return clusterClient({ cluster: DEFAULT_CLUSTER, member: here?.self?.name ?? null }, caller).call(
-    {
-      method: Method.AUTH_BOOTSTRAP,
-      body: await hashPassword(env.QUORATE_ROOT_PASSWORD ?? '', env),
-      requestId: generateRequestId(),
-      timeoutMs: PROPOSAL_TIMEOUT_MS,
-      minRevision: 0,
-    },
-  )
+async function enableAuth(env: MemberEnv, caller: Caller) {
+  return clusterClient(
+    { cluster: DEFAULT_CLUSTER, member: instance?.self?.name ?? null },
+    caller,
+  ).call({
+    method: Method.AUTH_BOOTSTRAP,
+    body: await hashPassword(env.QUORATE_ROOT_PASSWORD ?? '', env),
+    requestId: generateRequestId(),
+    timeoutMs: PROPOSAL_TIMEOUT_MS,
+    minRevision: 0,
+  })
 }
 
 /** Handles control requests from the starter, such as status, bootstrap and shutdown. */
-export const starter: ExportedHandler<OwnEnv> = {
+export const starter: ExportedHandler<MemberEnv> = {
   async fetch(request, env, ctx) {
     const { pathname } = new URL(request.url)
     if (pathname === '/status')
-      return statusOf(env).then(
+      return fetchStatus(env).then(
         (status) => Response.json(status),
         (error) => new Response(String(error), { status: storage.isClosed ? 503 : 500 }),
       )
     if (pathname === '/close') {
       if (!storage.isClosed)
-        await own(env)
+        await localStub(env)
           .closeStorage()
           .catch(() => {})
       return Response.json(storage.position ?? null)
     }
     if (pathname === '/hand-over') {
-      await own(env).handOver()
+      await localStub(env).handOver()
       return new Response()
     }
     if (pathname === '/make' || pathname === '/enable-auth') {
@@ -327,9 +335,9 @@ export const starter: ExportedHandler<OwnEnv> = {
     // Anyone who can reach this socket can already read the member's data. So, as in etcd, recovery
     // needs no root password, which the lost members may have changed.
     const password = crypto.randomUUID()
-    const asked = new Request(request)
-    asked.headers.set('authorization', `Basic ${btoa(`root:${password}`)}`)
-    return worker.fetch(asked, { ...withPeers(env), QUORATE_ROOT_PASSWORD: password }, ctx)
+    const authorized = new Request(request)
+    authorized.headers.set('authorization', `Basic ${btoa(`root:${password}`)}`)
+    return worker.fetch(authorized, { ...withPeers(env), QUORATE_ROOT_PASSWORD: password }, ctx)
   },
 }
 
@@ -339,7 +347,7 @@ const OTHER_CLUSTER = 'quorate: a self-hosted member serves only the default clu
 
 const NO_MEMBER_YET = 'quorate: this member has not joined its cluster yet'
 
-function rejection(status: number, code: Code, message: string): Response {
+function errorResponse(status: number, code: Code, message: string): Response {
   const headers = { 'quorate-reason': new EtcdError(code, message).reason }
   return Response.json({ error: message, code, message }, { status, headers })
 }
@@ -348,11 +356,11 @@ function rejection(status: number, code: Code, message: string): Response {
  * Removes `cf-connecting-ip`. Cloudflare sets that header, but here a client could forge it and
  * falsify the audit log. It is kept for a loopback host, where it only marks a forwarded call.
  */
-function ofNobody(request: Request): Request {
+function stripClientAddress(request: Request): Request {
   if (!request.headers.has(ADDRESS) || isLoopback(new URL(request.url).host)) return request
-  const same = new Request(request)
-  same.headers.delete(ADDRESS)
-  return same
+  const copy = new Request(request)
+  copy.headers.delete(ADDRESS)
+  return copy
 }
 
 /** Handles client requests. They are rejected until this member has joined its cluster. */
@@ -360,15 +368,15 @@ export default {
   fetch(request, env, ctx) {
     const [, named] = /^\/clusters\/([^/]+)/.exec(new URL(request.url).pathname) ?? []
     const cluster = named ?? request.headers.get('quorate-cluster') ?? DEFAULT_CLUSTER
-    if (cluster !== DEFAULT_CLUSTER) return rejection(501, Code.Unimplemented, OTHER_CLUSTER)
+    if (cluster !== DEFAULT_CLUSTER) return errorResponse(501, Code.Unimplemented, OTHER_CLUSTER)
     // Otherwise a local call could bootstrap a new cluster on a member that is meant to join one.
     // Also, a member that responds must be a voter, because an operator may then stop another.
-    if (here?.self === undefined || here.self.joining)
-      return rejection(503, Code.Unavailable, NO_MEMBER_YET)
-    const port = memberPort(worker as ExportedHandler, here.self.name)
+    if (instance?.self === undefined || instance.self.joining)
+      return errorResponse(503, Code.Unavailable, NO_MEMBER_YET)
+    const port = memberPort(worker as ExportedHandler, instance.self.name)
     return (
-      port.fetch?.(ofNobody(request) as never, withPeers(env), ctx) ??
+      port.fetch?.(stripClientAddress(request) as never, withPeers(env), ctx) ??
       new Response(null, { status: 500 })
     )
   },
-} satisfies ExportedHandler<OwnEnv>
+} satisfies ExportedHandler<MemberEnv>

@@ -7,25 +7,25 @@ import type { TLSSocket } from 'node:tls'
  * certificate, or belong to a host name in it. A certificate with no addresses or host names is
  * accepted from anywhere.
  */
-export async function addressRejection(socket: TLSSocket): Promise<string | null> {
+export async function checkPeerAddress(socket: TLSSocket): Promise<string | null> {
   const certificate = socket.getPeerX509Certificate()
   const names = (certificate?.subjectAltName ?? '').split(', ')
   const hosts = names.flatMap((name) => (name.startsWith('DNS:') ? [name.slice(4)] : []))
-  const namesMachines = hosts.length > 0 || names.some((name) => name.startsWith('IP Address:'))
-  if (certificate === undefined || !namesMachines) return null
+  const hasHosts = hosts.length > 0 || names.some((name) => name.startsWith('IP Address:'))
+  if (certificate === undefined || !hasHosts) return null
   const address = socket.remoteAddress?.replace(/^::ffff:/, '')
   if (address === undefined) return 'the peer has no address: it disconnected or uses a Unix socket'
   if (certificate.checkIP(address) !== undefined) return null
-  const why = `the certificate is for ${names.join()}, but the peer connected from ${address}`
-  return hosts.length > 0 && (await isOf(address, hosts)) ? null : why
+  const reason = `the certificate is for ${names.join()}, but the peer connected from ${address}`
+  return hosts.length > 0 && (await belongsToHost(address, hosts)) ? null : reason
 }
 
 /**
  * Reports whether `address` belongs to one of `hosts`. Resolves on the first match, because a
  * failing lookup can take a long time.
  */
-function isOf(address: string, hosts: readonly string[]): Promise<boolean> {
-  const looks = [
+function belongsToHost(address: string, hosts: readonly string[]): Promise<boolean> {
+  const lookups = [
     lookupService(address, 0).then(({ hostname }) =>
       hosts.some((host) =>
         host.startsWith('*.') ? hostname.endsWith(host.slice(1)) : hostname === host,
@@ -34,9 +34,9 @@ function isOf(address: string, hosts: readonly string[]): Promise<boolean> {
     ...hosts
       .filter((host) => !host.startsWith('*.'))
       .map(async (host) =>
-        (await lookup(host, { all: true })).some((one) => one.address === address),
+        (await lookup(host, { all: true })).some((entry) => entry.address === address),
       ),
   ]
-  const right = looks.map((look) => look.then((isRight) => isRight || Promise.reject()))
-  return Promise.any(right).catch(() => false)
+  const matches = lookups.map((result) => result.then((isMatch) => isMatch || Promise.reject()))
+  return Promise.any(matches).catch(() => false)
 }

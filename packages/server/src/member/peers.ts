@@ -35,7 +35,7 @@ const RESPONSE_MS = 60_000
 /** The minimum interval between warnings about failed peer connections, which are retried often. */
 const WARN_MS = 10_000
 /** A request option that the agent passes on to `dial`: the peer's URL is https or unixs. */
-const WANTS_TLS = 'wantsTls'
+const REQUIRES_TLS = 'wantsTls'
 
 /** Forwards peer connections to the Worker's Unix socket at `path`. Throws if a port is in use. */
 export async function acceptPeers(
@@ -46,8 +46,9 @@ export async function acceptPeers(
 ): Promise<void> {
   for (const { address, text } of urls) {
     const serve = (socket: Socket): void => join(socket.setNoDelay(), connect(path))
-    const refused = (why: string) => log('warn', 'rejected connection on peer endpoint', { why })
-    const server = createPort({ noDelay: true }, security.guard(serve, refused))
+    const onRejected = (reason: string) =>
+      log('warn', 'rejected connection on peer endpoint', { why: reason })
+    const server = createPort({ noDelay: true }, security.guard(serve, onRejected))
     await listen(server, address)
     log('info', 'serving peer traffic', { address: text })
   }
@@ -55,17 +56,17 @@ export async function acceptPeers(
 
 /** Pipes two connections into each other. If one closes or fails, the other is destroyed. */
 function join(a: Duplex, b: Duplex): void {
-  const carry = (from: Duplex, to: Duplex): void => {
+  const forward = (from: Duplex, to: Duplex): void => {
     from.pipe(to)
     from.on('error', () => to.destroy())
     from.on('close', () => to.destroy())
   }
-  carry(a, b)
-  carry(b, a)
+  forward(a, b)
+  forward(b, a)
 }
 
 /** Listens on the Unix socket at `path`, and forwards the Worker's requests to its peers. */
-export async function callPeers(path: string, security: PeerSecurity, log: Log): Promise<void> {
+export async function relayToPeers(path: string, security: PeerSecurity, log: Log): Promise<void> {
   let warnAt = 0
   const warn = (text: string, fields: object): void => {
     if (Date.now() < warnAt) return
@@ -80,42 +81,42 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
       (error: NodeJS.ErrnoException) => {
         // Peers that are down are reported by the member.
         if (error.syscall !== 'connect' && error.syscall !== 'getaddrinfo')
-          warn('cannot connect to peer', { url: calledBy(options), why: error.message.trim() })
+          warn('cannot connect to peer', { url: formatAddress(options), why: error.message.trim() })
         done?.(error, null as never)
       },
     )
     return undefined
   }
-  const server = createServer((from, answer) => {
-    const answered = (response: IncomingMessage): void => {
-      answer.writeHead(response.statusCode ?? 502, response.headers)
-      response.on('error', () => answer.destroy())
-      response.pipe(answer)
+  const server = createServer((from, clientResponse) => {
+    const onResponse = (response: IncomingMessage): void => {
+      clientResponse.writeHead(response.statusCode ?? 502, response.headers)
+      response.on('error', () => clientResponse.destroy())
+      response.pipe(clientResponse)
     }
-    const failed = (why: string): void => {
-      if (answer.headersSent) answer.destroy()
-      else answer.writeHead(502).end(why)
+    const onFailure = (reason: string): void => {
+      if (clientResponse.headersSent) clientResponse.destroy()
+      else clientResponse.writeHead(502).end(reason)
     }
     buffer(from).then(
       (body) =>
-        reach(agent, from, body, urlsOf(from), failed, (asked) => {
-          asked.setTimeout(RESPONSE_MS, () => asked.destroy())
-          asked.once('response', answered)
-          answer.once('close', () => asked.destroy())
+        sendToPeer(agent, from, body, urlsOf(from), onFailure, (outgoing) => {
+          outgoing.setTimeout(RESPONSE_MS, () => outgoing.destroy())
+          outgoing.once('response', onResponse)
+          clientResponse.once('close', () => outgoing.destroy())
         }),
-      () => answer.destroy(),
+      () => clientResponse.destroy(),
     )
   })
   server.on('upgrade', (from: IncomingMessage, socket: Socket) => {
     socket.on('error', () => socket.destroy())
-    const failed = (): void => {
+    const onFailure = (): void => {
       socket.end('HTTP/1.1 502 Bad Gateway\r\nConnection: close\r\nContent-Length: 0\r\n\r\n')
     }
-    reach(agent, from, Buffer.alloc(0), urlsOf(from), failed, (asked) => {
-      asked.once('response', () =>
-        asked.destroy(new Error('the peer rejected the WebSocket upgrade')),
+    sendToPeer(agent, from, Buffer.alloc(0), urlsOf(from), onFailure, (outgoing) => {
+      outgoing.once('response', () =>
+        outgoing.destroy(new Error('the peer rejected the WebSocket upgrade')),
       )
-      asked.once('upgrade', ({ rawHeaders }, peer, first) => {
+      outgoing.once('upgrade', ({ rawHeaders }, peer, first) => {
         const headers = rawHeaders.map((text, i) => (i % 2 === 0 ? `${text}: ` : `${text}\r\n`))
         socket.write(`HTTP/1.1 101 Switching Protocols\r\n${headers.join('')}\r\n`)
         socket.write(first)
@@ -128,8 +129,8 @@ export async function callPeers(path: string, security: PeerSecurity, log: Log):
 
 /** Connects to a peer and authenticates it. Sends no application data. */
 async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise<Socket> {
-  const tls = security.call()
-  if (tls === null && WANTS_TLS in options)
+  const tls = security.dialOptions()
+  if (tls === null && REQUIRES_TLS in options)
     throw new Error(
       "the peer's URL requires TLS, but this member's --listen-peer-urls is not https",
     )
@@ -157,7 +158,7 @@ async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise
   return socket.setNoDelay()
 }
 
-function calledBy({ socketPath, host, port }: ClientRequestArgs): string {
+function formatAddress({ socketPath, host, port }: ClientRequestArgs): string {
   return socketPath ?? `${host}:${port}`
 }
 
@@ -171,30 +172,30 @@ function urlsOf({ headers }: IncomingMessage): readonly string[] {
  * Sends a request to the first of the URLs that accepts a connection. Calls `onAttempt` for each
  * attempt, and `onFailure` if all fail or the connection breaks.
  */
-function reach(
+function sendToPeer(
   agent: Agent,
   from: IncomingMessage,
   body: Buffer,
   [url, ...others]: readonly string[],
-  failed: (why: string) => void,
-  asking: (asked: ClientRequest) => void,
+  onFailure: (reason: string) => void,
+  onAttempt: (outgoing: ClientRequest) => void,
 ): void {
   if (url === undefined) {
-    failed('this member has no peer URL')
+    onFailure('this member has no peer URL')
     return
   }
   const address = addressOf(url)
-  const where = 'path' in address ? { socketPath: address.path } : address
+  const target = 'path' in address ? { socketPath: address.path } : address
   const { method, url: path } = from
   const { [PEER_URLS_HEADER]: _, ...headers } = from.headers
-  const scheme = isSecureURL(url) && { [WANTS_TLS]: true }
-  const asked = request({ agent, method, path, headers, ...where, ...scheme })
-  let isReached = false
-  asked.once('socket', () => (isReached = true))
-  asked.on('error', ({ message }) => {
-    if (isReached || others.length === 0) failed(message.trim())
-    else reach(agent, from, body, others, failed, asking)
+  const scheme = isSecureURL(url) && { [REQUIRES_TLS]: true }
+  const outgoing = request({ agent, method, path, headers, ...target, ...scheme })
+  let isConnected = false
+  outgoing.once('socket', () => (isConnected = true))
+  outgoing.on('error', ({ message }) => {
+    if (isConnected || others.length === 0) onFailure(message.trim())
+    else sendToPeer(agent, from, body, others, onFailure, onAttempt)
   })
-  asking(asked)
-  asked.end(body)
+  onAttempt(outgoing)
+  outgoing.end(body)
 }

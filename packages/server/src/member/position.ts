@@ -42,13 +42,13 @@ export function positionOf(replica: Replica, previous: Position | null): Positio
 }
 
 /** Returns the first defect in the database's structure, or null. Reads the whole file. */
-export function corruptionOf(sql: Sql): string | null {
+export function findCorruption(sql: Sql): string | null {
   const result = String(firstRow(sql.query('PRAGMA quick_check(1)'))?.[0])
   return result === 'ok' ? null : `the database is corrupt (${result.replaceAll('\n', ' ')})`
 }
 
 /** Returns what the database has lost since `recorded`, or null if it has lost nothing. */
-export function lossOf(sql: Sql, recorded: Position): string | null {
+export function findDataLoss(sql: Sql, recorded: Position): string | null {
   if (isUninitialized(sql)) return `the database is empty, but held member ${recorded.member}`
   const removed = loadRemovedMember(sql)
   const member = (removed === null ? loadIdentity(sql).id : toU64(removed.id)).toString(16)

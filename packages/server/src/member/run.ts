@@ -26,7 +26,7 @@ import { type BootstrapRecord, MEMBER_DIR, type MemberDir, openMemberDir } from 
 import { FlagError, type Flags } from './flags.ts'
 import { type Log, openLog } from './log.ts'
 import { serveMetrics } from './metrics.ts'
-import { acceptPeers, callPeers } from './peers.ts'
+import { acceptPeers, relayToPeers } from './peers.ts'
 import { peerSecurity, tlsBounds } from './security.ts'
 import { type Settings, settingsOf } from './settings.ts'
 import { StorageGuard } from './storage-guard.ts'
@@ -39,7 +39,7 @@ const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'
 /** The process ID of workerd, once it runs. */
 const workerd: number[] = []
 /** The gRPC proxies on the client ports. */
-const ports: Pick<GrpcProxy, 'shutdown'>[] = []
+const proxies: Pick<GrpcProxy, 'shutdown'>[] = []
 
 /**
  * Runs one member until it is stopped or removed from its cluster, and then ends the process.
@@ -55,38 +55,40 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
     listenURLs(flags[name], name),
   )
   const metrics = listenURLs(flags['listen-metrics-urls'], 'listen-metrics-urls')
-  const listed = listenURLs(flags['listen-peer-urls'], 'listen-peer-urls')
+  const listedPeers = listenURLs(flags['listen-peer-urls'], 'listen-peer-urls')
   const path = resolve(flags['data-dir'] || `${flags.name}.etcd`)
   const snapshot = flags['initial-snapshot'] && resolve(flags['initial-snapshot'])
   const lock = await lockDir(path, 'quorate etcd')
   const storage = new StorageGuard(path, log, (message) => fatal(log, message))
   // Check first: `openMemberDir` could otherwise create a new member in place of a lost one.
   storage.checkBeforeStart()
-  const home = openMemberDir(path, lock, () => birthOf(flags))
-  const tls = tlsOf(flags, home, log)
-  const peers = peerListenURLs(listed, flags, home.bootstrap.founders, (text) => log('warn', text))
+  const dir = openMemberDir(path, lock, () => bootstrapFromFlags(flags))
+  const tls = lazyTlsOptions(flags, dir, log)
+  const peers = peerListenURLs(listedPeers, flags, dir.bootstrap.founders, (text) =>
+    log('warn', text),
+  )
   const security = peerSecurity(flags, peers, () => pairOf(tls().files), {
     env: process.env,
-    birth: home.bootstrap,
+    bootstrap: dir.bootstrap,
   })
   if (security.warning !== undefined) log('warn', security.warning)
-  const settings = settingsOf(flags, home.bootstrap, clients, process.env)
+  const settings = settingsOf(flags, dir.bootstrap, clients, process.env)
   const options = {
     ...connectionOptions(flags),
     secret: settings.secrets[GRPC_SECRET] ?? '',
     ...(clients.some(({ isSecure }) => isSecure) && { tls: tls() }),
   }
-  const runtime = prepare(home, settings, storage, log)
-  stopBySignal(runtime, storage, log)
+  const runtime = prepare(dir, settings, storage, log)
+  stopOnSignal(runtime, storage, log)
   // Use relative socket paths, because a socket path is limited to 107 bytes.
   process.chdir(join(path, 'run'))
   await serveProcessMetrics(() => workerd)
   rmSync(insideSocket(PEERS), { force: true })
-  await callPeers(insideSocket(PEERS), security, log)
-  const charge = {
+  await relayToPeers(insideSocket(PEERS), security, log)
+  const supervision = {
     socket: insideSocket(STARTER),
     // The first initial member bootstraps the cluster.
-    makes: home.bootstrap.key !== null && home.bootstrap.founders[0]?.key === home.bootstrap.key,
+    makes: dir.bootstrap.key !== null && dir.bootstrap.founders[0]?.key === dir.bootstrap.key,
     snapshot,
     storage,
     password: settings.secrets.QUORATE_ROOT_PASSWORD,
@@ -97,17 +99,17 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
     started ??= runtime.start()
     if (!(await started)) fatal(log, 'workerd failed to start; see its output above')
   }
-  if (flags['force-new-cluster']) await forceNewCluster(charge, path, start)
+  if (flags['force-new-cluster']) await forceNewCluster(supervision, path, start)
   await acceptPeers(peers, insideSocket(INSIDE), security, log)
   const upstream = { socketPath: portSocket(CLIENT), watchRoute: () => runtime.watchRoute(CLIENT) }
-  await serveClients(clients, upstream, options, ports, log)
+  await serveClients(clients, upstream, options, proxies, log)
   await serveMetrics(metrics, portSocket(CLIENT), tls, log)
   // As in etcd, the operator's umask decides who may connect to a Unix socket.
   for (const { address } of [...clients, ...metrics])
     if ('path' in address) chmodSync(address.path, 0o777 & ~umask)
   await start()
-  await tend(charge)
-  await shutDown(ports)
+  await tend(supervision)
+  await shutDown(proxies)
   await runtime.stop()
   process.exit(0)
 }
@@ -118,31 +120,31 @@ function fatal(log: Log, message: string): never {
 }
 
 /** Builds the bootstrap record of a new member from the flags. */
-function birthOf(flags: Flags): BootstrapRecord {
-  const own = urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
+function bootstrapFromFlags(flags: Flags): BootstrapRecord {
+  const ownUrls = urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
   const state = flags['initial-cluster-state']
   if (state === 'existing') return { key: null, founders: [] }
   if (state !== 'new')
     throw new FlagError(
       `--initial-cluster-state: ${JSON.stringify(state)} must be "new" or "existing"`,
     )
-  const cluster = flags['initial-cluster'] || own.map((url) => `${flags.name}=${url}`).join()
+  const cluster = flags['initial-cluster'] || ownUrls.map((url) => `${flags.name}=${url}`).join()
   const initialMembers = initialMembersIn(cluster)
   const self = initialMembers.find(({ name }) => name === flags.name)
   if (self === undefined)
     throw new FlagError(
       `couldn't find local name ${JSON.stringify(flags.name)} in the initial cluster configuration`,
     )
-  if (self.peerURLs.join() !== own.toSorted().join())
+  if (self.peerURLs.join() !== ownUrls.toSorted().join())
     throw new FlagError(
-      `--initial-cluster has ${flags.name}=${self.peerURLs.join()} but --initial-advertise-peer-urls=${own.join()}`,
+      `--initial-cluster has ${flags.name}=${self.peerURLs.join()} but --initial-advertise-peer-urls=${ownUrls.join()}`,
     )
   const token = createHash('sha256').update(flags['initial-cluster-token']).digest('hex')
   return { key: self.key, founders: initialMembers, token }
 }
 
 /** Returns a function that builds the TLS options for the client ports on demand. */
-function tlsOf(flags: Flags, home: MemberDir, log: Log) {
+function lazyTlsOptions(flags: Flags, dir: MemberDir, log: Log) {
   const fileOf = (name: 'cert-file' | 'key-file' | 'trusted-ca-file' | 'client-crl-file') =>
     flags[name] === '' ? undefined : resolve(flags[name])
   // Resolve the paths now, before the process changes its working directory.
@@ -159,7 +161,7 @@ function tlsOf(flags: Flags, home: MemberDir, log: Log) {
       )
     const clientCertAuth = flags['client-cert-auth']
     const options = tlsOptions(
-      home.path,
+      dir.path,
       { pair, years: Number(years), trustedCa, clientCertAuth, crl },
       hostsOf(flags),
     )
@@ -232,14 +234,14 @@ function prepare(
 }
 
 /** Shuts down gracefully on SIGINT or SIGTERM, then re-raises the signal, as etcd does. */
-function stopBySignal(runtime: Runtime, storage: StorageGuard, log: Log): void {
+function stopOnSignal(runtime: Runtime, storage: StorageGuard, log: Log): void {
   let isStopping = false
   const stop = async (signal: NodeJS.Signals): Promise<void> => {
     if (isStopping) return
     isStopping = true
     log('info', 'received signal; shutting down', { signal })
     await handOver(insideSocket(STARTER))
-    await shutDown(ports)
+    await shutDown(proxies)
     await closeStorage(insideSocket(STARTER), storage)
     await runtime.stop()
     process.off(signal, stop)

@@ -27,17 +27,17 @@ import { MIN_SECRET_CHARS } from '../../../../src/limits.ts'
 import type { BootstrapRecord } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { localSecret } from './local-secret.ts'
-import { addressRejection } from './peer-address.ts'
+import { checkPeerAddress } from './peer-address.ts'
 import { addressOf, isFar, type ListenURL, urlsIn } from './urls.ts'
 
 type Serve = (socket: Socket) => void
-type Warn = (why: string) => void
+type Warn = (reason: string) => void
 
 export interface PeerSecurity {
   /** Returns a connection handler that authenticates the peer and then calls `serve`. */
-  guard(serve: Serve, refused: Warn): Serve
+  guard(serve: Serve, onRejected: Warn): Serve
   /** Returns the TLS options for an outgoing peer connection, or null for plaintext. */
-  call(): ConnectionOptions | null
+  dialOptions(): ConnectionOptions | null
   /** Peers are not authenticated, so only those on this machine may be dialed. */
   readonly isLocalOnly?: boolean
   /** A warning for the log: the settings do not do what the operator may expect. */
@@ -47,7 +47,7 @@ export interface PeerSecurity {
 /** Settings other than flags that affect peer authentication. */
 export interface PeerContext {
   readonly env: Readonly<Record<string, string | undefined>>
-  readonly birth: BootstrapRecord
+  readonly bootstrap: BootstrapRecord
 }
 
 const HANDSHAKE_MS = 10_000
@@ -80,7 +80,7 @@ const HOW_TO_AUTHENTICATE =
   'give all members a shared secret with --peer-secret-file, ' +
   'or use https peer URLs with --peer-cert-file, --peer-key-file and --peer-trusted-ca-file'
 
-const OPEN: PeerSecurity = { guard: (serve) => serve, call: () => null }
+const OPEN: PeerSecurity = { guard: (serve) => serve, dialOptions: () => null }
 
 /**
  * Selects the peer authentication method. `pair` creates a self-signed certificate. Throws a
@@ -99,17 +99,17 @@ export function peerSecurity(
       throw new FlagError(
         `--${unused} cannot be combined with --peer-secret-file: use either certificates or a secret`,
       )
-    return bySecret(secretIn(flags['peer-secret-file']))
+    return secretAuth(readSecret(flags['peer-secret-file']))
   }
   const [isSecure = false, ...others] = urls.map((url) => url.isSecure)
   if (others.some((other) => other !== isSecure))
     throw new FlagError('--listen-peer-urls: http and https URLs cannot be mixed')
   const cert = flags['peer-cert-file']
-  if (isSecure && cert !== '' && verifiesPeers(flags)) return byCertificate(flags, filesOf(flags))
-  const far = urls.find(isFar)
-  if (far !== undefined && !flags['insecure-peers'])
+  if (isSecure && cert !== '' && verifiesPeers(flags)) return certificateAuth(flags, filesOf(flags))
+  const remoteUrl = urls.find(isFar)
+  if (remoteUrl !== undefined && !flags['insecure-peers'])
     throw new FlagError(
-      `anyone who can reach ${far.text} could act as a cluster member: ${HOW_TO_AUTHENTICATE}; ` +
+      `anyone who can reach ${remoteUrl.text} could act as a cluster member: ${HOW_TO_AUTHENTICATE}; ` +
         'or set --insecure-peers if the network is trusted',
     )
   if (isSecure && cert === '' && !flags['peer-auto-tls'])
@@ -120,10 +120,10 @@ export function peerSecurity(
       `--${verifying} cannot be enforced with --peer-auto-tls, whose certificates are self-signed: ` +
         'set --peer-cert-file and --peer-key-file, or use --peer-secret-file',
     )
-  if (context?.env.QUORATE_ROOT_PASSWORD) return byLocalSecret(flags, context)
+  if (context?.env.QUORATE_ROOT_PASSWORD) return localSecretAuth(flags, context)
   const isLocalOnly = !flags['insecure-peers']
   if (isSecure)
-    return { ...byCertificate(flags, cert === '' ? pair() : filesOf(flags)), isLocalOnly }
+    return { ...certificateAuth(flags, cert === '' ? pair() : filesOf(flags)), isLocalOnly }
   const ignored = CERTIFICATE_FLAGS.find(isSet)
   const warning = `--${ignored} is ignored and peers are not authenticated: --listen-peer-urls is not https`
   return { ...OPEN, isLocalOnly, ...(ignored !== undefined && { warning }) }
@@ -132,7 +132,7 @@ export function peerSecurity(
 /** Whether the flags admit only certificates that the operator has chosen. */
 function verifiesPeers(flags: Flags): boolean {
   // Without a CA file the public CAs are trusted, and anyone can get a certificate from them.
-  const { names, hosts } = allowedOf(flags)
+  const { names, hosts } = parseAllowedNames(flags)
   const isNamed = names.length + hosts.length > 0
   return flags['peer-trusted-ca-file'] !== '' || (flags['peer-client-cert-auth'] && isNamed)
 }
@@ -141,11 +141,11 @@ function verifiesPeers(flags: Flags): boolean {
  * Peer authentication for a member with a root password and none configured: an open peer port
  * would bypass the password. Throws a FlagError if the member has peers that this cannot cover.
  */
-function byLocalSecret(flags: Flags, { env, birth }: PeerContext): PeerSecurity {
+function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): PeerSecurity {
   const isAlone = birth.founders.length === 1
-  const fail = (why: string): never => {
+  const fail = (reason: string): never => {
     throw new FlagError(
-      `QUORATE_ROOT_PASSWORD requires authenticated peers, but ${why}: ${HOW_TO_AUTHENTICATE}`,
+      `QUORATE_ROOT_PASSWORD requires authenticated peers, but ${reason}: ${HOW_TO_AUTHENTICATE}`,
     )
   }
   if (flags['insecure-peers']) fail('--insecure-peers is set')
@@ -156,31 +156,31 @@ function byLocalSecret(flags: Flags, { env, birth }: PeerContext): PeerSecurity 
   if (!isAlone && remote !== undefined) fail(`${remote} is not a loopback address`)
   try {
     // Including the password keeps different clusters of the same user apart.
-    return withHttpError(bySecret(`${localSecret(env)} ${env.QUORATE_ROOT_PASSWORD}`))
+    return withHttpError(secretAuth(`${localSecret(env)} ${env.QUORATE_ROOT_PASSWORD}`))
   } catch (error) {
-    const why = `the local peer secret is unavailable (${error instanceof Error ? error.message : error})`
-    if (!isAlone) fail(why)
-    const warning = `no member can join, because ${why}: to add one, ${HOW_TO_AUTHENTICATE}`
-    return { ...withHttpError(bySecret(randomBytes(32).toString('hex'))), warning }
+    const reason = `the local peer secret is unavailable (${error instanceof Error ? error.message : error})`
+    if (!isAlone) fail(reason)
+    const warning = `no member can join, because ${reason}: to add one, ${HOW_TO_AUTHENTICATE}`
+    return { ...withHttpError(secretAuth(randomBytes(32).toString('hex'))), warning }
   }
 }
 
 /** Responds to plain HTTP with an error, since the operator did not configure TLS on this port. */
-function withHttpError({ guard, call }: PeerSecurity): PeerSecurity {
+function withHttpError({ guard, dialOptions: call }: PeerSecurity): PeerSecurity {
   return {
-    call,
-    guard: (serve, refused) => {
-      const port = createTlsListener(guard(serve, refused))
+    dialOptions: call,
+    guard: (serve, onRejected) => {
+      const listener = createTlsListener(guard(serve, onRejected))
       return (socket) => {
         // The handshake's own timeout starts with the first byte.
         setTimeout(() => socket.bytesRead === 0 && socket.destroy(), HANDSHAKE_MS).unref()
-        port.emit('connection', socket)
+        listener.emit('connection', socket)
       }
     },
   }
 }
 
-function secretIn(file: string): string {
+function readSecret(file: string): string {
   let secret: string
   try {
     secret = readFileSync(file, 'utf8').trim()
@@ -194,11 +194,11 @@ function secretIn(file: string): string {
   return secret
 }
 
-function bySecret(secret: string): PeerSecurity {
+function secretAuth(secret: string): PeerSecurity {
   const psk = Buffer.from(hkdfSync('sha256', secret, '', 'quorate peers', 32))
   const version = { minVersion: 'TLSv1.3', ciphers: 'PSK' } as const
   return {
-    guard: (serve, refused) => {
+    guard: (serve, onRejected) => {
       const server = createServer({
         ...version,
         handshakeTimeout: HANDSHAKE_MS,
@@ -206,13 +206,13 @@ function bySecret(secret: string): PeerSecurity {
       })
       server.on('secureConnection', serve)
       server.on('tlsClientError', (_, socket) => {
-        refused('the peer has a different peer secret, or none')
+        onRejected('the peer has a different peer secret, or none')
         // Node leaves this to the listener after a handshake timeout.
         socket.destroy()
       })
       return (socket) => server.emit('connection', socket)
     },
-    call: () => ({
+    dialOptions: () => ({
       ...version,
       pskCallback: () => ({ psk, identity: IDENTITY }),
       // A server may ignore the offered key and present a certificate. Node runs this check only
@@ -225,15 +225,18 @@ function bySecret(secret: string): PeerSecurity {
 }
 
 /** Returns an absolute path, because the files are reread after the working directory changes. */
-function pathIn(flag: string): string {
+function absolutePath(flag: string): string {
   return flag === '' ? '' : resolve(flag)
 }
 
 function filesOf(flags: Flags): TlsFiles {
-  const [trustedCa, crl] = [pathIn(flags['peer-trusted-ca-file']), pathIn(flags['peer-crl-file'])]
+  const [trustedCa, crl] = [
+    absolutePath(flags['peer-trusted-ca-file']),
+    absolutePath(flags['peer-crl-file']),
+  ]
   return {
-    cert: pathIn(flags['peer-cert-file']),
-    key: pathIn(flags['peer-key-file']),
+    cert: absolutePath(flags['peer-cert-file']),
+    key: absolutePath(flags['peer-key-file']),
     ...(trustedCa !== '' && { trustedCa }),
     ...(crl !== '' && { crl }),
   }
@@ -263,40 +266,43 @@ const TLS13 = ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20
 /** Converts the IANA name of a cipher suite, which etcd's flag uses, to OpenSSL's name. */
 function cipher(name: string): string {
   if (TLS13.includes(name)) return name
-  const own = name
+  const opensslName = name
     .replace(/^TLS_(RSA_WITH_)?/, '')
     .replace(/_WITH|_CBC/g, '')
     .replace('AES_', 'AES')
     .replace('POLY1305_SHA256', 'POLY1305')
     .replaceAll('_', '-')
-  if (!getCiphers().includes(own.toLowerCase()))
+  if (!getCiphers().includes(opensslName.toLowerCase()))
     throw new FlagError(`--cipher-suites: ${JSON.stringify(name)} is not supported`)
-  return own
+  return opensslName
 }
 
-function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
+function certificateAuth(flags: Flags, files: TlsFiles): PeerSecurity {
   const clientCertAuth = flags['peer-client-cert-auth']
   const bounds = tlsBounds(flags)
-  const allowed = allowedOf(flags)
-  const own = [pathIn(flags['peer-client-cert-file']), pathIn(flags['peer-client-key-file'])]
-  const [cert = '', key = ''] = own.includes('') ? [files.cert, files.key] : own
+  const allowed = parseAllowedNames(flags)
+  const clientPair = [
+    absolutePath(flags['peer-client-cert-file']),
+    absolutePath(flags['peer-client-key-file']),
+  ]
+  const [cert = '', key = ''] = clientPair.includes('') ? [files.cert, files.key] : clientPair
   return {
-    guard: (serve, refused) => {
-      const look = async (socket: TLSSocket): Promise<void> => {
-        const skips = flags['peer-skip-client-san-verification']
-        const why =
-          nameRejection(socket.getPeerCertificate(), allowed) ??
-          (skips ? null : await addressRejection(socket))
+    guard: (serve, onRejected) => {
+      const verify = async (socket: TLSSocket): Promise<void> => {
+        const skipsAddressCheck = flags['peer-skip-client-san-verification']
+        const reason =
+          checkPeerName(socket.getPeerCertificate(), allowed) ??
+          (skipsAddressCheck ? null : await checkPeerAddress(socket))
         if (socket.destroyed) return
-        if (why === null) return serve(socket)
-        refused(why)
+        if (reason === null) return serve(socket)
+        onRejected(reason)
         socket.destroy()
       }
-      const port = new TlsTerminator({ files, clientCertAuth, bounds, log: refused }, look)
-      return (socket) => port.accept(socket)
+      const listener = new TlsTerminator({ files, clientCertAuth, bounds, log: onRejected }, verify)
+      return (socket) => listener.accept(socket)
     },
     // Read the files for each connection, because they may have been renewed.
-    call: () => ({
+    dialOptions: () => ({
       ...bounds,
       cert: readFileSync(cert),
       key: readFileSync(key),
@@ -305,15 +311,16 @@ function byCertificate(flags: Flags, files: TlsFiles): PeerSecurity {
       // A server must pass the same checks as a caller. Node skips this check on a resumed session,
       // so sessions are never offered.
       checkServerIdentity: (host, certificate) => {
-        const why = nameRejection(certificate, allowed) ?? revocationOf(certificate, files.crl)
-        return why === null ? hostError(host, certificate) : new Error(why)
+        const reason =
+          checkPeerName(certificate, allowed) ?? checkRevocation(certificate, files.crl)
+        return reason === null ? hostError(host, certificate) : new Error(reason)
       },
     }),
   }
 }
 
 /** Returns a rejection reason if the CRL lists the certificate or an issuer, and otherwise null. */
-function revocationOf(leaf: PeerCertificate, crl: string | undefined): string | null {
+function checkRevocation(leaf: PeerCertificate, crl: string | undefined): string | null {
   if (crl === undefined) return null
   let revoked: ReadonlySet<string>
   try {
@@ -335,13 +342,13 @@ function hostError(host: string, certificate: PeerCertificate): Error | undefine
   return checkServerIdentity(host, { ...certificate, subject: {} as PeerCertificate['subject'] })
 }
 
-interface Allowed {
+interface AllowedNames {
   readonly names: readonly string[]
   readonly hosts: readonly string[]
 }
 
 /** The common names or the hosts that a peer's certificate must have. Throws a FlagError. */
-function allowedOf(flags: Flags): Allowed {
+function parseAllowedNames(flags: Flags): AllowedNames {
   const [names = [], hosts = []] = [
     flags['peer-cert-allowed-cn'],
     flags['peer-cert-allowed-hostname'],
@@ -356,10 +363,15 @@ function allowedOf(flags: Flags): Allowed {
 /**
  * Returns a rejection reason if the certificate has none of the allowed names, and otherwise null.
  */
-function nameRejection(certificate: PeerCertificate, { names, hosts }: Allowed): string | null {
+function checkPeerName(
+  certificate: PeerCertificate,
+  { names, hosts }: AllowedNames,
+): string | null {
   if (names.length + hosts.length === 0) return null
   // If there are several common names, the last one is used, as in etcd.
-  const own = [certificate.subject?.CN ?? ''].flat().at(-1) ?? ''
+  const commonName = [certificate.subject?.CN ?? ''].flat().at(-1) ?? ''
   const isHost = hosts.some((host) => hostError(host, certificate) === undefined)
-  return names.includes(own) || isHost ? null : `certificate name ${own} is not allowed`
+  return names.includes(commonName) || isHost
+    ? null
+    : `certificate name ${commonName} is not allowed`
 }

@@ -17,7 +17,7 @@ import {
 } from '../../../grpc/src/tls/certificates.ts'
 import { crlOf } from '../../../grpc/test/revocation-list.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
-import { callPeers } from '../../src/member/peers.ts'
+import { relayToPeers } from '../../src/member/peers.ts'
 import { type PeerContext, type PeerSecurity, peerSecurity } from '../../src/member/security.ts'
 import { initialMembersIn, listenURLs } from '../../src/member/urls.ts'
 
@@ -90,7 +90,7 @@ const member = (security: PeerSecurity) =>
 /** Returns a function that sends a request as the Worker does, and resolves with its status. */
 async function caller(security: PeerSecurity) {
   const socketPath = newPath()
-  await callPeers(
+  await relayToPeers(
     socketPath,
     security,
     Object.assign(() => {}, { line: () => {} }),
@@ -264,7 +264,7 @@ describe('a member with a root password and no peer settings', () => {
   const LOCAL = 'm1=http://localhost:2380,m2=http://127.0.0.1:2382'
   const contextOf = (home: string, cluster = LOCAL, password = PASSWORD): PeerContext => ({
     env: { XDG_STATE_HOME: home, QUORATE_ROOT_PASSWORD: password },
-    birth: { key: 'm1', founders: initialMembersIn(cluster) },
+    bootstrap: { key: 'm1', founders: initialMembersIn(cluster) },
   })
 
   test.each([[[]], [[...HTTPS, '--peer-auto-tls']], [PAIR]])(

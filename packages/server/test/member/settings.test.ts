@@ -12,7 +12,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { alternativeNames, basicConstraints, issue } from '../../../grpc/src/tls/certificates.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { peerLookup } from '../../src/member/lookup.ts'
-import { callPeers } from '../../src/member/peers.ts'
+import { relayToPeers } from '../../src/member/peers.ts'
 import { type PeerSecurity, peerSecurity, tlsBounds } from '../../src/member/security.ts'
 import { settingsOf } from '../../src/member/settings.ts'
 import { initialMembersIn, listenURLs } from '../../src/member/urls.ts'
@@ -124,10 +124,10 @@ test('members across a network have to know each other, unless told otherwise', 
   expect(() => securityOf(...ofAnyAuthority)).toThrow('could be a member')
   expect(() => securityOf(...ofAnyAuthority, '--peer-cert-allowed-cn', 'm1')).not.toThrow()
   expect(() => securityOf(...secure, '--peer-trusted-ca-file', 'ca')).not.toThrow()
-  expect(securityOf(...far, '--insecure-peers').call()).toBeNull()
-  expect(securityOf().call()).toBeNull()
+  expect(securityOf(...far, '--insecure-peers').dialOptions()).toBeNull()
+  expect(securityOf().dialOptions()).toBeNull()
   const secret = file('secret', 'a secret of thirty-two characters, or more')
-  expect(securityOf(...far, '--peer-secret-file', secret).call()).not.toBeNull()
+  expect(securityOf(...far, '--peer-secret-file', secret).dialOptions()).not.toBeNull()
   for (const flag of [['--peer-client-cert-auth'], ['--peer-trusted-ca-file', 'ca']])
     expect(() => securityOf(...far, '--peer-secret-file', secret, ...flag)).toThrow('not by both')
   const short = file('secret', 'short')
@@ -175,7 +175,7 @@ test('a certificate that names machines counts for a peer on one of them, as in 
     const all = flagsOf([...flags, '--peer-cert-allowed-cn', allowed])
     const urls = listenURLs(all['listen-peer-urls'], 'listen-peer-urls')
     const { checkServerIdentity: check } =
-      peerSecurity(all, urls, () => ({ cert: '', key: '' })).call() ?? {}
+      peerSecurity(all, urls, () => ({ cert: '', key: '' })).dialOptions() ?? {}
     const certificate = { subject: { CN: 'm1' }, subjectaltname: 'DNS:m1.example' }
     return check?.('m1.example', certificate as PeerCertificate) === undefined
   }
@@ -183,19 +183,19 @@ test('a certificate that names machines counts for a peer on one of them, as in 
 })
 
 test('a peer that can never be called is one that does not answer, and ends nobody', async () => {
-  const open: PeerSecurity = { guard: (serve) => serve, call: () => null }
+  const open: PeerSecurity = { guard: (serve) => serve, dialOptions: () => null }
   const torn = (): null => {
     throw new Error('key values mismatch')
   }
   const cases: readonly (readonly [PeerSecurity, url: string])[] = [
     [open, 'http://127.0.0.1:99999'],
     [open, `unix:///${'long'.repeat(100)}`],
-    [{ ...open, call: torn }, 'https://127.0.0.1:2380'],
+    [{ ...open, dialOptions: torn }, 'https://127.0.0.1:2380'],
   ]
   for (const [security, url] of cases) {
     const socketPath = file('peers', '')
     rmSync(socketPath)
-    await callPeers(
+    await relayToPeers(
       socketPath,
       security,
       Object.assign(() => {}, { line: () => {} }),

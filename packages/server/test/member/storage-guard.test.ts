@@ -8,7 +8,7 @@ import type { Sql } from '../../../../src/ports.ts'
 import { Cluster } from '../../../../test/harness/cluster.ts'
 import type { ClusterMember } from '../../../../test/harness/member.ts'
 import { put } from '../../../../test/harness/requests.ts'
-import { lossOf, type Position, positionOf } from '../../src/member/position.ts'
+import { findDataLoss, type Position, positionOf } from '../../src/member/position.ts'
 import { StorageGuard } from '../../src/member/storage-guard.ts'
 
 describe('a database compared with a recorded position', () => {
@@ -24,7 +24,7 @@ describe('a database compared with a recorded position', () => {
     cluster.afterEvent = (member) => {
       if (member.replica === null) return
       const previous = recorded.get(member.name) ?? null
-      if (previous !== null) expect(lossOf(sqlOf(member), previous)).toBeNull()
+      if (previous !== null) expect(findDataLoss(sqlOf(member), previous)).toBeNull()
       recorded.set(member.name, positionOf(member.replica, previous))
     }
     cluster.m1.put('a')
@@ -49,7 +49,8 @@ describe('a database compared with a recorded position', () => {
     onTestFinished(() => cluster.dispose())
     cluster.leader.put('a')
     const now = positionOf(cluster.leader.liveReplica, null)
-    const loss = (change: Partial<Position>) => lossOf(sqlOf(cluster.leader), { ...now, ...change })
+    const loss = (change: Partial<Position>) =>
+      findDataLoss(sqlOf(cluster.leader), { ...now, ...change })
     expect(loss({})).toBeNull()
     expect(loss({ commit: now.commit + 1 })).toContain('was committed')
     expect(loss({ term: now.term + 1 })).toContain('at term')
