@@ -1,4 +1,4 @@
-/** Members come and go: added, promoted, updated and removed, while others write and die. */
+/** Adding, promoting, updating and removing members, also during writes and crashes. */
 import { describe, expect, it } from 'vitest'
 import { MAX_MEMBER_CHANGES, MAX_MEMBERS, MEMBER_CHANGE_BYTES } from '../../../src/limits.ts'
 import { callOutcome, requireOk } from '../../harness/call-errors.ts'
@@ -21,8 +21,8 @@ const machine = {
   sleeps: true,
 }
 
-describe('adding', () => {
-  it('brings a voter to life with the state, which then votes', () => {
+describe('adding a member', () => {
+  it('starts a voter that receives the state and then votes', () => {
     const c = new Cluster()
     c.m1.put('a')
     const id = c.add('m4', { at: [c.m2] })
@@ -30,8 +30,8 @@ describe('adding', () => {
     c.run(3000)
     expect(c.m3.listMembers().find((m) => m.id === id)).toEqual({ id, name: 'm4', learner: false })
     expect(c.m4.has('a')).toBe(true)
-    // One of four is gone, and another has lost its memory: without the newcomer's vote nothing
-    // could be written.
+    // With one of four members down and the leader evicted, an election needs the new member's
+    // vote.
     c.leader.evict()
     c.m3.kill()
     c.run(5000)
@@ -39,7 +39,7 @@ describe('adding', () => {
     expect(c.m4.inspection?.vote).not.toBe(0n)
   })
 
-  it('brings a member to life though more reads wait at the leader than it takes', () => {
+  it('works while the leader is rejecting reads as overloaded', () => {
     const c = new Cluster()
     c.m1.put('a')
     c.m1.exhaustAnonymousShare()
@@ -50,7 +50,7 @@ describe('adding', () => {
     expect(c.m2.listMembers().find((m) => m.id === id)?.name).toBe('m4')
   })
 
-  it('takes what a machine says of itself though a hundred changes wait there', () => {
+  it('does not restart a self-hosted member that publishes its attributes while the change queue is full', () => {
     const c = new Cluster({ config: (name) => (name === 'm1' ? { machine } : {}) })
     const { incarnationCount: lives } = c.m1.node
     c.m2.partition()
@@ -61,9 +61,9 @@ describe('adding', () => {
   })
 
   it.each([
-    ['long together', 6000, 'ok'],
-    ['together for a moment', 0, '14 etcdserver: unhealthy cluster'],
-  ])('by a new leader counts how long machines were there before it: %s', (_, ms, expected) => {
+    ['connected for 6 s', 6000, 'ok'],
+    ['just connected', 0, '14 etcdserver: unhealthy cluster'],
+  ])('on a new leader counts connection time from before its election: %s', (_, ms, expected) => {
     const steady = { ...machine, steadyMs: 5000, sleeps: false }
     const c = new Cluster({ config: (name) => ({ machine: { ...steady, name } }) })
     c.run(ms)
@@ -72,7 +72,7 @@ describe('adding', () => {
     expect(callOutcome(() => follower.call(memberAdd('http://m4.weur:2380')))).toBe(expected)
   })
 
-  it('refuses a second learner, a name that is taken, and what is no URL', () => {
+  it('rejects a second learner, a duplicate name and an invalid URL', () => {
     const c = new Cluster()
     c.add('m4', { learner: true })
     expect(callOutcome(() => c.add('m5', { learner: true }))).toBe(
@@ -85,7 +85,7 @@ describe('adding', () => {
     )
   })
 
-  it('refuses more peer URLs than a row has room for, with those of the others', () => {
+  it('rejects peer URLs that would not fit in the membership row', () => {
     const c = new Cluster()
     c.m1.put('a')
     const urlOf = (letters: number) => `http://${'a'.repeat(letters)}:2380`
@@ -106,7 +106,7 @@ describe('adding', () => {
     expect(callOutcome(() => c.add('more'))).toBe('ok')
   })
 
-  it('refuses a voter while another has not started, or members are missing', () => {
+  it('rejects a voter while too many added members have not started', () => {
     const c = new Cluster()
     c.net.spawn = null
     c.add('m4')
@@ -116,7 +116,7 @@ describe('adding', () => {
     )
   })
 
-  it('refuses anybody while one of three is away', () => {
+  it('is rejected while one of three members is down', () => {
     const c = new Cluster()
     c.m1.put('a')
     c.follower.kill()
@@ -126,7 +126,7 @@ describe('adding', () => {
     expect(callOutcome(() => c.remove(c.m1.id, at))).toMatch(/unhealthy/)
   })
 
-  it('promotes a learner once it has caught up, asked anywhere', () => {
+  it('promotes a learner through any member once it has caught up', () => {
     const c = new Cluster()
     c.m1.put('a')
     const { followers } = c
@@ -144,8 +144,8 @@ describe('adding', () => {
   })
 })
 
-describe('removing', () => {
-  it('wipes the one that goes, and the others go on without the leader', () => {
+describe('removing a member', () => {
+  it('wipes a removed leader, and the others continue without it', () => {
     const c = new Cluster()
     c.m1.put('a')
     const gone = c.leader
@@ -164,7 +164,7 @@ describe('removing', () => {
     expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
   })
 
-  it('goes from two to one, though only the leader that leaves knows that it is so', () => {
+  it('shrinks from two members to one, even though only the departing leader knows of the commit', () => {
     const c = new Cluster({ size: 2 })
     c.m1.put('a')
     const gone = c.leader
@@ -175,7 +175,7 @@ describe('removing', () => {
     expect(left.listMembers()).toHaveLength(1)
   })
 
-  it('tells a member that was cut off when it comes back', () => {
+  it('notifies a member that was offline when it returns', () => {
     const c = new Cluster()
     c.m1.put('a')
     const gone = c.follower
@@ -188,7 +188,7 @@ describe('removing', () => {
     expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
   })
 
-  it('goes on at once with the living, though many that are gone never hear of it', () => {
+  it('does not delay later changes if many removed members are unreachable', () => {
     const c = new Cluster({ size: 9 })
     c.m1.put('a')
     const gone = c.membersExcept(c.leader).slice(0, 6)
@@ -198,7 +198,7 @@ describe('removing', () => {
       c.remove(id, c.membersExcept(...gone))
       c.run(500)
     }
-    // Seconds in which the removed ones are told in vain, again and again.
+    // The leader keeps retrying its removal notices during this time.
     c.run(10_000)
     expect(
       c.timed(() => {
@@ -208,7 +208,7 @@ describe('removing', () => {
     ).toBeLessThan(2000)
   })
 
-  it('refuses the last one, and one whose going breaks the quorum', () => {
+  it('rejects the last member and an unknown ID', () => {
     const c = new Cluster({ size: 1 })
     const id = c.leader.id
     expect(callOutcome(() => c.remove(id))).toBe(
@@ -218,8 +218,8 @@ describe('removing', () => {
   })
 })
 
-describe('five from three, and back to one', () => {
-  it.each(seeds(2, 10))('with everybody asleep in between, seed %s', (seed) => {
+describe('growing from three members to five and shrinking to one', () => {
+  it.each(seeds(2, 10))('works with sleeps in between, seed %s', (seed) => {
     const c = new Cluster({ seed })
     const at = (): ClusterMember =>
       c.members.find((m) => m.inspection?.uninitialized === false) ?? c.m1
@@ -255,9 +255,9 @@ describe('five from three, and back to one', () => {
   })
 })
 
-describe('a newcomer loses its data', () => {
+describe('an added member that is wiped', () => {
   it.each([0, 15, 30, 45, 60, 75, 90, 120, 150])(
-    '%s ms after it was added: it is introduced anew, or never votes',
+    '%s ms after it was added is either introduced again or never votes',
     (ms) => {
       const c = new Cluster({ seed: SEED + ms + 6 })
       c.m1.put('a')
@@ -274,7 +274,7 @@ describe('a newcomer loses its data', () => {
     },
   )
 
-  it('is left out for good once it is on record', () => {
+  it('stays uninitialized once it has been recorded as started', () => {
     const c = new Cluster()
     c.m1.put('a')
     c.add('m4')
@@ -286,8 +286,8 @@ describe('a newcomer loses its data', () => {
   })
 })
 
-describe('a founder that was away when the cluster was made', () => {
-  it('is introduced to members that have changed since, and gets the state that they led to', () => {
+describe('an initial member that was offline during bootstrap', () => {
+  it('is introduced to the current membership and receives the matching state', () => {
     const c = new Cluster({ created: false })
     const { m1, m2, m3 } = c
     c.afterEvent = (member) => {
@@ -318,10 +318,10 @@ describe('a founder that was away when the cluster was made', () => {
 
 describeCrashPoints(LONG ? 1 : 6)
 
-describe('everything at once', () => {
-  // test/integration/large/membership.test.ts runs many more.
+describe('random membership changes with faults', () => {
+  // test/integration/large/membership.test.ts runs many more seeds.
   it.each(seeds(8, 8).map(BigInt))(
-    'one leader a term, nothing acknowledged is lost, the same members everywhere, seed %s',
+    'keep one leader per term, all acknowledged writes and a consistent membership, seed %s',
     (seed) => {
       runMembershipScenario(new Prng(seed, 'size').pick([1, 2, 3, 3, 5]), seed)
     },

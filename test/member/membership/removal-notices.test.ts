@@ -7,7 +7,7 @@ import { callOutcome, requireOk } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import { memberUpdate } from '../../harness/requests.ts'
 
-test('a removed member that is back is told though another is gone for good and all sleep soon', () => {
+test('a removed member that returns is notified, even if another stays unreachable and the members restart often', () => {
   const cluster = new Cluster({ size: 5 })
   const { m1, m2, m3, m4, m5 } = cluster
   m1.put('a')
@@ -19,7 +19,7 @@ test('a removed member that is back is told though another is gone for good and 
   cluster.run(60_000)
   m5.heal()
   expect(m5.has('a')).toBe(true)
-  // Each life is over before a call to m4 is.
+  // Each incarnation ends before its call to m4 times out.
   for (let n = 0; n < 20; n++) {
     for (const member of [m1, m2, m3]) member.evict()
     m1.put('b')
@@ -28,7 +28,7 @@ test('a removed member that is back is told though another is gone for good and 
   expect(callOutcome(() => m5.has('a'))).toBe('14 etcdserver: server stopped')
 })
 
-test('a removed member takes little room at those that remember it, however long its URLs were', () => {
+test('the record of a removed member stays small, however long its URLs were', () => {
   const cluster = new Cluster()
   const { m1 } = cluster
   m1.put('a')
@@ -43,7 +43,7 @@ test('a removed member takes little room at those that remember it, however long
   }
 })
 
-test('of very many removed members the last are remembered', () => {
+test('only the 100 most recently removed members are remembered', () => {
   const [member] = new Cluster().m1.liveReplica.membership.members
   let former: readonly FormerCluster[] = []
   for (let n = 1; n <= 1000; n++)

@@ -13,7 +13,7 @@ const rpc = (service: string, method: string) => ({
   grpc_type: 'unary',
 })
 
-test('the text is of the format, whatever happened before', () => {
+test('the output is valid Prometheus text after various requests', () => {
   const cluster = new Cluster({ seed: 5 })
   cluster.m1.metrics()
   cluster.m2.put('a')
@@ -25,7 +25,7 @@ test('the text is of the format, whatever happened before', () => {
   for (const m of cluster.members) expect(m.metrics().size).toBeGreaterThan(70)
 })
 
-test('sleep, wake and calls are counted, and looking wakes nobody', () => {
+test('sleeps, wakes and calls are counted, and a scrape wakes no member', () => {
   const cluster = new Cluster({ seed: 5 })
   cluster.run(10_000)
   const before = cluster.m2.metrics()
@@ -46,7 +46,7 @@ test('sleep, wake and calls are counted, and looking wakes nobody', () => {
   expect([cluster.messages, cluster.alarmsSet]).toEqual([messages, alarmsSet])
 })
 
-test('the end of the log counts what is not committed', () => {
+test('the last log index includes uncommitted entries', () => {
   const cluster = new Cluster({ seed: 5 })
   cluster.m1.put('a')
   cluster.run(1000)
@@ -63,7 +63,7 @@ test('the end of the log counts what is not committed', () => {
   expect(sampleValue(leader.metrics(), 'quorate_log_last_term')).toBeGreaterThan(0)
 })
 
-test('awake seconds are those in memory and not asleep, and begin at zero with a life', () => {
+test('awake seconds exclude sleep and reset on restart', () => {
   const cluster = new Cluster({ seed: 5 })
   cluster.run(10_000)
   const first = sampleValue(cluster.m2.metrics(), 'quorate_awake_seconds_total') ?? 0
@@ -76,8 +76,8 @@ test('awake seconds are those in memory and not asleep, and begin at zero with a
   expect(sampleValue(next, 'etcd_mvcc_put_total')).toBe(0)
 })
 
-describe('by etcd’s names', () => {
-  it('keys are counted on every member, operation by operation', () => {
+describe('etcd-compatible metrics', () => {
+  it('key operations are counted on every member', () => {
     const cluster = new Cluster({ seed: 5 })
     const { m1, members } = cluster
     m1.put('a', '12345')
@@ -103,7 +103,7 @@ describe('by etcd’s names', () => {
     }
   })
 
-  it('calls are counted at the member that was asked, by method and code', () => {
+  it('calls are counted by method and code on the member that received them', () => {
     const cluster = new Cluster({ seed: 5 })
     cluster.m2.put('a')
     expect(rejectionMessage(() => cluster.m2.revoke(7))).toBe(
@@ -131,7 +131,7 @@ describe('by etcd’s names', () => {
     expect(sampleValue(cluster.m3.metrics(), 'grpc_server_started_total', rpc('KV', 'Put'))).toBe(0)
   })
 
-  it('leases are counted, with how long they were to live', () => {
+  it('leases are counted, with their TTLs', () => {
     const cluster = new Cluster({ seed: 5 })
     cluster.m1.grant(9, 5)
     cluster.m1.keepAlive(9)
@@ -145,7 +145,7 @@ describe('by etcd’s names', () => {
     expect(sampleValue(m, 'etcd_debugging_lease_ttl_total_bucket', { le: '8' })).toBe(1)
   })
 
-  it('watches are counted: streams, watchers, and events, each as often as it was told', () => {
+  it('watch streams, watchers and delivered events are counted', () => {
     const cluster = new Cluster({ seed: 5 })
     const watching = { create_request: { key: 'YQ==' } }
     cluster.m1.watch(watching, watching)
@@ -157,7 +157,7 @@ describe('by etcd’s names', () => {
     expect(sampleValue(m, 'etcd_debugging_mvcc_events_total')).toBe(3)
   })
 
-  it('the number of keys follows puts and deletes, and outlasts the memory', () => {
+  it('the key count follows puts and deletes and survives a restart', () => {
     const cluster = new Cluster({ seed: 5 })
     const keys = () => sampleValue(cluster.m1.metrics(), 'etcd_debugging_mvcc_keys_total')
     for (const key of ['a', 'b', 'b', 'c']) cluster.m1.put(key)
@@ -169,7 +169,7 @@ describe('by etcd’s names', () => {
     expect(keys()).toBe(3)
   })
 
-  it('compaction is counted by the versions it removed', () => {
+  it('compaction counts the versions that it removed', () => {
     const cluster = new Cluster({ seed: 5 })
     for (let i = 0; i < 5; i++) cluster.m1.put('a', String(i))
     cluster.m1.compact(6)
@@ -182,7 +182,7 @@ describe('by etcd’s names', () => {
     expect(sampleValue(m, 'etcd_debugging_mvcc_db_compaction_last')).toBeGreaterThan(0)
   })
 
-  it('a peer that is gone is told by calls that fail, and by what is heard of it again', () => {
+  it('an unreachable peer is reported as down, and as up once it returns', () => {
     const cluster = new Cluster({ seed: 5 })
     const { m1, m3 } = cluster
     m3.partition([m1])
@@ -203,7 +203,7 @@ describe('by etcd’s names', () => {
     expect(sampleValue(m1.metrics(), 'quorate_peer_up', { peer: 'm3' })).toBe(1)
   })
 
-  it('a snapshot is counted by who sent it and by who took it, and both say so', () => {
+  it('a snapshot is counted by both the sender and the receiver', () => {
     const cluster = Cluster.alwaysAwake(7, { log: { tailRows: 4 } })
     onTestFinished(() => cluster.dispose())
     const [behind, other] = cluster.bothFollowers
@@ -224,7 +224,7 @@ describe('by etcd’s names', () => {
     expect(sum(behind, 'etcd_server_snapshot_apply_in_progress_total')).toBe(0)
   })
 
-  it('NOSPACE is shown while it is raised', () => {
+  it('NOSPACE is reported while the alarm is active', () => {
     const cluster = new Cluster({ seed: 5 })
     const raised = () => sampleValue(cluster.m2.metrics(), 'quorate_alarms', { alarm: 'NOSPACE' })
     expect(raised()).toBe(0)
@@ -236,8 +236,9 @@ describe('by etcd’s names', () => {
     expect(raised()).toBe(0)
   })
 
-  it('a member that has stood still for long is slow to apply, and says so once', () => {
-    // A delete of very many keys shows only once a second entry says so: a round more.
+  it('a slow apply is counted and logged once', () => {
+    // A very large delete becomes visible only after a second entry, which takes another round
+    // trip.
     const cluster = new Cluster({ seed: 5, latencyMs: SLOW_APPLY_MS })
     const { m1 } = cluster
     for (let k = 0; k < 30; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
@@ -252,7 +253,7 @@ describe('by etcd’s names', () => {
   })
 })
 
-test('what the edge tells of is summed up, and is no more than so many lines', () => {
+test('counts reported by the edge are summed, with a cap on the number of series', () => {
   const cluster = Cluster.alwaysAwake(7)
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster
@@ -271,7 +272,7 @@ test('what the edge tells of is summed up, and is no more than so many lines', (
   expect(m.get('quorate_edge_requests_total')?.series).toHaveLength(1000)
 })
 
-test('a member that comes back blank is told of, until it is replaced', () => {
+test('a member that lost its data is reported until it is replaced', () => {
   const cluster = new Cluster()
   const { m1, m2 } = cluster
   m1.put('a')

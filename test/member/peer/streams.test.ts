@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { STREAM_SILENCE_MS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 
-/** Neither end of a stream that breaks hears of it. */
+/** Returns a cluster in which neither end is notified when a stream breaks. */
 function untold(seed = 3): Cluster {
   const cluster = Cluster.alwaysAwake(seed)
   cluster.m1.put('a')
@@ -15,8 +15,8 @@ function untold(seed = 3): Cluster {
 
 test.each([
   ['', 0],
-  [', though clocks are put back by an hour', -3_600_000],
-])('wires that are dead, and nobody was told, are given up after ten seconds%s', (_, ms) => {
+  [', even if the clocks go back an hour', -3_600_000],
+])('silently broken streams are abandoned after ten seconds%s', (_, ms) => {
   const cluster = untold()
   for (const stream of cluster.net.streams) stream.cut()
   cluster.run(1000)
@@ -26,18 +26,18 @@ test.each([
     expect(cluster.timed(() => member.put('b'))).toBeLessThan(500)
 })
 
-test('a member that lost its power, and nobody was told, hears of the others once it is back', () => {
+test('a member that lost power unnoticed reconnects to the others when it returns', () => {
   const cluster = untold()
   const gone = cluster.follower
   gone.kill(4000)
   cluster.run(4000)
-  // It knows no leader yet.
+  // It does not know the leader yet.
   expect(cluster.timed(() => gone.put('b'))).toBeLessThan(3000)
   expect(cluster.timed(() => gone.put('b'))).toBeLessThan(500)
   expect(cluster.net.heldStreams).toBeGreaterThan(1)
 })
 
-test('who hangs since the last sleep holds up a write for a second at most', () => {
+test('members that became unreachable during sleep delay a write by less than a second', () => {
   for (let first = 0; first < 4; first++) {
     const cluster = new Cluster({ size: 7 })
     cluster.m1.put('a')

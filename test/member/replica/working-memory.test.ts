@@ -14,7 +14,7 @@ function write(member: ClusterMember): void {
   for (let i = 0; i < 10; i++) member.put(`k${i}`, VALUE)
 }
 
-test('caches are charged, and are evicted when a caller needs the memory', () => {
+test('caches count against the budget and are evicted when a caller needs the memory', () => {
   cluster = Cluster.single()
   const { m1 } = cluster
   write(m1)

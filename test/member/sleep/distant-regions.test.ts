@@ -2,10 +2,10 @@ import { test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import { seeds } from '../../harness/seed.ts'
 
-/** Milliseconds there and back from São Paulo to the other eight regions. */
+/** Round-trip times in milliseconds from São Paulo to the other eight regions. */
 const ROUND_TRIPS = [170, 120, 190, 210, 300, 300, 330, 280]
 
-test('nine around the world fall asleep after each write, whichever answered late before', () => {
+test('nine members around the world sleep after a write, whichever of them responds late', () => {
   for (const seed of seeds(5, 50)) {
     const cluster = new Cluster({ size: 9, seed, latencyMs: 100 })
     const { net, leader } = cluster

@@ -5,7 +5,7 @@ import { seeds } from '../../harness/seed.ts'
 const RTT = 200
 const SEEDS = seeds(6, 30)
 
-/** All have slept and lost their memory. */
+/** Returns a cluster that has slept and been evicted. */
 function forgetful(size: number, seed: number): Cluster {
   const cluster = new Cluster({ size, seed, latencyMs: RTT / 2 })
   cluster.m1.put('a')
@@ -14,7 +14,7 @@ function forgetful(size: number, seed: number): Cluster {
   return cluster
 }
 
-test('a first write at a follower of five that lost their memory takes three round trips', () => {
+test('the first write at a follower of five evicted members takes three round trips', () => {
   const ms = SEEDS.map((seed) => {
     const cluster = forgetful(5, seed)
     return cluster.timed(() => cluster.m2.put('b'))
@@ -22,7 +22,7 @@ test('a first write at a follower of five that lost their memory takes three rou
   expect(Math.round(ms.reduce((sum, n) => sum + n, 0) / ms.length / RTT)).toBe(3)
 })
 
-test('of seven that wake three hang: a first write waits for no answer of theirs', () => {
+test('the first write to seven evicted members does not wait for three that hang', () => {
   for (const seed of SEEDS) {
     const cluster = forgetful(7, seed)
     for (const name of ['m2', 'm3', 'm4']) cluster.member(name).partition()

@@ -10,7 +10,7 @@ import type { ICall } from '../../harness/sim-member.ts'
 
 const SEED = 7
 
-/** A cluster with one key that has fallen asleep. */
+/** Returns a sleeping cluster with one key. */
 function sleeping(size: number, latencyMs = 10): Cluster {
   const cluster = new Cluster({ size, seed: SEED, latencyMs })
   cluster.m1.put('a')
@@ -24,7 +24,7 @@ for (const [size, latencyMs] of [
   [5, 10],
   [3, 150],
 ] as const) {
-  test(`${size} idle, ${latencyMs} ms apart: no message, no timer, no event for ten minutes`, () => {
+  test(`${size} idle members, ${latencyMs} ms apart, have no messages, timers or events for ten minutes`, () => {
     const cluster = sleeping(size, latencyMs)
     const { messages, steps } = cluster
     cluster.run(600_000)
@@ -34,10 +34,10 @@ for (const [size, latencyMs] of [
   })
 }
 
-test('nine around the world fall asleep, though an object has only five calls at once', () => {
+test('nine members around the world sleep despite the limit of five concurrent calls per object', () => {
   const cluster = new Cluster({ size: 9, latencyMs: 1 })
   const place = (object: string): number => Number(/m(\d)/.exec(object)?.[1])
-  // One way, in milliseconds: up to 180 between m1 and m9.
+  // One-way latency in milliseconds, up to 180 between m1 and m9.
   cluster.net.transitTime = (from, to) => 20 + 20 * Math.abs(place(from) - place(to))
   for (const name of ['m1', 'm5', 'm9']) {
     cluster.member(name).put('a')
@@ -45,7 +45,7 @@ test('nine around the world fall asleep, though an object has only five calls at
   }
 })
 
-test('any member can be asked for anything, whether or not it has kept its memory', () => {
+test('any sleeping member serves reads and writes, whether or not it was evicted', () => {
   for (const kept of [true, false]) {
     for (const name of ['m1', 'm2', 'm3']) {
       for (const call of [put('b'), get('a')]) {
@@ -58,7 +58,7 @@ test('any member can be asked for anything, whether or not it has kept its memor
   }
 })
 
-describe('round trips until the first answer', () => {
+describe('round trips until the first response', () => {
   const RTT = 2 * 100
 
   test.each<['leader' | 'follower', string, ICall, kept: number, lost: number]>([
@@ -66,7 +66,7 @@ describe('round trips until the first answer', () => {
     ['follower', 'put', put('b'), 1, 2],
     ['leader', 'read', get('a'), 1, 1],
     ['follower', 'read', get('a'), 1, 2],
-  ])('the %s is asked for a %s', (role, _, call, kept, lost) => {
+  ])('the %s receives a %s', (role, _, call, kept, lost) => {
     const rounds = (evicted: boolean): number => {
       const cluster = sleeping(3, RTT / 2)
       const member = cluster[role]
@@ -77,7 +77,7 @@ describe('round trips until the first answer', () => {
   })
 })
 
-test('a life that ends in a tick leaves no timer that would keep it in memory', () => {
+test('an incarnation that stops during a tick leaves no timer behind', () => {
   const timers: (() => void)[] = []
   const clock = { now: () => 0, setTimer: (_: number, fn: () => void) => timers.push(fn) }
   const owner = {
@@ -97,7 +97,7 @@ test('a life that ends in a tick leaves no timer that would keep it in memory', 
   expect(timers).toEqual([])
 })
 
-test('a read that wakes all writes each member’s new term, and nothing else', () => {
+test("a read that wakes the cluster writes only each member's new term", () => {
   const cluster = sleeping(3)
   cluster.evict()
   const { rowsWritten } = cluster
@@ -106,10 +106,10 @@ test('a read that wakes all writes each member’s new term, and nothing else', 
   expect(cluster.rowsWritten - rowsWritten).toBe(3)
 })
 
-test('a write that was lost with its leader does not come back after a sleep', () => {
+test('a write that was lost with its leader does not reappear after a sleep', () => {
   const cluster = sleeping(3)
   const { leader: old, followers } = cluster
-  // The leader's write reaches nobody, and its memory goes with everybody's.
+  // The leader's write reaches no follower, and then the leader crashes too.
   for (const other of followers) other.kill()
   old.send(put('lost'))
   cluster.run(50)
@@ -123,7 +123,7 @@ test('a write that was lost with its leader does not come back after a sleep', (
   expect(old.get('lost')).toBe(null)
 })
 
-test('a leader that is gone is noticed by who needs it, at once', () => {
+test('a follower that needs the leader notices immediately that it is gone', () => {
   for (const kept of [true, false]) {
     const cluster = sleeping(3)
     const { leader, follower: other } = cluster
@@ -131,12 +131,12 @@ test('a leader that is gone is noticed by who needs it, at once', () => {
     leader.kill()
     expect(cluster.timed(() => other.put('b'))).toBeLessThan(400)
     expect(cluster.leader.name).not.toBe(leader.name)
-    // The two that are left sleep without it.
+    // The remaining two sleep without it.
     cluster.sleep(60_000)
   }
 })
 
-test('a serializable read wakes nobody', () => {
+test('a serializable read wakes no member', () => {
   for (const size of [1, 3, 5]) {
     const cluster = sleeping(size)
     cluster.evict()
@@ -147,7 +147,7 @@ test('a serializable read wakes nobody', () => {
   }
 })
 
-test('few writes stay in the log over a sleep, and their rows are saved; more go to the tables', () => {
+test('a few writes stay in the log across sleeps to save rows, and more are flushed to the tables', () => {
   const cluster = sleeping(3)
   const rows: number[] = []
   for (let i = 0; i < 2 * SLEEP_ENTRIES; i++) {
@@ -157,13 +157,13 @@ test('few writes stay in the log over a sleep, and their rows are saved; more go
     cluster.sleep()
     rows.push(cluster.rowsWritten - rowsWritten)
   }
-  // A term and a row of the log at each member, and the leader's that all is committed.
+  // One term row and one log row per member, plus the leader's row for the commit index.
   const few = 3 + 3 + 1
   expect(Math.min(...rows)).toBe(few)
   const times = rows.filter((n) => n > few).length
   expect(times).toBeGreaterThan(1)
   expect(times).toBeLessThan(8)
-  // Each knows without the others what is committed.
+  // Each member knows what is committed without asking the others.
   cluster.evict()
   const { messages } = cluster
   for (const m of cluster.members)
@@ -171,19 +171,19 @@ test('few writes stay in the log over a sleep, and their rows are saved; more go
   expect(cluster.messages).toBe(messages)
 })
 
-test('alone and asked for nothing, a member gives up looking for a leader', () => {
+test('an idle member without a quorum stops looking for a leader', () => {
   const cluster = new Cluster({ seed: SEED })
   cluster.m1.put('a')
   const alone = cluster.follower
   for (const m of cluster.membersExcept(alone)) m.kill()
   cluster.run(120_000)
   expect(alone.node.timers).toBe(0)
-  // Back again, they answer whoever asks.
+  // Once the others are back, a write succeeds.
   for (const m of cluster.members) m.start()
   alone.put('b')
 })
 
-test('who was away when the others fell asleep is told of what it missed, and all sleep again', () => {
+test('a member that was partitioned when the others slept is caught up, and all sleep again', () => {
   for (const evicted of [false, true]) {
     const cluster = sleeping(3)
     const away = cluster.follower
@@ -205,7 +205,7 @@ test('who was away when the others fell asleep is told of what it missed, and al
   }
 })
 
-test('who stays away is looked for six times an hour, and the others sleep meanwhile', () => {
+test('an absent member is probed six times an hour, and the others sleep in between', () => {
   const cluster = sleeping(3)
   const away = cluster.follower
   away.kill()
@@ -223,7 +223,7 @@ test('who stays away is looked for six times an hour, and the others sleep meanw
   expect(away.get('b', { serializable: true })).toBe('news')
 })
 
-test('who was away is told also where the others lost each other meanwhile', () => {
+test('an absent member is caught up even if the others were also partitioned from each other', () => {
   const cluster = sleeping(3)
   const away = cluster.follower
   const [one, other] = cluster.membersExcept(away)
@@ -237,7 +237,7 @@ test('who was away is told also where the others lost each other meanwhile', () 
   expect(away.get('b', { serializable: true })).toBe('news')
 })
 
-test('who was away is told also where the clock went back as he was looked for', () => {
+test('an absent member is caught up even if the clock goes back during a probe', () => {
   const cluster = sleeping(3)
   const away = cluster.follower
   const others = cluster.membersExcept(away)
@@ -253,12 +253,12 @@ test('who was away is told also where the clock went back as he was looked for',
   expect(away.get('b', { serializable: true })).toBe('news')
 })
 
-/** Whether the lease is on its disk: it may be asleep. */
+/** Reports whether the lease is on the member's disk, which also works while it sleeps. */
 function hasLease({ disk }: ClusterMember): boolean {
   return [...disk.query('SELECT 1 FROM lease')].length > 0
 }
 
-test('a lease ends in time though all have slept, with their memory and without', () => {
+test('a lease expires on time while the members sleep, evicted or not', () => {
   for (const evicted of [false, true]) {
     const cluster = sleeping(3)
     cluster.disableLateAlarms()
@@ -271,13 +271,13 @@ test('a lease ends in time though all have slept, with their memory and without'
     const ms = cluster.now - granted
     expect(ms).toBeGreaterThanOrEqual(30_000)
     expect(ms).toBeLessThan(31_500)
-    // Woken for that alone, once.
+    // The cluster wakes only once for the expiry.
     cluster.sleep(120_000)
     expect(cluster.wakes - wakes).toBeLessThanOrEqual(4)
   }
 })
 
-test('a lease that is kept alive by calls that wake the cluster keeps its time over each sleep', () => {
+test('a lease that is renewed between sleeps keeps its full TTL each time', () => {
   for (const evicted of [false, true]) {
     const cluster = sleeping(3)
     cluster.disableLateAlarms()
@@ -294,7 +294,7 @@ test('a lease that is kept alive by calls that wake the cluster keeps its time o
   }
 })
 
-test('a lease ends although the leader is gone for good while all sleep', () => {
+test('a lease expires even if the leader is lost while the cluster sleeps', () => {
   for (const evicted of [false, true]) {
     const cluster = sleeping(3)
     cluster.disableLateAlarms()
@@ -307,7 +307,7 @@ test('a lease ends although the leader is gone for good while all sleep', () => 
     const others = cluster.membersExcept(leader)
     const gone = () => !others.some(hasLease)
     cluster.loop.run(granted + 200_000, gone)
-    // At most a TTL late, and what the alarms of those who don't lead are later.
+    // At most one TTL late, plus the offset of the followers' alarms.
     expect(gone()).toBe(true)
     expect(cluster.now - granted).toBeLessThan(30_000 + 30_000 + 18_000)
     cluster.run(60_000)
@@ -315,7 +315,7 @@ test('a lease ends although the leader is gone for good while all sleep', () => 
   }
 })
 
-test('somebody who waits at a member keeps the cluster awake until he is answered', () => {
+test('a pending call keeps the cluster awake until it completes', () => {
   const cluster = sleeping(3)
   const waiting = cluster.follower.send(
     get('a', { serializable: true, minRevision: 3, timeoutMs: 4000 }),
@@ -328,11 +328,11 @@ test('somebody who waits at a member keeps the cluster awake until he is answere
   expect(cluster.asleep).toBe(true)
 })
 
-test('who requires a leader is not refused because all have slept or died; but where none can be had', () => {
+test('a call that requires a leader succeeds after a restart, and fails fast without a quorum', () => {
   const cluster = new Cluster({ seed: SEED })
   const { m1: alone, m2, m3, members } = cluster
   alone.put('a')
-  // Nobody ever slept: who led stands nowhere.
+  // The members never slept, so none has recorded the last leader.
   for (const m of members) m.crash()
   for (const m of members) m.get('a', { requireLeader: true })
   for (const m of [m2, m3]) m.kill()

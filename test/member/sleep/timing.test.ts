@@ -12,10 +12,10 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { get } from '../../harness/requests.ts'
 
 const ONE_WAY_MS = 10
-/** From the last tick before a request until the leader asks the followers to sleep. */
+/** The time from the last tick before a request until the leader asks the followers to sleep. */
 const IDLE_MS = (SLEEP_AFTER_TICKS + SLEEP_QUIET_TICKS) * TICK_MS
 
-/** A sleeping cluster. The next request starts the ticks of the member that receives it. */
+/** Returns a sleeping cluster. The next request starts the ticks of the member that receives it. */
 function sleeping(size = 3): Cluster {
   const cluster = new Cluster({ size, exact: true, latencyMs: ONE_WAY_MS })
   onTestFinished(() => cluster.dispose())
@@ -41,7 +41,7 @@ test.each([
   { after: 'a read', evicted: false, act: (m: ClusterMember) => m.get('a') },
   { after: 'a read', evicted: true, act: (m: ClusterMember) => m.get('a') },
   { after: 'a lease grant', evicted: false, act: (m: ClusterMember) => m.grant(7, 600) },
-])('members sleep once the idle time after $after is over (evicted: $evicted)', (options) => {
+])('members sleep when the idle time after $after has elapsed (evicted: $evicted)', (options) => {
   const cluster = sleeping()
   const { leader, followers } = cluster
   if (options.evicted) cluster.evict()
@@ -55,7 +55,7 @@ test.each([
   ])
 })
 
-test('a single member sleeps once the idle time is over', () => {
+test('a single member sleeps when the idle time has elapsed', () => {
   const cluster = sleeping(1)
   const start = cluster.now
   cluster.m1.put('b')

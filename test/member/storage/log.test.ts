@@ -63,7 +63,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('the log in SQLite', () => {
-  it('keeps every entry that is not applied, and a tail, through overwrites, conflicts, snapshots and restarts', () => {
+  it('keeps all unapplied entries and a tail through overwrites, conflicts, snapshots and restarts', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const sql = new NodeSql()
@@ -138,14 +138,14 @@ describe('the log in SQLite', () => {
     expect(log.firstIndex()).toBeLessThan(500)
   })
 
-  it('takes no more entries than apply can follow', () => {
+  it('stops accepting entries when apply falls behind', () => {
     const sql = new NodeSql()
     createLog(sql)
     const log = new SqlLog(sql, logIndex(0), state, LIMITS)
     let i = 0
     while (log.mayPropose && i < 1000) log.append([entry(++i, 1, 10)])
     expect(i).toBeLessThan(1000)
-    // A follower goes on for a while: what apply waits for may be among it.
+    // A follower accepts some more, because apply may be waiting for one of them.
     expect(log.mayAppend).toBe(true)
     while (log.mayAppend && i < 1000) log.append([entry(++i, 1, 10)])
     expect(i).toBeLessThan(1000)

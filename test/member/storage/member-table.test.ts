@@ -1,6 +1,4 @@
-/**
- * Rows of the table `member`: bytes that earlier code wrote are read, and written again the same.
- */
+/** Rows of the `member` table written by earlier versions must round-trip byte for byte. */
 import { expect, test } from 'vitest'
 import { bytesOfHex, hexOf } from '../../../src/base/hex.ts'
 import {
@@ -33,7 +31,7 @@ const MARKER = '080110071880d095ffbc3120f30328e0a499ffbc31'
 const COMPACTION = '0801120c80d095ffbc31c0ccabffbc311a03058507200428c0cbd8febc313080c9c1ffbc31'
 const CORRUPTION = '080110840718a092b4ffbc31'
 
-test('what a leader wrote down when it went to sleep', () => {
+test('the lease sleep marker round-trips', () => {
   const sql = tableWith('lease rest', MARKER)
   const marker = { term: term(7), start: 1_700_000_000_000, behind: -250, at: 1_700_000_060_000 }
   expect(loadLeaseSleepMarker(sql)).toEqual(marker)
@@ -43,7 +41,7 @@ test('what a leader wrote down when it went to sleep', () => {
   expect(written(sql, 'lease rest')).toBe(MARKER)
 })
 
-test('what compaction by time knows', () => {
+test('the auto-compaction state round-trips', () => {
   const sql = tableWith('compaction', COMPACTION)
   const state = {
     samples: [
@@ -60,7 +58,7 @@ test('what compaction by time knows', () => {
   expect(loadCompactionState(tableWith('other', '00'))).toBe(null)
 })
 
-test('what a leader knows of its comparisons of hashes', () => {
+test('the corruption check state round-trips', () => {
   const sql = tableWith('corruption', CORRUPTION)
   const state = { checked: revision(900), due: 1_700_000_500_000 }
   expect(loadCorruptionState(sql)).toEqual(state)
@@ -73,6 +71,6 @@ test.each([
   ['lease rest', loadLeaseSleepMarker],
   ['compaction', loadCompactionState],
   ['corruption', loadCorruptionState],
-])('a row %j of a later format is refused', (name, load) => {
+])('a %j row in a newer format is rejected', (name, load) => {
   expect(() => load(tableWith(name, '0802'))).toThrow(NewerDataError)
 })

@@ -11,7 +11,7 @@ function table() {
 }
 
 describe('deadlines', () => {
-  it('share one alarm, which is set only to go off earlier', () => {
+  it('share one alarm, which is only ever moved earlier', () => {
     const { deadlines, set } = table()
     deadlines.armAlarm(0)
     expect(set).toEqual([])
@@ -29,7 +29,7 @@ describe('deadlines', () => {
     expect(set).toEqual([301, 100])
   })
 
-  it('go off when they have come, each once, and the rest is armed again', () => {
+  it('fire once when due, and the alarm is set again for the rest', () => {
     const { deadlines, set, fired } = table()
     deadlines.set('lease', 100)
     deadlines.set('progress', 90)
@@ -39,13 +39,13 @@ describe('deadlines', () => {
     deadlines.armAlarm(100)
     expect(fired.sort()).toEqual(['lease 100', 'progress 100'])
     expect(set).toEqual([90, 200])
-    deadlines.fire(150) // early, or a second time
+    deadlines.fire(150) // an early or duplicate alarm
     deadlines.armAlarm(150)
     expect(fired).toHaveLength(2)
     expect(set).toEqual([90, 200, 200])
   })
 
-  it('whose owner sets the next one are armed for it', () => {
+  it('can be rescheduled by their handler', () => {
     const { deadlines, set } = table()
     deadlines.register('lease', (now) => deadlines.set('lease', now + 50))
     deadlines.set('lease', 10)
@@ -55,7 +55,7 @@ describe('deadlines', () => {
     expect(set).toEqual([10, 62])
   })
 
-  it('are armed anew when the alarm is a minute late', () => {
+  it('set the alarm again if it is a minute late', () => {
     const { deadlines, set } = table()
     deadlines.set('lease', 10)
     deadlines.armAlarm(0)
