@@ -43,21 +43,21 @@ describe('adding a member', () => {
     const c = new Cluster()
     c.m1.put('a')
     c.m1.exhaustAnonymousShare()
-    const { incarnationCount: lives } = c.m1.node
+    const { incarnationCount } = c.m1.node
     const id = c.add('m4', { at: [c.m1] })
     c.run(3000)
-    expect(c.m1.node.incarnationCount).toBe(lives)
+    expect(c.m1.node.incarnationCount).toBe(incarnationCount)
     expect(c.m2.listMembers().find((m) => m.id === id)?.name).toBe('m4')
   })
 
   it('does not restart a self-hosted member that publishes its attributes while the change queue is full', () => {
     const c = new Cluster({ config: (name) => (name === 'm1' ? { machine } : {}) })
-    const { incarnationCount: lives } = c.m1.node
+    const { incarnationCount } = c.m1.node
     c.m2.partition()
     c.m3.partition()
     for (let n = 0; n < MAX_MEMBER_CHANGES; n++) c.m1.send(memberAdd(`http://x${n}.weur:2380`))
     c.run(5000)
-    expect(c.m1.node.incarnationCount).toBe(lives)
+    expect(c.m1.node.incarnationCount).toBe(incarnationCount)
   })
 
   it.each([
@@ -88,9 +88,9 @@ describe('adding a member', () => {
   it('rejects peer URLs that would not fit in the membership row', () => {
     const c = new Cluster()
     c.m1.put('a')
-    const urlOf = (letters: number) => `http://${'a'.repeat(letters)}:2380`
-    const update = (letters: number) =>
-      callOutcome(() => requireOk(c.callWithFailover(memberUpdate(c.m1.id, urlOf(letters)))))
+    const urlOf = (length: number) => `http://${'a'.repeat(length)}:2380`
+    const update = (length: number) =>
+      callOutcome(() => requireOk(c.callWithFailover(memberUpdate(c.m1.id, urlOf(length)))))
     expect(update(MEMBER_CHANGE_BYTES)).toBe('3 etcdserver: request is too large')
     expect(update(1000)).toBe('ok')
   })
@@ -148,54 +148,54 @@ describe('removing a member', () => {
   it('wipes a removed leader, and the others continue without it', () => {
     const c = new Cluster()
     c.m1.put('a')
-    const gone = c.leader
-    c.remove(gone.id, [gone])
+    const removed = c.leader
+    c.remove(removed.id, [removed])
     c.run(2000)
-    expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
-    const [one, other] = c.membersExcept(gone) as [ClusterMember, ClusterMember]
-    one.put('b')
-    expect(other.listMembers()).toHaveLength(2)
-    const tables = [...gone.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].map(
-      String,
-    )
+    expect(callOutcome(() => removed.put('x'))).toBe('14 etcdserver: server stopped')
+    const [first, second] = c.membersExcept(removed) as [ClusterMember, ClusterMember]
+    first.put('b')
+    expect(second.listMembers()).toHaveLength(2)
+    const tables = [
+      ...removed.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'"),
+    ].map(String)
     expect(tables).toEqual(['member'])
-    expect([...gone.disk.query('SELECT name FROM member')].map(String)).toEqual(['departed'])
-    gone.evict()
-    expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+    expect([...removed.disk.query('SELECT name FROM member')].map(String)).toEqual(['departed'])
+    removed.evict()
+    expect(callOutcome(() => removed.put('x'))).toBe('14 etcdserver: server stopped')
   })
 
   it('shrinks from two members to one, even though only the departing leader knows of the commit', () => {
     const c = new Cluster({ size: 2 })
     c.m1.put('a')
-    const gone = c.leader
-    const left = c.follower
-    c.remove(gone.id, [gone])
+    const removed = c.leader
+    const survivor = c.follower
+    c.remove(removed.id, [removed])
     c.run(3000)
-    left.put('b')
-    expect(left.listMembers()).toHaveLength(1)
+    survivor.put('b')
+    expect(survivor.listMembers()).toHaveLength(1)
   })
 
   it('notifies a member that was offline when it returns', () => {
     const c = new Cluster()
     c.m1.put('a')
-    const gone = c.follower
-    const { id } = gone
-    gone.kill(20_000)
+    const removed = c.follower
+    const { id } = removed
+    removed.kill(20_000)
     c.run(4000)
     c.remove(id)
     c.run(30_000)
-    expect(callOutcome(() => gone.put('x'))).toMatch(/server stopped|timed out/)
-    expect(callOutcome(() => gone.put('x'))).toBe('14 etcdserver: server stopped')
+    expect(callOutcome(() => removed.put('x'))).toMatch(/server stopped|timed out/)
+    expect(callOutcome(() => removed.put('x'))).toBe('14 etcdserver: server stopped')
   })
 
   it('does not delay later changes if many removed members are unreachable', () => {
     const c = new Cluster({ size: 9 })
     c.m1.put('a')
-    const gone = c.membersExcept(c.leader).slice(0, 6)
-    for (const member of gone) {
+    const removed = c.membersExcept(c.leader).slice(0, 6)
+    for (const member of removed) {
       const { id } = member
       member.partition()
-      c.remove(id, c.membersExcept(...gone))
+      c.remove(id, c.membersExcept(...removed))
       c.run(500)
     }
     // The leader keeps retrying its removal notices during this time.
@@ -243,12 +243,12 @@ describe('growing from three members to five and shrinking to one', () => {
     for (const name of ['m1', 'm4', 'm2', 'm3']) {
       write()
       c.run(60_000)
-      const here = c.m5
-      const id = here.idOf(name)
+      const survivor = c.m5
+      const id = survivor.idOf(name)
       expect(id).not.toBe(0n)
-      c.remove(id, [here])
+      c.remove(id, [survivor])
       c.run(5000)
-      here.put(`after ${name}`)
+      survivor.put(`after ${name}`)
     }
     expect(c.m5.listMembers().map((m) => m.name)).toEqual(['m5'])
     for (let i = 1; i <= keys; i++) expect(c.m5.has(`k${i}`)).toBe(true)
@@ -268,9 +268,9 @@ describe('an added member that is wiped', () => {
       c.run(8000)
       c.m1.put('b')
       c.run(1000)
-      const { inspection: seen } = c.m4
-      if (started) expect(seen?.uninitialized ?? true).toBe(true)
-      else if (seen?.uninitialized === false) expect(c.m4.has('b')).toBe(true)
+      const { inspection: state } = c.m4
+      if (started) expect(state?.uninitialized ?? true).toBe(true)
+      else if (state?.uninitialized === false) expect(c.m4.has('b')).toBe(true)
     },
   )
 
@@ -298,9 +298,9 @@ describe('an initial member that was offline during bootstrap', () => {
     m1.put('a')
     requireOk(c.callWithFailover(memberUpdate(m1.idOf('m2'), 'http://m2.apac:2380'), [m1]))
     expect(m1.inspection?.membership.version).toBeGreaterThan(0)
-    c.afterEvent = ({ object, inspection: seen }) => {
-      if (seen === null || seen.uninitialized !== false || seen.restoring) return
-      expect(seen.membership.version, object).toBeLessThanOrEqual(seen.applied)
+    c.afterEvent = ({ object, inspection: state }) => {
+      if (state === null || state.uninitialized !== false || state.restoring) return
+      expect(state.membership.version, object).toBeLessThanOrEqual(state.applied)
     }
     m3.start()
     m1.put('b')

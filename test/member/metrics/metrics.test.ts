@@ -147,9 +147,9 @@ describe('etcd-compatible metrics', () => {
 
   it('watch streams, watchers and delivered events are counted', () => {
     const cluster = new Cluster({ seed: 5 })
-    const watching = { create_request: { key: 'YQ==' } }
-    cluster.m1.watch(watching, watching)
-    cluster.m1.watch(watching)
+    const request = { create_request: { key: 'YQ==' } }
+    cluster.m1.watch(request, request)
+    cluster.m1.watch(request)
     cluster.m1.put('a')
     const m = cluster.m1.metrics()
     expect(sampleValue(m, 'etcd_debugging_mvcc_watch_stream_total')).toBe(2)
@@ -257,12 +257,12 @@ test('counts reported by the edge are summed, with a cap on the number of series
   const cluster = Cluster.alwaysAwake(7)
   onTestFinished(() => cluster.dispose())
   const { m1 } = cluster
-  const counted = (path: string, status: number, count: number, limited = 0): void =>
+  const report = (path: string, status: number, count: number, limited = 0): void =>
     m1.incarnation?.member.onEdgeCounts([{ path, status, count }], limited)
-  counted('/v3/kv/put', 200, 3, 2)
-  counted('/v3/kv/put', 200, 4)
-  counted('other', 404, 1)
-  for (let i = 0; i < 5000; i++) counted(`/${i}`, 200, 1)
+  report('/v3/kv/put', 200, 3, 2)
+  report('/v3/kv/put', 200, 4)
+  report('other', 404, 1)
+  for (let i = 0; i < 5000; i++) report(`/${i}`, 200, 1)
   const m = m1.metrics()
   expect(sampleValue(m, 'quorate_edge_requests_total', { path: '/v3/kv/put', status: '200' })).toBe(
     7,

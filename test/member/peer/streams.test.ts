@@ -4,7 +4,7 @@ import { STREAM_SILENCE_MS } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
 
 /** Returns a cluster in which neither end is notified when a stream breaks. */
-function untold(seed = 3): Cluster {
+function withSilentBreaks(seed = 3): Cluster {
   const cluster = Cluster.alwaysAwake(seed)
   cluster.m1.put('a')
   cluster.run(3000)
@@ -17,7 +17,7 @@ test.each([
   ['', 0],
   [', even if the clocks go back an hour', -3_600_000],
 ])('silently broken streams are abandoned after ten seconds%s', (_, ms) => {
-  const cluster = untold()
+  const cluster = withSilentBreaks()
   for (const stream of cluster.net.streams) stream.cut()
   cluster.run(1000)
   for (const { node } of cluster.members) node.jump(ms)
@@ -27,13 +27,13 @@ test.each([
 })
 
 test('a member that lost power unnoticed reconnects to the others when it returns', () => {
-  const cluster = untold()
-  const gone = cluster.follower
-  gone.kill(4000)
+  const cluster = withSilentBreaks()
+  const crashed = cluster.follower
+  crashed.kill(4000)
   cluster.run(4000)
   // It does not know the leader yet.
-  expect(cluster.timed(() => gone.put('b'))).toBeLessThan(3000)
-  expect(cluster.timed(() => gone.put('b'))).toBeLessThan(500)
+  expect(cluster.timed(() => crashed.put('b'))).toBeLessThan(3000)
+  expect(cluster.timed(() => crashed.put('b'))).toBeLessThan(500)
   expect(cluster.net.heldStreams).toBeGreaterThan(1)
 })
 

@@ -6,7 +6,7 @@ const RTT = 200
 const SEEDS = seeds(6, 30)
 
 /** Returns a cluster that has slept and been evicted. */
-function forgetful(size: number, seed: number): Cluster {
+function evictedCluster(size: number, seed: number): Cluster {
   const cluster = new Cluster({ size, seed, latencyMs: RTT / 2 })
   cluster.m1.put('a')
   cluster.sleep()
@@ -16,7 +16,7 @@ function forgetful(size: number, seed: number): Cluster {
 
 test('the first write at a follower of five evicted members takes three round trips', () => {
   const ms = SEEDS.map((seed) => {
-    const cluster = forgetful(5, seed)
+    const cluster = evictedCluster(5, seed)
     return cluster.timed(() => cluster.m2.put('b'))
   })
   expect(Math.round(ms.reduce((sum, n) => sum + n, 0) / ms.length / RTT)).toBe(3)
@@ -24,7 +24,7 @@ test('the first write at a follower of five evicted members takes three round tr
 
 test('the first write to seven evicted members does not wait for three that hang', () => {
   for (const seed of SEEDS) {
-    const cluster = forgetful(7, seed)
+    const cluster = evictedCluster(7, seed)
     for (const name of ['m2', 'm3', 'm4']) cluster.member(name).partition()
     expect(cluster.timed(() => cluster.member('m7').put('b'))).toBeLessThan(2000)
   }

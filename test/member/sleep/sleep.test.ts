@@ -11,7 +11,7 @@ import type { ICall } from '../../harness/sim-member.ts'
 const SEED = 7
 
 /** Returns a sleeping cluster with one key. */
-function sleeping(size: number, latencyMs = 10): Cluster {
+function sleepingCluster(size: number, latencyMs = 10): Cluster {
   const cluster = new Cluster({ size, seed: SEED, latencyMs })
   cluster.m1.put('a')
   cluster.sleep()
@@ -25,7 +25,7 @@ for (const [size, latencyMs] of [
   [3, 150],
 ] as const) {
   test(`${size} idle members, ${latencyMs} ms apart, have no messages, timers or events for ten minutes`, () => {
-    const cluster = sleeping(size, latencyMs)
+    const cluster = sleepingCluster(size, latencyMs)
     const { messages, steps } = cluster
     cluster.run(600_000)
     expect(cluster.messages - messages).toBe(0)
@@ -36,9 +36,9 @@ for (const [size, latencyMs] of [
 
 test('nine members around the world sleep despite the limit of five concurrent calls per object', () => {
   const cluster = new Cluster({ size: 9, latencyMs: 1 })
-  const place = (object: string): number => Number(/m(\d)/.exec(object)?.[1])
+  const position = (object: string): number => Number(/m(\d)/.exec(object)?.[1])
   // One-way latency in milliseconds, up to 180 between m1 and m9.
-  cluster.net.transitTime = (from, to) => 20 + 20 * Math.abs(place(from) - place(to))
+  cluster.net.transitTime = (from, to) => 20 + 20 * Math.abs(position(from) - position(to))
   for (const name of ['m1', 'm5', 'm9']) {
     cluster.member(name).put('a')
     cluster.sleep(20_000)
@@ -49,7 +49,7 @@ test('any sleeping member serves reads and writes, whether or not it was evicted
   for (const kept of [true, false]) {
     for (const name of ['m1', 'm2', 'm3']) {
       for (const call of [put('b'), get('a')]) {
-        const cluster = sleeping(3)
+        const cluster = sleepingCluster(3)
         if (!kept) cluster.evict()
         expect(cluster.timed(() => cluster.member(name).call(call))).toBeLessThan(200)
         cluster.sleep()
@@ -68,7 +68,7 @@ describe('round trips until the first response', () => {
     ['follower', 'read', get('a'), 1, 2],
   ])('the %s receives a %s', (role, _, call, kept, lost) => {
     const rounds = (evicted: boolean): number => {
-      const cluster = sleeping(3, RTT / 2)
+      const cluster = sleepingCluster(3, RTT / 2)
       const member = cluster[role]
       if (evicted) cluster.evict()
       return Math.round(cluster.timed(() => member.call(call)) / RTT)
@@ -98,7 +98,7 @@ test('an incarnation that stops during a tick leaves no timer behind', () => {
 })
 
 test("a read that wakes the cluster writes only each member's new term", () => {
-  const cluster = sleeping(3)
+  const cluster = sleepingCluster(3)
   cluster.evict()
   const { rowsWritten } = cluster
   cluster.m2.get('a')
@@ -107,7 +107,7 @@ test("a read that wakes the cluster writes only each member's new term", () => {
 })
 
 test('a write that was lost with its leader does not reappear after a sleep', () => {
-  const cluster = sleeping(3)
+  const cluster = sleepingCluster(3)
   const { leader: old, followers } = cluster
   // The leader's write reaches no follower, and then the leader crashes too.
   for (const other of followers) other.kill()
@@ -125,7 +125,7 @@ test('a write that was lost with its leader does not reappear after a sleep', ()
 
 test('a follower that needs the leader notices immediately that it is gone', () => {
   for (const kept of [true, false]) {
-    const cluster = sleeping(3)
+    const cluster = sleepingCluster(3)
     const { leader, follower: other } = cluster
     if (!kept) cluster.evict()
     leader.kill()
@@ -138,7 +138,7 @@ test('a follower that needs the leader notices immediately that it is gone', () 
 
 test('a serializable read wakes no member', () => {
   for (const size of [1, 3, 5]) {
-    const cluster = sleeping(size)
+    const cluster = sleepingCluster(size)
     cluster.evict()
     const { messages } = cluster
     for (const m of cluster.members) expect(m.get('a', { serializable: true })).toBe('v')
@@ -148,7 +148,7 @@ test('a serializable read wakes no member', () => {
 })
 
 test('a few writes stay in the log across sleeps to save rows, and more are flushed to the tables', () => {
-  const cluster = sleeping(3)
+  const cluster = sleepingCluster(3)
   const rows: number[] = []
   for (let i = 0; i < 2 * SLEEP_ENTRIES; i++) {
     cluster.evict()
@@ -158,11 +158,11 @@ test('a few writes stay in the log across sleeps to save rows, and more are flus
     rows.push(cluster.rowsWritten - rowsWritten)
   }
   // One term row and one log row per member, plus the leader's row for the commit index.
-  const few = 3 + 3 + 1
-  expect(Math.min(...rows)).toBe(few)
-  const times = rows.filter((n) => n > few).length
-  expect(times).toBeGreaterThan(1)
-  expect(times).toBeLessThan(8)
+  const minRows = 3 + 3 + 1
+  expect(Math.min(...rows)).toBe(minRows)
+  const flushes = rows.filter((n) => n > minRows).length
+  expect(flushes).toBeGreaterThan(1)
+  expect(flushes).toBeLessThan(8)
   // Each member knows what is committed without asking the others.
   cluster.evict()
   const { messages } = cluster
@@ -174,29 +174,29 @@ test('a few writes stay in the log across sleeps to save rows, and more are flus
 test('an idle member without a quorum stops looking for a leader', () => {
   const cluster = new Cluster({ seed: SEED })
   cluster.m1.put('a')
-  const alone = cluster.follower
-  for (const m of cluster.membersExcept(alone)) m.kill()
+  const isolated = cluster.follower
+  for (const m of cluster.membersExcept(isolated)) m.kill()
   cluster.run(120_000)
-  expect(alone.node.timers).toBe(0)
+  expect(isolated.node.timers).toBe(0)
   // Once the others are back, a write succeeds.
   for (const m of cluster.members) m.start()
-  alone.put('b')
+  isolated.put('b')
 })
 
 test('a member that was partitioned when the others slept is caught up, and all sleep again', () => {
   for (const evicted of [false, true]) {
-    const cluster = sleeping(3)
-    const away = cluster.follower
-    const watch = away.watch({ create_request: { key: btoa('b') } })
-    const others = cluster.membersExcept(away)
-    away.partition()
+    const cluster = sleepingCluster(3)
+    const absent = cluster.follower
+    const watch = absent.watch({ create_request: { key: btoa('b') } })
+    const others = cluster.membersExcept(absent)
+    absent.partition()
     others[0]?.put('b', 'news')
     cluster.run(8000)
     expect(others.map(({ asleep }) => asleep)).toEqual([true, true])
     if (evicted) cluster.evict()
-    away.heal()
+    absent.heal()
     cluster.run(30_000)
-    expect(away.get('b', { serializable: true })).toBe('news')
+    expect(absent.get('b', { serializable: true })).toBe('news')
     expect(watch.received.at(-1)).toContain(btoa('news'))
     cluster.sleep()
     const { wakes } = cluster
@@ -206,10 +206,10 @@ test('a member that was partitioned when the others slept is caught up, and all 
 })
 
 test('an absent member is probed six times an hour, and the others sleep in between', () => {
-  const cluster = sleeping(3)
-  const away = cluster.follower
-  away.kill()
-  cluster.membersExcept(away)[0]?.put('b', 'news')
+  const cluster = sleepingCluster(3)
+  const absent = cluster.follower
+  absent.kill()
+  cluster.membersExcept(absent)[0]?.put('b', 'news')
   cluster.run(3_600_000)
   const { wakes } = cluster
   for (const evicted of [false, true]) {
@@ -218,39 +218,39 @@ test('an absent member is probed six times an hour, and the others sleep in betw
   }
   expect(cluster.wakes - wakes).toBeGreaterThan(2 * 2 * 5 - 1)
   expect(cluster.wakes - wakes).toBeLessThan(2 * 2 * 6 + 1)
-  away.start()
+  absent.start()
   cluster.run(600_000)
-  expect(away.get('b', { serializable: true })).toBe('news')
+  expect(absent.get('b', { serializable: true })).toBe('news')
 })
 
 test('an absent member is caught up even if the others were also partitioned from each other', () => {
-  const cluster = sleeping(3)
-  const away = cluster.follower
-  const [one, other] = cluster.membersExcept(away)
-  away.partition()
-  one?.put('b', 'news')
+  const cluster = sleepingCluster(3)
+  const absent = cluster.follower
+  const [writer, other] = cluster.membersExcept(absent)
+  absent.partition()
+  writer?.put('b', 'news')
   cluster.run(500)
   other?.partition()
   cluster.run(20_000)
   for (const member of cluster.members) member.heal()
   cluster.run(600_000)
-  expect(away.get('b', { serializable: true })).toBe('news')
+  expect(absent.get('b', { serializable: true })).toBe('news')
 })
 
 test('an absent member is caught up even if the clock goes back during a probe', () => {
-  const cluster = sleeping(3)
-  const away = cluster.follower
-  const others = cluster.membersExcept(away)
-  away.partition()
+  const cluster = sleepingCluster(3)
+  const absent = cluster.follower
+  const others = cluster.membersExcept(absent)
+  absent.partition()
   others[0]?.put('b', 'news')
   cluster.run(5000)
   const { wakes } = cluster
   cluster.loop.run(cluster.now + 20_000, () => cluster.wakes > wakes)
   for (const { node } of others) node.jump(-8000)
   cluster.run(10_000)
-  away.heal()
+  absent.heal()
   cluster.run(600_000)
-  expect(away.get('b', { serializable: true })).toBe('news')
+  expect(absent.get('b', { serializable: true })).toBe('news')
 })
 
 /** Reports whether the lease is on the member's disk, which also works while it sleeps. */
@@ -260,7 +260,7 @@ function hasLease({ disk }: ClusterMember): boolean {
 
 test('a lease expires on time while the members sleep, evicted or not', () => {
   for (const evicted of [false, true]) {
-    const cluster = sleeping(3)
+    const cluster = sleepingCluster(3)
     cluster.disableLateAlarms()
     cluster.m2.grant(7, 30)
     const granted = cluster.now
@@ -279,7 +279,7 @@ test('a lease expires on time while the members sleep, evicted or not', () => {
 
 test('a lease that is renewed between sleeps keeps its full TTL each time', () => {
   for (const evicted of [false, true]) {
-    const cluster = sleeping(3)
+    const cluster = sleepingCluster(3)
     cluster.disableLateAlarms()
     cluster.m2.grant(7, 30)
     for (let i = 0; i < 6; i++) {
@@ -296,7 +296,7 @@ test('a lease that is renewed between sleeps keeps its full TTL each time', () =
 
 test('a lease expires even if the leader is lost while the cluster sleeps', () => {
   for (const evicted of [false, true]) {
-    const cluster = sleeping(3)
+    const cluster = sleepingCluster(3)
     cluster.disableLateAlarms()
     cluster.m2.grant(7, 30)
     const granted = cluster.now
@@ -305,10 +305,10 @@ test('a lease expires even if the leader is lost while the cluster sleeps', () =
     if (evicted) cluster.evict()
     leader.kill()
     const others = cluster.membersExcept(leader)
-    const gone = () => !others.some(hasLease)
-    cluster.loop.run(granted + 200_000, gone)
+    const expired = () => !others.some(hasLease)
+    cluster.loop.run(granted + 200_000, expired)
     // At most one TTL late, plus the offset of the followers' alarms.
-    expect(gone()).toBe(true)
+    expect(expired()).toBe(true)
     expect(cluster.now - granted).toBeLessThan(30_000 + 30_000 + 18_000)
     cluster.run(60_000)
     expect(others.every(({ node }) => node.timers === 0)).toBe(true)
@@ -316,7 +316,7 @@ test('a lease expires even if the leader is lost while the cluster sleeps', () =
 })
 
 test('a pending call keeps the cluster awake until it completes', () => {
-  const cluster = sleeping(3)
+  const cluster = sleepingCluster(3)
   const waiting = cluster.follower.send(
     get('a', { serializable: true, minRevision: 3, timeoutMs: 4000 }),
   )
@@ -330,16 +330,16 @@ test('a pending call keeps the cluster awake until it completes', () => {
 
 test('a call that requires a leader succeeds after a restart, and fails fast without a quorum', () => {
   const cluster = new Cluster({ seed: SEED })
-  const { m1: alone, m2, m3, members } = cluster
-  alone.put('a')
+  const { m1: isolated, m2, m3, members } = cluster
+  isolated.put('a')
   // The members never slept, so none has recorded the last leader.
   for (const m of members) m.crash()
   for (const m of members) m.get('a', { requireLeader: true })
   for (const m of [m2, m3]) m.kill()
   cluster.run(5000)
-  expect(callOutcome(() => alone.get('a', { timeoutMs: 3000 }))).toMatch(/timed out/)
+  expect(callOutcome(() => isolated.get('a', { timeoutMs: 3000 }))).toMatch(/timed out/)
   const ms = cluster.timed(() => {
-    expect(rejectionMessage(() => alone.get('a', { requireLeader: true }))).toBe(
+    expect(rejectionMessage(() => isolated.get('a', { requireLeader: true }))).toBe(
       'etcdserver: no leader',
     )
   })

@@ -16,7 +16,7 @@ const ONE_WAY_MS = 10
 const IDLE_MS = (SLEEP_AFTER_TICKS + SLEEP_QUIET_TICKS) * TICK_MS
 
 /** Returns a sleeping cluster. The next request starts the ticks of the member that receives it. */
-function sleeping(size = 3): Cluster {
+function sleepingCluster(size = 3): Cluster {
   const cluster = new Cluster({ size, exact: true, latencyMs: ONE_WAY_MS })
   onTestFinished(() => cluster.dispose())
   cluster.m1.put('a')
@@ -42,7 +42,7 @@ test.each([
   { after: 'a read', evicted: true, act: (m: ClusterMember) => m.get('a') },
   { after: 'a lease grant', evicted: false, act: (m: ClusterMember) => m.grant(7, 600) },
 ])('members sleep when the idle time after $after has elapsed (evicted: $evicted)', (options) => {
-  const cluster = sleeping()
+  const cluster = sleepingCluster()
   const { leader, followers } = cluster
   if (options.evicted) cluster.evict()
   for (const member of cluster.members) member.watch({ create_request: { key: btoa('b') } })
@@ -56,14 +56,14 @@ test.each([
 })
 
 test('a single member sleeps when the idle time has elapsed', () => {
-  const cluster = sleeping(1)
+  const cluster = sleepingCluster(1)
   const start = cluster.now
   cluster.m1.put('b')
   expect(sleepTimes(cluster, start, cluster.members)).toEqual([IDLE_MS])
 })
 
 test('a write in the last idle tick restarts the idle time', () => {
-  const cluster = sleeping()
+  const cluster = sleepingCluster()
   const { leader } = cluster
   const lastTick = cluster.now + (SLEEP_AFTER_TICKS - 1) * TICK_MS
   leader.put('b')
@@ -73,7 +73,7 @@ test('a write in the last idle tick restarts the idle time', () => {
 })
 
 test('the leader waits twice as long after a busy follower declines to sleep', () => {
-  const cluster = sleeping()
+  const cluster = sleepingCluster()
   const { leader, follower } = cluster
   const start = cluster.now
   leader.put('b')
@@ -83,7 +83,7 @@ test('the leader waits twice as long after a busy follower declines to sleep', (
 })
 
 test('a member without a leader or callers sleeps after LEADERLESS_SLEEP_TICKS', () => {
-  const cluster = sleeping()
+  const cluster = sleepingCluster()
   const { follower } = cluster
   follower.partition()
   // The read wakes the member and times out in its first tick.

@@ -22,7 +22,7 @@ function tableWith(name: string, hex: string): NodeSql {
   return sql
 }
 
-function written(sql: NodeSql, name: string): string | null {
+function storedHex(sql: NodeSql, name: string): string | null {
   const row = firstRow(sql.query('SELECT value FROM member WHERE name = ?', name))
   return row === null ? null : hexOf(blob(row[0]))
 }
@@ -38,7 +38,7 @@ test('the lease sleep marker round-trips', () => {
   removeLeaseSleepMarker(sql)
   expect(loadLeaseSleepMarker(sql)).toBe(null)
   saveLeaseSleepMarker(sql, marker)
-  expect(written(sql, 'lease rest')).toBe(MARKER)
+  expect(storedHex(sql, 'lease rest')).toBe(MARKER)
 })
 
 test('the auto-compaction state round-trips', () => {
@@ -54,7 +54,7 @@ test('the auto-compaction state round-trips', () => {
   }
   expect(loadCompactionState(sql)).toEqual(state)
   saveCompactionState(sql, state)
-  expect(written(sql, 'compaction')).toBe(COMPACTION)
+  expect(storedHex(sql, 'compaction')).toBe(COMPACTION)
   expect(loadCompactionState(tableWith('other', '00'))).toBe(null)
 })
 
@@ -63,7 +63,7 @@ test('the corruption check state round-trips', () => {
   const state = { checked: revision(900), due: 1_700_000_500_000 }
   expect(loadCorruptionState(sql)).toEqual(state)
   saveCorruptionState(sql, state)
-  expect(written(sql, 'corruption')).toBe(CORRUPTION)
+  expect(storedHex(sql, 'corruption')).toBe(CORRUPTION)
   expect(loadCorruptionState(tableWith('other', '00'))).toEqual({ checked: 0, due: 0 })
 })
 

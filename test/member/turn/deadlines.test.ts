@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Deadlines } from '../../../src/member/turn/deadlines.ts'
 
-function table() {
+function setUp() {
   const set: number[] = []
   const deadlines = new Deadlines({ get: () => null, set: (at) => set.push(at), clear: () => {} })
   const fired: string[] = []
@@ -12,7 +12,7 @@ function table() {
 
 describe('deadlines', () => {
   it('share one alarm, which is only ever moved earlier', () => {
-    const { deadlines, set } = table()
+    const { deadlines, set } = setUp()
     deadlines.armAlarm(0)
     expect(set).toEqual([])
     deadlines.set('lease', 500)
@@ -30,7 +30,7 @@ describe('deadlines', () => {
   })
 
   it('fire once when due, and the alarm is set again for the rest', () => {
-    const { deadlines, set, fired } = table()
+    const { deadlines, set, fired } = setUp()
     deadlines.set('lease', 100)
     deadlines.set('progress', 90)
     deadlines.set('compaction', 200)
@@ -46,7 +46,7 @@ describe('deadlines', () => {
   })
 
   it('can be rescheduled by their handler', () => {
-    const { deadlines, set } = table()
+    const { deadlines, set } = setUp()
     deadlines.register('lease', (now) => deadlines.set('lease', now + 50))
     deadlines.set('lease', 10)
     deadlines.armAlarm(0)
@@ -56,7 +56,7 @@ describe('deadlines', () => {
   })
 
   it('set the alarm again if it is a minute late', () => {
-    const { deadlines, set } = table()
+    const { deadlines, set } = setUp()
     deadlines.set('lease', 10)
     deadlines.armAlarm(0)
     deadlines.armAlarm(60_009)
