@@ -1,6 +1,6 @@
 /**
- * Clients: each asks one thing at a time, tries again elsewhere with the same request id, and
- * writes down what it heard.
+ * Simulated clients. Each runs one operation at a time, retries on other members with the same
+ * request ID, and records the result in the history.
  */
 
 import { scopedRequestId } from '../../src/member/api/request-id.ts'
@@ -19,7 +19,7 @@ import type { Op } from './history.ts'
 import { COMPACTED, FUTURE, isWrite, LEASE_EXISTS, type ModelOp, NO_LEASE } from './model.ts'
 import type { Sessions } from './sessions/sessions.ts'
 
-/** Refusals that tell something of the state; all others mean "not done". */
+/** Errors that reveal the store's state. Any other definite error only means "not applied". */
 const TELLING = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS])
 
 export interface ClientWorld {
@@ -30,20 +30,18 @@ export interface ClientWorld {
   readonly trace: Trace
   readonly nodes: readonly SimNode[]
   readonly history: Op[]
-  /** Chance that a call, or its answer, is lost between client and member. */
+  /** The probability that a request or response is lost between a client and a member. */
   loss: number
   readonly delayed?: DelayedWrites
   /** Set in runs where some operations and watches go through sessions at the edge. */
   sessions?: Sessions
-  /** What clients were promised of leases. */
+  /** The TTLs that clients were granted. */
   readonly renewals: Renewal[]
-  /** Counts up with everything that clients see. */
+  /** A logical clock that orders all client events. */
   order: number
-  /** Auth is on. */
+  /** Whether auth is enabled. */
   readonly secured: boolean
-  /**
-   * Who asks where nothing else is said: root of this cluster. Where auth is off it says nothing.
-   */
+  /** The default identity for calls. It is ignored if auth is off. */
   readonly root: { readonly user: 'root'; readonly cluster: string }
 }
 
@@ -55,9 +53,9 @@ export interface Asked {
 
 export class Client {
   readonly id: number
-  /** Highest revision in any answer to it. */
+  /** The highest revision in any response to this client. */
   seen = 0
-  /** Keys it read last, with the revision of their change: for compare-and-swap. */
+  /** The last value and mod revision read for each key, for compare-and-swap. */
   readonly known = new Map<string, { mod: number; value: string }>()
   private readonly world: ClientWorld
 
@@ -66,7 +64,7 @@ export class Client {
     this.world = world
   }
 
-  /** Asks once, at `first`, and goes on elsewhere while `maxTries` last. */
+  /** Invokes an operation at `first`, and retries on other members up to `maxAttempts` in total. */
   ask(
     asked: Asked,
     first: SimNode,
@@ -80,7 +78,7 @@ export class Client {
     const requestId = write ? world.prng.bytes(16) : new Uint8Array(0)
     const body = encode(request, asked.serializable)
     const sessions = world.sessions?.isChosen() ? world.sessions : null
-    // The log has a digest of an ID that the client of a session chose.
+    // For a request ID chosen by a session's client, the log stores a digest.
     const loggedId =
       sessions !== null && write
         ? scopedRequestId(
@@ -141,7 +139,7 @@ export class Client {
         timeoutMs,
         minRevision: asked.minRevision,
       }
-      const next = (outcome: 'unknown' | 'not done', why: string) => {
+      const next = (outcome: 'unknown' | 'not applied', why: string) => {
         if (settled || over) return
         settled = true
         if (outcome === 'unknown') doubt = true
@@ -159,10 +157,10 @@ export class Client {
         }
         finish()
       }
-      world.loop.after(timeoutMs + 500, () => next('unknown', 'no answer'))
+      world.loop.after(timeoutMs + 500, () => next('unknown', 'no response'))
       const onResponse = (response: ICallResponse | null) => {
         if (over) return
-        if (response === null) return next('unknown', 'cut')
+        if (response === null) return next('unknown', 'connection cut')
         const { code, message, unknown } = {
           code: response.code ?? 0,
           message: response.message ?? '',
@@ -179,7 +177,7 @@ export class Client {
           world.trace.event(world.loop.now, 'refused', node.object, code, message)
           // The edge must flag every write whose outcome is unknown.
           const mayBeApplied = sessions === null && /timed out|leader changed/.test(message)
-          return next(unknown || mayBeApplied ? 'unknown' : 'not done', message)
+          return next(unknown || mayBeApplied ? 'unknown' : 'not applied', message)
         }
         const decoded = decode(request, response.body ?? new Uint8Array(0))
         member ||= objectOf(world, memberIdOf(response.body ?? new Uint8Array(0)))
@@ -209,11 +207,11 @@ export class Client {
         if (response.next === null || response.next === undefined || response.next.length === 0)
           return heard()
         if (decoded.response.kind !== 'range')
-          return next('unknown', 'a cut answer that is no range')
+          return next('unknown', 'a paged response that is not a range')
         const kvs = [...decoded.response.kvs]
         const head = decoded.response
         turnPages(world, node, response.next, kvs, (ok) => {
-          if (!ok) return next(write ? 'unknown' : 'not done', 'a page was lost')
+          if (!ok) return next(write ? 'unknown' : 'not applied', 'a page was lost')
           Object.assign(decoded, { response: { ...head, kvs } })
           heard()
         })
@@ -238,7 +236,7 @@ function objectOf({ nodes }: ClientWorld, id: bigint): string {
   )
 }
 
-/** The rest of a cut range, page by page, from the member that cut it. */
+/** Fetches the remaining pages of a range from the member that returned the first page. */
 function turnPages(
   world: ClientWorld,
   node: SimNode,
@@ -280,8 +278,8 @@ const PAGE_OF: ModelOp = {
 }
 
 /**
- * One call to a member and its answer, over a network that may lose either; root asks, if it does
- * not say who. null = cut.
+ * Sends one call over a lossy network, as root by default. A null response means that the
+ * connection was cut.
  */
 export function send(
   world: ClientWorld,
@@ -295,7 +293,7 @@ export function send(
     return
   }
   const isWrite = (call.requestId?.length ?? 0) > 0
-  // Like an edge that knows the member's clock.
+  // Set `sentAt` as an edge does once it has learned the member's clock.
   const sent = { verified: world.root, ...call, ...(isWrite && { sentAt: node.now() }) }
   const deliver = () =>
     node.call([sent], (_, a) => {

@@ -1,4 +1,4 @@
-/** Between the model's words and the wire: what a Worker does for a client. */
+/** Converts between the model's types and protobuf messages. */
 
 import { quorate } from '../../src/proto/generated/member.js'
 import { etcd } from '../proto/generated/etcd.js'
@@ -6,7 +6,7 @@ import type { Compare, Kv, KvOp, KvResponse, ModelOp, ModelResponse } from './mo
 
 type Num = number | string | { toString(): string } | null | undefined
 
-/** 64-bit fields come as Long or number. */
+/** Converts a 64-bit field, which may be a Long or a number. */
 export function num(value: Num): number {
   if (typeof value === 'number') return value
   return value === null || value === undefined ? 0 : Number(value.toString())
@@ -108,7 +108,7 @@ function plainCompare(c: Compare): Plain {
   }
 }
 
-/** Lease ids of a run are small enough to be exact. */
+/** Lease IDs in a run are small enough to be exact as numbers. */
 function long(id: string): number {
   return Number(id)
 }
@@ -165,13 +165,13 @@ function opOf(r: etcd.ResponseOp.$Properties): KvResponse {
   if (r.responsePut) return putOf(r.responsePut)
   if (r.responseDeleteRange) return deleteOf(r.responseDeleteRange)
   if (r.responseTxn) return txnOf(r.responseTxn)
-  throw new Error('an empty response in a txn')
+  throw new Error('a txn contains an empty response')
 }
 
 export interface Decoded {
   readonly revision: number
   readonly response: ModelResponse
-  /** Nothing but a header: what a retry of an old write may get. */
+  /** Whether the response has only a header, which is allowed for a retry of an old write. */
   readonly bare: boolean
 }
 
@@ -228,7 +228,7 @@ export function decode(op: ModelOp, body: Uint8Array): Decoded {
   }
 }
 
-/** Reads a request back from an entry of the log. */
+/** Decodes the request in a log entry. */
 export function decodeRequest(field: string, body: Uint8Array): ModelOp {
   switch (field) {
     case 'put':
@@ -248,7 +248,7 @@ export function decodeRequest(field: string, body: Uint8Array): ModelOp {
     case 'leaseRevoke':
       return { kind: 'revoke', id: String(etcd.LeaseRevokeRequest.decode(body).ID) }
     default:
-      throw new Error(`an entry that asks for ${field}`)
+      throw new Error(`unsupported request in the log: ${field}`)
   }
 }
 
@@ -283,7 +283,7 @@ function txnRequest(r: etcd.TxnRequest.$Properties): KvOp {
       if (o.requestPut) return putRequest(o.requestPut)
       if (o.requestDeleteRange) return deleteRequest(o.requestDeleteRange)
       if (o.requestTxn) return txnRequest(o.requestTxn)
-      throw new Error('an empty request in a txn')
+      throw new Error('a txn contains an empty request')
     })
   const compare = (r.compare ?? []).map((c): Compare => {
     const base = { key: text(c.key), result: RESULTS[num(c.result)] as Compare['result'] }

@@ -3,7 +3,7 @@ import type { Loop } from '../harness/loop.ts'
 import type { Prng } from '../harness/prng.ts'
 
 const CHANCE = 0.03
-/** Milliseconds: long enough for a retry to be applied and to leave a small request window. */
+/** In milliseconds. Long enough for a retry to be applied and then leave a small request window. */
 const LONGEST_DELAY = 20_000
 
 /** Delays some writes between the edge and a member, so that their retries overtake them. */
@@ -24,7 +24,7 @@ export class DelayedWrites {
     this.active = true
   }
 
-  /** Delivers the writes that are still delayed, and delays no more. */
+  /** Delivers the delayed writes and stops delaying new ones. */
   stop(): void {
     this.active = false
     for (const deliver of this.waiting) deliver()

@@ -1,21 +1,21 @@
 /**
- * Did every watch hear exactly what the log has for it: all of it, once, in order, each revision
- * whole?
+ * Checks that each watch received exactly its events from the log: all of them, once, in order, and
+ * with no partial revisions.
  */
 import { violated } from '../../harness/faults.ts'
 import type { Model } from '../model.ts'
 import type { Told, ToldEvent, WatchSpec } from '../watcher.ts'
 import { deepEqual } from './deep-equal.ts'
 
-/** Answers how many events were compared. */
+/** Returns the number of events compared. */
 export function checkWatches(all: readonly Told[], model: Model): number {
   let compared = 0
   for (const told of all) {
     if (told.from === 0) continue
     if (told.compacted !== null && !model.compactions.has(told.compacted))
-      wrong(told, `it was cancelled as compacted at ${told.compacted}, which the log does not have`)
+      wrong(told, `canceled as compacted at ${told.compacted}, but the log has no such compaction`)
     if (told.events.length > 0 && told.upTo > model.revision)
-      wrong(told, `the log ends at ${model.revision}`)
+      wrong(told, `received events beyond the last revision, ${model.revision}`)
     checkOne(told, model)
     compared += told.events.length
   }
@@ -33,25 +33,27 @@ function checkOne(told: Told, model: Model): void {
     if (event === undefined || event.revision !== change.revision || event.key !== change.key)
       wrong(
         told,
-        `it was not told of ${change.key} at ${change.revision}, but of ${event?.key} at ${event?.revision}`,
+        `expected an event for ${change.key} at ${change.revision}, got ${event?.key} at ${event?.revision}`,
       )
     if (!deepEqual(event.kv, change.kv))
-      wrong(told, `told ${JSON.stringify(event.kv)}, and the log has ${JSON.stringify(change.kv)}`)
+      wrong(
+        told,
+        `received ${JSON.stringify(event.kv)}, but the log has ${JSON.stringify(change.kv)}`,
+      )
     checkPrevious(told, event, model)
   }
   const extra = told.events[n]
-  if (extra !== undefined)
-    wrong(told, `it was told of ${extra.key} at ${extra.revision}, which it is not to hear`)
+  if (extra !== undefined) wrong(told, `unexpected event for ${extra.key} at ${extra.revision}`)
 }
 
-/** What was there before, unless a compaction may have taken it. */
+/** Checks an event's previous value, which may be missing if it has been compacted. */
 function checkPrevious(told: Told, event: ToldEvent, model: Model): void {
   const before = told.spec.prevKv ? model.get(event.key, event.revision - 1) : null
   if (deepEqual(event.prev, before)) return
   if (event.prev === null && event.revision - 1 < model.compacted) return
   wrong(
     told,
-    `at ${event.revision} told of ${JSON.stringify(event.prev)} before it, and the log has ${JSON.stringify(before)}`,
+    `the previous value at ${event.revision} is ${JSON.stringify(event.prev)}, but the log has ${JSON.stringify(before)}`,
   )
 }
 
@@ -65,7 +67,7 @@ function wants(
   return changed >= key && (end === '\0' || changed < end)
 }
 
-/** The place of the first change at a revision or later. */
+/** Returns the index of the first change at or after `revision`. */
 function firstFrom({ changes }: Model, revision: number): number {
   let lo = 0
   let hi = changes.length

@@ -1,7 +1,7 @@
 /**
- * What the log asks for, in its order: the first entry of each request id counts, as the members
- * promise to apply it. One that was refused only since auth had changed meanwhile counts as none, and
- * so does one that came too late.
+ * Extracts the order of requests from the log. Only the first entry with a given request ID takes
+ * effect. An entry does not count if it was rejected for a stale auth revision, or if it is a retry
+ * that arrived too late to be deduplicated.
  */
 import { REQUEST_WINDOW_ENTRIES } from '../../../src/limits.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
@@ -17,8 +17,8 @@ import type { Committed } from './steps.ts'
 const { Method } = quorate.member
 const NOTHING = new Uint8Array(0)
 /**
- * The changes that switch auth on. Nobody names these requests. A member that does not know yet that
- * auth is on takes them for nobody's, another member takes the next try for root's.
+ * The changes that enable auth. Their attempts may be logged with different callers: a member that
+ * has not yet applied the switch logs no user, while another member logs root.
  */
 const SECURING_TEXTS = new Set(
   ENABLE_AUTH.map(({ method, body }) =>
@@ -26,44 +26,44 @@ const SECURING_TEXTS = new Set(
   ),
 )
 
-/** One entry that asks for something. */
+/** A log entry that contains a request. */
 export interface Logged {
   readonly index: number
   readonly requestId: string
   readonly who: LoggedCaller
   readonly request: ModelOp | AuthChange
-  /** The member's own: the end of a lease. */
+  /** Whether the member proposed the entry itself, to expire a lease. */
   readonly own: boolean
-  /** It is the one of its id that counts. */
+  /** Whether this is the entry that takes effect for its request ID. */
   readonly first: boolean
-  /** Why who asks may not do it, by what was in force at its place; null: he may. */
+  /** The error message if auth or an alarm blocked the request at this index, or null. */
   readonly refused: string | null
 }
 
 export interface Replayed {
   readonly logged: readonly Logged[]
-  /** Who may do what in the end. */
+  /** The final auth state. */
   readonly auth: AuthModel
-  /** Each state of auth after a change, with the index of that change, in order. */
+  /** The auth state after each change, with the change's index, in order. */
   readonly authStates: readonly { readonly index: number; readonly auth: AuthModel }[]
 }
 
-/** Replays the log up to an entry. */
+/** Replays the log up to index `upTo`. */
 export function replay(committed: readonly Committed[], upTo: number): Replayed {
   const logged: Logged[] = []
   const auth = new AuthModel()
   const authStates = [{ index: 0, auth: auth.copy() }]
   const alarms = new AlarmModel()
   const seen = new Map<string, string>()
-  /** The index of the entry that counts, by request id. */
+  /** The index of the entry that took effect, by request ID. */
   const counted = new Map<string, number>()
   for (let index = 1; index <= upTo; index++) {
     const entry = committed[index]
     if (entry === undefined || entry.type !== 0 || entry.data.length === 0) continue
-    if (entry.data[0] === 0) continue // the finish of a long entry: it asks for nothing
+    if (entry.data[0] === 0) continue // A long entry's finish marker.
     const wire = quorate.member.LogEntry.decode(entry.data)
     const requestId = Buffer.from(wire.requestId).toString('hex')
-    // Unless an earlier try is remembered, one may be forgotten: then this one is not applied.
+    // A retry is not applied if an earlier attempt may have left the deduplication window.
     const forgotten = index - 1 - REQUEST_WINDOW_ENTRIES
     const isRemembered = (counted.get(requestId) ?? forgotten) > forgotten
     const since = num(wire.since)
@@ -80,11 +80,11 @@ export function replay(committed: readonly Committed[], upTo: number): Replayed 
     const text = JSON.stringify(request)
     const what = JSON.stringify([SECURING_TEXTS.has(text) ? '' : wire.user, request])
     const before = seen.get(requestId)
-    // A token's letters differ on each try.
+    // Each login attempt carries a different random token.
     const anew = request.kind === 'auth' && request.method === Method.AUTHENTICATE
     if (before !== undefined && before !== what && !anew)
       violated(
-        `the log holds two requests under one id, ${requestId}\n  ${before.slice(0, 300)}\n  ${what.slice(0, 300)}`,
+        `the log has two different requests with ID ${requestId}\n  ${before.slice(0, 300)}\n  ${what.slice(0, 300)}`,
       )
     seen.set(requestId, before ?? what)
     if (late) continue
@@ -105,7 +105,7 @@ export function replay(committed: readonly Committed[], upTo: number): Replayed 
 
 function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
   const field = wire.request
-  // The list of clusters is no key.
+  // Skip entries that do not affect keys, leases or auth.
   if (field === undefined || field === 'raiseFormat' || field === 'clusters') return null
   if (field === 'auth') {
     const { method = Method.METHOD_UNSPECIFIED, body } = wire.auth ?? {}
@@ -119,7 +119,7 @@ function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
   return body === undefined || body === null ? null : decodeRequest(field, body)
 }
 
-/** The order of the writes of keys and leases. */
+/** Returns the key and lease writes in log order. */
 export function witnessOf({ logged }: Replayed): WitnessedWrite[] {
   const out: WitnessedWrite[] = []
   for (const { requestId, request, own, index, first, refused } of logged)

@@ -1,22 +1,21 @@
 /**
- * A bucket as R2 has it: an object is there once all of it has come, or not at all. It may be slow,
- * refuse, break off, or do what it was asked and say that it has not.
+ * A simulated R2 bucket. Puts are atomic. A call may be slow, fail partway, or take effect and
+ * still report an error.
  */
 import type { FaultCounts } from '../../harness/faults.ts'
 import type { Prng } from '../../harness/prng.ts'
 import type { Clockwork } from './clockwork.ts'
 
-/** Keys that one list has, so that lists go on. */
+/** A small page size for listings, to exercise pagination. */
 const LISTED = 3
 
-/** Guards what is in it. */
 export class SimBucket {
   readonly files = new Map<string, Uint8Array>()
-  /** All that was ever whole in it. */
+  /** Every object that was ever stored, including deleted ones. */
   readonly ever = new Map<string, Uint8Array>()
-  /** Chance that a call fails; 0 when all is well. */
+  /** The probability that a call fails. Set to 0 after healing. */
   trouble: number
-  /** Told before an object goes. */
+  /** Called before an object is deleted. */
   onDelete: (key: string) => void = () => {}
   private readonly time: Clockwork
   private readonly prng: Prng
@@ -47,7 +46,7 @@ export class SimBucket {
     const bytes = new Uint8Array(Buffer.concat(chunks))
     this.files.set(key, bytes)
     this.ever.set(key, bytes)
-    // It is there, whatever its writer hears.
+    // The object is stored even if this step fails.
     await this.step()
   }
 

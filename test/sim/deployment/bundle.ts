@@ -1,6 +1,6 @@
 /**
- * The Worker's edge as one text, with the limits and the planted bug of this process. Each isolate
- * runs it anew (isolate.ts), so that what one remembers, no other knows.
+ * Bundles the edge into one script, with this process's limits and planted bug. Each isolate
+ * evaluates the script separately (isolate.ts), so isolates share no state.
  */
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
@@ -9,7 +9,7 @@ import { mutated, SRC } from '../mutate.ts'
 
 const root = fileURLToPath(SRC)
 
-/** What an isolate finds in place of the platform's. */
+/** The platform globals that an isolate replaces. */
 export const GLOBALS = [
   'Date',
   'setTimeout',
@@ -41,7 +41,7 @@ async function bundle(): Promise<string> {
     logLevel: 'error',
     plugins: [
       {
-        name: 'as this process has it',
+        name: 'apply mutations',
         setup({ onLoad }) {
           onLoad({ filter: /\.ts$/ }, async ({ path }) => {
             const source = await readFile(path, 'utf8')
@@ -61,7 +61,7 @@ async function bundle(): Promise<string> {
 
 const text = await bundle()
 
-/** Evaluates the edge anew: nobody else has its memory. */
+/** Evaluates a fresh instance of the edge. */
 export const evaluate = new Function('module', ...GLOBALS, text) as (
   module: { exports: unknown },
   ...globals: readonly unknown[]

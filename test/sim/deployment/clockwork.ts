@@ -1,7 +1,7 @@
-/** Virtual time for what waits by promises: the edge, a bucket, and whoever calls them. */
+/** Virtual time for promise-based code: the edge, the bucket and their callers. */
 import type { Loop } from '../../harness/loop.ts'
 
-/** Guards the border between events and promises: one goes on only when the other has come to rest. */
+/** Alternates between simulated events and promises. Each runs only while the other is idle. */
 export class Clockwork {
   readonly loop: Loop
   private woken = false
@@ -11,7 +11,7 @@ export class Clockwork {
     this.loop = loop
   }
 
-  /** Somebody who waits by a promise has something to do, from this event on. */
+  /** Signals that the current event has unblocked promise-based code. */
   wake(): void {
     this.woken = true
   }
@@ -25,14 +25,14 @@ export class Clockwork {
     })
   }
 
-  /** Has it go on beside all else. What it throws ends the run. */
+  /** Runs a task in the background. If it throws, the run fails. */
   begin(course: () => Promise<void>): void {
     course().catch((error: unknown) => {
       this.failure ??= { error }
     })
   }
 
-  /** Judges what the edge does, from within it: what is wrong ends the run, and the edge goes on. */
+  /** Runs a check inside the edge. A violation fails the run without throwing into the edge. */
   judge(check: () => void): void {
     try {
       check()
@@ -41,11 +41,13 @@ export class Clockwork {
     }
   }
 
-  /** Runs for so many milliseconds, or until `done`, which is asked when all promises rest. */
+  /**
+   * Runs for `ms` milliseconds or until `done`, which is checked whenever all promises are idle.
+   */
   async run(ms: number, done: () => boolean = () => false): Promise<void> {
     const until = this.loop.now + ms
     for (;;) {
-      // All that is resolved has run by then.
+      // Drain the microtask queue.
       await new Promise(setImmediate)
       if (this.failure !== null) throw this.failure.error
       if (done() || this.loop.now >= until) return

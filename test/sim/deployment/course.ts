@@ -1,8 +1,10 @@
 /**
- * A whole deployment: the default cluster, which keeps the list, and others that are made, written
- * to, backed up into a bucket, deleted, and made or restored again under the same names, by
- * isolates that come and go, among the usual troubles. In the end each cluster has what was written
- * to it, nothing is left of those that were deleted, and each backup is a state that was.
+ * A scenario for a whole deployment. The default cluster holds the list of clusters. Other clusters
+ * are created, written to, backed up to a bucket, deleted, and recreated or restored under the same
+ * names, under the usual faults and isolate evictions.
+ *
+ * At the end, each cluster must contain its writes, deleted clusters must have left no data, and
+ * each backup must match a past state.
  */
 import { objectPrefix } from '../../../src/cluster/names.ts'
 import { FaultCounts, violated } from '../../harness/faults.ts'
@@ -28,7 +30,7 @@ const MEMBERS = ['m1', 'm2', 'm3']
 const REGIONS = ['wnam', 'weur', 'apac']
 const WELL_WITHIN = 60_000
 const SETTLED_WITHIN = 60_000
-/** Members that could not be reached are told of a deletion later and later. */
+/** Generous, because deletion notices to unreachable members are retried with backoff. */
 const FORGOTTEN_WITHIN = 4 * 3_600_000
 const LOOK_MS = 60_000
 
@@ -39,11 +41,11 @@ interface DeploymentWorld {
   readonly trace: Trace
   readonly limits: Limits
   readonly make: MakeMember
-  /** Virtual seconds of trouble; 0: as the seed says. */
+  /** The duration of the fault phase in virtual seconds, or 0 to derive it from the seed. */
   readonly seconds: number
 }
 
-/** One seed in ten is about several clusters; all others are about one (scenario.ts). */
+/** One seed in ten simulates a deployment. The others simulate one cluster (../scenario.ts). */
 export function hasClusters(seed: bigint): boolean {
   return new Prng(seed, 'deployment').chance(0.1)
 }
@@ -81,7 +83,7 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
   }
 }
 
-/** Guards the objects, the bucket, and the isolates. */
+/** One simulated deployment: its objects, bucket and isolates. */
 class Deployment {
   readonly objects: Objects
   readonly people: People
@@ -138,14 +140,14 @@ class Deployment {
     )
   }
 
-  /** Any that lives. */
+  /** Returns a random live isolate, and sometimes schedules its eviction. */
   private isolate(): Isolate {
     const { isolates, prng, isolateWorld, world, people } = this
     if (isolates.length === 0 || (isolates.length < 3 && prng.chance(0.1)))
       isolates.push(new Isolate(isolateWorld))
     const isolate = prng.pick(isolates)
     if (!prng.chance(people.stopped ? 0 : 0.02)) return isolate
-    // Its callers, and all that it was at, are cut off.
+    // The eviction aborts all of the isolate's calls and background work.
     world.faults.hit('isolate gone')
     world.loop.after(prng.exponential(50), () => isolate.end())
     isolates.splice(isolates.indexOf(isolate), 1)
@@ -165,20 +167,20 @@ class Deployment {
     bucket.trouble = 0
     people.stopped = true
     await time.run(SETTLED_WITHIN, () => people.running === 0)
-    if (people.running > 0) violated(`${people.running} callers never heard an answer`)
+    if (people.running > 0) violated(`${people.running} callers never received a response`)
     await this.settle()
     await this.judge()
   }
 
-  /** The default cluster: it keeps the list of all others. */
+  /** Creates the default cluster, which holds the list of the others. */
   private create(): Promise<void> {
-    return this.must('no default cluster', async () => {
+    return this.must('could not create the default cluster', async () => {
       const heard = await this.people.call('POST', '/clusters/default', {})
       return heard?.status === 200
     })
   }
 
-  /** All is well, or nothing has begun: it must come true within a bounded time. */
+  /** Retries `attempt`, which must succeed within a time limit because no faults are active. */
   private async must(else_: string, attempt: () => Promise<boolean>): Promise<void> {
     const { time } = this
     let done = false
@@ -189,12 +191,12 @@ class Deployment {
       }
     })
     await time.run(WELL_WITHIN, () => done)
-    if (!done) violated(`${else_} ${WELL_WITHIN / 1000} s after all was well`)
+    if (!done) violated(`${else_} within ${WELL_WITHIN / 1000} s without faults`)
   }
 
   private async list(): Promise<readonly Listed[]> {
     let clusters: readonly Listed[] = []
-    await this.must('no list of clusters', async () => {
+    await this.must('could not list the clusters', async () => {
       const heard = await this.people.call('GET', '/clusters')
       clusters = (heard?.json.clusters ?? []) as Listed[]
       return heard?.status === 200
@@ -203,8 +205,8 @@ class Deployment {
   }
 
   /**
-   * Owners find what they were told; each cluster reads, writes and is backed up; one more is made
-   * of any backup.
+   * Checks that the list of clusters matches the admins' responses, and that each cluster can be
+   * read, written and backed up. Then restores a random backup into a new cluster.
    */
   private async settle(): Promise<void> {
     const { people, bucket, prng } = this
@@ -212,26 +214,28 @@ class Deployment {
     for (const name of NAMES) {
       const found = list.find((c) => c.name === name && c.state !== 'deleting')
       const belief = people.beliefs.get(name)
-      if (belief === 'there' && found?.state !== 'ready')
-        violated(`cluster ${name} was made, and is ${found?.state ?? 'not there'}`)
-      if (belief === 'not there' && found !== undefined)
-        violated(`cluster ${name} was deleted, and is ${found.state}`)
-      // Nobody goes on to make it.
+      if (belief === 'present' && found?.state !== 'ready')
+        violated(`cluster ${name} was created, but is ${found?.state ?? 'missing'}`)
+      if (belief === 'absent' && found !== undefined)
+        violated(`cluster ${name} was deleted, but is ${found.state}`)
+      // The creation was abandoned, so delete the cluster.
       if (found?.state === 'creating')
-        await this.must(`cluster ${name} is still being made`, async () => {
+        await this.must(`could not delete the partly created cluster ${name}`, async () => {
           await people.delete(name)
-          return people.beliefs.get(name) === 'not there'
+          return people.beliefs.get(name) === 'absent'
         })
     }
     const ready = list.filter(({ state }) => state === 'ready').map(({ name }) => name)
     for (const name of ready) {
-      await this.must(`no write to ${name}`, () => people.write(name))
-      await this.must(`no read of ${name}`, () => people.read(name))
-      await this.must(`no backup of ${name}`, () => people.backUp(name))
+      await this.must(`could not write to ${name}`, () => people.write(name))
+      await this.must(`could not read from ${name}`, () => people.read(name))
+      await this.must(`could not back up ${name}`, () => people.backUp(name))
     }
     const from = prng.pick([...bucket.files.keys()])
-    await this.must(`no restore from ${from}`, () => people.restore('again', from))
-    await this.must(`no read of what was restored from ${from}`, () => people.read('again'))
+    await this.must(`could not restore ${from}`, () => people.restore('again', from))
+    await this.must(`could not read from the cluster restored from ${from}`, () =>
+      people.read('again'),
+    )
   }
 
   private async judge(): Promise<void> {
@@ -246,30 +250,34 @@ class Deployment {
     for (const [key, file] of this.bucket.ever) await this.checkBackup(key, file)
   }
 
-  /** Until all members of deleted clusters know. */
+  /** Waits until all members of deleted clusters have been notified. */
   private async forget(): Promise<void> {
     const { time } = this
     const until = time.loop.now + FORGOTTEN_WITHIN
     while ((await this.list()).some(({ state }) => state === 'deleting')) {
       if (time.loop.now > until)
-        violated(`members of deleted clusters were not told within ${FORGOTTEN_WITHIN / 1000} s`)
+        violated(
+          `members of deleted clusters were not notified within ${FORGOTTEN_WITHIN / 1000} s`,
+        )
       await time.run(LOOK_MS)
     }
-    // Who lost its memory meanwhile goes on by an alarm.
+    // A member that restarted during its cleanup resumes on an alarm.
     await time.run(2 * LOOK_MS)
   }
 
-  /** Its objects are where its owner wants them. */
+  /** Checks that the cluster's objects were created in the configured regions. */
   private placed({ nodes, key }: SimCluster): void {
     const { regions } = this.objects
     for (const { object } of nodes) {
       const wanted = REGIONS[MEMBERS.indexOf(object.slice(key.length + 1))]
       if (regions.get(object) !== wanted)
-        violated(`${object} is to be in ${wanted}, and was made in ${regions.get(object) || 'any'}`)
+        violated(
+          `${object} was created in region ${regions.get(object) || 'any'}, expected ${wanted}`,
+        )
     }
   }
 
-  /** One row says that there was a cluster: of what it held, no object has anything. */
+  /** Checks that each object of a deleted cluster keeps nothing but a tombstone row. */
   private nothingLeft({ nodes }: SimCluster): void {
     for (const { disk, object } of nodes) {
       const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].flat()
@@ -277,11 +285,13 @@ class Deployment {
         ? [...disk.query('SELECT name FROM member')].flat()
         : []
       if (tables.some((name) => name !== 'member') || rows.length > 1 || disk.alarm !== null)
-        violated(`${object} is of a deleted cluster, and keeps ${[...tables, ...rows].join(', ')}`)
+        violated(
+          `${object} belongs to a deleted cluster but still has ${[...tables, ...rows].join(', ')}`,
+        )
     }
   }
 
-  /** It holds what its cluster had made by then, and nothing else. */
+  /** Checks that a backup contains exactly its cluster's state at the backup's index. */
   private async checkBackup(key: string, file: Uint8Array): Promise<void> {
     const { index, cluster } = this.ledger.named(key)
     const state = stateAt(cluster.checker.committed, index)
@@ -290,11 +300,11 @@ class Deployment {
     for (const change of state.model.changes) right.add(change.key)
     const found = await keysOf(file)
     if ([...right].sort().join() !== [...found].sort().join())
-      violated(`${key} holds ${[...found]}; right is ${[...right]}`)
+      violated(`${key} contains ${[...found]}, expected ${[...right]}`)
   }
 }
 
-/** A cluster, as its deployment's owner sees it. */
+/** A cluster as the admin API lists it. */
 interface Listed {
   readonly name: string
   readonly generation: number

@@ -1,6 +1,6 @@
 /**
- * An isolate of the Worker: the edge as it is (src/worker/edge.ts), on virtual time, with a memory
- * of its own, over a network that may lose its calls to members. It may be gone at any moment.
+ * A simulated Worker isolate. It runs the real edge (src/worker/edge.ts) on virtual time, with its
+ * own memory and a lossy network to the members. It may be evicted at any moment.
  */
 import '../../harness/digest.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
@@ -24,18 +24,20 @@ export interface IsolateWorld {
   readonly net: Network
   readonly faults: FaultCounts
   readonly prng: Prng
-  /** Chance that a list of calls, or its answer, is lost between edge and member. */
+  /** The probability that a batch or its response is lost between the edge and a member. */
   loss: number
-  /** The Worker's variables and bindings, but the members. */
+  /** The Worker's variables and bindings, except for MEMBERS. */
   readonly env: object
   readonly limits: Readonly<Record<string, number>>
-  /** Returns the object of that name, which may be created in `region`. Undefined: unreachable. */
+  /**
+   * Returns the named object, creating it in `region` if needed, or undefined if it is unreachable.
+   */
   object(name: string, region: string): SimNode | undefined
-  /** Told each line of the edge's log. */
+  /** Receives each line of the edge's log. */
   log(line: Readonly<Record<string, unknown>>): void
 }
 
-/** What a caller hears. */
+/** An HTTP response from the edge, with its body parsed. */
 export interface Heard {
   readonly status: number
   readonly json: Readonly<Record<string, unknown>>
@@ -55,7 +57,7 @@ interface Edge {
   setLimits(to: Readonly<Record<string, number>>): void
 }
 
-/** The platform's stream that knows its length. */
+/** A stand-in for the Workers class of the same name. */
 class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
   constructor(size: number) {
     let left = size
@@ -72,7 +74,6 @@ class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
   }
 }
 
-/** Guards one isolate's memory, and what goes on in it. */
 export class Isolate {
   alive = true
   private readonly world: IsolateWorld
@@ -80,7 +81,7 @@ export class Isolate {
   private readonly env: object
   private readonly timers = new Set<ScheduledEvent>()
   private readonly sockets: EdgeSocket[] = []
-  /** Resolves when the isolate is gone. */
+  /** Resolves when the isolate is evicted. */
   private readonly gone: Promise<null>
   private leave: () => void = () => {}
 
@@ -166,7 +167,7 @@ export class Isolate {
     return planned
   }
 
-  /** The platform takes it: nothing of what it was at goes on, and all its callers are cut off. */
+  /** Evicts the isolate, which cancels its timers and disconnects all callers. */
   end(): void {
     this.alive = false
     const { time } = this.world
@@ -176,12 +177,12 @@ export class Isolate {
     this.leave()
   }
 
-  /** Null: the isolate is gone, or the connection was cut. */
+  /** Returns null if the isolate was evicted or the connection was cut. */
   async fetch(path: string, init: RequestInit): Promise<Heard | null> {
     const context = { waitUntil: this.waitUntil }
     const request = new Request(`${HOST}${path}`, init)
     const answered = this.edge.fetch(request, this.env, context).then(async (response) => {
-      // What turns out not to come to its end is broken off.
+      // The edge aborts a response that it cannot complete.
       const text = await response.text().catch(() => null)
       if (text === null) return null
       const json = text.startsWith('{') ? (JSON.parse(text) as Heard['json']) : { text }
@@ -190,7 +191,9 @@ export class Isolate {
     return Promise.race([answered, this.gone])
   }
 
-  /** Opens a WebSocket. `cf` is what Cloudflare reports about the client. Null: it failed. */
+  /**
+   * Opens a WebSocket, or returns null on failure. `cf` is Cloudflare's metadata about the client.
+   */
   async upgrade(path: string, cf: object): Promise<EdgeSocket | null> {
     const request = new Request(`${HOST}${path}`, { headers: { upgrade: 'websocket' } })
     const context = { waitUntil: this.waitUntil }
@@ -199,7 +202,7 @@ export class Isolate {
     return response instanceof EdgeResponse ? response.webSocket : null
   }
 
-  /** What the platform calls by the clock. Whether it went well; null: the isolate is gone. */
+  /** Runs the cron handler. Returns whether it succeeded, or null if the isolate was evicted. */
   scheduled(): Promise<boolean | null> {
     const controller = { scheduledTime: Math.floor(EPOCH + this.world.time.loop.now) }
     const done = this.edge
@@ -210,7 +213,7 @@ export class Isolate {
   }
 
   private readonly waitUntil = (promise: Promise<unknown>): void => {
-    // The platform logs what becomes of it, and nothing else.
+    // The platform only logs a rejection.
     promise.catch(() => {})
   }
 
@@ -255,7 +258,7 @@ export class Isolate {
     return new EdgeResponse(null, { webSocket })
   }
 
-  /** A list of calls to an object, and its answers. */
+  /** Sends a batch of calls to an object and returns the response. */
   private ask(name: string, region: string, calls: readonly ICall[]): Promise<Response> {
     const { time, net, prng, faults, loss } = this.world
     const { loop } = time

@@ -27,7 +27,7 @@ export interface PeopleWorld {
 }
 
 /** What an owner knows of his name. */
-export type Belief = 'there' | 'not there' | 'unknown'
+export type Belief = 'present' | 'absent' | 'unknown'
 
 /** Guards what callers do, until they are to stop. */
 export class People {
@@ -41,7 +41,7 @@ export class People {
 
   constructor(world: PeopleWorld) {
     this.world = world
-    for (const name of world.names) this.beliefs.set(name, 'not there')
+    for (const name of world.names) this.beliefs.set(name, 'absent')
   }
 
   /** One more who goes on until all are to stop. */
@@ -111,7 +111,7 @@ export class People {
     const { prng, time } = this.world
     const belief = this.beliefs.get(name)
     const dice = prng.float()
-    if (belief === 'there') {
+    if (belief === 'present') {
       if (dice < 0.3) await this.delete(name)
       else await this.backUp(name)
     } else if (belief === 'unknown' && dice < 0.5) await this.delete(name)
@@ -134,7 +134,7 @@ export class People {
 
   async make(name: string): Promise<void> {
     const heard = await this.insist('POST', `/clusters/${name}`, {})
-    this.beliefs.set(name, heard?.status === 200 ? 'there' : 'unknown')
+    this.beliefs.set(name, heard?.status === 200 ? 'present' : 'unknown')
     if (heard?.status === 200) this.world.faults.hit('cluster made')
   }
 
@@ -143,7 +143,7 @@ export class People {
     this.beliefs.set(name, 'unknown')
     const heard = await this.insist('DELETE', `/clusters/${name}`)
     if (heard?.status !== 200 && heard?.status !== 404) return
-    this.beliefs.set(name, 'not there')
+    this.beliefs.set(name, 'absent')
     if (heard.json.state === 'deleted') ledger.deleted(name)
     if (heard.status === 200) faults.hit('cluster deleted')
   }
@@ -156,7 +156,7 @@ export class People {
   async restore(name: string, from: string): Promise<boolean> {
     const { bucket, faults, ledger } = this.world
     const heard = await this.insist('POST', `/clusters/${name}/restore?from=${from}`)
-    this.beliefs.set(name, heard?.status === 200 ? 'there' : 'unknown')
+    this.beliefs.set(name, heard?.status === 200 ? 'present' : 'unknown')
     if (heard?.status !== 200) {
       const { message } = heard?.json ?? {}
       if (/snapshot|damaged/.test(String(message)) && bucket.files.has(from))
