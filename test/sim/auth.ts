@@ -160,7 +160,7 @@ export class AuthChanges {
     world.loop.after(prng.between(50, 3000), () => {
       if (this.stopped) return
       this.submit({
-        ...(world.secured && prng.chance(0.5) ? randomAccessChange(prng) : randomChange(prng)),
+        ...(world.authEnabled && prng.chance(0.5) ? randomAccessChange(prng) : randomChange(prng)),
         requestId: prng.bytes(16),
         timeoutMs: TIMEOUT_MS,
       })

@@ -246,7 +246,7 @@ export class Backups {
       const nodes = world.nodes.filter((n) => n.usable)
       // Only the checker writes once the cluster has healed.
       if (nodes.length === 0 || this.stopped) return
-      this.client.ask(
+      this.client.invoke(
         { request, serializable: false, minRevision: 0 },
         prng.pick(nodes),
         2,

@@ -20,7 +20,7 @@ import { COMPACTED, FUTURE, isWrite, LEASE_EXISTS, type ModelOp, NO_LEASE } from
 import type { Sessions } from './sessions/sessions.ts'
 
 /** Errors that reveal the store's state. Any other definite error only means "not applied". */
-const TELLING = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS])
+const STATE_ERRORS = new Set([COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS])
 
 export interface ClientWorld {
   readonly loop: Loop
@@ -40,12 +40,12 @@ export interface ClientWorld {
   /** A logical clock that orders all client events. */
   order: number
   /** Whether auth is enabled. */
-  readonly secured: boolean
+  readonly authEnabled: boolean
   /** The default identity for calls. It is ignored if auth is off. */
   readonly root: { readonly user: 'root'; readonly cluster: string }
 }
 
-export interface Asked {
+export interface Invocation {
   readonly request: ModelOp
   readonly serializable: boolean
   readonly minRevision: number
@@ -54,7 +54,7 @@ export interface Asked {
 export class Client {
   readonly id: number
   /** The highest revision in any response to this client. */
-  seen = 0
+  maxRevision = 0
   /** The last value and mod revision read for each key, for compare-and-swap. */
   readonly known = new Map<string, { mod: number; value: string }>()
   private readonly world: ClientWorld
@@ -65,25 +65,25 @@ export class Client {
   }
 
   /** Invokes an operation at `first`, and retries on other members up to `maxAttempts` in total. */
-  ask(
-    asked: Asked,
+  invoke(
+    invocation: Invocation,
     first: SimNode,
-    maxTries: number,
+    maxAttempts: number,
     timeoutMs: number,
     done: (op: Op) => void,
   ): void {
     const { world } = this
-    const { request } = asked
+    const { request } = invocation
     const write = isWrite(request)
     const requestId = write ? world.prng.bytes(16) : new Uint8Array(0)
-    const body = encode(request, asked.serializable)
+    const body = encode(request, invocation.serializable)
     const sessions = world.sessions?.isChosen() ? world.sessions : null
     // For a request ID chosen by a session's client, the log stores a digest.
     const loggedId =
       sessions !== null && write
         ? scopedRequestId(
             { method: methodOf(request), body, requestId },
-            world.secured ? 'root' : null,
+            world.authEnabled ? 'root' : null,
           )
         : requestId
     if (sessions !== null) sessions.running++
@@ -91,8 +91,8 @@ export class Client {
       client: this.id,
       request,
       requestId: Buffer.from(loggedId).toString('hex'),
-      serializable: asked.serializable,
-      minRevision: asked.minRevision,
+      serializable: invocation.serializable,
+      minRevision: invocation.minRevision,
       invoked: ++world.order,
       returned: Number.POSITIVE_INFINITY,
       outcome: 'unknown',
@@ -103,12 +103,12 @@ export class Client {
       member: '',
     }
     world.history.push(op)
-    const began = world.loop.now
-    let over = false
-    let doubt = false
+    const startedAt = world.loop.now
+    let finished = false
+    let isUncertain = false
     const finish = () => {
-      if (over) return
-      over = true
+      if (finished) return
+      finished = true
       if (sessions !== null) sessions.running--
       if (op.outcome !== 'unknown') op.returned = ++world.order
       const revision = op.outcome === 'ok' ? op.revision : 0
@@ -120,7 +120,7 @@ export class Client {
         revision,
         op.tries,
       )
-      if (op.outcome === 'ok') this.learn(op)
+      if (op.outcome === 'ok') this.observe(op)
       done(op)
     }
     const attempt = (node: SimNode) => {
@@ -135,38 +135,38 @@ export class Client {
         body,
         requestId,
         retry: op.tries > 1,
-        ageMs: sent - began,
+        ageMs: sent - startedAt,
         timeoutMs,
-        minRevision: asked.minRevision,
+        minRevision: invocation.minRevision,
       }
-      const next = (outcome: 'unknown' | 'not applied', why: string) => {
-        if (settled || over) return
+      const next = (outcome: 'unknown' | 'not applied', error: string) => {
+        if (settled || finished) return
         settled = true
-        if (outcome === 'unknown') doubt = true
-        if (op.tries < maxTries) {
-          const elsewhere = world.nodes.filter((n) => n !== node && n.usable)
+        if (outcome === 'unknown') isUncertain = true
+        if (op.tries < maxAttempts) {
+          const others = world.nodes.filter((n) => n !== node && n.usable)
           world.loop.after(20 + world.prng.exponential(100), () => {
-            if (!over) attempt(elsewhere.length > 0 ? world.prng.pick(elsewhere) : node)
+            if (!finished) attempt(others.length > 0 ? world.prng.pick(others) : node)
           })
           return
         }
-        if (write && !doubt) {
+        if (write && !isUncertain) {
           op.outcome = 'refused'
-          op.response = { kind: 'refused', why }
+          op.response = { kind: 'refused', why: error }
           op.member = member
         }
         finish()
       }
       world.loop.after(timeoutMs + 500, () => next('unknown', 'no response'))
       const onResponse = (response: ICallResponse | null) => {
-        if (over) return
+        if (finished) return
         if (response === null) return next('unknown', 'connection cut')
         const { code, message, unknown } = {
           code: response.code ?? 0,
           message: response.message ?? '',
           unknown: response.unknown ?? false,
         }
-        if (code !== 0 && TELLING.has(message)) {
+        if (code !== 0 && STATE_ERRORS.has(message)) {
           op.outcome = 'refused'
           op.response = { kind: 'refused', why: message }
           op.member = member
@@ -181,19 +181,19 @@ export class Client {
         }
         const decoded = decode(request, response.body ?? new Uint8Array(0))
         member ||= objectOf(world, memberIdOf(response.body ?? new Uint8Array(0)))
-        const heard = () => {
-          if (over) return
+        const succeed = () => {
+          if (finished) return
           settled = true
           op.outcome = 'ok'
           op.response = decoded.response
           op.revision = decoded.revision
-          op.bare = decoded.bare
+          op.bare = decoded.headerOnly
           op.member = member
           if (request.kind === 'grant')
             world.renewals.push({
               id: request.id,
               ttl: request.ttl,
-              sent: began,
+              sent: startedAt,
               order: op.invoked,
             })
           if (
@@ -205,15 +205,15 @@ export class Client {
           finish()
         }
         if (response.next === null || response.next === undefined || response.next.length === 0)
-          return heard()
+          return succeed()
         if (decoded.response.kind !== 'range')
           return next('unknown', 'a paged response that is not a range')
         const kvs = [...decoded.response.kvs]
         const head = decoded.response
-        turnPages(world, node, response.next, kvs, (ok) => {
+        fetchPages(world, node, response.next, kvs, (ok) => {
           if (!ok) return next(write ? 'unknown' : 'not applied', 'a page was lost')
           Object.assign(decoded, { response: { ...head, kvs } })
-          heard()
+          succeed()
         })
       }
       if (sessions === null) send(world, node, call, onResponse)
@@ -222,8 +222,8 @@ export class Client {
     attempt(first)
   }
 
-  private learn(op: Op): void {
-    this.seen = Math.max(this.seen, op.revision)
+  private observe(op: Op): void {
+    this.maxRevision = Math.max(this.maxRevision, op.revision)
     if (op.response?.kind !== 'range') return
     for (const kv of op.response.kvs) this.known.set(kv.key, { mod: kv.mod, value: kv.value })
   }
@@ -237,17 +237,17 @@ function objectOf({ nodes }: ClientWorld, id: bigint): string {
 }
 
 /** Fetches the remaining pages of a range from the member that returned the first page. */
-function turnPages(
+function fetchPages(
   world: ClientWorld,
   node: SimNode,
   next: Uint8Array,
   kvs: unknown[],
   done: (ok: boolean) => void,
 ): void {
-  let over = false
+  let finished = false
   const end = (ok: boolean) => {
-    if (!over) done(ok)
-    over = true
+    if (!finished) done(ok)
+    finished = true
   }
   world.loop.after(5000, () => end(false))
   send(
@@ -255,18 +255,18 @@ function turnPages(
     node,
     { method: quorate.member.Method.NEXT, body: next, timeoutMs: 4000 },
     (response) => {
-      if (over) return
+      if (finished) return
       if (response === null || (response.code ?? 0) !== 0) return end(false)
-      const page = decode(PAGE_OF, response.body ?? new Uint8Array(0)).response
+      const page = decode(PAGE_REQUEST, response.body ?? new Uint8Array(0)).response
       if (page.kind === 'range') kvs.push(...page.kvs)
       if (response.next === null || response.next === undefined || response.next.length === 0)
         return end(true)
-      turnPages(world, node, response.next, kvs, end)
+      fetchPages(world, node, response.next, kvs, end)
     },
   )
 }
 
-const PAGE_OF: ModelOp = {
+const PAGE_REQUEST: ModelOp = {
   kind: 'range',
   key: '',
   end: '',
@@ -285,7 +285,7 @@ export function send(
   world: ClientWorld,
   node: SimNode,
   call: ICall,
-  response: (a: ICallResponse | null) => void,
+  onResponse: (response: ICallResponse | null) => void,
 ): void {
   const { loop, prng, faults, net } = world
   if (prng.chance(world.loss)) {
@@ -296,12 +296,12 @@ export function send(
   // Set `sentAt` as an edge does once it has learned the member's clock.
   const sent = { verified: world.root, ...call, ...(isWrite && { sentAt: node.now() }) }
   const deliver = () =>
-    node.call([sent], (_, a) => {
+    node.call([sent], (_, response) => {
       if (prng.chance(world.loss)) {
         faults.hit('client answer lost')
         return
       }
-      loop.after(net.latency() * 0.4, () => response(a))
+      loop.after(net.latency() * 0.4, () => onResponse(response))
     })
   loop.after(net.latency() * 0.4, () =>
     isWrite && world.delayed !== undefined ? world.delayed.pass(deliver) : deliver(),

@@ -172,25 +172,25 @@ export interface Decoded {
   readonly revision: number
   readonly response: ModelResponse
   /** Whether the response has only a header, which is allowed for a retry of an old write. */
-  readonly bare: boolean
+  readonly headerOnly: boolean
 }
 
 export function decode(op: ModelOp, body: Uint8Array): Decoded {
   switch (op.kind) {
     case 'range': {
       const r = etcd.RangeResponse.decode(body)
-      return { revision: num(r.header?.revision), response: rangeOf(r), bare: false }
+      return { revision: num(r.header?.revision), response: rangeOf(r), headerOnly: false }
     }
     case 'put': {
       const r = etcd.PutResponse.decode(body)
-      return { revision: num(r.header?.revision), response: putOf(r), bare: !r.prevKv }
+      return { revision: num(r.header?.revision), response: putOf(r), headerOnly: !r.prevKv }
     }
     case 'delete': {
       const r = etcd.DeleteRangeResponse.decode(body)
       return {
         revision: num(r.header?.revision),
         response: deleteOf(r),
-        bare: num(r.deleted) === 0,
+        headerOnly: num(r.deleted) === 0,
       }
     }
     case 'txn': {
@@ -198,31 +198,31 @@ export function decode(op: ModelOp, body: Uint8Array): Decoded {
       return {
         revision: num(r.header?.revision),
         response: txnOf(r),
-        bare: !r.succeeded && r.responses.length === 0,
+        headerOnly: !r.succeeded && r.responses.length === 0,
       }
     }
     case 'compact': {
       const r = etcd.CompactionResponse.decode(body)
-      return { revision: num(r.header?.revision), response: { kind: 'compact' }, bare: true }
+      return { revision: num(r.header?.revision), response: { kind: 'compact' }, headerOnly: true }
     }
     case 'grant': {
       const r = etcd.LeaseGrantResponse.decode(body)
       return {
         revision: num(r.header?.revision),
         response: { kind: 'grant', id: String(r.ID) },
-        bare: num(r.ID) === 0,
+        headerOnly: num(r.ID) === 0,
       }
     }
     case 'revoke': {
       const r = etcd.LeaseRevokeResponse.decode(body)
-      return { revision: num(r.header?.revision), response: { kind: 'revoke' }, bare: true }
+      return { revision: num(r.header?.revision), response: { kind: 'revoke' }, headerOnly: true }
     }
     case 'keepalive': {
       const r = etcd.LeaseKeepAliveResponse.decode(body)
       return {
         revision: num(r.header?.revision),
         response: { kind: 'keepalive', ttl: num(r.TTL) },
-        bare: false,
+        headerOnly: false,
       }
     }
   }

@@ -95,7 +95,7 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
     if (!done()) violated(`${receiver.object} began anew, and ${what} within ${ms / 1000} s`)
   }
   let response: Op['response'] = null
-  client.ask(
+  client.invoke(
     { request: EVERYTHING, serializable: false, minRevision: 0 },
     receiver,
     1,
@@ -150,7 +150,7 @@ function write(
   enough = () => false,
 ): number | null {
   let made: number | null | undefined
-  client.ask({ request, serializable: false, minRevision: 0 }, at, 1, 3000, (op) => {
+  client.invoke({ request, serializable: false, minRevision: 0 }, at, 1, 3000, (op) => {
     made = op.outcome === 'ok' ? op.revision : null
   })
   loop.run(loop.now + RESPONSE_WITHIN, () => made !== undefined || enough())

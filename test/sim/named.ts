@@ -87,7 +87,7 @@ export class NamedCalls {
     const { world, prng } = this
     world.loop.after(prng.exponential(this.meanMs), () => {
       if (this.stopped) return
-      if (this.world.secured && prng.chance(0.1)) this.login()
+      if (this.world.authEnabled && prng.chance(0.1)) this.login()
       else this.burst()
       this.later()
     })

@@ -119,7 +119,7 @@ export class Restoring {
       renewals: [],
       loss: 0,
       order: 0,
-      secured: false,
+      authEnabled: false,
       root: { user: 'root', cluster: 'again' },
     }
     this.chaos = new Chaos(

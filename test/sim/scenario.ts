@@ -24,7 +24,7 @@ import { checkWatches } from './check/watches.ts'
 import { replay, witnessOf } from './check/witness.ts'
 import { type ClientWorld, send } from './client.ts'
 import { DelayedWrites } from './delayed-writes.ts'
-import { Clockwork } from './deployment/clockwork.ts'
+import { VirtualTime } from './deployment/clockwork.ts'
 import type { Op } from './history.ts'
 import { drawLimits, type Limits } from './limits.ts'
 import { loseSender } from './lost.ts'
@@ -122,7 +122,7 @@ class World {
   readonly limits: Limits
   private readonly options: RunOptions
   private readonly loop: Loop
-  private readonly time: Clockwork
+  private readonly time: VirtualTime
   private readonly faults: FaultCounts
   private readonly prng: Prng
   private readonly clientWorld: ClientWorld
@@ -142,7 +142,7 @@ class World {
     const { seed } = options
     this.options = options
     this.loop = loop
-    this.time = new Clockwork(loop)
+    this.time = new VirtualTime(loop)
     this.faults = faults
     this.trace = trace
     this.restores = new Prng(seed, 'restores').chance(0.5)
@@ -198,7 +198,7 @@ class World {
       loss: 0,
       delayed: new DelayedWrites(loop, new Prng(seed, 'delayed writes'), faults),
       order: 0,
-      secured: new Prng(seed, 'secured').chance(0.5),
+      authEnabled: new Prng(seed, 'secured').chance(0.5),
       root: { user: 'root', cluster: 'default' },
     }
     if (hasSessions(seed, limits))
@@ -225,7 +225,7 @@ class World {
       ? new MemberChanges(this.clientWorld, checker, shape, replaces)
       : null
     this.watching = new Watching(this.clientWorld, seed, () =>
-      Math.max(1, ...this.workload.clients.map((c) => c.seen)),
+      Math.max(1, ...this.workload.clients.map((c) => c.maxRevision)),
     )
   }
 
@@ -252,7 +252,7 @@ class World {
       this.chaos.start()
     }
     this.create(roughBirth)
-    if (this.clientWorld.secured) this.secure()
+    if (this.clientWorld.authEnabled) this.secure()
     this.workload.start()
     this.watching.start()
     this.authChanges.start()
@@ -450,7 +450,7 @@ class World {
           lease: '0',
           prevKv: true,
         } as const
-        client.ask({ request, serializable: false, minRevision: 0 }, node, 1, 3000, (op) => {
+        client.invoke({ request, serializable: false, minRevision: 0 }, node, 1, 3000, (op) => {
           if (op.outcome === 'ok') waiting.delete(node)
           else loop.after(200, () => attempt(n + 1))
         })
@@ -491,7 +491,7 @@ class World {
           keysOnly: false,
           countOnly: false,
         } as const
-        client.ask({ request, serializable: false, minRevision: 0 }, node, 1, 5000, (op) => {
+        client.invoke({ request, serializable: false, minRevision: 0 }, node, 1, 5000, (op) => {
           if (op.outcome === 'ok') read++
           else loop.after(200, attempt)
         })
@@ -552,7 +552,7 @@ class World {
     if (client === undefined) return 0
     let revision = 0
     const request = { kind: 'put', key, value: what, lease, prevKv: false } as const
-    client.ask(
+    client.invoke(
       { request, serializable: false, minRevision: 0 },
       prng.pick(healthy),
       1,
@@ -603,7 +603,7 @@ class World {
     const [client] = workload.clients
     let granted = false
     const request = { kind: 'grant', id: '900', ttl: 40 } as const
-    client?.ask(
+    client?.invoke(
       { request, serializable: false, minRevision: 0 },
       prng.pick(healthy),
       1,
@@ -711,7 +711,7 @@ class World {
         return { ...NOBODY, request, requestId, invoked: granted?.invoked ?? 0 }
       })
     const unnamed = new Set(history.map((op) => op.requestId))
-    const named = checkIdempotency(this.named.ops, replayed, this.clientWorld.secured, unnamed)
+    const named = checkIdempotency(this.named.ops, replayed, this.clientWorld.authEnabled, unnamed)
     checkLogins(this.named.logins, checker.committed)
     const { model } = checkLinear([...history, ...ends, ...named], witness)
     this.watched = checkWatches(this.watching.told, model)

@@ -1,6 +1,6 @@
 /** Many seeds, one after the other: which fail, and how to see it again. */
 
-import { hasClusters, runDeployment } from './deployment/course.ts'
+import { isDeploymentSeed, runDeployment } from './deployment/course.ts'
 import { loadEdge } from './edge-door.ts'
 import { Figures } from './figures.ts'
 import { applyLimits, makeReal } from './real.ts'
@@ -51,7 +51,7 @@ export async function runSeeds(options: SuiteOptions): Promise<Figures> {
 function one(seed: bigint, options: SuiteOptions): Promise<RunResult> {
   const nodes = options.nodes > 0 ? options.nodes : seed % 3n === 0n ? 5 : 3
   const print = options.trace ? (line: string) => process.stdout.write(`${line}\n`) : null
-  const course = hasClusters(seed) ? runDeployment : run
+  const course = isDeploymentSeed(seed) ? runDeployment : run
   return course({ seed, nodes, seconds: options.seconds, make: makeReal, applyLimits, print })
 }
 

@@ -378,7 +378,8 @@ export class WatchClient implements SocketClient {
     const told = this.open.get(id)
     if (result.compact_revision === undefined) {
       // Begun at a member that did not know yet that auth is on, when nobody was asked who he is.
-      const unnamed = this.world.secured && result.cancel_reason === DENIED && told !== undefined
+      const unnamed =
+        this.world.authEnabled && result.cancel_reason === DENIED && told !== undefined
       if (!this.cancelling.delete(id) && !unnamed)
         this.wrong(`watch ${id} is cancelled, and nobody asked for that`)
       this.open.delete(id)

@@ -1,10 +1,10 @@
 /** What the clients of a run ask for. Each seed mixes differently. */
 
 import type { Prng } from '../harness/prng.ts'
-import { type Asked, Client, type ClientWorld } from './client.ts'
+import { Client, type ClientWorld, type Invocation } from './client.ts'
 import type { Compare, KvOp, ModelOp } from './model.ts'
 
-type Weight = readonly [weight: number, make: () => Asked]
+type Weight = readonly [weight: number, make: () => Invocation]
 
 export interface Mix {
   readonly clients: number
@@ -77,16 +77,26 @@ export class Workload {
     const home = nodes[client.id % nodes.length]
     const node = home !== undefined && prng.chance(0.7) ? home : prng.pick(nodes)
     this.running++
-    client.ask(this.draw(client), node, prng.pick([1, 2, 4]), prng.pick([700, 2500, 7000]), () => {
-      this.running--
-      this.finished++
-      world.loop.after(prng.exponential(this.mix.thinkMs), () => this.next(client))
-    })
+    client.invoke(
+      this.draw(client),
+      node,
+      prng.pick([1, 2, 4]),
+      prng.pick([700, 2500, 7000]),
+      () => {
+        this.running--
+        this.finished++
+        world.loop.after(prng.exponential(this.mix.thinkMs), () => this.next(client))
+      },
+    )
   }
 
-  private draw(client: Client): Asked {
+  private draw(client: Client): Invocation {
     const { mix, prng } = this
-    const write = (request: ModelOp): Asked => ({ request, serializable: false, minRevision: 0 })
+    const write = (request: ModelOp): Invocation => ({
+      request,
+      serializable: false,
+      minRevision: 0,
+    })
     const table: Weight[] = [
       [mix.reads, () => this.read(client)],
       [mix.writes, () => write(this.put(this.hot()))],
@@ -157,7 +167,7 @@ export class Workload {
     }
   }
 
-  private read(client: Client): Asked {
+  private read(client: Client): Invocation {
     const { prng } = this
     const [key, end] = prng.chance(0.7)
       ? [this.hot(), '']
@@ -167,17 +177,24 @@ export class Workload {
           ['\0', '\0'],
           ['b', this.bulk()],
         ] as const)
-    const old = client.seen > 3 && prng.chance(0.1) ? Math.max(1, client.seen - prng.int(20)) : 0
-    const future = old === 0 && prng.chance(0.01) ? client.seen + 3 : 0
+    const old =
+      client.maxRevision > 3 && prng.chance(0.1)
+        ? Math.max(1, client.maxRevision - prng.int(20))
+        : 0
+    const future = old === 0 && prng.chance(0.01) ? client.maxRevision + 3 : 0
     const request = this.range(key, end, old + future)
-    if (client.seen > 0 && prng.chance(0.2)) {
-      const max = Math.max(...this.clients.map((c) => c.seen))
-      return { request, serializable: true, minRevision: prng.chance(0.5) ? client.seen : max }
+    if (client.maxRevision > 0 && prng.chance(0.2)) {
+      const max = Math.max(...this.clients.map((c) => c.maxRevision))
+      return {
+        request,
+        serializable: true,
+        minRevision: prng.chance(0.5) ? client.maxRevision : max,
+      }
     }
     return { request, serializable: prng.chance(0.3), minRevision: 0 }
   }
 
-  private readTxn(): Asked {
+  private readTxn(): Invocation {
     const { prng } = this
     const a = this.hot()
     const request: KvOp = {
@@ -248,13 +265,13 @@ export class Workload {
     const { prng } = this
     return {
       kind: 'compact',
-      revision: Math.max(1, client.seen - prng.int(10)),
+      revision: Math.max(1, client.maxRevision - prng.int(10)),
       physical: prng.chance(0.3),
     }
   }
 
   /** Mostly of a lease that was granted lately. */
-  private keepAlive(): Asked {
+  private keepAlive(): Invocation {
     const back = Math.min(Math.floor(this.prng.exponential(2)), this.leases - 1)
     return {
       request: { kind: 'keepalive', id: String(1000 + this.leases - back) },

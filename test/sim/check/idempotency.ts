@@ -10,7 +10,7 @@ import { type Login, type NamedOp, ownerOf } from '../named.ts'
 import { type AuthChange, DENIED, NO_NAME, NO_USER, OLD_REVISION } from './auth-model.ts'
 import { deepEqual } from './deep-equal.ts'
 import type { Committed } from './steps.ts'
-import type { Logged, Replayed } from './witness.ts'
+import type { LoggedRequest, Replayed } from './witness.ts'
 
 const AUTH_ERRORS = [DENIED, NO_NAME, NO_USER, OLD_REVISION]
 const STATE_ERRORS = [COMPACTED, FUTURE, NO_LEASE, LEASE_EXISTS]
@@ -19,20 +19,20 @@ const CHECKED_BEFORE_LOG: readonly string[] = ['grant', 'revoke', 'compact']
 /** All calls with the same caller, key and content, and their log entries in order. */
 interface Group {
   readonly ops: NamedOp[]
-  readonly entries: Logged[]
+  readonly entries: LoggedRequest[]
   /** The result of the first entry. */
   result: { readonly response: ModelResponse; readonly revision: number } | null
 }
 
 /** Replays the log on the model and returns the expected response to each key-value write. */
 function expectedResponses({ logged }: Replayed): {
-  readonly responses: Map<Logged, Group['result']>
+  readonly responses: Map<LoggedRequest, Group['result']>
   readonly model: Model
 } {
   const model = new Model()
-  const responses = new Map<Logged, Group['result']>()
+  const responses = new Map<LoggedRequest, Group['result']>()
   for (const entry of logged) {
-    const { first, refused, request } = entry
+    const { first, error: refused, request } = entry
     if (!first || refused !== null || request.kind === 'auth') continue
     const response = model.apply(request)
     responses.set(entry, { response, revision: model.revision })
@@ -58,8 +58,8 @@ function groupCalls(
   }
   // A leader expires a lease with the same request that a caller might send, but with its own ID.
   for (const entry of replayed.logged)
-    if (!entry.own && !others.has(entry.requestId))
-      groups.get(keyOf(entry.who.user, entry.request))?.entries.push(entry)
+    if (!entry.internal && !others.has(entry.requestId))
+      groups.get(keyOf(entry.caller.user, entry.request))?.entries.push(entry)
   return groups
 }
 
@@ -100,16 +100,16 @@ function checkCall(
   const duringCall = entries.filter((e) => e.index > op.floor && e.index <= op.committed)
   if (outcome === 'ok') {
     if (first === undefined) violated(`acknowledged write is not in the log\n  ${show(op)}`)
-    if (first.refused !== null)
-      violated(`acknowledged write was rejected with "${first.refused}"\n  ${show(op)}`)
-    if (!duringCall.some((e) => e.refused === null))
+    if (first.error !== null)
+      violated(`acknowledged write was rejected with "${first.error}"\n  ${show(op)}`)
+    if (!duringCall.some((e) => e.error === null))
       violated(
         `acknowledged a write by an unauthorized caller: ${formatEntries(entries)}\n  ${show(op)}`,
       )
     if (made === null || heard === null) return
     if (heard.revision !== made.revision)
       violated(`wrong revision in the response, expected ${made.revision}\n  ${show(op)}`)
-    const bare = heard.bare && model.compacted >= made.revision
+    const bare = heard.headerOnly && model.compacted >= made.revision
     if (!bare && !deepEqual(heard.response, made.response))
       violated(
         `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(made.response).slice(0, 600)}`,
@@ -121,8 +121,8 @@ function checkCall(
     // The receiving member authorizes these requests itself, before they reach the log.
     if (CHECKED_BEFORE_LOG.includes(op.request.kind)) return
     if (
-      first?.refused !== why &&
-      !duringCall.some((e) => e.refused === why) &&
+      first?.error !== why &&
+      !duringCall.some((e) => e.error === why) &&
       !wasDenied(op, replayed)
     )
       violated(`denied an authorized caller: ${formatEntries(entries)}\n  ${show(op)}`)
@@ -145,7 +145,7 @@ function wasDenied(op: NamedOp, { authStates }: Replayed): boolean {
  * module checks the response.
  */
 function toUnknownOp(
-  { requestId }: Logged,
+  { requestId }: LoggedRequest,
   request: Exclude<NamedOp['request'], AuthChange>,
   ops: readonly NamedOp[],
 ): Op {
@@ -189,10 +189,10 @@ function show({
   return `${user || 'anonymous'} with key ${name} at ${member} (applied ${floor}, then ${committed}): ${outcome} ${why}\n    request ${requestText}\n    response ${JSON.stringify(heard)?.slice(0, 600)}`
 }
 
-function formatEntries(entries: readonly Logged[]): string {
+function formatEntries(entries: readonly LoggedRequest[]): string {
   return entries
     .map(
-      ({ index, who: caller, refused }) =>
+      ({ index, caller, error: refused }) =>
         `${index} by ${caller.user} at ${caller.revision}: ${refused ?? 'ok'}`,
     )
     .join(', ')

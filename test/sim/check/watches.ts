@@ -8,56 +8,59 @@ import type { Told, ToldEvent, WatchSpec } from '../watcher.ts'
 import { deepEqual } from './deep-equal.ts'
 
 /** Returns the number of events compared. */
-export function checkWatches(all: readonly Told[], model: Model): number {
+export function checkWatches(records: readonly Told[], model: Model): number {
   let compared = 0
-  for (const told of all) {
-    if (told.from === 0) continue
-    if (told.compacted !== null && !model.compactions.has(told.compacted))
-      wrong(told, `canceled as compacted at ${told.compacted}, but the log has no such compaction`)
-    if (told.events.length > 0 && told.upTo > model.revision)
-      wrong(told, `received events beyond the last revision, ${model.revision}`)
-    checkOne(told, model)
-    compared += told.events.length
+  for (const record of records) {
+    if (record.from === 0) continue
+    if (record.compacted !== null && !model.compactions.has(record.compacted))
+      fail(
+        record,
+        `canceled as compacted at ${record.compacted}, but the log has no such compaction`,
+      )
+    if (record.events.length > 0 && record.upTo > model.revision)
+      fail(record, `received events beyond the last revision, ${model.revision}`)
+    checkWatch(record, model)
+    compared += record.events.length
   }
   return compared
 }
 
-function checkOne(told: Told, model: Model): void {
+function checkWatch(record: Told, model: Model): void {
   const { changes } = model
   let n = 0
-  for (let i = firstFrom(model, told.from); i < changes.length; i++) {
+  for (let i = firstFrom(model, record.from); i < changes.length; i++) {
     const change = changes[i] as (typeof changes)[number]
-    if (change.revision > told.upTo) break
-    if (!wants(told.spec, change.key, change.kv === null)) continue
-    const event = told.events[n++]
+    if (change.revision > record.upTo) break
+    if (!matches(record.spec, change.key, change.kv === null)) continue
+    const event = record.events[n++]
     if (event === undefined || event.revision !== change.revision || event.key !== change.key)
-      wrong(
-        told,
+      fail(
+        record,
         `expected an event for ${change.key} at ${change.revision}, got ${event?.key} at ${event?.revision}`,
       )
     if (!deepEqual(event.kv, change.kv))
-      wrong(
-        told,
+      fail(
+        record,
         `received ${JSON.stringify(event.kv)}, but the log has ${JSON.stringify(change.kv)}`,
       )
-    checkPrevious(told, event, model)
+    checkPrevious(record, event, model)
   }
-  const extra = told.events[n]
-  if (extra !== undefined) wrong(told, `unexpected event for ${extra.key} at ${extra.revision}`)
+  const extra = record.events[n]
+  if (extra !== undefined) fail(record, `unexpected event for ${extra.key} at ${extra.revision}`)
 }
 
 /** Checks an event's previous value, which may be missing if it has been compacted. */
-function checkPrevious(told: Told, event: ToldEvent, model: Model): void {
-  const before = told.spec.prevKv ? model.get(event.key, event.revision - 1) : null
+function checkPrevious(record: Told, event: ToldEvent, model: Model): void {
+  const before = record.spec.prevKv ? model.get(event.key, event.revision - 1) : null
   if (deepEqual(event.prev, before)) return
   if (event.prev === null && event.revision - 1 < model.compacted) return
-  wrong(
-    told,
+  fail(
+    record,
     `the previous value at ${event.revision} is ${JSON.stringify(event.prev)}, but the log has ${JSON.stringify(before)}`,
   )
 }
 
-function wants(
+function matches(
   { key, end, noPut, noDelete }: WatchSpec,
   changed: string,
   deleted: boolean,
@@ -79,7 +82,7 @@ function firstFrom({ changes }: Model, revision: number): number {
   return lo
 }
 
-function wrong({ spec, client, member, start, from, upTo }: Told, what: string): never {
+function fail({ spec, client, member, start, from, upTo }: Told, problem: string): never {
   const text = JSON.stringify({ spec, start, from, upTo })
-  violated(`watcher ${client} at ${member}, ${text}: ${what}`)
+  violated(`watcher ${client} at ${member}, ${text}: ${problem}`)
 }

@@ -15,33 +15,33 @@ import type { WitnessedWrite } from './linear.ts'
 import type { Committed } from './steps.ts'
 
 const { Method } = quorate.member
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /**
  * The changes that enable auth. Their attempts may be logged with different callers: a member that
  * has not yet applied the switch logs no user, while another member logs root.
  */
-const SECURING_TEXTS = new Set(
+const ENABLE_AUTH_TEXTS = new Set(
   ENABLE_AUTH.map(({ method, body }) =>
-    JSON.stringify({ kind: 'auth', method, body: Buffer.from(body ?? NOTHING).toString('hex') }),
+    JSON.stringify({ kind: 'auth', method, body: Buffer.from(body ?? EMPTY).toString('hex') }),
   ),
 )
 
 /** A log entry that contains a request. */
-export interface Logged {
+export interface LoggedRequest {
   readonly index: number
   readonly requestId: string
-  readonly who: LoggedCaller
+  readonly caller: LoggedCaller
   readonly request: ModelOp | AuthChange
   /** Whether the member proposed the entry itself, to expire a lease. */
-  readonly own: boolean
+  readonly internal: boolean
   /** Whether this is the entry that takes effect for its request ID. */
   readonly first: boolean
   /** The error message if auth or an alarm blocked the request at this index, or null. */
-  readonly refused: string | null
+  readonly error: string | null
 }
 
 export interface Replayed {
-  readonly logged: readonly Logged[]
+  readonly logged: readonly LoggedRequest[]
   /** The final auth state. */
   readonly auth: AuthModel
   /** The auth state after each change, with the change's index, in order. */
@@ -50,7 +50,7 @@ export interface Replayed {
 
 /** Replays the log up to index `upTo`. */
 export function replay(committed: readonly Committed[], upTo: number): Replayed {
-  const logged: Logged[] = []
+  const logged: LoggedRequest[] = []
   const auth = new AuthModel()
   const authStates = [{ index: 0, auth: auth.copy() }]
   const alarms = new AlarmModel()
@@ -64,41 +64,43 @@ export function replay(committed: readonly Committed[], upTo: number): Replayed 
     const wire = quorate.member.LogEntry.decode(entry.data)
     const requestId = Buffer.from(wire.requestId).toString('hex')
     // A retry is not applied if an earlier attempt may have left the deduplication window.
-    const forgotten = index - 1 - REQUEST_WINDOW_ENTRIES
-    const isRemembered = (counted.get(requestId) ?? forgotten) > forgotten
+    const windowStart = index - 1 - REQUEST_WINDOW_ENTRIES
+    const isRemembered = (counted.get(requestId) ?? windowStart) > windowStart
     const since = num(wire.since)
-    const late = since > 0 && since < forgotten && !isRemembered
+    const late = since > 0 && since < windowStart && !isRemembered
     if (wire.request === 'alarm') {
       if (late || counted.has(requestId)) continue
-      alarms.apply(wire.alarm ?? NOTHING)
+      alarms.apply(wire.alarm ?? EMPTY)
       counted.set(requestId, index)
       continue
     }
     const request = requestOf(wire)
     if (request === null) continue
-    const who = { user: wire.user, revision: wire.user === '' ? 0 : num(wire.authRevision) }
+    const caller = { user: wire.user, revision: wire.user === '' ? 0 : num(wire.authRevision) }
     const text = JSON.stringify(request)
-    const what = JSON.stringify([SECURING_TEXTS.has(text) ? '' : wire.user, request])
+    const fingerprint = JSON.stringify([ENABLE_AUTH_TEXTS.has(text) ? '' : wire.user, request])
     const before = seen.get(requestId)
     // Each login attempt carries a different random token.
-    const anew = request.kind === 'auth' && request.method === Method.AUTHENTICATE
-    if (before !== undefined && before !== what && !anew)
+    const isLogin = request.kind === 'auth' && request.method === Method.AUTHENTICATE
+    if (before !== undefined && before !== fingerprint && !isLogin)
       violated(
-        `the log has two different requests with ID ${requestId}\n  ${before.slice(0, 300)}\n  ${what.slice(0, 300)}`,
+        `the log has two different requests with ID ${requestId}\n  ${before.slice(0, 300)}\n  ${fingerprint.slice(0, 300)}`,
       )
-    seen.set(requestId, before ?? what)
+    seen.set(requestId, before ?? fingerprint)
     if (late) continue
-    const next = !counted.has(requestId)
-    const own = num(wire.granted) !== 0
-    let refused = next ? alarms.errorFor(request) : null
-    if (!own && refused === null)
-      refused =
-        request.kind === 'auth' && next ? auth.apply(who, request) : auth.errorFor(who, request)
+    const isNew = !counted.has(requestId)
+    const internal = num(wire.granted) !== 0
+    let error = isNew ? alarms.errorFor(request) : null
+    if (!internal && error === null)
+      error =
+        request.kind === 'auth' && isNew
+          ? auth.apply(caller, request)
+          : auth.errorFor(caller, request)
     if (auth.revision !== authStates.at(-1)?.auth.revision)
       authStates.push({ index, auth: auth.copy() })
-    const first = next && refused !== OLD_REVISION
+    const first = isNew && error !== OLD_REVISION
     if (first) counted.set(requestId, index)
-    logged.push({ index, requestId, who, request, own, first, refused })
+    logged.push({ index, requestId, caller, request, internal, first, error })
   }
   return { logged, auth, authStates }
 }
@@ -112,7 +114,7 @@ function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
     return {
       kind: 'auth',
       method: method ?? Method.METHOD_UNSPECIFIED,
-      body: Buffer.from(body ?? NOTHING).toString('hex'),
+      body: Buffer.from(body ?? EMPTY).toString('hex'),
     }
   }
   const body = wire[field]
@@ -122,8 +124,7 @@ function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
 /** Returns the key and lease writes in log order. */
 export function witnessOf({ logged }: Replayed): WitnessedWrite[] {
   const out: WitnessedWrite[] = []
-  for (const { requestId, request, own, index, first, refused } of logged)
-    if (first && request.kind !== 'auth')
-      out.push({ requestId, request, internal: own, index, error: refused })
+  for (const { requestId, request, internal, index, first, error } of logged)
+    if (first && request.kind !== 'auth') out.push({ requestId, request, internal, index, error })
   return out
 }

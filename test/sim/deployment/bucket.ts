@@ -4,35 +4,35 @@
  */
 import type { FaultCounts } from '../../harness/faults.ts'
 import type { Prng } from '../../harness/prng.ts'
-import type { Clockwork } from './clockwork.ts'
+import type { VirtualTime } from './clockwork.ts'
 
 /** A small page size for listings, to exercise pagination. */
-const LISTED = 3
+const PAGE_SIZE = 3
 
 export class SimBucket {
   readonly files = new Map<string, Uint8Array>()
   /** Every object that was ever stored, including deleted ones. */
-  readonly ever = new Map<string, Uint8Array>()
+  readonly allFiles = new Map<string, Uint8Array>()
   /** The probability that a call fails. Set to 0 after healing. */
-  trouble: number
+  failureRate: number
   /** Called before an object is deleted. */
   onDelete: (key: string) => void = () => {}
-  private readonly time: Clockwork
+  private readonly time: VirtualTime
   private readonly prng: Prng
   private readonly faults: FaultCounts
   private readonly meanMs: number
 
-  constructor(time: Clockwork, prng: Prng, faults: FaultCounts) {
+  constructor(time: VirtualTime, prng: Prng, faults: FaultCounts) {
     this.time = time
     this.prng = prng
     this.faults = faults
-    this.trouble = prng.pick([0, 0.03, 0.1])
+    this.failureRate = prng.pick([0, 0.03, 0.1])
     this.meanMs = prng.pick([1, 10, 100])
   }
 
   private async step(): Promise<void> {
     await this.time.sleep(this.prng.exponential(this.meanMs))
-    if (!this.prng.chance(this.trouble)) return
+    if (!this.prng.chance(this.failureRate)) return
     this.faults.hit('bucket failed')
     throw new Error('we encountered an internal error')
   }
@@ -45,7 +45,7 @@ export class SimBucket {
     }
     const bytes = new Uint8Array(Buffer.concat(chunks))
     this.files.set(key, bytes)
-    this.ever.set(key, bytes)
+    this.allFiles.set(key, bytes)
     // The object is stored even if this step fails.
     await this.step()
   }
@@ -55,8 +55,8 @@ export class SimBucket {
     const keys = [...this.files.keys()]
       .filter((key) => key.startsWith(prefix) && key > (cursor ?? ''))
       .sort()
-    const objects = keys.slice(0, LISTED).map((key) => ({ key }))
-    return { objects, truncated: keys.length > LISTED, cursor: objects.at(-1)?.key }
+    const objects = keys.slice(0, PAGE_SIZE).map((key) => ({ key }))
+    return { objects, truncated: keys.length > PAGE_SIZE, cursor: objects.at(-1)?.key }
   }
 
   async head(key: string): Promise<{ readonly size: number } | null> {

@@ -45,9 +45,9 @@ async function bundle(): Promise<string> {
         setup({ onLoad }) {
           onLoad({ filter: /\.ts$/ }, async ({ path }) => {
             const source = await readFile(path, 'utf8')
-            const ours = path.startsWith(root)
+            const isSource = path.startsWith(root)
             return {
-              contents: ours ? mutated(path.slice(root.length), source) : source,
+              contents: isSource ? mutated(path.slice(root.length), source) : source,
               loader: 'ts',
             }
           })

@@ -2,7 +2,7 @@
 import type { Loop } from '../../harness/loop.ts'
 
 /** Alternates between simulated events and promises. Each runs only while the other is idle. */
-export class Clockwork {
+export class VirtualTime {
   readonly loop: Loop
   private woken = false
   private failure: { readonly error: unknown } | null = null
@@ -26,14 +26,14 @@ export class Clockwork {
   }
 
   /** Runs a task in the background. If it throws, the run fails. */
-  begin(course: () => Promise<void>): void {
-    course().catch((error: unknown) => {
+  spawn(task: () => Promise<void>): void {
+    task().catch((error: unknown) => {
       this.failure ??= { error }
     })
   }
 
   /** Runs a check inside the edge. A violation fails the run without throwing into the edge. */
-  judge(check: () => void): void {
+  verify(check: () => void): void {
     try {
       check()
     } catch (error) {

@@ -19,7 +19,7 @@ import { drawLimits, type Limits } from '../limits.ts'
 import { limitsOf, type MakeMember } from '../real.ts'
 import { failureOf, type RunOptions, type RunResult } from '../result.ts'
 import { SimBucket } from './bucket.ts'
-import { Clockwork } from './clockwork.ts'
+import { VirtualTime } from './clockwork.ts'
 import { Isolate, type IsolateWorld } from './isolate.ts'
 import { keysOf, Ledger } from './ledger.ts'
 import { Objects, type SimCluster } from './objects.ts'
@@ -28,11 +28,11 @@ import { People } from './people.ts'
 const NAMES = ['a', 'b', 'c'] as const
 const MEMBERS = ['m1', 'm2', 'm3']
 const REGIONS = ['wnam', 'weur', 'apac']
-const WELL_WITHIN = 60_000
-const SETTLED_WITHIN = 60_000
+const RECOVERY_TIMEOUT_MS = 60_000
+const DRAIN_TIMEOUT_MS = 60_000
 /** Generous, because deletion notices to unreachable members are retried with backoff. */
-const FORGOTTEN_WITHIN = 4 * 3_600_000
-const LOOK_MS = 60_000
+const DELETION_TIMEOUT_MS = 4 * 3_600_000
+const POLL_MS = 60_000
 
 interface DeploymentWorld {
   readonly seed: bigint
@@ -46,7 +46,7 @@ interface DeploymentWorld {
 }
 
 /** One seed in ten simulates a deployment. The others simulate one cluster (../scenario.ts). */
-export function hasClusters(seed: bigint): boolean {
+export function isDeploymentSeed(seed: bigint): boolean {
   return new Prng(seed, 'deployment').chance(0.1)
 }
 
@@ -58,7 +58,7 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
   const limits = drawLimits(new Prng(seed, 'shape'), seed)
   options.applyLimits(limits)
   const deployment = new Deployment({ seed, loop, faults, trace, limits, make, seconds })
-  const { objects, people } = deployment
+  const { objects, callers } = deployment
   let failure: string | null = null
   try {
     await deployment.run()
@@ -68,13 +68,13 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
     for (const { disk } of objects.nodes) disk.dispose()
   }
   const checkers = [...objects.clusters.values()].map(({ checker }) => checker)
-  const sum = (of: (checker: StepChecker) => number): number =>
-    checkers.reduce((all, checker) => all + of(checker), 0)
+  const sum = (select: (checker: StepChecker) => number): number =>
+    checkers.reduce((total, checker) => total + select(checker), 0)
   return {
     ...{ seed, failure, hash: trace.hash, steps: loop.steps, virtualMs: loop.now, faults },
-    ops: people.asked,
-    answered: people.answered,
-    unknown: people.asked - people.answered,
+    ops: callers.asked,
+    answered: callers.answered,
+    unknown: callers.asked - callers.answered,
     committed: sum((checker) => checker.lastCommit),
     elections: sum((checker) => checker.elections),
     hashesCompared: sum((checker) => checker.hashesCompared),
@@ -86,10 +86,10 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
 /** One simulated deployment: its objects, bucket and isolates. */
 class Deployment {
   readonly objects: Objects
-  readonly people: People
+  readonly callers: People
   private readonly world: DeploymentWorld
   private readonly prng: Prng
-  private readonly time: Clockwork
+  private readonly time: VirtualTime
   private readonly bucket: SimBucket
   private readonly ledger: Ledger
   private readonly chaos: Chaos
@@ -103,14 +103,14 @@ class Deployment {
     this.prng = prng
     const net = new Network(loop, new Prng(seed, 'network'), faults, trace)
     net.latencyMs = prng.pick([1, 5, 40])
-    this.time = new Clockwork(loop)
+    this.time = new VirtualTime(loop)
     const { time } = this
     this.objects = new Objects({ ...world, net })
     this.bucket = new SimBucket(time, new Prng(seed, 'bucket'), faults)
     this.ledger = new Ledger(this.objects, this.bucket)
     const keep = prng.pick([0, 2, 4])
-    this.bucket.onDelete = (key) => time.judge(() => this.ledger.removed(key, keep))
-    this.people = new People({
+    this.bucket.onDelete = (key) => time.verify(() => this.ledger.removed(key, keep))
+    this.callers = new People({
       ...{ time, faults, trace, ledger: this.ledger, bucket: this.bucket },
       prng: new Prng(seed, 'people'),
       names: NAMES,
@@ -128,7 +128,7 @@ class Deployment {
         BACKUPS: this.bucket,
       },
       object: (name, region) => this.objects.object(name, region),
-      log: (line) => time.judge(() => this.people.onLog(line)),
+      log: (line) => time.verify(() => this.callers.onLog(line)),
     }
     this.chaos = new Chaos(
       {
@@ -142,64 +142,64 @@ class Deployment {
 
   /** Returns a random live isolate, and sometimes schedules its eviction. */
   private isolate(): Isolate {
-    const { isolates, prng, isolateWorld, world, people } = this
+    const { isolates, prng, isolateWorld, world, callers } = this
     if (isolates.length === 0 || (isolates.length < 3 && prng.chance(0.1)))
       isolates.push(new Isolate(isolateWorld))
     const isolate = prng.pick(isolates)
-    if (!prng.chance(people.stopped ? 0 : 0.02)) return isolate
+    if (!prng.chance(callers.stopped ? 0 : 0.02)) return isolate
     // The eviction aborts all of the isolate's calls and background work.
     world.faults.hit('isolate gone')
-    world.loop.after(prng.exponential(50), () => isolate.end())
+    world.loop.after(prng.exponential(50), () => isolate.evict())
     isolates.splice(isolates.indexOf(isolate), 1)
     return isolate
   }
 
   async run(): Promise<void> {
-    const { people, time, prng, chaos, world, bucket } = this
+    const { callers, time, prng, chaos, world, bucket } = this
     await this.create()
-    for (let i = 0; i < 3; i++) people.begin(() => people.use())
-    for (const name of NAMES) people.begin(() => people.own(name))
+    for (let i = 0; i < 3; i++) callers.begin(() => callers.use())
+    for (const name of NAMES) callers.begin(() => callers.own(name))
     const everyMs = prng.pick([2000, 6000])
-    people.begin(() => people.schedule(everyMs))
+    callers.begin(() => callers.schedule(everyMs))
     chaos.start()
     await time.run((world.seconds || prng.pick([6, 12, 20])) * 1000)
     chaos.heal()
-    bucket.trouble = 0
-    people.stopped = true
-    await time.run(SETTLED_WITHIN, () => people.running === 0)
-    if (people.running > 0) violated(`${people.running} callers never received a response`)
+    bucket.failureRate = 0
+    callers.stopped = true
+    await time.run(DRAIN_TIMEOUT_MS, () => callers.running === 0)
+    if (callers.running > 0) violated(`${callers.running} callers never received a response`)
     await this.settle()
-    await this.judge()
+    await this.check()
   }
 
   /** Creates the default cluster, which holds the list of the others. */
   private create(): Promise<void> {
-    return this.must('could not create the default cluster', async () => {
-      const heard = await this.people.call('POST', '/clusters/default', {})
-      return heard?.status === 200
+    return this.eventually('could not create the default cluster', async () => {
+      const reply = await this.callers.call('POST', '/clusters/default', {})
+      return reply?.status === 200
     })
   }
 
   /** Retries `attempt`, which must succeed within a time limit because no faults are active. */
-  private async must(else_: string, attempt: () => Promise<boolean>): Promise<void> {
+  private async eventually(failure: string, attempt: () => Promise<boolean>): Promise<void> {
     const { time } = this
     let done = false
-    time.begin(async () => {
+    time.spawn(async () => {
       while (!done) {
         done = await attempt()
         if (!done) await time.sleep(500)
       }
     })
-    await time.run(WELL_WITHIN, () => done)
-    if (!done) violated(`${else_} within ${WELL_WITHIN / 1000} s without faults`)
+    await time.run(RECOVERY_TIMEOUT_MS, () => done)
+    if (!done) violated(`${failure} within ${RECOVERY_TIMEOUT_MS / 1000} s without faults`)
   }
 
-  private async list(): Promise<readonly Listed[]> {
-    let clusters: readonly Listed[] = []
-    await this.must('could not list the clusters', async () => {
-      const heard = await this.people.call('GET', '/clusters')
-      clusters = (heard?.json.clusters ?? []) as Listed[]
-      return heard?.status === 200
+  private async list(): Promise<readonly ListedCluster[]> {
+    let clusters: readonly ListedCluster[] = []
+    await this.eventually('could not list the clusters', async () => {
+      const reply = await this.callers.call('GET', '/clusters')
+      clusters = (reply?.json.clusters ?? []) as ListedCluster[]
+      return reply?.status === 200
     })
     return clusters
   }
@@ -209,76 +209,76 @@ class Deployment {
    * read, written and backed up. Then restores a random backup into a new cluster.
    */
   private async settle(): Promise<void> {
-    const { people, bucket, prng } = this
+    const { callers, bucket, prng } = this
     const list = await this.list()
     for (const name of NAMES) {
       const found = list.find((c) => c.name === name && c.state !== 'deleting')
-      const belief = people.beliefs.get(name)
-      if (belief === 'present' && found?.state !== 'ready')
+      const presence = callers.beliefs.get(name)
+      if (presence === 'present' && found?.state !== 'ready')
         violated(`cluster ${name} was created, but is ${found?.state ?? 'missing'}`)
-      if (belief === 'absent' && found !== undefined)
+      if (presence === 'absent' && found !== undefined)
         violated(`cluster ${name} was deleted, but is ${found.state}`)
       // The creation was abandoned, so delete the cluster.
       if (found?.state === 'creating')
-        await this.must(`could not delete the partly created cluster ${name}`, async () => {
-          await people.delete(name)
-          return people.beliefs.get(name) === 'absent'
+        await this.eventually(`could not delete the partly created cluster ${name}`, async () => {
+          await callers.delete(name)
+          return callers.beliefs.get(name) === 'absent'
         })
     }
     const ready = list.filter(({ state }) => state === 'ready').map(({ name }) => name)
     for (const name of ready) {
-      await this.must(`could not write to ${name}`, () => people.write(name))
-      await this.must(`could not read from ${name}`, () => people.read(name))
-      await this.must(`could not back up ${name}`, () => people.backUp(name))
+      await this.eventually(`could not write to ${name}`, () => callers.write(name))
+      await this.eventually(`could not read from ${name}`, () => callers.read(name))
+      await this.eventually(`could not back up ${name}`, () => callers.backUp(name))
     }
     const from = prng.pick([...bucket.files.keys()])
-    await this.must(`could not restore ${from}`, () => people.restore('again', from))
-    await this.must(`could not read from the cluster restored from ${from}`, () =>
-      people.read('again'),
+    await this.eventually(`could not restore ${from}`, () => callers.restore('again', from))
+    await this.eventually(`could not read from the cluster restored from ${from}`, () =>
+      callers.read('again'),
     )
   }
 
-  private async judge(): Promise<void> {
-    await this.forget()
-    const living = new Set(
+  private async check(): Promise<void> {
+    await this.waitForDeletions()
+    const live = new Set(
       (await this.list()).map(({ name, generation }) => objectPrefix(name, generation)),
     )
     for (const cluster of this.objects.clusters.values()) {
-      if (living.has(cluster.key)) this.placed(cluster)
-      else this.nothingLeft(cluster)
+      if (live.has(cluster.key)) this.checkRegions(cluster)
+      else this.checkWiped(cluster)
     }
-    for (const [key, file] of this.bucket.ever) await this.checkBackup(key, file)
+    for (const [key, file] of this.bucket.allFiles) await this.checkBackup(key, file)
   }
 
   /** Waits until all members of deleted clusters have been notified. */
-  private async forget(): Promise<void> {
+  private async waitForDeletions(): Promise<void> {
     const { time } = this
-    const until = time.loop.now + FORGOTTEN_WITHIN
+    const until = time.loop.now + DELETION_TIMEOUT_MS
     while ((await this.list()).some(({ state }) => state === 'deleting')) {
       if (time.loop.now > until)
         violated(
-          `members of deleted clusters were not notified within ${FORGOTTEN_WITHIN / 1000} s`,
+          `members of deleted clusters were not notified within ${DELETION_TIMEOUT_MS / 1000} s`,
         )
-      await time.run(LOOK_MS)
+      await time.run(POLL_MS)
     }
     // A member that restarted during its cleanup resumes on an alarm.
-    await time.run(2 * LOOK_MS)
+    await time.run(2 * POLL_MS)
   }
 
   /** Checks that the cluster's objects were created in the configured regions. */
-  private placed({ nodes, key }: SimCluster): void {
+  private checkRegions({ nodes, key }: SimCluster): void {
     const { regions } = this.objects
     for (const { object } of nodes) {
-      const wanted = REGIONS[MEMBERS.indexOf(object.slice(key.length + 1))]
-      if (regions.get(object) !== wanted)
+      const expected = REGIONS[MEMBERS.indexOf(object.slice(key.length + 1))]
+      if (regions.get(object) !== expected)
         violated(
-          `${object} was created in region ${regions.get(object) || 'any'}, expected ${wanted}`,
+          `${object} was created in region ${regions.get(object) || 'any'}, expected ${expected}`,
         )
     }
   }
 
   /** Checks that each object of a deleted cluster keeps nothing but a tombstone row. */
-  private nothingLeft({ nodes }: SimCluster): void {
+  private checkWiped({ nodes }: SimCluster): void {
     for (const { disk, object } of nodes) {
       const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].flat()
       const rows = tables.includes('member')
@@ -296,16 +296,16 @@ class Deployment {
     const { index, cluster } = this.ledger.named(key)
     const state = stateAt(cluster.checker.committed, index)
     if (cluster.restoredFrom === '') return checkFile(key, file, state)
-    const right = new Set(await this.ledger.restored(cluster))
-    for (const change of state.model.changes) right.add(change.key)
+    const expected = new Set(await this.ledger.restored(cluster))
+    for (const change of state.model.changes) expected.add(change.key)
     const found = await keysOf(file)
-    if ([...right].sort().join() !== [...found].sort().join())
-      violated(`${key} contains ${[...found]}, expected ${[...right]}`)
+    if ([...expected].sort().join() !== [...found].sort().join())
+      violated(`${key} contains ${[...found]}, expected ${[...expected]}`)
   }
 }
 
 /** A cluster as the admin API lists it. */
-interface Listed {
+interface ListedCluster {
   readonly name: string
   readonly generation: number
   readonly state: 'creating' | 'ready' | 'deleting'

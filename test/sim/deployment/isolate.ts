@@ -13,14 +13,14 @@ import type { Prng } from '../../harness/prng.ts'
 import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import { SimSocket } from '../sockets.ts'
 import { evaluate } from './bundle.ts'
-import type { Clockwork } from './clockwork.ts'
+import type { VirtualTime } from './clockwork.ts'
 import { EdgeResponse, EdgeSocket } from './websocket.ts'
 
 const { ResponseBatch, CallBatch } = quorate.member
 const HOST = 'https://quorate.example.workers.dev'
 
 export interface IsolateWorld {
-  readonly time: Clockwork
+  readonly time: VirtualTime
   readonly net: Network
   readonly faults: FaultCounts
   readonly prng: Prng
@@ -38,7 +38,7 @@ export interface IsolateWorld {
 }
 
 /** An HTTP response from the edge, with its body parsed. */
-export interface Heard {
+export interface EdgeReply {
   readonly status: number
   readonly json: Readonly<Record<string, unknown>>
 }
@@ -60,15 +60,15 @@ interface Edge {
 /** A stand-in for the Workers class of the same name. */
 class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
   constructor(size: number) {
-    let left = size
+    let remaining = size
     super({
       transform(chunk, controller) {
-        left -= chunk.length
-        if (left < 0) throw new TypeError('more bytes than were declared')
+        remaining -= chunk.length
+        if (remaining < 0) throw new TypeError('more bytes than were declared')
         controller.enqueue(chunk)
       },
       flush() {
-        if (left > 0) throw new TypeError('fewer bytes than were declared')
+        if (remaining > 0) throw new TypeError('fewer bytes than were declared')
       },
     })
   }
@@ -82,13 +82,13 @@ export class Isolate {
   private readonly timers = new Set<ScheduledEvent>()
   private readonly sockets: EdgeSocket[] = []
   /** Resolves when the isolate is evicted. */
-  private readonly gone: Promise<null>
-  private leave: () => void = () => {}
+  private readonly evicted: Promise<null>
+  private onEvicted: () => void = () => {}
 
   constructor(world: IsolateWorld) {
     this.world = world
-    this.gone = new Promise((resolve) => {
-      this.leave = () => resolve(null)
+    this.evicted = new Promise((resolve) => {
+      this.onEvicted = () => resolve(null)
     })
     const { exports } = this.evaluate()
     exports.setLimits(world.limits)
@@ -101,7 +101,7 @@ export class Isolate {
           fetch: (url: string, { body, headers }: MemberRequest) =>
             body === undefined
               ? this.openWatch(name, locationHint, new URL(url), new Headers(headers))
-              : this.ask(name, locationHint, CallBatch.decode(body).calls),
+              : this.sendBatch(name, locationHint, CallBatch.decode(body).calls),
         }),
       },
     }
@@ -116,10 +116,14 @@ export class Isolate {
         super(at.length === 0 ? now() : at[0])
       }
     }
-    const plan = (fn: () => void, ms: number, again: boolean): { planned: ScheduledEvent } => {
+    const startTimer = (
+      fn: () => void,
+      ms: number,
+      repeats: boolean,
+    ): { planned: ScheduledEvent } => {
       const timer = { planned: this.after(ms, () => run()) }
       const run = (): void => {
-        if (again) timer.planned = this.after(ms, run)
+        if (repeats) timer.planned = this.after(ms, run)
         fn()
       }
       return timer
@@ -143,9 +147,9 @@ export class Isolate {
     evaluate(
       module,
       VirtualDate,
-      (fn: () => void, ms = 0) => plan(fn, ms, false),
+      (fn: () => void, ms = 0) => startTimer(fn, ms, false),
       cancel,
-      (fn: () => void, ms = 0) => plan(fn, ms, true),
+      (fn: () => void, ms = 0) => startTimer(fn, ms, true),
       cancel,
       { subtle, DigestStream, getRandomValues },
       { info: line, warn: line, error: line, log: line },
@@ -168,27 +172,27 @@ export class Isolate {
   }
 
   /** Evicts the isolate, which cancels its timers and disconnects all callers. */
-  end(): void {
+  evict(): void {
     this.alive = false
     const { time } = this.world
     for (const planned of this.timers) time.loop.cancel(planned)
     for (const socket of this.sockets) socket.destroy()
     time.wake()
-    this.leave()
+    this.onEvicted()
   }
 
   /** Returns null if the isolate was evicted or the connection was cut. */
-  async fetch(path: string, init: RequestInit): Promise<Heard | null> {
+  async fetch(path: string, init: RequestInit): Promise<EdgeReply | null> {
     const context = { waitUntil: this.waitUntil }
     const request = new Request(`${HOST}${path}`, init)
-    const answered = this.edge.fetch(request, this.env, context).then(async (response) => {
+    const reply = this.edge.fetch(request, this.env, context).then(async (response) => {
       // The edge aborts a response that it cannot complete.
       const text = await response.text().catch(() => null)
       if (text === null) return null
-      const json = text.startsWith('{') ? (JSON.parse(text) as Heard['json']) : { text }
+      const json = text.startsWith('{') ? (JSON.parse(text) as EdgeReply['json']) : { text }
       return { status: response.status, json }
     })
-    return Promise.race([answered, this.gone])
+    return Promise.race([reply, this.evicted])
   }
 
   /**
@@ -198,7 +202,7 @@ export class Isolate {
     const request = new Request(`${HOST}${path}`, { headers: { upgrade: 'websocket' } })
     const context = { waitUntil: this.waitUntil }
     const responded = this.edge.fetch(Object.assign(request, { cf }), this.env, context)
-    const response = await Promise.race([responded, this.gone])
+    const response = await Promise.race([responded, this.evicted])
     return response instanceof EdgeResponse ? response.webSocket : null
   }
 
@@ -209,7 +213,7 @@ export class Isolate {
       .scheduled(controller, this.env, { waitUntil: this.waitUntil })
       .then(() => true)
       .catch(() => false)
-    return Promise.race([done, this.gone])
+    return Promise.race([done, this.evicted])
   }
 
   private readonly waitUntil = (promise: Promise<unknown>): void => {
@@ -259,7 +263,7 @@ export class Isolate {
   }
 
   /** Sends a batch of calls to an object and returns the response. */
-  private ask(name: string, region: string, calls: readonly ICall[]): Promise<Response> {
+  private sendBatch(name: string, region: string, calls: readonly ICall[]): Promise<Response> {
     const { time, net, prng, faults, loss } = this.world
     const { loop } = time
     return new Promise((resolve, reject) => {
@@ -277,10 +281,10 @@ export class Isolate {
         return
       }
       const responses: (ICallResponse | null)[] = []
-      let left = calls.length
-      const answered = (i: number, response: ICallResponse | null): void => {
+      let remaining = calls.length
+      const onResponse = (i: number, response: ICallResponse | null): void => {
         responses[i] = response
-        if (--left > 0) return
+        if (--remaining > 0) return
         if (prng.chance(loss)) faults.hit('client answer lost')
         else if (!responses.includes(null)) {
           const list = { responses: responses as ICallResponse[], boot: fromU64(1n) }
@@ -293,7 +297,7 @@ export class Isolate {
       loop.after(net.latency(), () => {
         const node = this.world.object(name, region)
         if (node === undefined) cut()
-        else node.call(calls, answered)
+        else node.call(calls, onResponse)
       })
     })
   }

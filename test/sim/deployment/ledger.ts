@@ -106,7 +106,7 @@ export class Ledger {
   /** The keys with which a cluster began. */
   async restored({ key, restoredFrom }: SimCluster): Promise<ReadonlySet<string>> {
     if (restoredFrom === '') return new Set()
-    for (const file of this.bucket.ever.values())
+    for (const file of this.bucket.allFiles.values())
       if (sumOf(file) === restoredFrom) return keysOf(file)
     violated(`${key} was restored from a file that was never whole`)
   }
@@ -114,7 +114,7 @@ export class Ledger {
   /** The owner heard that his cluster begins with this backup. */
   restoredFrom(name: string, from: string): void {
     const cluster = this.objects.named(name).at(-1)
-    if (cluster?.restoredFrom !== sumOf(this.bucket.ever.get(from)))
+    if (cluster?.restoredFrom !== sumOf(this.bucket.allFiles.get(from)))
       violated(`${cluster?.key} was to be restored from ${from}, and is of another file`)
   }
 
@@ -152,7 +152,7 @@ export class Ledger {
   backedUp(name: string, asked: number, key: string): void {
     const backup = this.named(key)
     const { cluster } = backup
-    if (!this.bucket.ever.has(key)) violated(`${key} is said to be there, and never was`)
+    if (!this.bucket.allFiles.has(key)) violated(`${key} is said to be there, and never was`)
     if (backup.name !== name || cluster.name !== name)
       violated(`${key} is said to be a backup of ${name}, and is of ${cluster.key}`)
     for (const written of this.written.values())

@@ -6,8 +6,8 @@ import { violated } from '../../harness/faults.ts'
 import type { Prng } from '../../harness/prng.ts'
 import type { Trace } from '../../harness/trace.ts'
 import type { SimBucket } from './bucket.ts'
-import type { Clockwork } from './clockwork.ts'
-import type { Heard, Isolate } from './isolate.ts'
+import type { VirtualTime } from './clockwork.ts'
+import type { EdgeReply, Isolate } from './isolate.ts'
 import type { Ledger } from './ledger.ts'
 
 const ofB64 = (text: string): string => Buffer.from(text, 'base64').toString()
@@ -15,7 +15,7 @@ const ofB64 = (text: string): string => Buffer.from(text, 'base64').toString()
 const TRIES = [1, 6] as const
 
 export interface PeopleWorld {
-  readonly time: Clockwork
+  readonly time: VirtualTime
   readonly prng: Prng
   readonly faults: FaultCounts
   readonly trace: Trace
@@ -47,13 +47,13 @@ export class People {
   /** One more who goes on until all are to stop. */
   begin(course: () => Promise<void>): void {
     this.running++
-    this.world.time.begin(async () => {
+    this.world.time.spawn(async () => {
       while (!this.stopped) await course()
       this.running--
     })
   }
 
-  async call(method: string, path: string, body?: object, id?: string): Promise<Heard | null> {
+  async call(method: string, path: string, body?: object, id?: string): Promise<EdgeReply | null> {
     const { trace, time } = this.world
     this.asked++
     const heard = await this.world.isolate().fetch(path, {
@@ -121,7 +121,7 @@ export class People {
   }
 
   /** The same request, named, until its outcome is known; null: it never was. */
-  private async insist(method: string, path: string, body?: object): Promise<Heard | null> {
+  private async insist(method: string, path: string, body?: object): Promise<EdgeReply | null> {
     const { prng, time } = this.world
     const id = Buffer.from(prng.bytes(16)).toString('hex')
     for (let left = prng.pick(TRIES); left > 0; left--) {

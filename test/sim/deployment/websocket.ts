@@ -1,5 +1,5 @@
 /** The parts of the Workers WebSocket API that the edge uses, on virtual time. */
-import type { Clockwork } from './clockwork.ts'
+import type { VirtualTime } from './clockwork.ts'
 
 type Data = string | Uint8Array
 type EventType = 'message' | 'close' | 'error'
@@ -15,7 +15,7 @@ export interface Peer {
 export class EdgeSocket {
   /** Bytes that the edge has sent and the peer has not read. The peer decrements it. */
   bufferedAmount = 0
-  private readonly time: Clockwork
+  private readonly time: VirtualTime
   private readonly listeners: [EventType, Listener][] = []
   private peer: Peer | null = null
   /** What the edge did before `connect`. */
@@ -24,7 +24,7 @@ export class EdgeSocket {
   private incoming: [EventType, object][] | null = []
   private isClosed = false
 
-  constructor(time: Clockwork) {
+  constructor(time: VirtualTime) {
     this.time = time
   }
 

@@ -12,7 +12,7 @@ import type { SimNode } from '../../harness/node.ts'
 import { Prng } from '../../harness/prng.ts'
 import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import type { ClientWorld } from '../client.ts'
-import type { Clockwork } from '../deployment/clockwork.ts'
+import type { VirtualTime } from '../deployment/clockwork.ts'
 import { Isolate, type IsolateWorld } from '../deployment/isolate.ts'
 import type { Limits } from '../limits.ts'
 import { limitsOf } from '../real.ts'
@@ -45,7 +45,7 @@ export class Sessions {
   /** Operations that started on a session and may still retry. */
   running = 0
   private readonly world: ClientWorld
-  private readonly time: Clockwork
+  private readonly time: VirtualTime
   private readonly prng: Prng
   private readonly edgeWorld: IsolateWorld
   private readonly isolates: (Isolate | undefined)[] = []
@@ -57,7 +57,7 @@ export class Sessions {
   private readonly bound: number
 
   /** `world.nodes` must be the initial members. */
-  constructor(world: ClientWorld, time: Clockwork, seed: bigint, limits: Limits) {
+  constructor(world: ClientWorld, time: VirtualTime, seed: bigint, limits: Limits) {
     const prng = new Prng(seed, 'sessions')
     this.world = world
     this.time = time
@@ -87,7 +87,7 @@ export class Sessions {
       },
       object: (name) => net.nodes.get(name),
       log: ({ event, error }) =>
-        time.judge(() => {
+        time.verify(() => {
           if (event === 'mistake') violated(`an internal error at the edge: ${error}`)
         }),
     }
@@ -144,7 +144,7 @@ export class Sessions {
         violated(`no response in a session ${FINISH_WITHIN / 1000} s after healing: ${waiting}`)
       await this.time.run(POLL_MS)
     }
-    for (const isolate of this.isolates) isolate?.end()
+    for (const isolate of this.isolates) isolate?.evict()
     await this.time.run(0)
   }
 
@@ -195,13 +195,13 @@ export class Sessions {
       connection.pause(prng.exponential(500))
     } else if (roll < 0.095) {
       faults.hit('isolate with sessions gone')
-      this.isolates[slot]?.end()
+      this.isolates[slot]?.evict()
     }
   }
 
   private connection(slot: number, node: SimNode): Connection {
     const { prng, time } = this
-    const { loop, faults, net, secured } = this.world
+    const { loop, faults, net, authEnabled: secured } = this.world
     const path = prng.chance(this.bound) ? `/members/${nameOf(node)}/v3/session` : '/v3/session'
     const key = `${slot}${path}`
     const known = this.current.get(key)
@@ -211,7 +211,7 @@ export class Sessions {
     this.current.set(key, connection)
     const isolate = this.isolate(slot)
     time.wake()
-    time.begin(async () => connection.onUpgrade(await isolate.upgrade(path, secured ? ROOT : {})))
+    time.spawn(async () => connection.onUpgrade(await isolate.upgrade(path, secured ? ROOT : {})))
     return connection
   }
 
