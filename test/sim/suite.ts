@@ -1,6 +1,6 @@
 /** Many seeds, one after the other: which fail, and how to see it again. */
 
-import { isDeploymentSeed, runDeployment } from './deployment/course.ts'
+import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
 import { loadEdge } from './edge-door.ts'
 import { Figures } from './figures.ts'
 import { applyLimits, makeReal } from './real.ts'

@@ -4,7 +4,7 @@
  */
 import type { FaultCounts } from '../../harness/faults.ts'
 import type { Prng } from '../../harness/prng.ts'
-import type { VirtualTime } from './clockwork.ts'
+import type { VirtualTime } from './virtual-time.ts'
 
 /** A small page size for listings, to exercise pagination. */
 const PAGE_SIZE = 3

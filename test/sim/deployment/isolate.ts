@@ -13,7 +13,7 @@ import type { Prng } from '../../harness/prng.ts'
 import type { ICall, ICallResponse } from '../../harness/sim-member.ts'
 import { SimSocket } from '../sockets.ts'
 import { evaluate } from './bundle.ts'
-import type { VirtualTime } from './clockwork.ts'
+import type { VirtualTime } from './virtual-time.ts'
 import { EdgeResponse, EdgeSocket } from './websocket.ts'
 
 const { ResponseBatch, CallBatch } = quorate.member

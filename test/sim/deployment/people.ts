@@ -6,9 +6,9 @@ import { violated } from '../../harness/faults.ts'
 import type { Prng } from '../../harness/prng.ts'
 import type { Trace } from '../../harness/trace.ts'
 import type { SimBucket } from './bucket.ts'
-import type { VirtualTime } from './clockwork.ts'
 import type { EdgeReply, Isolate } from './isolate.ts'
 import type { Ledger } from './ledger.ts'
+import type { VirtualTime } from './virtual-time.ts'
 
 const ofB64 = (text: string): string => Buffer.from(text, 'base64').toString()
 /** How often owners ask until they know: some give up at once. */

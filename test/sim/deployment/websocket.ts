@@ -1,5 +1,5 @@
 /** The parts of the Workers WebSocket API that the edge uses, on virtual time. */
-import type { VirtualTime } from './clockwork.ts'
+import type { VirtualTime } from './virtual-time.ts'
 
 type Data = string | Uint8Array
 type EventType = 'message' | 'close' | 'error'

@@ -19,11 +19,11 @@ import { drawLimits, type Limits } from '../limits.ts'
 import { limitsOf, type MakeMember } from '../real.ts'
 import { failureOf, type RunOptions, type RunResult } from '../result.ts'
 import { SimBucket } from './bucket.ts'
-import { VirtualTime } from './clockwork.ts'
 import { Isolate, type IsolateWorld } from './isolate.ts'
 import { keysOf, Ledger } from './ledger.ts'
 import { Objects, type SimCluster } from './objects.ts'
 import { People } from './people.ts'
+import { VirtualTime } from './virtual-time.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
 const MEMBERS = ['m1', 'm2', 'm3']
