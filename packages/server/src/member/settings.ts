@@ -1,4 +1,4 @@
-/** What flags mean to the Worker: its variables, and those of them that are secret. */
+/** Translates flags into the Worker's variables and secrets. */
 
 import { createPrivateKey, createPublicKey, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -23,10 +23,12 @@ import { FlagError, type Flags } from './flags.ts'
 import { isFar, type ListenURL, urlsIn } from './urls.ts'
 import { ADDED } from './wire.ts'
 
-/** Raft waits for a silent leader ten ticks and more. */
+/** A follower waits at least this many ticks for a silent leader before it starts an election. */
 const ELECTION_TICKS = 10
 const MAX_ELECTION_MS = 50_000
-/** As long as etcd waits until it calls a cluster healthy (its HealthInterval). */
+/**
+ * etcd's HealthInterval: how long members must be connected before the cluster counts as healthy.
+ */
 const HEALTH_MS = 5000
 
 export interface Settings {
@@ -34,7 +36,7 @@ export interface Settings {
   readonly secrets: Readonly<Record<string, string>>
 }
 
-/** Throws a FlagError. */
+/** Returns the Worker's variables and secrets. Throws a FlagError if a flag is invalid. */
 export function settingsOf(
   flags: Flags,
   { key, founders: initialMembers, token = '' }: BootstrapRecord,
@@ -64,8 +66,8 @@ export function settingsOf(
   duration(flags, 'corrupt-check-time')
   checkCompaction(flags)
   const secrets = secretsOf(flags, env)
-  // Whoever comes from elsewhere may call, as with etcd, unless there is a password. On this
-  // machine alone that is not needed, and a browser's pages stay out.
+  // As in etcd, remote clients need no credentials unless there is a root password. A member that
+  // listens only on loopback does not need this setting, and without it web pages are blocked.
   const isOpen = clients.some(isFar) && secrets.QUORATE_ROOT_PASSWORD === undefined
   return {
     vars: {
@@ -73,7 +75,7 @@ export function settingsOf(
       QUORATE_REGIONS: members.map(() => 'auto').join(),
       QUORATE_SELF: `default/${key ?? ADDED}`,
       QUORATE_CLUSTER_TOKEN: token,
-      // Other letters than these can't stand in workerd's configuration as they are.
+      // workerd's configuration can hold only printable ASCII, so escape everything else.
       QUORATE_MACHINE: JSON.stringify(machine).replace(
         /[^\x20-\x7e]/g,
         (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`,
@@ -86,7 +88,7 @@ export function settingsOf(
         env.QUORATE_MEMORY_BUDGET_BYTES || String(SELF_HOSTED_MEMORY_BUDGET_BYTES),
       QUORATE_CORRUPT_CHECK_TIME: flags['corrupt-check-time'],
       QUORATE_LEADERS: env.QUORATE_LEADERS || 'off',
-      QUORATE_TRACE_URL: '', // nobody here is in a data centre of Cloudflare's
+      QUORATE_TRACE_URL: '', // This member is not in a Cloudflare data center.
       ...(isOpen && { QUORATE_OPEN: 'true' }),
     },
     secrets,
@@ -135,7 +137,7 @@ function checkCompaction(flags: Flags): void {
     parseRetention(flags['auto-compaction-mode'], flags['auto-compaction-retention'])
   } catch (error) {
     if (!(error instanceof RetentionError)) throw error
-    throw new FlagError(`--auto-compaction-…: ${error.message}`)
+    throw new FlagError(`--auto-compaction-mode or --auto-compaction-retention: ${error.message}`)
   }
 }
 
@@ -148,9 +150,11 @@ function secretsOf(
     if (/^QUORATE_(OPEN|(PASSWORD|ROOT|BACKUP|JWT)_[A-Z0-9_]+)$/.test(name) && value)
       secrets[name] = value
   const { QUORATE_ROOT_PASSWORD: password = '', QUORATE_OPEN } = secrets
-  // By such a one nobody would be let in, and the cluster not be made.
+  // The Worker would reject every request with so short a password, including the bootstrap.
   if (password !== '' && password.length < MIN_ROOT_PASSWORD_CHARS && QUORATE_OPEN !== 'true')
-    throw new FlagError(`QUORATE_ROOT_PASSWORD has less than ${MIN_ROOT_PASSWORD_CHARS} characters`)
+    throw new FlagError(
+      `QUORATE_ROOT_PASSWORD must have at least ${MIN_ROOT_PASSWORD_CHARS} characters`,
+    )
   // Bitnami's image enables auth with these. Ignoring them would leave the cluster open.
   const foreign = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'].find((name) => env[name])
   if (foreign !== undefined && password === '')
@@ -168,7 +172,7 @@ function split(option: string): [string, string] {
 
 const JWT_OPTIONS = ['sign-method', 'pub-key', 'priv-key', 'ttl']
 
-/** What the Worker signs and verifies with, and the keys that each takes. */
+/** The signing methods that the Worker supports, and the key type of each. */
 const JWT_KEYS: Readonly<Record<string, string>> = {
   HS256: 'secret',
   RS256: 'rsa',
@@ -177,15 +181,15 @@ const JWT_KEYS: Readonly<Record<string, string>> = {
 }
 
 /**
- * etcd takes keys of more kinds of files than the Worker does. What that could not use is refused
- * here: it would let nobody log in.
+ * Converts the JWT options to the Worker's variables. etcd accepts more key formats than the Worker
+ * does. A key that the Worker cannot use is rejected here, because every login would fail.
  */
 function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
   const method = options.get('sign-method') ?? ''
   const kind = JWT_KEYS[method]
   if (kind === undefined)
     throw new FlagError(
-      `--auth-token: sign-method ${JSON.stringify(method)} is none of ${Object.keys(JWT_KEYS).join(', ')}`,
+      `--auth-token: unsupported sign-method ${JSON.stringify(method)}. Valid methods: ${Object.keys(JWT_KEYS).join(', ')}`,
     )
   const unknown = [...options.keys()].find((name) => !JWT_OPTIONS.includes(name))
   if (unknown !== undefined)
@@ -193,7 +197,8 @@ function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
       `--auth-token: unknown option ${JSON.stringify(unknown)}. Valid options: ${JWT_OPTIONS.join(', ')}`,
     )
   const ttl = parseDuration(options.get('ttl') || '5m')
-  if (!ttl) throw new FlagError(`--auth-token: ttl ${options.get('ttl')} is no time`)
+  if (!ttl)
+    throw new FlagError(`--auth-token: ttl ${options.get('ttl')} is not a positive duration`)
   const [publicKey, privateKey] = [options.get('pub-key'), options.get('priv-key')]
   const vars = { QUORATE_JWT_METHOD: method, QUORATE_JWT_TTL: String(ttl / 1000) }
   try {
@@ -203,11 +208,12 @@ function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
       publicKey === undefined ? null : createPublicKey(readFileSync(publicKey)),
     ]
     const own = sign === null ? verify : createPublicKey(sign)
-    if (own === null) throw new FlagError('it needs priv-key or pub-key')
+    if (own === null) throw new FlagError('priv-key or pub-key is required')
     const { namedCurve = 'prime256v1' } = own.asymmetricKeyDetails ?? {}
     if (own.asymmetricKeyType !== kind || namedCurve !== 'prime256v1')
-      throw new FlagError(`${method} needs another key, of ${kind}`)
-    if (verify !== null && !own.equals(verify)) throw new FlagError('the keys are not of one pair')
+      throw new FlagError(`${method} requires a key of type ${kind}`)
+    if (verify !== null && !own.equals(verify))
+      throw new FlagError('pub-key does not match priv-key')
     return {
       ...vars,
       QUORATE_JWT_PUBLIC_KEY: String(own.export({ type: 'spki', format: 'pem' })),
@@ -220,12 +226,12 @@ function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
   }
 }
 
-/** A variable carries text. */
+/** Reads an HMAC secret, which must be text because it is passed in an environment variable. */
 function jwtSecret(file = ''): string {
   const secret = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(
     readFileSync(file),
   )
   if (secret.length < MIN_SECRET_CHARS || secret.includes('\0'))
-    throw new FlagError(`${file} is no text of ${MIN_SECRET_CHARS} characters or more`)
+    throw new FlagError(`${file} must contain at least ${MIN_SECRET_CHARS} characters of text`)
   return secret
 }

@@ -15,13 +15,13 @@ import type { Log } from './log.ts'
 import type { Position } from './position.ts'
 
 const RECORD = 'position.json'
-/** Below the data directory: workerd's folder for the member's class. */
+/** The subdirectory in which workerd stores the objects of the member class. */
 const OBJECTS_DIR = join(MEMBER_DIR, 'quorate-QuorateMember')
 /** The member's database, with or without the suffix of SQLite's other files. */
 const DATABASE = /^[0-9a-f]{64}\.sqlite/
 /** After this many failures in a row the member exits instead of retrying. */
 const MAX_FAILURES = 10
-/** Failures further apart than this are not in a row, in milliseconds. */
+/** Failures more than this many milliseconds apart do not count as consecutive. */
 const FAILURE_GAP_MS = 30_000
 /** With fewer free bytes than this, a failure is attributed to the full disk. */
 const FULL_DISK_BYTES = 1024 * 1024
@@ -85,8 +85,8 @@ export class StorageGuard {
   }
 
   /**
-   * Records a position that is durable in the database, if it has changed. Never rejects: an old
-   * record only detects less.
+   * Records a position that is durable in the database, if it has changed. Never rejects, because a
+   * stale record only weakens the check.
    */
   record(position: Position): Promise<void> {
     this.#writing = this.#writing.then(async () => {

@@ -1,11 +1,11 @@
-/** URLs of etcd's flags. */
+/** Parses the URLs in etcd's flags. */
 import { createHash } from 'node:crypto'
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
 import { isName } from '../../../../src/cluster/names.ts'
 import { FlagError, type Flags } from './flags.ts'
 
-/** A port, or the whole path of a Unix socket. */
+/** A TCP address, or the absolute path of a Unix socket. */
 export type Address = { readonly host: string; readonly port: number } | { readonly path: string }
 
 export interface ListenURL {
@@ -14,11 +14,13 @@ export interface ListenURL {
   readonly address: Address
 }
 
-/** As in etcd: `unix:///run/etcd.sock` is a whole path, `unix://etcd.sock` a relative one. */
+/**
+ * As in etcd, `unix:///run/etcd.sock` is an absolute path and `unix://etcd.sock` a relative one.
+ */
 const UNIX_URL = /^unixs?:\/\/(.+)$/i
-/** Bytes of a socket's path: Linux takes no more. */
+/** Linux's limit on the length of a socket path. */
 const MAX_SOCKET_PATH_BYTES = 107
-/** The process goes to another directory later. */
+/** Captured now, because the process changes its working directory later. */
 const START_DIR = process.cwd()
 
 export function addressOf(url: string): Address {
@@ -33,7 +35,7 @@ export function isSecureURL(url: string): boolean {
   return /^\w+s:/i.test(url)
 }
 
-/** `given`: the flag, for who made the mistake. */
+/** Parses a comma-separated list of listen URLs. `flag` is the flag's name, for error messages. */
 export function listenURLs(text: string, given: string): readonly ListenURL[] {
   return urlsIn(text, given).map((url) => ({
     text: url,
@@ -47,7 +49,7 @@ function bindingOf(url: string, given: string): Address {
   if ('path' in address) {
     if (Buffer.byteLength(address.path) <= MAX_SOCKET_PATH_BYTES) return address
     throw new FlagError(
-      `--${given}: ${address.path} is too long for a socket, which has ${MAX_SOCKET_PATH_BYTES} bytes`,
+      `--${given}: ${address.path} is too long for a socket path (limit: ${MAX_SOCKET_PATH_BYTES} bytes)`,
     )
   }
   if (address.host === 'localhost') return { ...address, host: '127.0.0.1' }
@@ -62,16 +64,16 @@ export function urlsIn(text: string, given: string): readonly string[] {
     .filter((url) => url !== '')
   for (const url of urls) {
     if (UNIX_URL.test(url)) continue
-    // A URL object leaves out a port that is its scheme's own.
+    // Use a pattern, because `URL` drops a port that is the default for the scheme.
     if (!/^https?:\/\/([^/?#@:[\]]+|\[[\da-f:.]+\]):\d{1,5}\/?$/i.test(url) || !URL.canParse(url))
       throw new FlagError(
-        `--${given}: ${JSON.stringify(url)} is no URL with a port, as http://10.0.0.1:2380`,
+        `--${given}: ${JSON.stringify(url)} is not a URL with a port, such as http://10.0.0.1:2380`,
       )
   }
   return urls.map((url) => url.replace(/\/$/, ''))
 }
 
-/** Whether other machines can reach it. */
+/** Reports whether other machines can reach the address. */
 export function isFar({ address }: Pick<ListenURL, 'address'>): boolean {
   if (!('host' in address)) return false
   const { host } = address
@@ -81,13 +83,16 @@ export function isFar({ address }: Pick<ListenURL, 'address'>): boolean {
 
 /** A member of `--initial-cluster`. */
 export interface InitialMember {
-  /** As the members' objects are called: what etcd takes for a name may hold anything. */
+  /** The name used for the member's object, since an etcd member name may contain any character. */
   readonly key: string
   readonly name: string
   readonly peerURLs: readonly string[]
 }
 
-/** In an order that is the same on all machines: the first of them makes the cluster. */
+/**
+ * Parses `--initial-cluster`. The order is the same on all machines, and the first member
+ * bootstraps the cluster.
+ */
 export function initialMembersIn(text: string): readonly InitialMember[] {
   const byName = new Map<string, string[]>()
   for (const pair of text.split(',')) {

@@ -1,4 +1,4 @@
-/** Has the cluster made, says when the member serves, and when it is no member any more. */
+/** Supervises a member: bootstraps the cluster, reports readiness, and detects removal. */
 import { spawn } from 'node:child_process'
 import { createReadStream, existsSync } from 'node:fs'
 import { request } from 'node:http'
@@ -11,32 +11,32 @@ import type { Position } from './position.ts'
 import type { StorageGuard } from './storage-guard.ts'
 import type { Status } from './wire.ts'
 
-/** How often a member is looked at that does not serve yet, and one that does. */
+/** The polling intervals before and after the member is ready, in milliseconds. */
 const SOON_MS = 50
 const LATER_MS = 1000
-/** How long a member that stops waits for another to lead. */
+/** How long a stopping member waits for the leadership transfer, in milliseconds. */
 const HAND_OVER_MS = 3000
-/** How long a member that stops waits for its database to be checkpointed, in milliseconds. */
+/** How long a stopping member waits for its database to be checkpointed, in milliseconds. */
 const CLOSE_MS = 10_000
 /** The pause after the member has failed to report its status, in milliseconds. */
 const RETRY_MS = 500
-/** How often the log says what a start waits for. */
+/** How often to log what the startup is waiting for, in milliseconds. */
 const REMIND_MS = 10_000
 
 export interface Charge {
-  /** Where the Worker answers its starter. */
+  /** The Unix socket of the Worker's `starter` entrypoint. */
   readonly socket: string
-  /** This member makes the cluster. */
+  /** Whether this member bootstraps the cluster. */
   readonly makes: boolean
-  /** A file that a new cluster begins with; empty: with nothing. */
+  /** The snapshot file to bootstrap from, or '' for an empty cluster. */
   readonly snapshot: string
   readonly storage: StorageGuard
-  /** The owner's; undefined: there is none. */
+  /** The root password, if there is one. */
   readonly password: string | undefined
   readonly log: Log
 }
 
-/** Resolves when the member is none any more. */
+/** Polls the member, and resolves when it has been removed from the cluster. */
 export async function tend(charge: Charge): Promise<void> {
   const { makes, log } = charge
   let hasServed = false
@@ -57,7 +57,7 @@ export async function tend(charge: Charge): Promise<void> {
       void make(charge).then(() => (isMaking = false))
     }
     const isReady = status?.state === 'ready' && !hasServed
-    // Any member does this: the one that made the cluster may have stopped halfway.
+    // Any member may do this, because the one that bootstrapped may have stopped halfway.
     if (isReady && status.needsAuth) await enableAuth(charge)
     else if (isReady) {
       hasServed = true
@@ -98,15 +98,15 @@ async function poll({ socket, storage }: Charge): Promise<Status | null> {
 
 const WAITING: Readonly<Record<Status['state'], string>> = {
   uninitialized:
-    'waiting to be made a member: a new cluster needs all members of --initial-cluster, ' +
-    'an existing one has to know this member by its peer URL (etcdctl member add)',
-  starting: 'waiting for a leader: are most of the members there?',
+    'waiting to join a cluster: a new cluster needs all members of --initial-cluster, ' +
+    "and an existing one needs this member's peer URL (etcdctl member add)",
+  starting: 'waiting for a leader: check that a majority of the members is running',
   ready: 'waiting for auth to be enabled',
   removed: '',
   damaged: '',
 }
 
-/** Another member leads from here on, if this one did. */
+/** Transfers leadership to another member, if this one is the leader. */
 export async function handOver(socket: string): Promise<void> {
   const late = sleep(HAND_OVER_MS, undefined, { ref: false })
   await Promise.race([ask(socket, 'POST', '/hand-over').catch(() => {}), late])
@@ -134,12 +134,13 @@ async function make({ socket, snapshot, password, log }: Charge): Promise<void> 
   const { status, body } = await ask(socket, 'POST', path, { password, file: snapshot }).catch(
     ({ message }: Error) => ({ status: 503, body: message }),
   )
-  if (status < 300) log('info', 'the cluster is made', snapshot === '' ? {} : { from: snapshot })
+  if (status < 300)
+    log('info', 'bootstrapped the cluster', snapshot === '' ? {} : { from: snapshot })
   else if (snapshot !== '' && status < 500) {
     log('fatal', `--initial-snapshot: ${body.trim()}`)
     process.exit(1)
   } else {
-    log('debug', 'the cluster is not made yet', { why: body.trim() })
+    log('debug', 'could not bootstrap the cluster yet', { why: body.trim() })
     await sleep(SOON_MS)
   }
 }
@@ -153,10 +154,10 @@ async function enableAuth({ socket, log }: Charge): Promise<void> {
 }
 
 /**
- * Carries out `--force-new-cluster`, once per data directory: a flag that stays in a unit file
- * would otherwise remove members that were added since. A start with nothing to remove also uses
- * the flag up. Call this before the ports are open, so that no member can be added in between.
- * `start` starts workerd.
+ * Applies `--force-new-cluster`, once per data directory: a flag that stays in a unit file would
+ * otherwise remove members that were added since. A start with nothing to remove also uses the flag
+ * up. Call this before the ports are open, so that no member can be added in between. `start`
+ * starts workerd.
  */
 export async function forceNewCluster(
   charge: Charge,
@@ -179,7 +180,7 @@ export async function forceNewCluster(
       log('fatal', `--force-new-cluster: ${body.trim()}`)
       process.exit(1)
     }
-    log('warn', 'the cluster begins anew with this member alone')
+    log('warn', 'forced a new cluster with this member only')
   } else log('warn', '--force-new-cluster found no other members, and is ignored from now on')
   await replaceFile(note, '')
 }
@@ -207,7 +208,7 @@ function ask(
     else
       createReadStream(file)
         .on('error', ({ message }) => {
-          // As if it had been refused: another try would not find it either.
+          // Report a client error, because a retry could not read the file either.
           resolve({ status: 400, body: message })
           asked.destroy()
         })
@@ -215,7 +216,9 @@ function ask(
   })
 }
 
-/** systemd knows the start to be over. Its own program says so: Node has no such sockets. */
+/**
+ * Notifies systemd of readiness. Uses systemd-notify, because Node has no Unix datagram sockets.
+ */
 function notify(): void {
   if (process.env.NOTIFY_SOCKET === undefined) return
   spawn('systemd-notify', ['--ready'], { stdio: 'ignore' }).on('error', () => {})

@@ -1,34 +1,34 @@
-/** What the starter and the Worker (own.worker.ts) say to each other. */
+/** The protocol between the starter and the Worker (member.worker.ts). */
 import type { Position } from './position.ts'
 
-/** Has the peer URLs of the member that a request is for, the starter's to choose from. */
+/** The header with the target member's peer URLs, from which the starter picks one. */
 export const PEER_URLS_HEADER = 'quorate-peer-urls'
 
-/** Has the digest of the `--initial-cluster-token` of a founder that calls another member. */
+/** The header in which an initial member sends the hash of its `--initial-cluster-token`. */
 export const TOKEN_HEADER = 'quorate-cluster-token'
 
-/** What a member is called until its cluster has given it a name. */
+/** The placeholder name of a joining member, until the cluster assigns it one. */
 export const ADDED = 'added-member'
 
 export interface Status {
-  readonly state: /** It has not been made a member yet. */
+  readonly state: /** The member has not been bootstrapped or added yet. */
     | 'uninitialized'
-    /** It is one, and has no leader, or the others don't know where its clients reach it. */
+    /** The member has no leader, or has not published its client URLs yet. */
     | 'starting'
     | 'ready'
-    /** It was a member, and is none any more. */
+    /** The member was removed from the cluster. */
     | 'removed'
-    /** Its storage is lost or damaged, and it takes no part in the cluster. */
+    /** The member's storage is lost or damaged, so it takes no part in the cluster. */
     | 'damaged'
   /** What is wrong with the storage; in other states, why the member last restarted itself. */
   readonly failure?: string
-  /** Durable in the database. */
+  /** The latest position that is durable in the database. */
   readonly position?: Position
-  /** There is a root password, and auth is not enabled. */
+  /** Whether a root password is set but auth is not enabled yet. */
   readonly needsAuth?: boolean
   readonly member?: string
   readonly cluster?: string
-  /** As its object is called. */
+  /** The member's name within its object name. */
   readonly name?: string
   readonly members?: number
 }

@@ -1,6 +1,6 @@
 /**
- * Instead of bundle.ts where there are no sources: in the command line that is installed, which
- * packages/cli/scripts/build.ts makes.
+ * Replaces bundle.ts in the published CLI, which has prebuilt Workers instead of sources. See
+ * packages/cli/scripts/build.ts.
  */
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'

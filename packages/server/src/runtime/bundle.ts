@@ -1,4 +1,4 @@
-/** Makes one module of the Worker, with an entry point a member for the members' own ports. */
+/** Bundles the Worker into one module, with an entrypoint for each member's port. */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { updateAssets } from '@quorate/ui/build'
@@ -6,11 +6,11 @@ import { type BuildOptions, buildSync } from 'esbuild'
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 
-/** How a module for workerd is made. */
+/** The esbuild options for a workerd module. */
 export const asWorker = {
   bundle: true,
   format: 'esm',
-  // As wrangler has it: bcryptjs asks for Node's crypto unless it is told that there is none.
+  // As in Wrangler. On any other platform, bcryptjs imports Node's crypto module.
   platform: 'browser',
   mainFields: ['module', 'main'],
   conditions: ['workerd', 'worker', 'browser'],
@@ -21,8 +21,8 @@ export const asWorker = {
 } satisfies BuildOptions
 
 /**
- * The synchronous build: it leaves no service process behind. `separate`: each member has a process
- * of its own (apart.worker.ts).
+ * Returns the bundled Worker. The build is synchronous, so it leaves no esbuild process behind. If
+ * `separate` is set, each member runs in its own process (separate.worker.ts).
  */
 export function bundle(entry: string, members: readonly string[], separate = false): string {
   const name = JSON.stringify
@@ -30,7 +30,7 @@ export function bundle(entry: string, members: readonly string[], separate = fal
   updateAssets()
   const contents = [
     `import { memberPort } from ${beside('member-port.worker.ts')}`,
-    `import { watchPortOf } from ${beside('watch-port.worker.ts')}`,
+    `import { createWatchHandler } from ${beside('watch-port.worker.ts')}`,
     `export * from ${name(entry)}`,
     ...(separate
       ? [
@@ -43,7 +43,7 @@ export function bundle(entry: string, members: readonly string[], separate = fal
       : [`import app from ${name(entry)}`]),
     `export default app`,
     ...members.map((member) => `export const ${member} = memberPort(app, ${name(member)})`),
-    `export const watchPort = watchPortOf(app, { ${members.join(', ')} })`,
+    `export const watchPort = createWatchHandler(app, { ${members.join(', ')} })`,
   ].join('\n')
   const { outputFiles } = buildSync({
     ...asWorker,
@@ -52,11 +52,11 @@ export function bundle(entry: string, members: readonly string[], separate = fal
     write: false,
   })
   const [file] = outputFiles
-  if (!file) throw new Error('esbuild made no file')
+  if (!file) throw new Error('esbuild produced no output')
   return file.text
 }
 
-/** What wrangler.toml says of the runtime, so that a laptop and a deployment can't drift apart. */
+/** Reads the compatibility settings from wrangler.toml, so that local runs match deployments. */
 export function compatibility(): { readonly date: string; readonly flags: readonly string[] } {
   const text = readFileSync(new URL('../../../../wrangler.toml', import.meta.url), 'utf8')
   const date = /^compatibility_date\s*=\s*"([\d-]+)"/m.exec(text)?.[1]

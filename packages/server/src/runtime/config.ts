@@ -1,9 +1,9 @@
-/** workerd's configuration, as text. */
+/** Generates workerd's configuration file. */
 
 export interface Socket {
   readonly name: string
   readonly address: string
-  /** Which export of the Worker answers; undefined: its default export. */
+  /** The Worker export that serves the socket. Defaults to the default export. */
   readonly entrypoint?: string
 }
 
@@ -11,29 +11,29 @@ export interface Setup {
   readonly compatibility: { readonly date: string; readonly flags: readonly string[] }
   readonly sockets: readonly Socket[]
   readonly vars: Readonly<Record<string, string>>
-  /** Names of those that workerd takes from its environment: they are written nowhere. */
+  /** The names of the variables that workerd reads from its environment, so they stay off disk. */
   readonly secrets: readonly string[]
-  /** Where members have processes of their own (apart.worker.ts): the other ones. */
+  /** The other processes that the Worker can call, each bound as `PROCESS_<name>`. */
   readonly others: readonly string[]
-  /** The objects stay in memory though nobody calls them. */
+  /** Whether to keep idle objects in memory instead of evicting them. */
   readonly pinned?: boolean
 }
 
-/** How the address of a socket begins that is a file. */
+/** The prefix of a Unix socket address. */
 export const UNIX = 'unix:'
 
-/** The socket of a process for the others, in the directory in which workerd runs. */
+/** Returns the socket on which a process serves the others, relative to workerd's directory. */
 export function insideSocket(process: string): string {
   return `${process}.sock`
 }
 
-/** The socket behind a port, for the server that has the port (front.ts); likewise. */
+/** Returns the socket to which a port's gRPC proxy connects, relative to workerd's directory. */
 export function portSocket(name: string): string {
   return `${name}.port.sock`
 }
 
 /**
- * The socket for gRPC watch streams, and the only one behind a port that is TCP. workerd cannot
+ * The socket for gRPC watch streams, and the only upstream socket that uses TCP. workerd cannot
  * enlarge the 208 KiB buffer of a Unix socket, so a busy workerd sends no more than that per
  * event-loop iteration. Writers get the same rate, and a watch with `prev_kv` needs twice as much.
  */
@@ -46,17 +46,15 @@ export const WATCH_SOCKET: Socket = {
 export const WATCH_KEY = 'WATCH_SOCKET_KEY'
 export const WATCH_HEADER = 'quorate-watch-socket'
 
-/** Name under which `--directory-path` gives workerd the data directory. */
+/** The name of the disk service for the data directory, as passed to `--directory-path`. */
 export const DATA_SERVICE = 'data'
-/**
- * And the directory for backups, which stands for an R2 bucket here: src/worker/owner/bucket.ts.
- */
+/** The disk service for backups, which stands in for an R2 bucket. */
 export const BACKUPS_SERVICE = 'backups'
 
 /**
- * No `cfBlobHeader` and no `capnpConnectHost` on the sockets: a caller can neither forge
- * `request.cf` nor reach past `fetch`. No way out either: a member calls other members, through the
- * binding, and nothing else.
+ * Returns the configuration. The sockets have no `cfBlobHeader` or `capnpConnectHost`, so a client
+ * can neither forge `request.cf` nor call anything but `fetch`. Outbound network access is
+ * disabled, because members only call each other through bindings.
  */
 export function workerdConfig(setup: Setup): string {
   const { compatibility, sockets, vars, secrets, others, pinned = false } = setup
@@ -106,6 +104,7 @@ const config :Workerd.Config = (
 }
 
 function text(value: string): string {
-  if (/[^\x20-\x7e]/.test(value)) throw new TypeError(`not printable: ${JSON.stringify(value)}`)
+  if (/[^\x20-\x7e]/.test(value))
+    throw new TypeError(`not printable ASCII: ${JSON.stringify(value)}`)
   return JSON.stringify(value)
 }

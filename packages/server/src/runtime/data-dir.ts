@@ -1,4 +1,4 @@
-/** The data directory: whose it is, and that nobody else has it open. */
+/** Creates, validates and locks a data directory. */
 import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
@@ -22,25 +22,24 @@ export const ONE_MEMBER_FORMAT = 3
 export const BIRTH = 'quorate.json'
 const LOCK = 'lock'
 export const IGNORE = '.gitignore'
-/** A file system's own, where the directory is all of a disk; for root alone. */
+/** A root-owned directory that exists if the data directory is the root of a file system. */
 const LOST = 'lost+found'
-/** The certificate that `--auto-tls` makes. */
+/** The subdirectory for the certificate that `--auto-tls` creates. */
 export const TLS_DIR = 'tls'
 const LOCK_TIMEOUT_MS = 1500
 /**
- * Keys, values, hashes of passwords and tokens that are good lie in it: for its user alone, as
- * etcd's is.
+ * The directory holds keys, values, password hashes and valid tokens, so it is private, as in etcd.
  */
 const OWN_DIR = 0o700
 export const OWN_FILE = 0o600
 const OTHERS = 0o077
 
-/** A directory that can't be used; its message is for the person who named it. */
+/** The data directory cannot be used. The message is shown to the user. */
 export class DataDirError extends Error {}
 
 /**
- * Makes the directory if need be, has it for its user alone, and locks it: nothing is read or
- * written without that. `who` may have locked it.
+ * Creates the directory if necessary, locks it and makes it private. Call this before any read or
+ * write. Returns the lock's file descriptor. `command` is the name of the running command.
  */
 export async function lockDir(path: string, who: string): Promise<number> {
   makeFirst(path)
@@ -53,7 +52,7 @@ export async function lockDir(path: string, who: string): Promise<number> {
     if (error instanceof DataDirError) throw error
     throw unusable(path, error)
   }
-  // One that was killed a moment ago is still letting go.
+  // A process that was just killed may still hold the lock.
   const deadline = performance.now() + LOCK_TIMEOUT_MS
   while (!takeLock(lock)) {
     if (performance.now() < deadline) {
@@ -61,7 +60,7 @@ export async function lockDir(path: string, who: string): Promise<number> {
       continue
     }
     throw new DataDirError(
-      `${path} is in use: another ${who}, or a workerd that one left behind, has it open.`,
+      `${path} is in use by another ${who}, or by a workerd process that one left running.`,
     )
   }
   makeOwn(path)
@@ -69,8 +68,8 @@ export async function lockDir(path: string, who: string): Promise<number> {
 }
 
 /**
- * The first level of the path that is missing: to make all of them at once, Node tries for ever
- * where a parent takes none, as /proc does.
+ * Creates the first missing directory in the path. Node's recursive mkdir loops forever if a
+ * parent, such as /proc, does not allow subdirectories.
  */
 function makeFirst(path: string): void {
   const parent = dirname(path)
@@ -86,14 +85,13 @@ function makeFirst(path: string): void {
 
 function unusable(path: string, error: unknown): DataDirError {
   return new DataDirError(
-    `${path} can't be used as data directory: ${error instanceof Error ? error.message : error}`,
+    `cannot use ${path} as the data directory: ${error instanceof Error ? error.message : error}`,
   )
 }
 
 /**
- * What others may read, write or enter is taken from them, all the way down, and said: an earlier
- * version left it to them. Links lead elsewhere and are left alone, but the one by which the
- * directory itself may be named.
+ * Recursively removes group and other permissions, which an earlier version left in place, and
+ * warns if there were any. Symbolic links are not followed, unless `path` itself is one.
  */
 function makeOwn(path: string): void {
   let wider = 0
@@ -111,7 +109,7 @@ function makeOwn(path: string): void {
       if (entry.isDirectory()) walk(at)
     }
   }
-  // On Windows modes say nothing of others.
+  // File modes do not control other users' access on Windows.
   if (process.platform === 'win32') return
   try {
     tighten(path, statSync(path).mode)
@@ -125,13 +123,13 @@ function makeOwn(path: string): void {
   }
   if (wider > 0)
     process.stderr.write(
-      `quorate: ${path} was open to other users of this machine; now it is its owner's alone.\n`,
+      `quorate: ${path} was accessible to other users. It is now restricted to its owner.\n`,
     )
 }
 
 /**
- * What is full of other people's files is not made ours. Data directories in it are no such files:
- * `.quorate/apart` may be there before `.quorate` is one itself.
+ * Throws if the directory contains unrelated files. Nested data directories are allowed:
+ * `.quorate/apart` may exist before `.quorate` itself is used.
  */
 function refuseForeign(path: string, allowsDotfiles: boolean): void {
   // A service's data directory is often its user's home. `npm start` would overwrite .gitignore.
@@ -141,14 +139,14 @@ function refuseForeign(path: string, allowsDotfiles: boolean): void {
   if (names.includes(BIRTH) || names.every(isOurs)) return
   if (existsSync(join(path, 'member/snap/db')))
     throw new DataDirError(
-      `${path} has the data of an etcd: its keys move by a snapshot (etcdctl snapshot save), which quorate etcd takes with --initial-snapshot and another --data-dir.`,
+      `${path} contains etcd's data. To migrate it, run "etcdctl snapshot save", then start quorate etcd with --initial-snapshot and a different --data-dir.`,
     )
   throw new DataDirError(
-    `${path} is not empty and not a data directory of Quorate (it has no ${BIRTH}).`,
+    `${path} is not empty and is not a Quorate data directory (it has no ${BIRTH}).`,
   )
 }
 
-/** What the directory remembers of its first start; undefined: there was none. */
+/** Returns the record of the directory's first start, or undefined if there is none. */
 export function readBirthFile(path: string): Readonly<Record<string, unknown>> | undefined {
   let text: string
   try {
@@ -156,7 +154,7 @@ export function readBirthFile(path: string): Readonly<Record<string, unknown>> |
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined
     throw new DataDirError(
-      `${join(path, BIRTH)} can't be read: ${error instanceof Error ? error.message : error}`,
+      `cannot read ${join(path, BIRTH)}: ${error instanceof Error ? error.message : error}`,
     )
   }
   let birth: unknown
@@ -171,11 +169,11 @@ export function readBirthFile(path: string): Readonly<Record<string, unknown>> |
 
 export function damaged(path: string): DataDirError {
   return new DataDirError(
-    `${join(path, BIRTH)} is damaged: it should say the format and the founders.`,
+    `${join(path, BIRTH)} is damaged: it must be JSON with "format" and "founders".`,
   )
 }
 
-/** The directory remembers this from now on, whatever happens to the machine. */
+/** Writes the bootstrap record atomically, syncing it before the rename. */
 export function writeBirthFile(path: string, birth: object): void {
   const temporary = join(path, `${BIRTH}.new`)
   const fd = openSync(temporary, 'w', OWN_FILE)
@@ -186,9 +184,9 @@ export function writeBirthFile(path: string, birth: object): void {
 }
 
 /**
- * flock(2) on an open file, which Node has not: another program locks the file we hand it. The lock
- * belongs to the open file, not to a process, so it lasts until the last one that inherited it is
- * gone: an orphan keeps it, a dead starter does not.
+ * Tries to lock an open file with flock(2). Node has no binding for it, so a helper program locks
+ * the inherited descriptor. The lock belongs to the open file and lasts until every process that
+ * inherited it has exited, so an orphaned workerd keeps it and a dead starter does not.
  */
 function takeLock(fd: number): boolean {
   const perl = 'open(my $f, "+<&=", 3) or exit 2; exit(flock($f, 6) ? 0 : 1)'
@@ -203,19 +201,17 @@ function takeLock(fd: number): boolean {
     if (error) continue
     if (status === 0 || status === 1) return status === 0
   }
-  throw new DataDirError(
-    'locking the data directory needs flock (util-linux) or perl, and neither runs here.',
-  )
+  throw new DataDirError('cannot lock the data directory: install flock (util-linux) or perl.')
 }
 
-/** A subdirectory, made if it is not there. */
+/** Creates a subdirectory if it does not exist, and returns its path. */
 export function makeDir(dir: string, name: string): string {
   const path = join(dir, name)
   mkdirSync(path, { recursive: true, mode: OWN_DIR })
   return path
 }
 
-/** A file that workerd reads at each start. */
+/** Writes a file that workerd reads on each start, and returns its path. */
 export function writeRunFile(dir: string, name: string, text: string): string {
   const path = join(makeDir(dir, 'run'), name)
   writeFileSync(path, text, { mode: OWN_FILE })

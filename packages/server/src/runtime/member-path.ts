@@ -1,6 +1,6 @@
 /**
- * `/members/<name>` goes before the path, or after the cluster in it. One that names a member, or
- * whole clusters, stays.
+ * Inserts `/members/<name>` at the start of a path, or after its cluster prefix. A path that
+ * already names a member, or that addresses whole clusters, is returned unchanged.
  */
 export function pathOf(member: string, path: string): string {
   const cluster = /^\/clusters\/[^/]*/.exec(path)?.[0] ?? ''

@@ -1,15 +1,14 @@
 import { pathOf } from './member-path.ts'
 
 /**
- * A member's own port, run inside workerd: whatever comes in there is about that member, as if it
- * had been asked for under `/members/<name>`. Method, headers, body and upgrade go through as they
- * are.
+ * Returns the handler for a member's own port, which runs inside workerd. It treats every request
+ * as if its path were under `/members/<name>`. The method, headers, body and upgrade are unchanged.
  */
 export function memberPort(app: ExportedHandler, member: string): ExportedHandler {
   return {
     fetch(request, env, ctx) {
-      if (!app.fetch) throw new TypeError('the Worker has no fetch')
-      // A Host that is no host: the Worker says so.
+      if (!app.fetch) throw new TypeError('the Worker has no fetch handler')
+      // Let the Worker report an invalid Host header.
       if (!URL.canParse(request.url)) return app.fetch(request, env, ctx)
       const url = new URL(request.url)
       url.pathname = pathOf(member, url.pathname)

@@ -1,10 +1,10 @@
-/** What the client ports of a local cluster and of a self-hosted member have in common. */
+/** Helpers for the gRPC proxies of both a local cluster and a self-hosted member. */
 import type { GrpcProxy } from '@quorate/grpc'
 
-/** The variable by which members trust the port's reports of client certificates and addresses. */
+/** The secret with which the proxy signs client addresses and certificate names for the members. */
 export const GRPC_SECRET = 'QUORATE_GRPC_SECRET'
 
-/** Shuts the ports down gracefully. workerd must keep running until this resolves. */
+/** Shuts the proxies down gracefully. workerd must keep running until this resolves. */
 export async function shutDown(ports: Iterable<Pick<GrpcProxy, 'shutdown'>>): Promise<void> {
   await Promise.all([...ports].map((port) => port.shutdown()))
 }

@@ -59,7 +59,7 @@ function processMetrics(pids: readonly number[]): string {
     .join('')
 }
 
-/** Empty if the process has exited or the system has no /proc. */
+/** Reads a process's usage. Returns [] if the process has exited or the system has no /proc. */
 function usageOf(pid: number): Usage[] {
   try {
     const read = (file: string) => readFileSync(`/proc/${pid}/${file}`, 'utf8')
@@ -80,7 +80,7 @@ function usageOf(pid: number): Usage[] {
   }
 }
 
-/** What Node knows about itself on every system. */
+/** Returns this process's usage from Node's portable APIs. */
 function ownUsage(): Usage {
   const { user, system } = process.cpuUsage()
   return { cpuSeconds: (user + system) / 1e6, residentBytes: process.memoryUsage.rss() }

@@ -1,4 +1,4 @@
-/** Runs workerd under its guard, and again whenever it dies. */
+/** Runs workerd under guard.sh, and restarts it when it exits. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
@@ -11,37 +11,37 @@ import type { TcpRoute } from '@quorate/grpc'
 import { BACKUPS_SERVICE, DATA_SERVICE, WATCH_HEADER, WATCH_KEY, WATCH_SOCKET } from './config.ts'
 
 export interface RuntimeOptions {
-  /** What it is called in what is logged of it. */
+  /** The name of the process in log messages. */
   readonly name: string
-  /** Started again whenever it dies. */
+  /** Whether to restart workerd when it exits. */
   readonly keptAlive: boolean
   readonly configFile: string
-  /** Its sockets that are files: an earlier life leaves them, in the way of the next. */
+  /** Its Unix sockets, which must be removed before each start. */
   readonly socketFiles: readonly string[]
   readonly dataPath: string
-  /** Where backups are kept. */
+  /** The directory for backups. */
   readonly backupsPath: string
   readonly lock: number
   readonly sockets: readonly string[]
-  /** Of the environment, what workerd may see. */
+  /** The environment variables passed to workerd. */
   readonly env: Readonly<Record<string, string>>
   /**
    * Called before each start of workerd; returns more environment variables. `exitCode` is that of
    * the previous workerd, or null if there was none or it was killed.
    */
   readonly beforeStart?: (exitCode: number | null) => Readonly<Record<string, string>>
-  /** A line of workerd's output, or of ours about it. */
+  /** Receives workerd's output and messages about its state, one line at a time. */
   readonly log: (line: string) => void
-  /** It lives, or lives again, with this process id. */
+  /** Called with workerd's PID after each start or restart. */
   readonly onBegin: (pid: number) => void
 }
 
 /** How long a start may take before it counts as failed. */
 const START_MS = 30_000
 /**
- * A workerd that served for so long is started again at once. One that dies sooner is too, twice;
- * then it waits, each time twice as long, up to a second: whoever kills it for sport is served
- * soon, and one that can't live does not eat the machine.
+ * A workerd that ran for this many milliseconds is restarted immediately. So are the first two that
+ * exit sooner. After that the delay doubles, up to a second, so that a killed process recovers
+ * quickly and a crash loop does not use up the CPU.
  */
 const SETTLED_MS = 1000
 const FREE_DEATHS = 2
@@ -50,23 +50,23 @@ const LONGEST_WAIT_MS = 1000
 /** The exit code that a shell reports for a process that got SIGKILL. */
 const KILLED = 137
 
-/** One life of workerd. */
+/** One run of workerd. */
 interface Incarnation {
   readonly guard: ChildProcess
-  /** Settles once workerd serves, or with false once it is clear that it never will. */
+  /** Resolves to true when workerd is listening, or to false if it fails to start. */
   readonly ready: Promise<boolean>
-  /** Settles when guard and workerd are both gone. */
+  /** Resolves when both the guard and workerd have exited. */
   readonly gone: Promise<void>
-  /** The watch socket. `port` is null unless workerd is listening. Each life has a new key. */
+  /** The watch socket. `port` is null unless workerd is listening. Each run has a new key. */
   readonly watch: { port: number | null; readonly key: string }
 }
 
-/** Guards the one workerd that serves a data directory. */
+/** Supervises the workerd process that serves a data directory. */
 export class Runtime {
   readonly #options: RuntimeOptions
   #incarnation: Incarnation | undefined
   #stopping = false
-  /** Settles when a workerd that was killed on purpose may live again. */
+  /** Set by `kill`, and resolved when workerd may be restarted. */
   #held: PromiseWithResolvers<void> | undefined
   #finished: Promise<void> = Promise.resolve()
 
@@ -74,7 +74,7 @@ export class Runtime {
     this.#options = options
   }
 
-  /** Starts workerd; false if it never came to serve. From then on it is kept alive. */
+  /** Starts workerd and restarts it from then on. Resolves to false if the first start fails. */
   async start(): Promise<boolean> {
     const incarnation = this.#begin()
     if (!(await incarnation.ready)) {
@@ -89,7 +89,7 @@ export class Runtime {
     return this.#options.sockets.includes(socket)
   }
 
-  /** Returns how the port with this name reaches the watch socket; null while workerd is down. */
+  /** Returns the route to the watch socket for the named port, or null while workerd is down. */
   watchRoute(name: string): TcpRoute | null {
     const { port = null, key } = this.#incarnation?.watch ?? {}
     return port === null ? null : { port, headers: { [WATCH_HEADER]: `${key} ${name}` } }
@@ -140,7 +140,7 @@ export class Runtime {
         continue
       }
       if (!keptAlive) {
-        log(`${name} is gone, and stays so until the next start`)
+        log(`${name} exited and will not be restarted`)
         return
       }
       const lived = performance.now() - startedAt
@@ -150,15 +150,13 @@ export class Runtime {
           ? 0
           : Math.min(FIRST_WAIT_MS * 2 ** (early - FREE_DEATHS - 1), LONGEST_WAIT_MS)
       const after = `after ${(lived / 1000).toFixed(1)} s`
-      log(
-        `${name} is gone ${after}: starting it again ${wait === 0 ? 'now' : `in ${wait / 1000} s`}`,
-      )
+      log(`${name} exited ${after}; restarting ${wait === 0 ? 'now' : `in ${wait / 1000} s`}`)
       if (wait > 0) await new Promise((resolve) => setTimeout(resolve, wait))
       if (this.#stopping) return
       const again = performance.now()
       incarnation = this.#begin()
       if (await incarnation.ready)
-        log(`${name} serves again (${Math.round(performance.now() - again)} ms)`)
+        log(`${name} restarted (${Math.round(performance.now() - again)} ms)`)
     }
   }
 }
@@ -185,14 +183,14 @@ function begin({
   const args = ['serve', '--control-fd=3', `--directory-path=${DATA_SERVICE}=${dataPath}`]
   args.push(`--directory-path=${BACKUPS_SERVICE}=${backupsPath}`, configFile)
   const watch: Incarnation['watch'] = { port: null, key: randomBytes(32).toString('hex') }
-  // A session of its own: Ctrl-C in a terminal is for the starter, which ends the rest in order.
+  // Detach, so that Ctrl-C reaches only the starter, which then shuts down in order.
   const guard = spawn(
     '/bin/sh',
     [fileURLToPath(new URL('guard.sh', import.meta.url)), workerd, ...args],
     {
       stdio: ['pipe', 'pipe', 'pipe', 'pipe', lock],
       detached: true,
-      // Where the sockets of processes lie: a path to one may have 107 bytes.
+      // Socket paths are relative to this directory, because they are limited to 107 bytes.
       cwd: dirname(configFile),
       env: { PATH: process.env.PATH, TZ: 'UTC', ...env, [WATCH_KEY]: watch.key },
     },
@@ -218,15 +216,15 @@ function begin({
     ended(guard.stderr, log),
     exited(guard),
   ]).then(() => undefined)
-  // Either end of the pair may be gone first; each takes the other with it.
+  // If either the guard or workerd exits, end the other.
   guard.stdin?.on('error', () => {})
   guard.stdout?.once('end', () => guard.stdin?.end())
   guard.once('exit', () => {
     if (child !== undefined && !guard.stdout?.readableEnded) kill(child)
   })
-  guard.once('error', (error) => log(`the guard of ${name} can't be started: ${error.message}`))
+  guard.once('error', (error) => log(`cannot start the guard process of ${name}: ${error.message}`))
   const timeout = setTimeout(() => {
-    log(`${name} does not serve after ${START_MS / 1000} s`)
+    log(`${name} did not start within ${START_MS / 1000} s`)
     guard.stdin?.end()
   }, START_MS)
   void gone.then(() => ready.resolve(false))
@@ -253,6 +251,6 @@ function kill(pid: number): void {
   try {
     process.kill(pid, 'SIGKILL')
   } catch {
-    // It is gone already.
+    // The process has already exited.
   }
 }

@@ -1,4 +1,4 @@
-/** The certificate of the cluster's ports. */
+/** The TLS configuration of the client ports. */
 import { X509Certificate } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { isIP } from 'node:net'
@@ -7,7 +7,7 @@ import { selfSigned, type TlsOptions } from '@quorate/grpc'
 import { makeDir, TLS_DIR } from './data-dir.ts'
 
 export interface TlsFlags {
-  /** Absolute paths; null: --auto-tls, a certificate of our own. */
+  /** Absolute paths, or null to generate a certificate (--auto-tls). */
   readonly pair: { readonly cert: string; readonly key: string } | null
   /** --self-signed-cert-validity, in years. */
   readonly years: number
@@ -19,8 +19,8 @@ export interface TlsFlags {
 const DAY_MS = 86_400_000
 
 /**
- * What the server of the ports is told. `--auto-tls` makes the certificate, where none is good;
- * `hosts` are the names and addresses by which others call this machine.
+ * Returns the gRPC proxy's TLS options. With `--auto-tls`, generates a certificate unless a valid
+ * one exists. `hosts` are the names and addresses that clients use to reach this machine.
  */
 export function tlsOptions(
   dataDir: string,
@@ -38,7 +38,7 @@ export function tlsOptions(
   }
 }
 
-/** It stays the same until its last day, so that clients may keep it. */
+/** Returns the self-signed pair. It is reused until its last day, so that clients can pin it. */
 function ownPair(dataDir: string, years: number, hosts: readonly string[]) {
   const dir = makeDir(dataDir, TLS_DIR)
   const [cert, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')]
@@ -51,7 +51,7 @@ function ownPair(dataDir: string, years: number, hosts: readonly string[]) {
 }
 
 function isGood(file: Buffer, hosts: readonly string[]): boolean {
-  // A start on a full disk leaves an empty one.
+  // A start on a full disk leaves an empty file.
   if (file.length === 0) return false
   const certificate = new X509Certificate(file)
   const names = (host: string): boolean =>

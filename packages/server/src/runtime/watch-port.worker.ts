@@ -5,7 +5,7 @@ const encoder = new TextEncoder()
 
 /**
  * Any local process can connect to this socket, so it serves only requests that carry the key. The
- * header also names the port that the client called: a member's own, or else the common one.
+ * header also names the port that the client called: a member's port or the cluster's.
  */
 export function watchPortOf(
   app: ExportedHandler,
@@ -18,7 +18,7 @@ export function watchPortOf(
       if (given.length !== expected.length || !crypto.subtle.timingSafeEqual(given, expected))
         return new Response(null, { status: 403 })
       const handler = members[name] ?? app
-      if (!handler.fetch) throw new TypeError('the Worker has no fetch')
+      if (!handler.fetch) throw new TypeError('the Worker has no fetch handler')
       return handler.fetch(request, env, ctx)
     },
   }
