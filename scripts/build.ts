@@ -6,14 +6,14 @@ import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
-import { asWorker, compatibility } from '../packages/server/src/runtime/bundle.ts'
+import { compatibility, WORKER_BUILD_OPTIONS } from '../packages/server/src/runtime/bundle.ts'
 import { licenses } from './licenses.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const dist = join(root, 'dist')
 
 const { outputFiles, metafile } = await build({
-  ...asWorker,
+  ...WORKER_BUILD_OPTIONS,
   absWorkingDir: root,
   entryPoints: { index: 'src/worker/embedded.ts', 'testing.worker': 'src/testing/index.ts' },
   outdir: dist,

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { build, transform } from 'esbuild'
 import { licenses } from '../../../scripts/licenses.ts'
 import { MAX_MEMBERS } from '../../server/src/cluster/options.ts'
-import { asWorker, bundle, compatibility } from '../../server/src/runtime/bundle.ts'
+import { bundle, compatibility, WORKER_BUILD_OPTIONS } from '../../server/src/runtime/bundle.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const server = join(root, 'packages/server/src')
@@ -69,7 +69,7 @@ for (const [name, text] of workers) {
 }
 
 const worker = await build({
-  ...asWorker,
+  ...WORKER_BUILD_OPTIONS,
   absWorkingDir: root,
   metafile: true,
   entryPoints: { index: 'src/worker/main.ts' },

@@ -4,17 +4,17 @@
 import { renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import {
-  BIRTH,
+  BOOTSTRAP_FILE,
   DataDirError,
-  damaged,
-  IGNORE,
+  damagedRecordError,
+  GITIGNORE,
   lockDir,
   makeDir,
   ONE_MEMBER_FORMAT,
-  OWN_FILE,
-  readBirthFile,
+  PRIVATE_FILE_MODE,
+  readBootstrapFile,
   TLS_DIR,
-  writeBirthFile,
+  writeBootstrapFile,
 } from '../runtime/data-dir.ts'
 import { DEFAULT_MEMBERS, DEFAULT_REGIONS, OptionError, type Options } from './options.ts'
 
@@ -80,9 +80,12 @@ export function initDataDir({
   hadCluster: known,
 }: DataDir): void {
   if (known) return
-  writeBirthFile(path, { format: separate ? SEPARATE_FORMAT : FORMAT, founders: initialMembers })
+  writeBootstrapFile(path, {
+    format: separate ? SEPARATE_FORMAT : FORMAT,
+    founders: initialMembers,
+  })
   // The directory may be inside an app's repository, and should not be committed.
-  writeFileSync(join(path, IGNORE), '*\n', { mode: OWN_FILE })
+  writeFileSync(join(path, GITIGNORE), '*\n', { mode: PRIVATE_FILE_MODE })
 }
 
 /** Undoes `initDataDir` after a failed start, unless a member has already stored data. */
@@ -102,7 +105,7 @@ export function rollBackDataDir({
   } catch {
     return
   }
-  for (const name of [IGNORE, BIRTH]) rmSync(join(path, name), { force: true })
+  for (const name of [GITIGNORE, BOOTSTRAP_FILE]) rmSync(join(path, name), { force: true })
 }
 
 function createInitialMembers(count: number, regions: readonly string[]): InitialMember[] {
@@ -136,9 +139,9 @@ function checkUnchanged(
 }
 
 function readLayout(path: string): ClusterLayout | undefined {
-  const record = readBirthFile(path)
+  const record = readBootstrapFile(path)
   if (record === undefined) return undefined
-  const damagedError = damaged(path)
+  const damagedError = damagedRecordError(path)
   if (record.format === ONE_MEMBER_FORMAT)
     throw new DataDirError(`${path} belongs to a self-hosted member. Run it with \`quorate etcd\`.`)
   if (record.format !== FORMAT && record.format !== SEPARATE_FORMAT) {
@@ -171,7 +174,7 @@ function readLayout(path: string): ClusterLayout | undefined {
 export function writeMembers(dir: string, members: readonly object[]): void {
   const [file, temporary] = [join(dir, MEMBERS_FILE), join(dir, `${MEMBERS_FILE}.new`)]
   try {
-    writeFileSync(temporary, `${JSON.stringify(members, null, 2)}\n`, { mode: OWN_FILE })
+    writeFileSync(temporary, `${JSON.stringify(members, null, 2)}\n`, { mode: PRIVATE_FILE_MODE })
     renameSync(temporary, file)
   } catch (error) {
     removeMembers(dir)

@@ -225,7 +225,7 @@ function prepare(
     const configFile = writeRunFile(data.path, `${name}.capnp`, configs[i] ?? '')
     return {
       name,
-      keptAlive: options.restarts,
+      autoRestart: options.restarts,
       configFile,
       socketFiles: sockets
         .filter(({ address }) => address.startsWith(UNIX))
@@ -238,7 +238,7 @@ function prepare(
       log: (line) => {
         if (options.verbose || !isRoutineLine(line)) process.stderr.write(`${line}\n`)
       },
-      onBegin: (pid) => {
+      onStart: (pid) => {
         pids.set(name, pid)
         if (data.separate) writeMembers(data.path, describeMembers(data, ports, pids))
       },

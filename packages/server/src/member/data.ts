@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { open, rename } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { ONE_MEMBER_FORMAT, readBirthFile, writeBirthFile } from '../runtime/data-dir.ts'
+import { ONE_MEMBER_FORMAT, readBootstrapFile, writeBootstrapFile } from '../runtime/data-dir.ts'
 import { FlagError } from './flags.ts'
 import type { InitialMember } from './urls.ts'
 
@@ -32,7 +32,7 @@ export function openMemberDir(
   lock: number,
   newMember: () => BootstrapRecord,
 ): MemberDir {
-  const existing = readBirthFile(path)
+  const existing = readBootstrapFile(path)
   if (existing !== undefined && existing.format !== ONE_MEMBER_FORMAT)
     throw new FlagError(
       `${path} belongs to a cluster created by npm start. To migrate its keys, save a snapshot and pass it to --initial-snapshot`,
@@ -42,7 +42,7 @@ export function openMemberDir(
   if (existing !== undefined && existsSync(members) && readdirSync(members).length > 0)
     return { path, lock, bootstrap: existing as unknown as BootstrapRecord }
   const bootstrap = newMember()
-  writeBirthFile(path, { format: ONE_MEMBER_FORMAT, ...bootstrap })
+  writeBootstrapFile(path, { format: ONE_MEMBER_FORMAT, ...bootstrap })
   return { path, lock, bootstrap }
 }
 

@@ -1,7 +1,7 @@
 /** Writes the log in etcd's formats: one JSON object per line, or text for a console. */
 import { openSync, writeSync } from 'node:fs'
 import { FlagError, type Flags } from './flags.ts'
-import { ADDED } from './wire.ts'
+import { JOINING_NAME } from './wire.ts'
 
 const LEVELS = ['debug', 'info', 'warn', 'error', 'panic', 'fatal'] as const
 export type Level = (typeof LEVELS)[number]
@@ -36,7 +36,7 @@ export function openLog(
   const log = (...args: [Level, string, object?]): void => write('quorate/etcd', ...args)
   const line = (text: string): void => {
     const { level, event, ...fields } = parseLine(text)
-    if (fields.member === ADDED) fields.member = flags.name
+    if (fields.member === JOINING_NAME) fields.member = flags.name
     if (typeof event === 'string') write('quorate/member', level as Level, event, fields)
     else write('workerd', ROUTINE.test(text) && !DAMAGE.test(text) ? 'debug' : 'warn', text)
   }

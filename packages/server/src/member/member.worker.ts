@@ -27,7 +27,7 @@ import { createCluster } from '../../../../src/worker/routing/cluster-creation.t
 import { defaultRecord } from '../../../../src/worker/routing/cluster-locations.ts'
 import { memberPort } from '../runtime/member-port.worker.ts'
 import { findCorruption, findDataLoss, type Position, positionOf } from './position.ts'
-import { PEER_URLS_HEADER, type Status, TOKEN_HEADER } from './wire.ts'
+import { PEER_URLS_HEADER, TOKEN_HEADER, type WorkerStatus } from './wire.ts'
 
 interface MemberEnv extends Env {
   /** This member's object name until it is initialized, as `<cluster>/<name>`. */
@@ -182,7 +182,7 @@ export class QuorateMember extends Member {
    * object. An object's clock never runs backward: if the system clock is set back an hour, the
    * object's clock stops for an hour and no timer fires. Restarting the object fixes that.
    */
-  async status(now: number): Promise<Status> {
+  async status(now: number): Promise<WorkerStatus> {
     const objectTime = Date.now()
     if (objectTime !== this.#time.here || now < this.#time.since)
       this.#time = { here: objectTime, since: now }
@@ -276,7 +276,7 @@ export const inside: ExportedHandler<MemberEnv> = {
 }
 
 /** Returns the member's status and the state of its storage. Throws if the member fails. */
-async function fetchStatus(env: MemberEnv): Promise<Status> {
+async function fetchStatus(env: MemberEnv): Promise<WorkerStatus> {
   try {
     const status = await localStub(env).status(Date.now()).catch(onFailed)
     const { position, failure } = storage

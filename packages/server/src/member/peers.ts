@@ -25,7 +25,7 @@ import { listen } from './listen.ts'
 import type { Log } from './log.ts'
 import { peerLookup } from './lookup.ts'
 import type { PeerSecurity } from './security.ts'
-import { addressOf, isFar, isSecureURL, type ListenURL } from './urls.ts'
+import { addressOf, isRemote, isSecureURL, type ListenURL } from './urls.ts'
 import { PEER_URLS_HEADER } from './wire.ts'
 
 /** How long to try connecting to a peer URL before moving on to the next, in milliseconds. */
@@ -148,7 +148,7 @@ async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise
   socket.on('error', () => {})
   await once(socket, tls === null ? 'connect' : 'secureConnect').finally(() => clearTimeout(timer))
   const { remoteAddress: host = '', remotePort: port = 0 } = socket
-  if (security.isLocalOnly && !options.socketPath && isFar({ address: { host, port } })) {
+  if (security.isLocalOnly && !options.socketPath && isRemote({ address: { host, port } })) {
     socket.destroy()
     throw new Error(
       'the peer is not on loopback and peers are not authenticated: ' +

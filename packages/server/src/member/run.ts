@@ -28,10 +28,10 @@ import { type Log, openLog } from './log.ts'
 import { serveMetrics } from './metrics.ts'
 import { acceptPeers, relayToPeers } from './peers.ts'
 import { peerSecurity, tlsBounds } from './security.ts'
-import { type Settings, settingsOf } from './settings.ts'
+import { buildSettings, type Settings } from './settings.ts'
 import { StorageGuard } from './storage-guard.ts'
-import { addressOf, initialMembersIn, listenURLs, peerListenURLs, urlsIn } from './urls.ts'
-import { closeStorage, forceNewCluster, handOver, tend } from './watch-over.ts'
+import { addressOf, listenURLs, parseInitialCluster, parseURLList, peerListenURLs } from './urls.ts'
+import { closeStorage, forceNewCluster, handOver, superviseMember } from './watch-over.ts'
 
 /** Names of the sockets between this process and workerd. */
 const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'] as const
@@ -72,7 +72,7 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
     bootstrap: dir.bootstrap,
   })
   if (security.warning !== undefined) log('warn', security.warning)
-  const settings = settingsOf(flags, dir.bootstrap, clients, process.env)
+  const settings = buildSettings(flags, dir.bootstrap, clients, process.env)
   const options = {
     ...connectionOptions(flags),
     secret: settings.secrets[GRPC_SECRET] ?? '',
@@ -88,7 +88,7 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   const supervision = {
     socket: insideSocket(STARTER),
     // The first initial member bootstraps the cluster.
-    makes: dir.bootstrap.key !== null && dir.bootstrap.founders[0]?.key === dir.bootstrap.key,
+    bootstraps: dir.bootstrap.key !== null && dir.bootstrap.founders[0]?.key === dir.bootstrap.key,
     snapshot,
     storage,
     password: settings.secrets.QUORATE_ROOT_PASSWORD,
@@ -108,7 +108,7 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   for (const { address } of [...clients, ...metrics])
     if ('path' in address) chmodSync(address.path, 0o777 & ~umask)
   await start()
-  await tend(supervision)
+  await superviseMember(supervision)
   await shutDown(proxies)
   await runtime.stop()
   process.exit(0)
@@ -121,7 +121,7 @@ function fatal(log: Log, message: string): never {
 
 /** Builds the bootstrap record of a new member from the flags. */
 function bootstrapFromFlags(flags: Flags): BootstrapRecord {
-  const ownUrls = urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
+  const ownUrls = parseURLList(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
   const state = flags['initial-cluster-state']
   if (state === 'existing') return { key: null, founders: [] }
   if (state !== 'new')
@@ -129,7 +129,7 @@ function bootstrapFromFlags(flags: Flags): BootstrapRecord {
       `--initial-cluster-state: ${JSON.stringify(state)} must be "new" or "existing"`,
     )
   const cluster = flags['initial-cluster'] || ownUrls.map((url) => `${flags.name}=${url}`).join()
-  const initialMembers = initialMembersIn(cluster)
+  const initialMembers = parseInitialCluster(cluster)
   const self = initialMembers.find(({ name }) => name === flags.name)
   if (self === undefined)
     throw new FlagError(
@@ -182,7 +182,7 @@ function pairOf({ cert, key }: TlsFiles): TlsFiles {
 /** Returns the host names and addresses that clients use to reach this member. */
 function hostsOf(flags: Flags): readonly string[] {
   const names = ['listen-client-urls', 'listen-client-http-urls', 'advertise-client-urls'] as const
-  const urls = names.flatMap((name) => urlsIn(flags[name], name))
+  const urls = names.flatMap((name) => parseURLList(flags[name], name))
   return urls.map(addressOf).flatMap((address) => ('host' in address ? [address.host] : []))
 }
 
@@ -211,7 +211,7 @@ function prepare(
   const configFile = writeRunFile(path, 'member.capnp', config)
   return new Runtime({
     name: 'the member',
-    keptAlive: true,
+    autoRestart: true,
     configFile,
     socketFiles: sockets.map(({ address }) =>
       join(dirname(configFile), address.slice(UNIX.length)),
@@ -227,7 +227,7 @@ function prepare(
       return { QUORATE_POSITION: JSON.stringify(storage.position) }
     },
     log: log.line,
-    onBegin: (pid) => {
+    onStart: (pid) => {
       workerd[0] = pid
     },
   })

@@ -28,7 +28,7 @@ import type { BootstrapRecord } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { localSecret } from './local-secret.ts'
 import { checkPeerAddress } from './peer-address.ts'
-import { addressOf, isFar, type ListenURL, urlsIn } from './urls.ts'
+import { addressOf, isRemote, type ListenURL, parseURLList } from './urls.ts'
 
 type Serve = (socket: Socket) => void
 type Warn = (reason: string) => void
@@ -106,7 +106,7 @@ export function peerSecurity(
     throw new FlagError('--listen-peer-urls: http and https URLs cannot be mixed')
   const cert = flags['peer-cert-file']
   if (isSecure && cert !== '' && verifiesPeers(flags)) return certificateAuth(flags, filesOf(flags))
-  const remoteUrl = urls.find(isFar)
+  const remoteUrl = urls.find(isRemote)
   if (remoteUrl !== undefined && !flags['insecure-peers'])
     throw new FlagError(
       `anyone who can reach ${remoteUrl.text} could act as a cluster member: ${HOW_TO_AUTHENTICATE}; ` +
@@ -150,9 +150,9 @@ function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): 
   }
   if (flags['insecure-peers']) fail('--insecure-peers is set')
   const remote = [
-    ...urlsIn(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls'),
+    ...parseURLList(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls'),
     ...birth.founders.flatMap(({ peerURLs }) => peerURLs),
-  ].find((url) => isFar({ address: addressOf(url) }))
+  ].find((url) => isRemote({ address: addressOf(url) }))
   if (!isAlone && remote !== undefined) fail(`${remote} is not a loopback address`)
   try {
     // Including the password keeps different clusters of the same user apart.

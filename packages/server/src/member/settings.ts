@@ -20,8 +20,8 @@ import { parseQuota } from '../../../../src/member/proposal/quota.ts'
 import { GRPC_SECRET } from '../runtime/ports.ts'
 import type { BootstrapRecord } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
-import { isFar, type ListenURL, urlsIn } from './urls.ts'
-import { ADDED } from './wire.ts'
+import { isRemote, type ListenURL, parseURLList } from './urls.ts'
+import { JOINING_NAME } from './wire.ts'
 
 /** A follower waits at least this many ticks for a silent leader before it starts an election. */
 const ELECTION_TICKS = 10
@@ -29,7 +29,7 @@ const MAX_ELECTION_MS = 50_000
 /**
  * etcd's HealthInterval: how long members must be connected before the cluster counts as healthy.
  */
-const HEALTH_MS = 5000
+const HEALTH_INTERVAL_MS = 5000
 
 export interface Settings {
   readonly vars: Readonly<Record<string, string>>
@@ -37,27 +37,28 @@ export interface Settings {
 }
 
 /** Returns the Worker's variables and secrets. Throws a FlagError if a flag is invalid. */
-export function settingsOf(
+export function buildSettings(
   flags: Flags,
   { key, founders: initialMembers, token = '' }: BootstrapRecord,
   clients: readonly ListenURL[],
   env: Readonly<Record<string, string | undefined>>,
 ): Settings {
-  const members = key === null ? [ADDED] : initialMembers.map((initialMember) => initialMember.key)
+  const members =
+    key === null ? [JOINING_NAME] : initialMembers.map((initialMember) => initialMember.key)
   const machine: Machine = {
     name: flags.name,
-    clientURLs: urlsIn(flags['advertise-client-urls'], 'advertise-client-urls'),
+    clientURLs: parseURLList(flags['advertise-client-urls'], 'advertise-client-urls'),
     peerURLs: Object.fromEntries(initialMembers.map(({ key, peerURLs }) => [key, peerURLs])),
-    tickMs: tickOf(flags),
+    tickMs: parseTickMs(flags),
     watchProgressMs: duration(flags, 'watch-progress-notify-interval'),
-    maxTxnOps: numberOf(flags, 'max-txn-ops'),
+    maxTxnOps: parseNumber(flags, 'max-txn-ops'),
     // As in etcd, a TTL of 0 means the default.
-    tokenTtlMs: numberOf(flags, 'auth-token-ttl') * 1000 || TOKEN_TTL_MS,
+    tokenTtlMs: parseNumber(flags, 'auth-token-ttl') * 1000 || TOKEN_TTL_MS,
     maxRequestBytes: Math.min(
-      numberOf(flags, 'max-request-bytes') || MAX_REQUEST_BYTES,
+      parseNumber(flags, 'max-request-bytes') || MAX_REQUEST_BYTES,
       MAX_REQUEST_BYTES,
     ),
-    steadyMs: flags['strict-reconfig-check'] ? HEALTH_MS : 0,
+    steadyMs: flags['strict-reconfig-check'] ? HEALTH_INTERVAL_MS : 0,
     sleeps: flags.sleep,
   }
   const quota = flags['quota-backend-bytes']
@@ -65,20 +66,20 @@ export function settingsOf(
     throw new FlagError(`--quota-backend-bytes: ${JSON.stringify(quota)} is not a whole number`)
   duration(flags, 'corrupt-check-time')
   checkCompaction(flags)
-  const secrets = secretsOf(flags, env)
+  const secrets = collectSecrets(flags, env)
   // As in etcd, remote clients need no credentials unless there is a root password. A member that
   // listens only on loopback does not need this setting, and without it web pages are blocked.
-  const isOpen = clients.some(isFar) && secrets.QUORATE_ROOT_PASSWORD === undefined
+  const isOpen = clients.some(isRemote) && secrets.QUORATE_ROOT_PASSWORD === undefined
   return {
     vars: {
       QUORATE_MEMBERS: members.join(),
       QUORATE_REGIONS: members.map(() => 'auto').join(),
-      QUORATE_SELF: `default/${key ?? ADDED}`,
+      QUORATE_SELF: `default/${key ?? JOINING_NAME}`,
       QUORATE_CLUSTER_TOKEN: token,
       // workerd's configuration can hold only printable ASCII, so escape everything else.
       QUORATE_MACHINE: JSON.stringify(machine).replace(
         /[^\x20-\x7e]/g,
-        (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`,
+        (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`,
       ),
       QUORATE_AUTO_COMPACTION_MODE: flags['auto-compaction-mode'],
       QUORATE_AUTO_COMPACTION_RETENTION: flags['auto-compaction-retention'],
@@ -95,7 +96,7 @@ export function settingsOf(
   }
 }
 
-function numberOf(
+function parseNumber(
   flags: Flags,
   name:
     | 'heartbeat-interval'
@@ -109,9 +110,9 @@ function numberOf(
   return Number(flags[name])
 }
 
-function tickOf(flags: Flags): number {
-  const heartbeat = numberOf(flags, 'heartbeat-interval')
-  const election = numberOf(flags, 'election-timeout')
+function parseTickMs(flags: Flags): number {
+  const heartbeat = parseNumber(flags, 'heartbeat-interval')
+  const election = parseNumber(flags, 'election-timeout')
   if (heartbeat < 10)
     throw new FlagError(`--heartbeat-interval must be >=10ms (set to ${heartbeat}ms)`)
   if (5 * heartbeat > election)
@@ -141,7 +142,7 @@ function checkCompaction(flags: Flags): void {
   }
 }
 
-function secretsOf(
+function collectSecrets(
   flags: Flags,
   env: Readonly<Record<string, string | undefined>>,
 ): Record<string, string> {
@@ -162,7 +163,7 @@ function secretsOf(
   const [kind, ...options] = flags['auth-token'].split(',')
   if (kind === 'simple') return secrets
   if (kind !== 'jwt') throw new FlagError(`--auth-token: unknown token type ${kind}`)
-  return { ...secrets, ...jwt(new Map(options.map((option) => split(option)))) }
+  return { ...secrets, ...jwtVars(new Map(options.map((option) => split(option)))) }
 }
 
 function split(option: string): [string, string] {
@@ -184,7 +185,7 @@ const JWT_KEYS: Readonly<Record<string, string>> = {
  * Converts the JWT options to the Worker's variables. etcd accepts more key formats than the Worker
  * does. A key that the Worker cannot use is rejected here, because every login would fail.
  */
-function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
+function jwtVars(options: ReadonlyMap<string, string>): Record<string, string> {
   const method = options.get('sign-method') ?? ''
   const kind = JWT_KEYS[method]
   if (kind === undefined)
@@ -207,16 +208,16 @@ function jwt(options: ReadonlyMap<string, string>): Record<string, string> {
       privateKey === undefined ? null : createPrivateKey(readFileSync(privateKey)),
       publicKey === undefined ? null : createPublicKey(readFileSync(publicKey)),
     ]
-    const own = sign === null ? verify : createPublicKey(sign)
-    if (own === null) throw new FlagError('priv-key or pub-key is required')
-    const { namedCurve = 'prime256v1' } = own.asymmetricKeyDetails ?? {}
-    if (own.asymmetricKeyType !== kind || namedCurve !== 'prime256v1')
+    const derivedKey = sign === null ? verify : createPublicKey(sign)
+    if (derivedKey === null) throw new FlagError('priv-key or pub-key is required')
+    const { namedCurve = 'prime256v1' } = derivedKey.asymmetricKeyDetails ?? {}
+    if (derivedKey.asymmetricKeyType !== kind || namedCurve !== 'prime256v1')
       throw new FlagError(`${method} requires a key of type ${kind}`)
-    if (verify !== null && !own.equals(verify))
+    if (verify !== null && !derivedKey.equals(verify))
       throw new FlagError('pub-key does not match priv-key')
     return {
       ...vars,
-      QUORATE_JWT_PUBLIC_KEY: String(own.export({ type: 'spki', format: 'pem' })),
+      QUORATE_JWT_PUBLIC_KEY: String(derivedKey.export({ type: 'spki', format: 'pem' })),
       ...(sign !== null && {
         QUORATE_JWT_KEY: String(sign.export({ type: 'pkcs8', format: 'pem' })),
       }),

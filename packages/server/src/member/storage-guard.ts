@@ -105,12 +105,12 @@ export class StorageGuard {
   }
 
   /** Counts a failure of the member. Exits if it keeps failing, unless the disk is full. */
-  onFailure(why: string): void {
-    if (why.includes('SQLITE_FULL') || this.isDiskFull) return
+  onFailure(reason: string): void {
+    if (reason.includes('SQLITE_FULL') || this.isDiskFull) return
     const at = performance.now()
     const count = at - this.#failures.at < FAILURE_GAP_MS ? this.#failures.count + 1 : 1
     this.#failures = { count, at }
-    if (count >= MAX_FAILURES) this.fail(`the member failed ${count} times in a row (${why})`)
+    if (count >= MAX_FAILURES) this.fail(`the member failed ${count} times in a row (${reason})`)
   }
 
   onHealthy(): void {
@@ -142,8 +142,8 @@ export class StorageGuard {
     const text = readFileSync(file, 'utf8')
     try {
       const { member, origin, term, vote, commit } = JSON.parse(text)
-      const areTexts = [member, origin, vote].every((value) => typeof value === 'string')
-      if (areTexts && [term, commit].every(Number.isSafeInteger))
+      const areStrings = [member, origin, vote].every((value) => typeof value === 'string')
+      if (areStrings && [term, commit].every(Number.isSafeInteger))
         return { member, origin, term, vote, commit }
     } catch {}
     return this.fail(`${file} is damaged`)

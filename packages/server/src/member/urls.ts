@@ -36,28 +36,28 @@ export function isSecureURL(url: string): boolean {
 }
 
 /** Parses a comma-separated list of listen URLs. `flag` is the flag's name, for error messages. */
-export function listenURLs(text: string, given: string): readonly ListenURL[] {
-  return urlsIn(text, given).map((url) => ({
+export function listenURLs(text: string, flag: string): readonly ListenURL[] {
+  return parseURLList(text, flag).map((url) => ({
     text: url,
     isSecure: isSecureURL(url),
-    address: bindingOf(url, given),
+    address: bindAddress(url, flag),
   }))
 }
 
-function bindingOf(url: string, given: string): Address {
+function bindAddress(url: string, flag: string): Address {
   const address = addressOf(url)
   if ('path' in address) {
     if (Buffer.byteLength(address.path) <= MAX_SOCKET_PATH_BYTES) return address
     throw new FlagError(
-      `--${given}: ${address.path} is too long for a socket path (limit: ${MAX_SOCKET_PATH_BYTES} bytes)`,
+      `--${flag}: ${address.path} is too long for a socket path (limit: ${MAX_SOCKET_PATH_BYTES} bytes)`,
     )
   }
   if (address.host === 'localhost') return { ...address, host: '127.0.0.1' }
   if (isIP(address.host) !== 0) return address
-  throw new FlagError(`--${given}: expected IP in URL for binding (${url})`)
+  throw new FlagError(`--${flag}: expected IP in URL for binding (${url})`)
 }
 
-export function urlsIn(text: string, given: string): readonly string[] {
+export function parseURLList(text: string, flag: string): readonly string[] {
   const urls = text
     .split(',')
     .map((url) => url.trim())
@@ -67,14 +67,14 @@ export function urlsIn(text: string, given: string): readonly string[] {
     // Use a pattern, because `URL` drops a port that is the default for the scheme.
     if (!/^https?:\/\/([^/?#@:[\]]+|\[[\da-f:.]+\]):\d{1,5}\/?$/i.test(url) || !URL.canParse(url))
       throw new FlagError(
-        `--${given}: ${JSON.stringify(url)} is not a URL with a port, such as http://10.0.0.1:2380`,
+        `--${flag}: ${JSON.stringify(url)} is not a URL with a port, such as http://10.0.0.1:2380`,
       )
   }
   return urls.map((url) => url.replace(/\/$/, ''))
 }
 
 /** Reports whether other machines can reach the address. */
-export function isFar({ address }: Pick<ListenURL, 'address'>): boolean {
+export function isRemote({ address }: Pick<ListenURL, 'address'>): boolean {
   if (!('host' in address)) return false
   const { host } = address
   const isLoopback = isIP(host) === 0 ? host === 'localhost' : /^(::1$|(::ffff:)?127\.)/.test(host)
@@ -93,13 +93,13 @@ export interface InitialMember {
  * Parses `--initial-cluster`. The order is the same on all machines, and the first member
  * bootstraps the cluster.
  */
-export function initialMembersIn(text: string): readonly InitialMember[] {
+export function parseInitialCluster(text: string): readonly InitialMember[] {
   const byName = new Map<string, string[]>()
   for (const pair of text.split(',')) {
     const at = pair.indexOf('=')
     if (at <= 0) throw new FlagError(`--initial-cluster: ${JSON.stringify(pair)} is not name=URL`)
     const name = pair.slice(0, at).trim()
-    const urls = urlsIn(pair.slice(at + 1), 'initial-cluster')
+    const urls = parseURLList(pair.slice(at + 1), 'initial-cluster')
     byName.set(name, [...(byName.get(name) ?? []), ...urls])
   }
   return [...byName]
@@ -124,7 +124,7 @@ export function peerListenURLs(
     (verifies && urls.some(({ isSecure }) => isSecure))
   if (isConfigured || initialMembers.length !== 1) return urls
   const local = urls.map((url) => {
-    if (!isFar(url)) return url
+    if (!isRemote(url)) return url
     const text = url.text.replace(/\/\/.*:/, '//127.0.0.1:')
     warn(
       `listening for peers on ${text} instead of ${url.text}, because peers are not authenticated. To have members on other machines, set --peer-secret-file or peer certificates`,

@@ -9,11 +9,11 @@ import { replaceFile } from './data.ts'
 import type { Log } from './log.ts'
 import type { Position } from './position.ts'
 import type { StorageGuard } from './storage-guard.ts'
-import type { Status } from './wire.ts'
+import type { WorkerStatus } from './wire.ts'
 
 /** The polling intervals before and after the member is ready, in milliseconds. */
-const SOON_MS = 50
-const LATER_MS = 1000
+const FAST_POLL_MS = 50
+const SLOW_POLL_MS = 1000
 /** How long a stopping member waits for the leadership transfer, in milliseconds. */
 const HAND_OVER_MS = 3000
 /** How long a stopping member waits for its database to be checkpointed, in milliseconds. */
@@ -21,13 +21,13 @@ const CLOSE_MS = 10_000
 /** The pause after the member has failed to report its status, in milliseconds. */
 const RETRY_MS = 500
 /** How often to log what the startup is waiting for, in milliseconds. */
-const REMIND_MS = 10_000
+const LOG_INTERVAL_MS = 10_000
 
-export interface Charge {
+export interface Supervision {
   /** The Unix socket of the Worker's `starter` entrypoint. */
   readonly socket: string
   /** Whether this member bootstraps the cluster. */
-  readonly makes: boolean
+  readonly bootstraps: boolean
   /** The snapshot file to bootstrap from, or '' for an empty cluster. */
   readonly snapshot: string
   readonly storage: StorageGuard
@@ -37,41 +37,41 @@ export interface Charge {
 }
 
 /** Polls the member, and resolves when it has been removed from the cluster. */
-export async function tend(charge: Charge): Promise<void> {
-  const { makes, log } = charge
+export async function superviseMember(supervision: Supervision): Promise<void> {
+  const { bootstraps, log } = supervision
   let hasServed = false
-  let isMaking = false
-  let remindAt = Date.now() + REMIND_MS
+  let isBootstrapping = false
+  let nextLogAt = Date.now() + LOG_INTERVAL_MS
   for (;;) {
-    const mayMake = makes && !isMaking
-    const status = await poll(charge)
+    const mayBootstrap = bootstraps && !isBootstrapping
+    const status = await poll(supervision)
     if (status?.state === 'removed') {
       log('warn', 'the member has been permanently removed from the cluster')
       log('warn', 'the data-dir used by this member must be removed')
       return
     }
-    if (status?.state === 'uninitialized' && mayMake) {
+    if (status?.state === 'uninitialized' && mayBootstrap) {
       // Not awaited: it waits for absent members, and this one's position must be recorded
       // meanwhile.
-      isMaking = true
-      void make(charge).then(() => (isMaking = false))
+      isBootstrapping = true
+      void bootstrapCluster(supervision).then(() => (isBootstrapping = false))
     }
     const isReady = status?.state === 'ready' && !hasServed
     // Any member may do this, because the one that bootstrapped may have stopped halfway.
-    if (isReady && status.needsAuth) await enableAuth(charge)
+    if (isReady && status.needsAuth) await enableAuth(supervision)
     else if (isReady) {
       hasServed = true
       log('info', 'ready to serve client requests', {
         'cluster-id': status.cluster,
         'local-member-id': status.member,
       })
-      notify()
+      notifySystemd()
     }
-    if (!hasServed && Date.now() > remindAt) {
-      remindAt = Date.now() + REMIND_MS
+    if (!hasServed && Date.now() > nextLogAt) {
+      nextLogAt = Date.now() + LOG_INTERVAL_MS
       log('warn', WAITING[status?.state ?? 'starting'])
     }
-    await sleep(hasServed && status !== null ? LATER_MS : SOON_MS)
+    await sleep(hasServed && status !== null ? SLOW_POLL_MS : FAST_POLL_MS)
   }
 }
 
@@ -79,16 +79,16 @@ export async function tend(charge: Charge): Promise<void> {
  * Returns the member's status after recording its position, or null if there is none right now.
  * Exits the process if the storage is damaged.
  */
-async function poll({ socket, storage }: Charge): Promise<Status | null> {
+async function poll({ socket, storage }: Supervision): Promise<WorkerStatus | null> {
   storage.checkDatabaseExists()
   // No response: workerd is being restarted. 503: the member is shutting down.
-  const response = await ask(socket, 'GET', '/status').catch(() => null)
+  const response = await callWorker(socket, 'GET', '/status').catch(() => null)
   if (response === null || response.status === 503) return null
   if (response.status !== 200) {
     storage.onFailure(response.body)
     return sleep(RETRY_MS, null)
   }
-  const status = JSON.parse(response.body) as Status
+  const status = JSON.parse(response.body) as WorkerStatus
   if (status.state === 'damaged') storage.fail(status.failure ?? '')
   if (status.state === 'ready') storage.onHealthy()
   else if (status.failure !== undefined) storage.onFailure(status.failure)
@@ -96,7 +96,7 @@ async function poll({ socket, storage }: Charge): Promise<Status | null> {
   return status
 }
 
-const WAITING: Readonly<Record<Status['state'], string>> = {
+const WAITING: Readonly<Record<WorkerStatus['state'], string>> = {
   uninitialized:
     'waiting to join a cluster: a new cluster needs all members of --initial-cluster, ' +
     "and an existing one needs this member's peer URL (etcdctl member add)",
@@ -108,17 +108,17 @@ const WAITING: Readonly<Record<Status['state'], string>> = {
 
 /** Transfers leadership to another member, if this one is the leader. */
 export async function handOver(socket: string): Promise<void> {
-  const late = sleep(HAND_OVER_MS, undefined, { ref: false })
-  await Promise.race([ask(socket, 'POST', '/hand-over').catch(() => {}), late])
+  const timeout = sleep(HAND_OVER_MS, undefined, { ref: false })
+  await Promise.race([callWorker(socket, 'POST', '/hand-over').catch(() => {}), timeout])
 }
 
 /** Checkpoints and closes the database, and records its final position. The member stays down. */
 export async function closeStorage(socket: string, storage: StorageGuard): Promise<void> {
-  let isLate = false
+  let isTimedOut = false
   const close = async (): Promise<void> => {
     // A service manager may signal workerd too. The request is repeated until it has restarted.
-    for (; !isLate; await sleep(SOON_MS)) {
-      const response = await ask(socket, 'POST', '/close').catch(() => null)
+    for (; !isTimedOut; await sleep(FAST_POLL_MS)) {
+      const response = await callWorker(socket, 'POST', '/close').catch(() => null)
       const position: Position | null = response?.status === 200 ? JSON.parse(response.body) : null
       if (position !== null) await storage.record(position)
       // On a full disk the checkpoint fails and the log stays.
@@ -126,14 +126,15 @@ export async function closeStorage(socket: string, storage: StorageGuard): Promi
     }
   }
   await Promise.race([close().catch(() => {}), sleep(CLOSE_MS, undefined, { ref: false })])
-  isLate = true
+  isTimedOut = true
 }
 
-async function make({ socket, snapshot, password, log }: Charge): Promise<void> {
+async function bootstrapCluster({ socket, snapshot, password, log }: Supervision): Promise<void> {
   const path = snapshot === '' ? '/make' : '/clusters/default/restore'
-  const { status, body } = await ask(socket, 'POST', path, { password, file: snapshot }).catch(
-    ({ message }: Error) => ({ status: 503, body: message }),
-  )
+  const { status, body } = await callWorker(socket, 'POST', path, {
+    password,
+    file: snapshot,
+  }).catch(({ message }: Error) => ({ status: 503, body: message }))
   if (status < 300)
     log('info', 'bootstrapped the cluster', snapshot === '' ? {} : { from: snapshot })
   else if (snapshot !== '' && status < 500) {
@@ -141,12 +142,12 @@ async function make({ socket, snapshot, password, log }: Charge): Promise<void> 
     process.exit(1)
   } else {
     log('debug', 'could not bootstrap the cluster yet', { why: body.trim() })
-    await sleep(SOON_MS)
+    await sleep(FAST_POLL_MS)
   }
 }
 
-async function enableAuth({ socket, log }: Charge): Promise<void> {
-  const { status, body } = await ask(socket, 'POST', '/enable-auth').catch(
+async function enableAuth({ socket, log }: Supervision): Promise<void> {
+  const { status, body } = await callWorker(socket, 'POST', '/enable-auth').catch(
     ({ message }: Error) => ({ status: 503, body: message }),
   )
   if (status < 300) log('info', 'auth is enabled, because QUORATE_ROOT_PASSWORD is set')
@@ -160,29 +161,31 @@ async function enableAuth({ socket, log }: Charge): Promise<void> {
  * starts workerd.
  */
 export async function forceNewCluster(
-  charge: Charge,
+  supervision: Supervision,
   path: string,
   start: () => Promise<void>,
 ): Promise<void> {
-  const { socket, log } = charge
-  const note = join(path, 'began-anew')
-  if (existsSync(note))
+  const { socket, log } = supervision
+  const marker = join(path, 'began-anew')
+  if (existsSync(marker))
     return log('warn', `--force-new-cluster was already applied and is ignored: remove it`, {
-      'to-use-it-again': `remove ${note}`,
+      'to-use-it-again': `remove ${marker}`,
     })
   await start()
-  let member = await poll(charge)
-  while (member === null) member = await sleep(SOON_MS).then(() => poll(charge))
+  let member = await poll(supervision)
+  while (member === null) member = await sleep(FAST_POLL_MS).then(() => poll(supervision))
   if ((member.members ?? 0) > 1) {
     const json = { force: true }
-    const { status, body } = await ask(socket, 'POST', `/members/${member.name}/recover`, { json })
+    const { status, body } = await callWorker(socket, 'POST', `/members/${member.name}/recover`, {
+      json,
+    })
     if (status >= 300) {
       log('fatal', `--force-new-cluster: ${body.trim()}`)
       process.exit(1)
     }
     log('warn', 'forced a new cluster with this member only')
   } else log('warn', '--force-new-cluster found no other members, and is ignored from now on')
-  await replaceFile(note, '')
+  await replaceFile(marker, '')
 }
 
 interface Body {
@@ -191,7 +194,7 @@ interface Body {
   readonly json?: object
 }
 
-function ask(
+function callWorker(
   socketPath: string,
   method: string,
   path: string,
@@ -200,26 +203,26 @@ function ask(
   const auth = password === undefined ? {} : { auth: `root:${password}` }
   return new Promise((resolve, reject) => {
     const headers = { host: 'localhost' }
-    const asked = request({ socketPath, method, path, headers, ...auth }, (response) =>
+    const outgoing = request({ socketPath, method, path, headers, ...auth }, (response) =>
       text(response).then((body) => resolve({ status: response.statusCode ?? 0, body }), reject),
     )
-    asked.on('error', reject)
-    if (file === '') asked.end(json && JSON.stringify(json))
+    outgoing.on('error', reject)
+    if (file === '') outgoing.end(json && JSON.stringify(json))
     else
       createReadStream(file)
         .on('error', ({ message }) => {
           // Report a client error, because a retry could not read the file either.
           resolve({ status: 400, body: message })
-          asked.destroy()
+          outgoing.destroy()
         })
-        .pipe(asked)
+        .pipe(outgoing)
   })
 }
 
 /**
  * Notifies systemd of readiness. Uses systemd-notify, because Node has no Unix datagram sockets.
  */
-function notify(): void {
+function notifySystemd(): void {
   if (process.env.NOTIFY_SOCKET === undefined) return
   spawn('systemd-notify', ['--ready'], { stdio: 'ignore' }).on('error', () => {})
 }

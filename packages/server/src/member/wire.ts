@@ -8,9 +8,9 @@ export const PEER_URLS_HEADER = 'quorate-peer-urls'
 export const TOKEN_HEADER = 'quorate-cluster-token'
 
 /** The placeholder name of a joining member, until the cluster assigns it one. */
-export const ADDED = 'added-member'
+export const JOINING_NAME = 'added-member'
 
-export interface Status {
+export interface WorkerStatus {
   readonly state: /** The member has not been bootstrapped or added yet. */
     | 'uninitialized'
     /** The member has no leader, or has not published its client URLs yet. */

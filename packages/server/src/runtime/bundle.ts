@@ -7,7 +7,7 @@ import { type BuildOptions, buildSync } from 'esbuild'
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 
 /** The esbuild options for a workerd module. */
-export const asWorker = {
+export const WORKER_BUILD_OPTIONS = {
   bundle: true,
   format: 'esm',
   // As in Wrangler. On any other platform, bcryptjs imports Node's crypto module.
@@ -26,15 +26,15 @@ export const asWorker = {
  */
 export function bundle(entry: string, members: readonly string[], separate = false): string {
   const name = JSON.stringify
-  const beside = (file: string): string => name(fileURLToPath(new URL(file, import.meta.url)))
+  const siblingPath = (file: string): string => name(fileURLToPath(new URL(file, import.meta.url)))
   updateAssets()
   const contents = [
-    `import { memberPort } from ${beside('member-port.worker.ts')}`,
-    `import { createWatchHandler } from ${beside('watch-port.worker.ts')}`,
+    `import { memberPort } from ${siblingPath('member-port.worker.ts')}`,
+    `import { createWatchHandler } from ${siblingPath('watch-port.worker.ts')}`,
     `export * from ${name(entry)}`,
     ...(separate
       ? [
-          `import { wrapEdge, wrapMember, inside } from ${beside('../cluster/apart.worker.ts')}`,
+          `import { wrapEdge, wrapMember, inside } from ${siblingPath('../cluster/apart.worker.ts')}`,
           `import worker, { QuorateMember as Member } from ${name(entry)}`,
           `const app = wrapEdge(worker)`,
           `export const QuorateMember = wrapMember(Member)`,
@@ -46,7 +46,7 @@ export function bundle(entry: string, members: readonly string[], separate = fal
     `export const watchPort = createWatchHandler(app, { ${members.join(', ')} })`,
   ].join('\n')
   const { outputFiles } = buildSync({
-    ...asWorker,
+    ...WORKER_BUILD_OPTIONS,
     stdin: { contents, resolveDir: root, sourcefile: 'start.ts', loader: 'ts' },
     absWorkingDir: root,
     write: false,

@@ -7,7 +7,7 @@ export interface Socket {
   readonly entrypoint?: string
 }
 
-export interface Setup {
+export interface WorkerdSetup {
   readonly compatibility: { readonly date: string; readonly flags: readonly string[] }
   readonly sockets: readonly Socket[]
   readonly vars: Readonly<Record<string, string>>
@@ -56,25 +56,27 @@ export const BACKUPS_SERVICE = 'backups'
  * can neither forge `request.cf` nor call anything but `fetch`. Outbound network access is
  * disabled, because members only call each other through bindings.
  */
-export function workerdConfig(setup: Setup): string {
+export function workerdConfig(setup: WorkerdSetup): string {
   const { compatibility, sockets, vars, secrets, others, pinned = false } = setup
   const bindings = [
-    ...Object.entries(vars).map(([name, value]) => `(name = ${text(name)}, text = ${text(value)})`),
-    ...[...secrets, WATCH_KEY].map(
-      (name) => `(name = ${text(name)}, fromEnvironment = ${text(name)})`,
+    ...Object.entries(vars).map(
+      ([name, value]) => `(name = ${quote(name)}, text = ${quote(value)})`,
     ),
-    ...others.map((name) => `(name = ${text(`PROCESS_${name}`)}, service = ${text(name)})`),
+    ...[...secrets, WATCH_KEY].map(
+      (name) => `(name = ${quote(name)}, fromEnvironment = ${quote(name)})`,
+    ),
+    ...others.map((name) => `(name = ${quote(`PROCESS_${name}`)}, service = ${quote(name)})`),
   ]
-  const doors = sockets.map(({ name, address, entrypoint }) => {
+  const socketEntries = sockets.map(({ name, address, entrypoint }) => {
     const service =
       entrypoint === undefined
-        ? text('quorate')
-        : `(name = ${text('quorate')}, entrypoint = ${text(entrypoint)})`
-    return `(name = ${text(name)}, address = ${text(address)}, http = (), service = ${service})`
+        ? quote('quorate')
+        : `(name = ${quote('quorate')}, entrypoint = ${quote(entrypoint)})`
+    return `(name = ${quote(name)}, address = ${quote(address)}, http = (), service = ${service})`
   })
-  const ways = others.map((name) => {
-    const address = text(`${UNIX}${insideSocket(name)}`)
-    return `(name = ${text(name)}, external = (address = ${address}, http = ())),`
+  const externalServices = others.map((name) => {
+    const address = quote(`${UNIX}${insideSocket(name)}`)
+    return `(name = ${quote(name)}, external = (address = ${address}, http = ())),`
   })
   return `using Workerd = import "/workerd/workerd.capnp";
 
@@ -82,8 +84,8 @@ const config :Workerd.Config = (
   services = [
     (name = "quorate", worker = (
       modules = [(name = "worker.js", esModule = embed "worker.js")],
-      compatibilityDate = ${text(compatibility.date)},
-      compatibilityFlags = [${compatibility.flags.map(text).join(', ')}],
+      compatibilityDate = ${quote(compatibility.date)},
+      compatibilityFlags = [${compatibility.flags.map(quote).join(', ')}],
       bindings = [
         (name = "MEMBERS", durableObjectNamespace = "QuorateMember"),
         (name = "BACKUP_FILES", service = "${BACKUPS_SERVICE}"),
@@ -94,16 +96,16 @@ const config :Workerd.Config = (
     )),
     (name = "${DATA_SERVICE}", disk = (writable = true)),
     (name = "${BACKUPS_SERVICE}", disk = (writable = true)),
-    ${[...ways, '(name = "internet", network = (allow = []))'].join('\n    ')}
+    ${[...externalServices, '(name = "internet", network = (allow = []))'].join('\n    ')}
   ],
   sockets = [
-    ${doors.join(',\n    ')}
+    ${socketEntries.join(',\n    ')}
   ]
 );
 `
 }
 
-function text(value: string): string {
+function quote(value: string): string {
   if (/[^\x20-\x7e]/.test(value))
     throw new TypeError(`not printable ASCII: ${JSON.stringify(value)}`)
   return JSON.stringify(value)

@@ -19,20 +19,20 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 /** The format of a self-hosted member's directory. Formats 1 and 2 are in cluster/data.ts. */
 export const ONE_MEMBER_FORMAT = 3
-export const BIRTH = 'quorate.json'
+export const BOOTSTRAP_FILE = 'quorate.json'
 const LOCK = 'lock'
-export const IGNORE = '.gitignore'
+export const GITIGNORE = '.gitignore'
 /** A root-owned directory that exists if the data directory is the root of a file system. */
-const LOST = 'lost+found'
+const LOST_AND_FOUND = 'lost+found'
 /** The subdirectory for the certificate that `--auto-tls` creates. */
 export const TLS_DIR = 'tls'
 const LOCK_TIMEOUT_MS = 1500
 /**
  * The directory holds keys, values, password hashes and valid tokens, so it is private, as in etcd.
  */
-const OWN_DIR = 0o700
-export const OWN_FILE = 0o600
-const OTHERS = 0o077
+const PRIVATE_DIR_MODE = 0o700
+export const PRIVATE_FILE_MODE = 0o600
+const GROUP_AND_OTHER_BITS = 0o077
 
 /** The data directory cannot be used. The message is shown to the user. */
 export class DataDirError extends Error {}
@@ -41,29 +41,29 @@ export class DataDirError extends Error {}
  * Creates the directory if necessary, locks it and makes it private. Call this before any read or
  * write. Returns the lock's file descriptor. `command` is the name of the running command.
  */
-export async function lockDir(path: string, who: string): Promise<number> {
-  makeFirst(path)
+export async function lockDir(path: string, command: string): Promise<number> {
+  createFirstMissing(path)
   let lock: number
   try {
-    mkdirSync(path, { recursive: true, mode: OWN_DIR })
-    refuseForeign(path, who === 'quorate etcd')
-    lock = openSync(join(path, LOCK), 'a+', OWN_FILE)
+    mkdirSync(path, { recursive: true, mode: PRIVATE_DIR_MODE })
+    checkNoForeignFiles(path, command === 'quorate etcd')
+    lock = openSync(join(path, LOCK), 'a+', PRIVATE_FILE_MODE)
   } catch (error) {
     if (error instanceof DataDirError) throw error
     throw unusable(path, error)
   }
   // A process that was just killed may still hold the lock.
   const deadline = performance.now() + LOCK_TIMEOUT_MS
-  while (!takeLock(lock)) {
+  while (!tryLock(lock)) {
     if (performance.now() < deadline) {
       await sleep(50)
       continue
     }
     throw new DataDirError(
-      `${path} is in use by another ${who}, or by a workerd process that one left running.`,
+      `${path} is in use by another ${command}, or by a workerd process that one left running.`,
     )
   }
-  makeOwn(path)
+  makePrivate(path)
   return lock
 }
 
@@ -71,12 +71,12 @@ export async function lockDir(path: string, who: string): Promise<number> {
  * Creates the first missing directory in the path. Node's recursive mkdir loops forever if a
  * parent, such as /proc, does not allow subdirectories.
  */
-function makeFirst(path: string): void {
+function createFirstMissing(path: string): void {
   const parent = dirname(path)
-  if (parent !== path && !existsSync(parent)) makeFirst(parent)
+  if (parent !== path && !existsSync(parent)) createFirstMissing(parent)
   else if (!existsSync(path)) {
     try {
-      mkdirSync(path, { mode: OWN_DIR })
+      mkdirSync(path, { mode: PRIVATE_DIR_MODE })
     } catch (error) {
       throw unusable(path, error)
     }
@@ -93,20 +93,20 @@ function unusable(path: string, error: unknown): DataDirError {
  * Recursively removes group and other permissions, which an earlier version left in place, and
  * warns if there were any. Symbolic links are not followed, unless `path` itself is one.
  */
-function makeOwn(path: string): void {
-  let wider = 0
-  const tighten = (at: string, mode: number): void => {
-    if ((mode & OTHERS) === 0) return
-    chmodSync(at, mode & ~OTHERS & 0o7777)
-    wider++
+function makePrivate(path: string): void {
+  let tightened = 0
+  const tighten = (entryPath: string, mode: number): void => {
+    if ((mode & GROUP_AND_OTHER_BITS) === 0) return
+    chmodSync(entryPath, mode & ~GROUP_AND_OTHER_BITS & 0o7777)
+    tightened++
   }
   const walk = (dir: string): void => {
     for (const entry of readdirSync(dir, { withFileTypes: true })) {
-      if (entry.name === LOST || (!entry.isDirectory() && !entry.isFile())) continue
-      if (dir === path && entry.name.startsWith('.') && entry.name !== IGNORE) continue
-      const at = join(dir, entry.name)
-      tighten(at, statSync(at).mode)
-      if (entry.isDirectory()) walk(at)
+      if (entry.name === LOST_AND_FOUND || (!entry.isDirectory() && !entry.isFile())) continue
+      if (dir === path && entry.name.startsWith('.') && entry.name !== GITIGNORE) continue
+      const entryPath = join(dir, entry.name)
+      tighten(entryPath, statSync(entryPath).mode)
+      if (entry.isDirectory()) walk(entryPath)
     }
   }
   // File modes do not control other users' access on Windows.
@@ -115,13 +115,13 @@ function makeOwn(path: string): void {
     tighten(path, statSync(path).mode)
     walk(path)
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error)
+    const detail = error instanceof Error ? error.message : String(error)
     process.stderr.write(
-      `quorate: other users of this machine may be able to read ${path}: ${why}\n`,
+      `quorate: other users of this machine may be able to read ${path}: ${detail}\n`,
     )
     return
   }
-  if (wider > 0)
+  if (tightened > 0)
     process.stderr.write(
       `quorate: ${path} was accessible to other users. It is now restricted to its owner.\n`,
     )
@@ -131,56 +131,60 @@ function makeOwn(path: string): void {
  * Throws if the directory contains unrelated files. Nested data directories are allowed:
  * `.quorate/apart` may exist before `.quorate` itself is used.
  */
-function refuseForeign(path: string, allowsDotfiles: boolean): void {
+function checkNoForeignFiles(path: string, allowsDotfiles: boolean): void {
   // A service's data directory is often its user's home. `npm start` would overwrite .gitignore.
   const names = readdirSync(path).filter((name) => !(allowsDotfiles && name.startsWith('.')))
   const isOurs = (name: string): boolean =>
-    name === LOCK || name === LOST || name.startsWith(BIRTH) || existsSync(join(path, name, BIRTH))
-  if (names.includes(BIRTH) || names.every(isOurs)) return
+    name === LOCK ||
+    name === LOST_AND_FOUND ||
+    name.startsWith(BOOTSTRAP_FILE) ||
+    existsSync(join(path, name, BOOTSTRAP_FILE))
+  if (names.includes(BOOTSTRAP_FILE) || names.every(isOurs)) return
   if (existsSync(join(path, 'member/snap/db')))
     throw new DataDirError(
       `${path} contains etcd's data. To migrate it, run "etcdctl snapshot save", then start quorate etcd with --initial-snapshot and a different --data-dir.`,
     )
   throw new DataDirError(
-    `${path} is not empty and is not a Quorate data directory (it has no ${BIRTH}).`,
+    `${path} is not empty and is not a Quorate data directory (it has no ${BOOTSTRAP_FILE}).`,
   )
 }
 
 /** Returns the record of the directory's first start, or undefined if there is none. */
-export function readBirthFile(path: string): Readonly<Record<string, unknown>> | undefined {
+export function readBootstrapFile(path: string): Readonly<Record<string, unknown>> | undefined {
   let text: string
   try {
-    text = readFileSync(join(path, BIRTH), 'utf8')
+    text = readFileSync(join(path, BOOTSTRAP_FILE), 'utf8')
   } catch (error) {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return undefined
     throw new DataDirError(
-      `cannot read ${join(path, BIRTH)}: ${error instanceof Error ? error.message : error}`,
+      `cannot read ${join(path, BOOTSTRAP_FILE)}: ${error instanceof Error ? error.message : error}`,
     )
   }
-  let birth: unknown
+  let record: unknown
   try {
-    birth = JSON.parse(text)
+    record = JSON.parse(text)
   } catch {
-    throw damaged(path)
+    throw damagedRecordError(path)
   }
-  if (typeof birth !== 'object' || birth === null || !('format' in birth)) throw damaged(path)
-  return birth as Readonly<Record<string, unknown>>
+  if (typeof record !== 'object' || record === null || !('format' in record))
+    throw damagedRecordError(path)
+  return record as Readonly<Record<string, unknown>>
 }
 
-export function damaged(path: string): DataDirError {
+export function damagedRecordError(path: string): DataDirError {
   return new DataDirError(
-    `${join(path, BIRTH)} is damaged: it must be JSON with "format" and "founders".`,
+    `${join(path, BOOTSTRAP_FILE)} is damaged: it must be JSON with "format" and "founders".`,
   )
 }
 
 /** Writes the bootstrap record atomically, syncing it before the rename. */
-export function writeBirthFile(path: string, birth: object): void {
-  const temporary = join(path, `${BIRTH}.new`)
-  const fd = openSync(temporary, 'w', OWN_FILE)
-  writeSync(fd, `${JSON.stringify(birth, null, 2)}\n`)
+export function writeBootstrapFile(path: string, record: object): void {
+  const temporary = join(path, `${BOOTSTRAP_FILE}.new`)
+  const fd = openSync(temporary, 'w', PRIVATE_FILE_MODE)
+  writeSync(fd, `${JSON.stringify(record, null, 2)}\n`)
   fsyncSync(fd)
   closeSync(fd)
-  renameSync(temporary, join(path, BIRTH))
+  renameSync(temporary, join(path, BOOTSTRAP_FILE))
 }
 
 /**
@@ -188,13 +192,13 @@ export function writeBirthFile(path: string, birth: object): void {
  * the inherited descriptor. The lock belongs to the open file and lasts until every process that
  * inherited it has exited, so an orphaned workerd keeps it and a dead starter does not.
  */
-function takeLock(fd: number): boolean {
+function tryLock(fd: number): boolean {
   const perl = 'open(my $f, "+<&=", 3) or exit 2; exit(flock($f, 6) ? 0 : 1)'
-  const ways: [string, string[]][] = [
+  const commands: [string, string[]][] = [
     ['flock', ['-n', '3']],
     ['perl', ['-e', perl]],
   ]
-  for (const [command, args] of ways) {
+  for (const [command, args] of commands) {
     const { status, error } = spawnSync(command, args, {
       stdio: ['ignore', 'ignore', 'ignore', fd],
     })
@@ -207,13 +211,13 @@ function takeLock(fd: number): boolean {
 /** Creates a subdirectory if it does not exist, and returns its path. */
 export function makeDir(dir: string, name: string): string {
   const path = join(dir, name)
-  mkdirSync(path, { recursive: true, mode: OWN_DIR })
+  mkdirSync(path, { recursive: true, mode: PRIVATE_DIR_MODE })
   return path
 }
 
 /** Writes a file that workerd reads on each start, and returns its path. */
 export function writeRunFile(dir: string, name: string, text: string): string {
   const path = join(makeDir(dir, 'run'), name)
-  writeFileSync(path, text, { mode: OWN_FILE })
+  writeFileSync(path, text, { mode: PRIVATE_FILE_MODE })
   return path
 }

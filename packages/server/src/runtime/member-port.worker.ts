@@ -1,4 +1,4 @@
-import { pathOf } from './member-path.ts'
+import { memberPath } from './member-path.ts'
 
 /**
  * Returns the handler for a member's own port, which runs inside workerd. It treats every request
@@ -11,7 +11,7 @@ export function memberPort(app: ExportedHandler, member: string): ExportedHandle
       // Let the Worker report an invalid Host header.
       if (!URL.canParse(request.url)) return app.fetch(request, env, ctx)
       const url = new URL(request.url)
-      url.pathname = pathOf(member, url.pathname)
+      url.pathname = memberPath(member, url.pathname)
       return app.fetch(new Request(url, request) as typeof request, env, ctx)
     },
   }

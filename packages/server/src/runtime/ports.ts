@@ -5,6 +5,6 @@ import type { GrpcProxy } from '@quorate/grpc'
 export const GRPC_SECRET = 'QUORATE_GRPC_SECRET'
 
 /** Shuts the proxies down gracefully. workerd must keep running until this resolves. */
-export async function shutDown(ports: Iterable<Pick<GrpcProxy, 'shutdown'>>): Promise<void> {
-  await Promise.all([...ports].map((port) => port.shutdown()))
+export async function shutDown(proxies: Iterable<Pick<GrpcProxy, 'shutdown'>>): Promise<void> {
+  await Promise.all([...proxies].map((proxy) => proxy.shutdown()))
 }

@@ -14,7 +14,7 @@ export interface RuntimeOptions {
   /** The name of the process in log messages. */
   readonly name: string
   /** Whether to restart workerd when it exits. */
-  readonly keptAlive: boolean
+  readonly autoRestart: boolean
   readonly configFile: string
   /** Its Unix sockets, which must be removed before each start. */
   readonly socketFiles: readonly string[]
@@ -33,7 +33,7 @@ export interface RuntimeOptions {
   /** Receives workerd's output and messages about its state, one line at a time. */
   readonly log: (line: string) => void
   /** Called with workerd's PID after each start or restart. */
-  readonly onBegin: (pid: number) => void
+  readonly onStart: (pid: number) => void
 }
 
 /** How long a start may take before it counts as failed. */
@@ -43,10 +43,10 @@ const START_MS = 30_000
  * exit sooner. After that the delay doubles, up to a second, so that a killed process recovers
  * quickly and a crash loop does not use up the CPU.
  */
-const SETTLED_MS = 1000
-const FREE_DEATHS = 2
+const STABLE_MS = 1000
+const IMMEDIATE_RESTARTS = 2
 const FIRST_WAIT_MS = 50
-const LONGEST_WAIT_MS = 1000
+const MAX_WAIT_MS = 1000
 /** The exit code that a shell reports for a process that got SIGKILL. */
 const KILLED = 137
 
@@ -56,7 +56,7 @@ interface Incarnation {
   /** Resolves to true when workerd is listening, or to false if it fails to start. */
   readonly ready: Promise<boolean>
   /** Resolves when both the guard and workerd have exited. */
-  readonly gone: Promise<void>
+  readonly exited: Promise<void>
   /** The watch socket. `port` is null unless workerd is listening. Each run has a new key. */
   readonly watch: { port: number | null; readonly key: string }
 }
@@ -76,9 +76,9 @@ export class Runtime {
 
   /** Starts workerd and restarts it from then on. Resolves to false if the first start fails. */
   async start(): Promise<boolean> {
-    const incarnation = this.#begin()
+    const incarnation = this.#spawn()
     if (!(await incarnation.ready)) {
-      await incarnation.gone
+      await incarnation.exited
       return false
     }
     this.#finished = this.#keepAlive(incarnation)
@@ -98,7 +98,7 @@ export class Runtime {
   /** Kills workerd, which stays dead until {@link revive}. */
   kill(): void {
     this.#held ??= Promise.withResolvers()
-    if (this.#incarnation) end(this.#incarnation)
+    if (this.#incarnation) terminate(this.#incarnation)
   }
 
   revive(): void {
@@ -109,63 +109,63 @@ export class Runtime {
   async stop(): Promise<void> {
     this.#stopping = true
     this.revive()
-    if (this.#incarnation) end(this.#incarnation)
-    await this.#incarnation?.gone
+    if (this.#incarnation) terminate(this.#incarnation)
+    await this.#incarnation?.exited
     await this.#finished
   }
 
-  #begin(): Incarnation {
+  #spawn(): Incarnation {
     const { env, beforeStart } = this.#options
     // The guard exits with workerd's code.
     const code = this.#incarnation?.guard.exitCode ?? null
-    const more = beforeStart?.(code === KILLED ? null : code)
-    const incarnation = begin({ ...this.#options, env: { ...env, ...more } })
+    const extraEnv = beforeStart?.(code === KILLED ? null : code)
+    const incarnation = spawnWorkerd({ ...this.#options, env: { ...env, ...extraEnv } })
     this.#incarnation = incarnation
     return incarnation
   }
 
   async #keepAlive(first: Incarnation): Promise<void> {
     let incarnation = first
-    let early = 0
+    let earlyExits = 0
     for (;;) {
       const startedAt = performance.now()
       const served = await incarnation.ready
-      await incarnation.gone
+      await incarnation.exited
       const isHeld = this.#held !== undefined
       await this.#held?.promise
       if (this.#stopping) return
-      const { name, keptAlive, log } = this.#options
+      const { name, autoRestart, log } = this.#options
       if (isHeld) {
-        incarnation = this.#begin()
+        incarnation = this.#spawn()
         continue
       }
-      if (!keptAlive) {
+      if (!autoRestart) {
         log(`${name} exited and will not be restarted`)
         return
       }
-      const lived = performance.now() - startedAt
-      early = served && lived >= SETTLED_MS ? 0 : early + 1
+      const uptimeMs = performance.now() - startedAt
+      earlyExits = served && uptimeMs >= STABLE_MS ? 0 : earlyExits + 1
       const wait =
-        early <= FREE_DEATHS
+        earlyExits <= IMMEDIATE_RESTARTS
           ? 0
-          : Math.min(FIRST_WAIT_MS * 2 ** (early - FREE_DEATHS - 1), LONGEST_WAIT_MS)
-      const after = `after ${(lived / 1000).toFixed(1)} s`
+          : Math.min(FIRST_WAIT_MS * 2 ** (earlyExits - IMMEDIATE_RESTARTS - 1), MAX_WAIT_MS)
+      const after = `after ${(uptimeMs / 1000).toFixed(1)} s`
       log(`${name} exited ${after}; restarting ${wait === 0 ? 'now' : `in ${wait / 1000} s`}`)
       if (wait > 0) await new Promise((resolve) => setTimeout(resolve, wait))
       if (this.#stopping) return
-      const again = performance.now()
-      incarnation = this.#begin()
+      const restartedAt = performance.now()
+      incarnation = this.#spawn()
       if (await incarnation.ready)
-        log(`${name} restarted (${Math.round(performance.now() - again)} ms)`)
+        log(`${name} restarted (${Math.round(performance.now() - restartedAt)} ms)`)
     }
   }
 }
 
-function end(incarnation: Incarnation): void {
+function terminate(incarnation: Incarnation): void {
   incarnation.guard.stdin?.end()
 }
 
-function begin({
+function spawnWorkerd({
   name,
   configFile,
   socketFiles,
@@ -175,7 +175,7 @@ function begin({
   sockets,
   env,
   log,
-  onBegin,
+  onStart,
 }: RuntimeOptions): Incarnation {
   for (const file of socketFiles) rmSync(file, { force: true })
   const require = createRequire(import.meta.url)
@@ -203,7 +203,7 @@ function begin({
     const event: { event?: string; pid?: number; socket?: string; port?: number } = JSON.parse(line)
     if (event.event === 'child' && event.pid !== undefined) {
       child = event.pid
-      onBegin(child)
+      onStart(child)
     }
     if (event.event === 'listen' && event.socket !== undefined) waiting.delete(event.socket)
     if (event.socket === WATCH_SOCKET.name) watch.port = event.port ?? null
@@ -212,8 +212,8 @@ function begin({
   // Another process may take the port as soon as workerd is gone.
   control.once('close', () => (watch.port = null))
   const gone = Promise.all([
-    ended(guard.stdout, log),
-    ended(guard.stderr, log),
+    pipeLines(guard.stdout, log),
+    pipeLines(guard.stderr, log),
     exited(guard),
   ]).then(() => undefined)
   // If either the guard or workerd exits, end the other.
@@ -229,10 +229,10 @@ function begin({
   }, START_MS)
   void gone.then(() => ready.resolve(false))
   void ready.promise.then(() => clearTimeout(timeout))
-  return { guard, ready: ready.promise, gone, watch }
+  return { guard, ready: ready.promise, exited: gone, watch }
 }
 
-function ended(stream: Readable | null, log: (line: string) => void): Promise<void> {
+function pipeLines(stream: Readable | null, log: (line: string) => void): Promise<void> {
   return new Promise((resolve) => {
     if (!stream) return resolve()
     createInterface({ input: stream }).on('line', log)

@@ -29,7 +29,7 @@ export function tlsOptions(
 ): TlsOptions {
   return {
     files: {
-      ...(pair ?? ownPair(dataDir, years, hosts)),
+      ...(pair ?? selfSignedPair(dataDir, years, hosts)),
       ...(trustedCa !== undefined && { trustedCa }),
       ...(crl !== undefined && { crl }),
     },
@@ -39,22 +39,22 @@ export function tlsOptions(
 }
 
 /** Returns the self-signed pair. It is reused until its last day, so that clients can pin it. */
-function ownPair(dataDir: string, years: number, hosts: readonly string[]) {
+function selfSignedPair(dataDir: string, years: number, hosts: readonly string[]) {
   const dir = makeDir(dataDir, TLS_DIR)
   const [cert, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')]
-  if (!existsSync(cert) || !existsSync(key) || !isGood(readFileSync(cert), hosts)) {
-    const made = selfSigned(years, hosts)
-    writeFileSync(key, made.key, { mode: 0o600 })
-    writeFileSync(cert, made.cert, { mode: 0o600 })
+  if (!existsSync(cert) || !existsSync(key) || !isUsable(readFileSync(cert), hosts)) {
+    const generated = selfSigned(years, hosts)
+    writeFileSync(key, generated.key, { mode: 0o600 })
+    writeFileSync(cert, generated.cert, { mode: 0o600 })
   }
   return { cert, key }
 }
 
-function isGood(file: Buffer, hosts: readonly string[]): boolean {
+function isUsable(file: Buffer, hosts: readonly string[]): boolean {
   // A start on a full disk leaves an empty file.
   if (file.length === 0) return false
   const certificate = new X509Certificate(file)
-  const names = (host: string): boolean =>
+  const covers = (host: string): boolean =>
     (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined
-  return Date.parse(certificate.validTo) > Date.now() + DAY_MS && hosts.every(names)
+  return Date.parse(certificate.validTo) > Date.now() + DAY_MS && hosts.every(covers)
 }

@@ -7,15 +7,15 @@ const encoder = new TextEncoder()
  * Any local process can connect to this socket, so it serves only requests that carry the key. The
  * header also names the port that the client called: a member's port or the cluster's.
  */
-export function watchPortOf(
+export function createWatchHandler(
   app: ExportedHandler,
   members: Readonly<Record<string, ExportedHandler>>,
 ): ExportedHandler<{ readonly [WATCH_KEY]: string }> {
   return {
     fetch(request, env, ctx) {
       const [key = '', name = ''] = request.headers.get(WATCH_HEADER)?.split(' ') ?? []
-      const [given, expected] = [encoder.encode(key), encoder.encode(env[WATCH_KEY])]
-      if (given.length !== expected.length || !crypto.subtle.timingSafeEqual(given, expected))
+      const [actual, expected] = [encoder.encode(key), encoder.encode(env[WATCH_KEY])]
+      if (actual.length !== expected.length || !crypto.subtle.timingSafeEqual(actual, expected))
         return new Response(null, { status: 403 })
       const handler = members[name] ?? app
       if (!handler.fetch) throw new TypeError('the Worker has no fetch handler')

@@ -4,15 +4,15 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { temporaryDir } from '../../../../test/harness/processes.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
-import { settingsOf } from '../../src/member/settings.ts'
-import { initialMembersIn, listenURLs, peerListenURLs } from '../../src/member/urls.ts'
+import { buildSettings } from '../../src/member/settings.ts'
+import { listenURLs, parseInitialCluster, peerListenURLs } from '../../src/member/urls.ts'
 import { lockDir } from '../../src/runtime/data-dir.ts'
 
 function read(line: string, env: Record<string, string> = {}) {
   const notes: string[] = []
   const argv = line.split(' ').filter((arg) => arg !== '')
   const flags = readFlags(argv, env, (note) => notes.push(note)) as Flags
-  const { vars } = settingsOf(flags, { key: null, founders: [] }, [], env)
+  const { vars } = buildSettings(flags, { key: null, founders: [] }, [], env)
   return { flags, notes: notes.join('\n'), machine: JSON.parse(vars.QUORATE_MACHINE ?? '') }
 }
 
@@ -85,7 +85,7 @@ test('no security setting in or beside a configuration file is dropped silently'
 test('a single member without peer authentication listens for peers on loopback only', () => {
   const listened = (line: string, cluster = 'a=http://a:1') => {
     const urls = listenURLs('http://0.0.0.0:2380,http://[::]:2380', 'listen-peer-urls')
-    const own = peerListenURLs(urls, read(line).flags, initialMembersIn(cluster), () => {})
+    const own = peerListenURLs(urls, read(line).flags, parseInitialCluster(cluster), () => {})
     return own.map(({ address }) => 'host' in address && address.host)
   }
   expect(listened('')).toEqual(['127.0.0.1'])

@@ -19,7 +19,7 @@ import { crlOf } from '../../../grpc/test/revocation-list.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { relayToPeers } from '../../src/member/peers.ts'
 import { type PeerContext, type PeerSecurity, peerSecurity } from '../../src/member/security.ts'
-import { initialMembersIn, listenURLs } from '../../src/member/urls.ts'
+import { listenURLs, parseInitialCluster } from '../../src/member/urls.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
 let files = 0
@@ -264,7 +264,7 @@ describe('a member with a root password and no peer settings', () => {
   const LOCAL = 'm1=http://localhost:2380,m2=http://127.0.0.1:2382'
   const contextOf = (home: string, cluster = LOCAL, password = PASSWORD): PeerContext => ({
     env: { XDG_STATE_HOME: home, QUORATE_ROOT_PASSWORD: password },
-    bootstrap: { key: 'm1', founders: initialMembersIn(cluster) },
+    bootstrap: { key: 'm1', founders: parseInitialCluster(cluster) },
   })
 
   test.each([[[]], [[...HTTPS, '--peer-auto-tls']], [PAIR]])(

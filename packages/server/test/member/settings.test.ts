@@ -14,8 +14,8 @@ import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { peerLookup } from '../../src/member/lookup.ts'
 import { relayToPeers } from '../../src/member/peers.ts'
 import { type PeerSecurity, peerSecurity, tlsBounds } from '../../src/member/security.ts'
-import { settingsOf } from '../../src/member/settings.ts'
-import { initialMembersIn, listenURLs } from '../../src/member/urls.ts'
+import { buildSettings } from '../../src/member/settings.ts'
+import { listenURLs, parseInitialCluster } from '../../src/member/urls.ts'
 import { lockDir } from '../../src/runtime/data-dir.ts'
 import { tlsOptions } from '../../src/runtime/tls.ts'
 
@@ -253,8 +253,8 @@ test('a URL to listen on names an address, or a path that a socket can have', ()
 
 test('founders come in one order, whatever they are called and however they are listed', () => {
   const [one, other] = ['Node_B=http://b:1,a=http://a:1', 'a=http://a:1,Node_B=http://b:1']
-  expect(initialMembersIn(one ?? '')).toEqual(initialMembersIn(other ?? ''))
-  for (const { key } of initialMembersIn(one ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
+  expect(parseInitialCluster(one ?? '')).toEqual(parseInitialCluster(other ?? ''))
+  for (const { key } of parseInitialCluster(one ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
 })
 
 test('a certificate of --auto-tls names what clients call, and stays until that changes', () => {
@@ -282,9 +282,9 @@ test('a certificate of --auto-tls names what clients call, and stays until that 
 })
 
 test('tokens are signed as --auth-token says, or the member does not start', () => {
-  const birth = { key: 'a', founders: initialMembersIn('a=http://a:1') }
+  const birth = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
   const secretsFor = (options: string) =>
-    settingsOf(flagsOf(['--auth-token', `jwt,${options}`]), birth, [], {}).secrets
+    buildSettings(flagsOf(['--auth-token', `jwt,${options}`]), birth, [], {}).secrets
   const secret = file('secret', 'a secret of thirty-two characters, or more')
   const pem = { type: 'pkcs8', format: 'pem' } as const
   const keys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' })
@@ -309,9 +309,9 @@ test('tokens are signed as --auth-token says, or the member does not start', () 
 })
 
 test('clients from elsewhere are let in as by etcd, unless there is a password', () => {
-  const birth = { key: 'a', founders: initialMembersIn('a=http://a:1') }
+  const birth = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
   const openTo = (urls: string, env: Record<string, string> = {}) =>
-    settingsOf(flagsOf([]), birth, listenURLs(urls, 'listen-client-urls'), env).vars.QUORATE_OPEN
+    buildSettings(flagsOf([]), birth, listenURLs(urls, 'listen-client-urls'), env).vars.QUORATE_OPEN
   expect(openTo('http://0.0.0.0:2379')).toBe('true')
   expect(openTo('http://0.0.0.0:2379', { QUORATE_ROOT_PASSWORD: 'a good one' })).toBeUndefined()
   expect(openTo('http://127.0.0.1:2379')).toBeUndefined()

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { pathOf } from '../../src/runtime/member-path.ts'
+import { memberPath } from '../../src/runtime/member-path.ts'
 
 test.each([
   ['/v3/kv/put', '/members/m2/v3/kv/put'],
@@ -10,5 +10,5 @@ test.each([
   ['/members/m1/health', '/members/m1/health'],
   ['/clusters/other/members/m1/health', '/clusters/other/members/m1/health'],
 ])('on the port of m2, %s is %s', (path, expected) => {
-  expect(pathOf('m2', path)).toBe(expected)
+  expect(memberPath('m2', path)).toBe(expected)
 })

@@ -62,7 +62,7 @@ afterEach(() => void vi.useRealTimers().restoreAllMocks())
 function create(options: Partial<RuntimeOptions> = {}): Runtime {
   return new Runtime({
     name: 'workerd',
-    keptAlive: true,
+    autoRestart: true,
     configFile: 'run/workerd.capnp',
     socketFiles: [],
     dataPath: 'objects',
@@ -71,7 +71,7 @@ function create(options: Partial<RuntimeOptions> = {}): Runtime {
     sockets: ['cluster'],
     env: {},
     log: (line) => log.push(line),
-    onBegin: () => {},
+    onStart: () => {},
     ...options,
   })
 }
