@@ -14,8 +14,8 @@ import {
   workerdConfig,
 } from '../runtime/config.ts'
 import { makeDir, writeRunFile } from '../runtime/data-dir.ts'
-import { GRPC_SECRET, shutDown } from '../runtime/ports.ts'
 import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
+import { GRPC_SECRET, shutDown } from '../runtime/proxies.ts'
 import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { watchNpm } from './ancestors.ts'

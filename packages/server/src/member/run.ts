@@ -17,8 +17,8 @@ import {
   workerdConfig,
 } from '../runtime/config.ts'
 import { lockDir, makeDir, writeRunFile } from '../runtime/data-dir.ts'
-import { GRPC_SECRET, shutDown } from '../runtime/ports.ts'
 import { METRICS, serveProcessMetrics } from '../runtime/process-metrics.ts'
+import { GRPC_SECRET, shutDown } from '../runtime/proxies.ts'
 import { Runtime } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { connectionOptions, serveClients } from './clients.ts'
@@ -30,8 +30,8 @@ import { acceptPeers, relayToPeers } from './peers.ts'
 import { peerSecurity, tlsBounds } from './security.ts'
 import { buildSettings, type Settings } from './settings.ts'
 import { StorageGuard } from './storage-guard.ts'
+import { closeStorage, forceNewCluster, handOver, superviseMember } from './supervisor.ts'
 import { addressOf, listenURLs, parseInitialCluster, parseURLList, peerListenURLs } from './urls.ts'
-import { closeStorage, forceNewCluster, handOver, superviseMember } from './watch-over.ts'
 
 /** Names of the sockets between this process and workerd. */
 const [CLIENT, INSIDE, STARTER, PEERS] = ['client', 'inside', 'starter', 'peers'] as const

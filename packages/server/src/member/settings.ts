@@ -17,7 +17,7 @@ import {
   RetentionError,
 } from '../../../../src/member/background/retention.ts'
 import { parseQuota } from '../../../../src/member/proposal/quota.ts'
-import { GRPC_SECRET } from '../runtime/ports.ts'
+import { GRPC_SECRET } from '../runtime/proxies.ts'
 import type { BootstrapRecord } from './data.ts'
 import { FlagError, type Flags } from './flags.ts'
 import { isRemote, type ListenURL, parseURLList } from './urls.ts'
