@@ -1,4 +1,4 @@
-/** Large responses at a member: it holds few at a time, and never reports a wrong outcome. */
+/** Large responses: a member holds only a few at a time and never reports a wrong outcome. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CallServer } from '../../../src/durable/call-server.ts'
 import * as convert from '../../../src/etcd/convert.ts'
@@ -90,7 +90,7 @@ interface Asked {
   response: CallResponse | null
 }
 
-/** As the member answers it, whatever becomes of the answer. */
+/** Calls the member directly, bypassing the call server. */
 function ask(call: quorate.member.ICall): Asked {
   const asked: Asked = { response: null }
   m1.instance.calls([call], (_, response) => {
@@ -99,7 +99,7 @@ function ask(call: quorate.member.ICall): Asked {
   return asked
 }
 
-/** Some time goes by, in which nobody takes anything. */
+/** Advances both clocks without fetching any response. */
 async function settled(ms = 60): Promise<void> {
   for (let n = 0; n < 20; n++) {
     cluster.run(10)
@@ -115,7 +115,7 @@ async function send(call: quorate.member.ICall, acceptBytes = 0): Promise<CallRe
   return ResponseBatch.decode(new Uint8Array(await response.arrayBuffer())).responses[0] ?? {}
 }
 
-/** Each of its ranges, by how many keys it has. */
+/** Returns the number of keys in each range of a transaction response. */
 function ranges({ response }: Asked): number[] {
   expect(response?.message ?? '').toBe('')
   return etcd.TxnResponse.decode(response?.body ?? EMPTY).responses.map(
@@ -123,7 +123,7 @@ function ranges({ response }: Asked): number[] {
   )
 }
 
-test('of many large responses a member holds a few, and builds the rest as they are fetched', async () => {
+test('a member holds a few large responses at a time and builds the rest as they are fetched', async () => {
   const ready: CallResponse[] = []
   for (let i = 0; i < 12; i++) void send(reads(txn(ALL), 60_000)).then((one) => ready.push(one))
   await settled()
@@ -143,7 +143,7 @@ test('of many large responses a member holds a few, and builds the rest as they 
   expect(m1.node.callerBytes()).toBe(0)
 })
 
-test('responses that the edge never fetches make way for others', async () => {
+test('responses that the edge never fetches are evicted for others', async () => {
   for (let i = 0; i < 4; i++) void send(reads(txn(ALL), 60_000))
   const asked = ask(reads(txn(ALL), 60_000))
   await settled()
@@ -154,7 +154,7 @@ test('responses that the edge never fetches make way for others', async () => {
 })
 
 describe('when memory is short', () => {
-  test('small reads and writes are answered at once', () => {
+  test('small reads and writes complete immediately', () => {
     m1.fillMemory()
     m1.put('small', 'v')
     const responses = [
@@ -181,23 +181,23 @@ describe('when memory is short', () => {
   const large: [string, () => quorate.member.ICall][] = [
     ['a transaction of ranges', () => reads(txn(ALL))],
     [
-      'a range that can not be cut',
+      'a range that cannot be paginated',
       () => callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, minModRevision: 1 })),
     ],
     [
-      'one key',
+      'a single large key',
       () => callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('k01') }))),
     ],
-    ['the list of leases', () => callOf(Method.LEASE_LEASES, EMPTY)],
-    ['all clusters', () => callOf(Method.CLUSTER_LIST, EMPTY)],
+    ['the lease list', () => callOf(Method.LEASE_LEASES, EMPTY)],
+    ['the cluster list', () => callOf(Method.CLUSTER_LIST, EMPTY)],
     [
       'a snapshot',
       () => callOf(Method.SNAPSHOT, BackupRequest.encode({ format: BACKUP_FORMAT }).finish()),
     ],
-    ['all users', () => callOf(Method.USER_LIST, EMPTY)],
+    ['the user list', () => callOf(Method.USER_LIST, EMPTY)],
   ]
 
-  test.each(large)('%s waits for some', (_, call) => {
+  test.each(large)('%s waits for memory', (_, call) => {
     const free = m1.fillMemory()
     const asked = ask(call())
     cluster.run(TIMEOUT_MS / 2)
@@ -208,7 +208,7 @@ describe('when memory is short', () => {
     expect(asked.response?.body?.length).toBeGreaterThan(0)
   })
 
-  test.each(large)('%s is refused in its time', (_, call) => {
+  test.each(large)('%s is rejected when its timeout expires', (_, call) => {
     const free = m1.fillMemory()
     const asked = ask(call())
     cluster.run(TIMEOUT_MS + 200)
@@ -221,7 +221,7 @@ describe('when memory is short', () => {
     expect(m1.node.callerBytes()).toBe(0)
   })
 
-  test('a range in pages begins at once: its first page is short, and has no large value', () => {
+  test('a paginated range starts immediately with a short first page that has no large values', () => {
     m1.fillMemory()
     const asked = ask(callOf(Method.RANGE, convert.encodeRangeRequest(ALL)))
     cluster.run(50)
@@ -235,14 +235,14 @@ describe('when memory is short', () => {
 
   const writes: [string, () => quorate.member.ICall][] = [
     ['a transaction that writes and reads', () => reads(txn(put('other', 'v'), ALL))],
-    ['a nested one', () => reads(txn(txn(put('other', 'v'), ALL)))],
-    ['a nested one of ranges, which etcd takes for a write', () => reads(txn(txn(ALL)))],
+    ['a nested transaction', () => reads(txn(txn(put('other', 'v'), ALL)))],
+    ['a nested transaction of ranges, which etcd treats as a write', () => reads(txn(txn(ALL)))],
     [
-      'a put that asks for what was there',
+      'a put with prev_kv',
       () => callOf(Method.PUT, convert.encodePutRequest(put('k00', 'v', true))),
     ],
     [
-      'a delete that asks for what was there',
+      'a delete with prev_kv',
       () =>
         callOf(
           Method.DELETE_RANGE,
@@ -251,7 +251,7 @@ describe('when memory is short', () => {
     ],
   ]
 
-  test.each(writes)('%s is done, and its answer waits', (name, call) => {
+  test.each(writes)('%s is applied, and its response waits for memory', (name, call) => {
     const wrote = !name.includes('of ranges')
     const free = m1.fillMemory()
     const { revision } = m1
@@ -267,7 +267,7 @@ describe('when memory is short', () => {
   })
 
   test.each(writes)(
-    '%s is never told that it was not done, and its second try hears what came of it',
+    '%s reports an unknown outcome, and a retry returns its result',
     (name, call) => {
       const wrote = !name.includes('of ranges')
       const free = m1.fillMemory()
@@ -292,25 +292,25 @@ describe('when memory is short', () => {
   )
 })
 
-describe('very many ranges of many keys at once', () => {
+describe('many concurrent large ranges', () => {
   const all = { ...ALL, serializable: true }
   const range = (request = { ...all, minModRevision: 1 }): quorate.member.ICall =>
     callOf(Method.RANGE, convert.encodeRangeRequest(request), 60_000)
-  /** Asks for all in one turn; counts what was answered. */
+  /** Sends all calls in one turn. The returned array collects their indexes as they complete. */
   const askAll = (calls: readonly quorate.member.ICall[]): number[] => {
     const answered: number[] = []
     m1.instance.calls(calls, (i) => answered.push(i))
     return answered
   }
 
-  test('in pages begin at once, and no large value is read for them', () => {
+  test('start immediately if they are paginated, without reading large values', () => {
     const before = m1.disk.rows.read
     const answered = askAll(Array.from({ length: 24 }, () => range(all)))
     expect(answered).toHaveLength(24)
     expect(m1.disk.rows.read - before).toBeLessThan(24 * KEYS * 2)
   })
 
-  test('in one piece begin over several turns, and small reads do not wait for them', () => {
+  test('start over several turns if they are not paginated, and do not delay small reads', () => {
     const small = callOf(
       Method.RANGE,
       convert.encodeRangeRequest(rangeRequest({ key: bytes('none'), serializable: true })),
@@ -322,7 +322,7 @@ describe('very many ranges of many keys at once', () => {
     expect(answered).toHaveLength(25)
   })
 
-  test('of one user do not hold up another user’s', () => {
+  test("from one user do not delay another user's", () => {
     const as = (user: string, call: quorate.member.ICall): quorate.member.ICall => {
       return { ...call, verified: { user, revision: 0 } }
     }
@@ -355,10 +355,10 @@ describe('very many ranges of many keys at once', () => {
   })
 })
 
-describe('an answer that is too large for any member', () => {
+describe('a response over the size limit', () => {
   const copies = Array.from({ length: 4 }, () => ALL)
 
-  test('is refused before it is made, and the room is free again', () => {
+  test('is rejected before it is built, and its memory is released', () => {
     const asked = ask(reads(txn(...copies)))
     cluster.run(500)
     expect(asked.response).toMatchObject({
@@ -368,7 +368,7 @@ describe('an answer that is too large for any member', () => {
     expect(m1.node.callerBytes()).toBe(0)
   })
 
-  test('to a write says that it was done, at each of its tries', () => {
+  test('to a write reports on every attempt that the write was applied', () => {
     const { revision } = m1
     const write = reads(txn(put('other', 'v'), ...copies))
     for (const retry of [false, true, true]) {

@@ -1,4 +1,4 @@
-/** A member's memory is 128 MB: what is over and done with must not stay there. */
+/** A member has 128 MB of memory, so it must release whatever it has finished with. */
 import { expect, test } from 'vitest'
 import { Backlog } from '../../../src/member/apply/backlog.ts'
 import { createLog } from '../../../src/member/storage/log-slots.ts'
@@ -12,7 +12,7 @@ import * as requests from '../../harness/requests.ts'
 import { finish, Replica } from '../../mvcc/replica.ts'
 import { put, range } from '../../mvcc/requests.ts'
 
-test('large writes are not held once they are answered', () => {
+test('large writes are released once they complete', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
   const before = liveBufferMiB()
@@ -21,11 +21,11 @@ test('large writes are not held once they are answered', () => {
   )
   cluster.run(5000)
   expect(pending.filter(({ response }) => response)).toHaveLength(60)
-  // The newest are kept for members that are a little behind.
+  // The newest entries are cached for members that are slightly behind.
   expect(liveBufferMiB() - before).toBeLessThan(16)
 })
 
-test('of entries that wait to be applied few are held, and all come in their order', () => {
+test('the apply backlog keeps few entries in memory and returns all of them in order', () => {
   const sql = new NodeSql()
   createLog(sql)
   const hardState = { term: term(1), vote: NO_MEMBER, commit: logIndex(0) }
@@ -48,7 +48,7 @@ test('of entries that wait to be applied few are held, and all come in their ord
   expect([backlog.size, backlog.first()]).toEqual([0, undefined])
 })
 
-test('a count is remembered without what came beside its request', () => {
+test('a cached count does not retain the buffer that its request arrived in', () => {
   const replica = new Replica()
   const keys = Array.from({ length: 300 }, (_, i) => put(`k${i}`, ''))
   replica.applyAll(

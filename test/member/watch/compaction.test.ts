@@ -17,7 +17,7 @@ function toldTo({ received: taken }: FakeSocket): Told['result'][] {
 }
 
 test.each(['together', 'one by one'])(
-  'who has heard all is told of a large delete too, though it is compacted at once: asked %s',
+  'a synced watch receives a large delete that is compacted right away (sent %s)',
   (how) => {
     const cluster = new Cluster()
     const { m1 } = cluster
@@ -40,12 +40,12 @@ test.each(['together', 'one by one'])(
     const deletes = toldTo(all).flatMap(({ events = [] }) => events)
     expect(deletes).toHaveLength(KEYS)
     expect(deletes.every(({ type, prev_kv }) => type === 'DELETE' && prev_kv)).toBe(true)
-    // Nothing is kept for them any more.
+    // The watches no longer pin the history.
     cluster.until(() => m1.replica?.store.physicalDone(revision + 1) === true, 60_000)
   },
 )
 
-test('a client that takes nothing holds no history, and loses only watches whose events wait', () => {
+test('a client that stops reading pins no history, and loses only the watches with undelivered events', () => {
   const cluster = new Cluster()
   const { m1 } = cluster
   for (let from = 0; from < KEYS; from += 100)

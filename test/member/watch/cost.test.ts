@@ -1,4 +1,6 @@
-/** Creating and cancelling watches takes linear work, in bounded turns. Work is counted, not timed. */
+/**
+ * Creating and canceling watches takes linear work, in bounded turns. Work is counted, not timed.
+ */
 import { describe, expect, it, vi } from 'vitest'
 import { WATCH_REQUESTS_PER_TURN } from '../../../src/limits.ts'
 import { Cluster } from '../../harness/cluster.ts'
@@ -33,8 +35,8 @@ function countWrittenBytes({ disk }: ClusterMember): { bytes: number } {
 describe('10,000 watches on one stream', () => {
   it.each([
     ['one message', WATCHES],
-    ['a message each', 1],
-  ])('are created and cancelled in %s with few rows and bytes written', (_, perMessage) => {
+    ['one message each', 1],
+  ])('are created and canceled in %s with few rows and bytes written', (_, perMessage) => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watchWith({ encoding: 'protobuf' })

@@ -1,7 +1,6 @@
 /**
- * What etcd promises of watches, held to random histories: puts, deletes, transactions,
- * compactions, writes in slices, clients that take nothing for a while, go away and come back,
- * memory lost at any moment, snapshots that take history's place.
+ * Checks etcd's watch guarantees against random histories of puts, deletes, transactions,
+ * compactions, sliced writes, slow and reconnecting clients, evictions and snapshots.
  */
 
 import { expect, it, vi } from 'vitest'
@@ -51,10 +50,10 @@ const write: fc.Arbitrary<WriteRequest> = fc.oneof(
   { weight: 2, arbitrary: oneDelete },
   { weight: 3, arbitrary: several.map((ops) => txn([], ops)) },
 )
-const asked = fc.record({
+const params = fc.record({
   key,
   rangeEnd: fc.constantFrom('', '', '\0', 'b', 'ÿ'),
-  /** Of the revisions there are, and some more. */
+  /** The start revision as a fraction of the current one. It may be in the future. */
   start: fc.option(fc.double({ min: 0, max: 1.2, noNaN: true }), { freq: 2 }),
   noPut: fc.integer({ min: 0, max: 7 }).map((n) => n === 0),
   noDelete: fc.integer({ min: 0, max: 7 }).map((n) => n === 0),
@@ -72,7 +71,7 @@ const step = fc.oneof(
       rows: fc.constantFrom(1, 3, 1000),
     }),
   },
-  { weight: 5, arbitrary: fc.record({ do: fc.constant('create' as const), client: nth, asked }) },
+  { weight: 5, arbitrary: fc.record({ do: fc.constant('create' as const), client: nth, params }) },
   {
     weight: 2,
     arbitrary: fc.record({ do: fc.constant('cancel' as const), client: nth, watch: nth }),
@@ -82,7 +81,7 @@ const step = fc.oneof(
   {
     weight: 3,
     arbitrary: fc.record({
-      do: fc.constant('take' as const),
+      do: fc.constant('read' as const),
       client: nth,
       messages: fc.integer({ min: 1, max: 40 }),
     }),
@@ -99,9 +98,9 @@ const step = fc.oneof(
   },
   { weight: 2, arbitrary: fc.constant({ do: 'purge' as const }) },
   { weight: 4, arbitrary: fc.constant({ do: 'tick' as const }) },
-  { weight: 3, arbitrary: fc.constant({ do: 'lose memory' as const }) },
+  { weight: 3, arbitrary: fc.constant({ do: 'evict' as const }) },
   { weight: 3, arbitrary: fc.constant({ do: 'squeeze' as const }) },
-  { weight: 1, arbitrary: fc.constant({ do: 'rest' as const }) },
+  { weight: 1, arbitrary: fc.constant({ do: 'sleep' as const }) },
   { weight: 1, arbitrary: fc.constant({ do: 'fall behind' as const }) },
   {
     weight: 2,
@@ -116,7 +115,7 @@ const step = fc.oneof(
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 const course = fc.array(step, { minLength: 30, maxLength: 120, size: 'max' })
 
-/** Plays a course of events to its end, where everybody has heard everything. */
+/** Runs the steps, then continues until every client has received all its events. */
 function play(steps: readonly Step[]): Watched {
   const world = new Watched()
   world.open()
@@ -128,9 +127,9 @@ function play(steps: readonly Step[]): Watched {
     else if (s.do === 'compact') world.compact(s.share, !behind)
     else if (s.do === 'purge') world.turn(() => world.main.store.compactSlice(4, world.now))
     else if (s.do === 'tick') world.tick()
-    else if (s.do === 'lose memory') world.evict()
+    else if (s.do === 'evict') world.evict()
     else if (s.do === 'squeeze') world.squeeze()
-    else if (s.do === 'rest') world.watches.beforeSleep()
+    else if (s.do === 'sleep') world.watches.beforeSleep()
     else if (s.do === 'open' && world.clients.length < 4) world.open()
     else if (s.do === 'fall behind') behind = true
     else if (s.do === 'jump') {
@@ -139,23 +138,24 @@ function play(steps: readonly Step[]): Watched {
     } else if (client !== undefined) {
       if (s.do === 'create') {
         const { revision } = world.main.store
-        const start = s.asked.start === null ? 0 : Math.max(1, Math.ceil(revision * s.asked.start))
+        const start =
+          s.params.start === null ? 0 : Math.max(1, Math.ceil(revision * s.params.start))
         world.create(client, {
-          ...s.asked,
+          ...s.params,
           start,
           rangeEnd:
-            s.asked.rangeEnd > s.asked.key || s.asked.rangeEnd === '\0' ? s.asked.rangeEnd : '',
+            s.params.rangeEnd > s.params.key || s.params.rangeEnd === '\0' ? s.params.rangeEnd : '',
         })
       } else if (s.do === 'cancel') {
         const ids = [...client.open.keys()]
         const id = ids[s.watch % ids.length]
-        // What still waits for the client would belong to a watch that is no more.
+        // Read buffered responses first: they would otherwise arrive for a canceled watch.
         client.socket.read()
         client.read(world.logs)
         if (id !== undefined && client.open.has(id)) world.cancel(client, id)
       } else if (s.do === 'progress') world.say(client, { progress_request: {} })
       else if (s.do === 'slow') client.socket.autoRead = false
-      else if (s.do === 'take') client.socket.read(s.messages)
+      else if (s.do === 'read') client.socket.read(s.messages)
       else if (s.do === 'fast') {
         client.socket.read()
         client.socket.autoRead = true
@@ -172,27 +172,26 @@ const eventsOf = (log: Log) => log.responses.flatMap((r) => r.events)
 
 /** Each must hold for every watch of every history. */
 const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
-  'ordered: events come in the order of their revisions': (log) => {
+  'ordered: events arrive in revision order': (log) => {
     const revisions = eventsOf(log).map((e) => e.revision)
     expect(revisions).toEqual([...revisions].sort((a, b) => a - b))
     for (const r of log.responses)
       expect(r.header).toBeGreaterThanOrEqual(r.events.at(-1)?.revision ?? 0)
   },
 
-  'unique: no event comes twice': (log) => {
+  'unique: no event arrives twice': (log) => {
     const seen = eventsOf(log).map((e) => e.json)
     expect(new Set(seen).size).toBe(seen.length)
   },
 
-  'reliable: whoever watches to the end has heard every event, and whoever left before heard all up to there':
-    (log, world) => {
-      const all = world.expected(log.asked, log.from, world.truth.store.revision)
-      const heard = eventsOf(log)
-      expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
-      if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
-    },
+  'reliable: a watch receives every event until it ends': (log, world) => {
+    const all = world.expected(log.params, log.from, world.truth.store.revision)
+    const heard = eventsOf(log)
+    expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
+    if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
+  },
 
-  'atomic: all events of a revision come in one response, or in fragments that follow each other': (
+  'atomic: all events of a revision arrive in one response or in consecutive fragments': (
     log,
     world,
   ) => {
@@ -205,30 +204,32 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
       else expect(first).toBeGreaterThan(last)
       last = r.events.at(-1)?.revision ?? last
       within = r.fragment
-      expect(log.asked.fragment || !r.fragment).toBe(true)
+      expect(log.params.fragment || !r.fragment).toBe(true)
       if (r.fragment) continue
       const heard = eventsOf(log).filter((e) => e.revision === last)
-      expect(heard.length).toBe(world.expected(log.asked, last, last).length)
+      expect(heard.length).toBe(world.expected(log.params, last, last).length)
     }
   },
 
-  'resumable: a watch that goes on after the last revision it heard has missed nothing and hears nothing again':
-    (log, world) => {
-      if (log.before === null) return
-      const chain: Log[] = []
-      for (let l: Log | null = log; l !== null; l = l.before) chain.unshift(l)
-      const first = chain[0] as Log
-      const heard = chain.flatMap((l) => {
-        // A client throws away what it heard of a revision that it did not hear whole.
-        const whole = l === log ? Number.POSITIVE_INFINITY : lastWhole(l)
-        return eventsOf(l).filter((e) => e.revision <= whole)
-      })
-      const all = world.expected(log.asked, first.from, world.truth.store.revision)
-      expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
-      if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
-    },
+  'resumable: a watch that resumes after its last revision misses and repeats nothing': (
+    log,
+    world,
+  ) => {
+    if (log.before === null) return
+    const chain: Log[] = []
+    for (let l: Log | null = log; l !== null; l = l.before) chain.unshift(l)
+    const first = chain[0] as Log
+    const heard = chain.flatMap((l) => {
+      // A client discards the events of a revision that it received only in part.
+      const whole = l === log ? Number.POSITIVE_INFINITY : lastWhole(l)
+      return eventsOf(l).filter((e) => e.revision <= whole)
+    })
+    const all = world.expected(log.params, first.from, world.truth.store.revision)
+    expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
+    if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
+  },
 
-  'bookmarkable: what comes after a progress notification is newer than it, and nothing older is missing':
+  'bookmarkable: all events up to a progress notification arrive before it, and later ones after it':
     (log, world) => {
       let heard = 0
       let bookmark = 0
@@ -240,29 +241,26 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
         }
         expect(r.header).toBeGreaterThanOrEqual(bookmark)
         bookmark = r.header
-        expect(heard).toBe(world.expected(log.asked, log.from, bookmark).length)
+        expect(heard).toBe(world.expected(log.params, log.from, bookmark).length)
       }
     },
 
-  'a watch is cancelled for a compaction only if it asked for less, or was behind': (
-    log,
-    world,
-  ) => {
+  'a watch is canceled as compacted only if it started too early or was behind': (log, world) => {
     if (log.compacted === null) return
-    const tooLate = log.asked.start > 0 && log.asked.start < log.compactedBefore
+    const tooLate = log.params.start > 0 && log.params.start < log.compactedBefore
     expect(tooLate || world.overtook.has(log.compacted)).toBe(true)
   },
 
-  'a watch hears what each key was before if it asks, unless that is compacted': (log, world) => {
+  'prev_kv is sent if it was requested and is not compacted': (log, world) => {
     const { compactRevision, revision } = world.main.store
     const all: readonly (Asked | { previous: string | null })[] = world.expected(
-      log.asked,
+      log.params,
       log.from,
       revision,
     )
     eventsOf(log).forEach((e, i) => {
       const { previous } = all[i] as { previous: string | null }
-      if (!log.asked.prevKv) expect(e.previous).toBeNull()
+      if (!log.params.prevKv) expect(e.previous).toBeNull()
       else if (e.previous !== null || e.revision > compactRevision)
         expect(e.previous).toBe(previous)
     })

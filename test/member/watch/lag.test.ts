@@ -13,14 +13,14 @@ const all = {
   fragment: false,
 }
 
-describe('A client that has not taken what it was sent', () => {
-  it('is looked after by ticks only while more waits for it', () => {
+describe('a client with unread responses', () => {
+  it('needs ticks only while more events are waiting for it', () => {
     const world = new Watched()
     const client = world.open()
     world.create(client, all)
     client.socket.autoRead = false
     world.commit([put('a', 'small')], true, 1, 1000)
-    // On its way: that a client has not read it yet is no reason to wake anybody.
+    // The event has been sent. An unread response alone is no reason to wake the member.
     expect([world.watches.busyReason(), world.watches.wakeReason()]).toEqual(['watches', null])
     const big = 'x'.repeat(WATCH_BUFFER_BYTES)
     for (let n = 0; n < 3; n++) world.commit([put('a', big)], true, 1, 1000)

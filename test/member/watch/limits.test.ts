@@ -20,7 +20,7 @@ const create = (key: string, more: object = {}) =>
   JSON.stringify({ create_request: { key: b64(key), ...more } })
 const PROGRESS = '{"progress_request":{}}'
 const LARGE = Buffer.alloc(1_000_000, 'x')
-/** Of the message that tells of it. */
+/** The size of the JSON event for `LARGE`. */
 const LARGE_BYTES = Math.ceil((LARGE.length * 4) / 3)
 
 function errorsOf(socket: FakeSocket): string[] {
@@ -36,8 +36,8 @@ function revisionsOf(socket: FakeSocket): string[] {
   })
 }
 
-describe('a client that asks', () => {
-  it('and does not listen is cut off before its answers fill the memory', () => {
+describe('a client that sends watch requests', () => {
+  it('without reading is disconnected before its responses fill the memory', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     m1.instance.onSocketMessage(socket, create('a'))
@@ -54,7 +54,7 @@ describe('a client that asks', () => {
     expect(m1.aborts).toEqual([])
   })
 
-  it('and reads may continue without limit', () => {
+  it('and reads the responses can continue without limit', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()
@@ -67,7 +67,7 @@ describe('a client that asks', () => {
     expect(socket.received).toHaveLength(30_001)
   })
 
-  it('for as many watches as there may be, before it reads any response, gets them all', () => {
+  it('can create the maximum number of watches before it reads any response', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()
@@ -89,20 +89,20 @@ describe('a client that asks', () => {
     })
   })
 
-  it('with a message of more than may be is refused', () => {
+  it('is rejected if a message is too large', () => {
     const { m1 } = Cluster.single()
     const pad = (bytes: number): string => create('a').padEnd(bytes, ' ')
     const [good, bad, wide] = [m1.watch(), m1.watch(), m1.watch()]
     m1.instance.onSocketMessage(good, pad(MAX_BODY_BYTES))
     expect(good.closed).toBeNull()
     m1.instance.onSocketMessage(bad, pad(MAX_BODY_BYTES + 1))
-    // As many characters, but two bytes each.
+    // Within the limit in characters, but not in bytes.
     m1.instance.onSocketMessage(wide, `{"x":"${'ä'.repeat(MAX_BODY_BYTES / 2)}"}`)
     for (const socket of [bad, wide])
       expect(errorsOf(socket)).toEqual(['etcdserver: request is too large'])
   })
 
-  it('with a request that does not end is refused as soon as it is too large, or late', () => {
+  it('is rejected once an incomplete request is too large or times out', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const [large, late, whole] = [m1.watch(), m1.watch(), m1.watch()]
@@ -120,7 +120,7 @@ describe('a client that asks', () => {
     expect(m1.replica?.watches.size).toBe(1)
   })
 
-  it('with requests that do not end: what has come of them is bounded over all clients', () => {
+  it('shares one memory limit for incomplete requests with all other clients', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const begun = '{"create_request":'.padEnd(MAX_BODY_BYTES - 1, ' ')
@@ -145,7 +145,7 @@ describe('a client that asks', () => {
     expect(after.closed).toBeNull()
   })
 
-  it('by a token that nobody knows yet: what waits for that is bounded over all clients', () => {
+  it('with a token that is not applied yet shares one memory limit with all other clients', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const token = `${'a'.repeat(16)}.999999`
@@ -186,12 +186,12 @@ it.each([false, true])(
 )
 
 describe('a large event', () => {
-  it('for very many who watch is told to some in each turn, and to each of them once', () => {
+  it('with many watchers is sent over several turns, once to each', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const sockets = Array.from({ length: 100 }, () => m1.watch())
     for (const socket of sockets) m1.instance.onSocketMessage(socket, create('a'))
-    // All that leaves between two of these moments left in one turn.
+    // Everything sent between two samples was sent in one turn.
     let most = 0
     const heard = (): number =>
       sockets.reduce(
@@ -211,7 +211,7 @@ describe('a large event', () => {
     expect(most).toBeLessThan(2 * WATCH_TURN_BYTES + LARGE_BYTES * 2)
   })
 
-  it('before each of many small ones does not make their responses too large for a client', () => {
+  it('as the prev_kv of many small ones does not make a response too large for the client', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const keys = Array.from({ length: 30 }, (_, i) => `a${i}`)
@@ -226,7 +226,7 @@ describe('a large event', () => {
     expect(revisionsOf(socket)).toEqual(keys.map((_, i) => String(start_revision + i)))
   })
 
-  it('for very many who take nothing fills no memory; who takes them gets them all, the others are cut off soon', () => {
+  it('with many stalled readers stays within the budget, reaches active readers and disconnects the rest', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const slow = Array.from({ length: 100 }, () => m1.watch())

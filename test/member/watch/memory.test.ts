@@ -1,4 +1,4 @@
-/** What watches hold in memory: what is to be sent, however much one revision changes. */
+/** Watches hold only the responses being sent in memory, however many keys one revision changes. */
 import { describe, expect, it, vi } from 'vitest'
 import { MAX_WATCH_MESSAGE_BYTES, SLICE_ROWS, WATCH_TURN_BYTES } from '../../../src/limits.ts'
 import { GatheredResponse } from '../../../src/member/watch/response.ts'
@@ -9,7 +9,7 @@ import { latin1Bytes as bytes } from '../../harness/encoding.ts'
 import { Replica } from '../../mvcc/replica.ts'
 import { del, put } from '../../mvcc/requests.ts'
 
-// Small, so that few keys are much.
+// Small limits, so that a few hundred keys exceed them.
 vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({
   ...(await original()),
   SLICE_ROWS: 10,
@@ -18,18 +18,18 @@ vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({
 }))
 
 const KEYS = 500
-/** JSON of a deleted key, at least. */
+/** The minimum size of a delete event in JSON. */
 const EVENT_BYTES = 60
 
-/** Watchers of a store with KEYS keys, and what they hear. */
+/** A store with `KEYS` keys, its watchers, and a record of what they receive. */
 class Audience {
   readonly replica = new Replica()
   readonly hub: WatchHub
   readonly watchers: Watcher[] = []
-  /** How many events each response had. */
+  /** The number of events in each response, by watcher. */
   readonly heard = new Map<Watcher, number[]>()
   readonly overflowed: Watcher[] = []
-  /** Bytes that were held for all watchers at once, at most. */
+  /** The peak number of bytes held for all watchers together. */
   most = 0
 
   constructor(keys = KEYS) {
@@ -77,18 +77,18 @@ class Audience {
     this.most = Math.max(this.most, held)
   }
 
-  /** Until all have heard all; the number of slices that took. */
+  /** Runs until all watchers have caught up. Returns the number of slices that this took. */
   catchUp(): number {
     for (let slices = 1; slices < 10_000; slices++) {
       if (!this.hub.run(1)) return slices
       this.look()
     }
-    throw new Error('some watcher stays behind')
+    throw new Error('a watcher never caught up')
   }
 }
 
 describe('a revision that deletes very many keys', () => {
-  it('is read from history in pieces, and nothing of it is kept between them', () => {
+  it('is read from history in bounded steps', () => {
     const { replica } = new Audience()
     const { revision } = replica.apply(del('k/', 'k0'))
     const history = replica.store.history(revision)
@@ -102,7 +102,7 @@ describe('a revision that deletes very many keys', () => {
     expect(Math.max(...steps)).toBe(SLICE_ROWS * VERSIONS_PER_ROW)
   })
 
-  it('costs those who watch other keys nothing, and those who watch one of them that one', () => {
+  it('costs watchers of other keys nothing, and watchers of one key only one event', () => {
     const audience = new Audience()
     const other = audience.watch('other')
     const one = audience.watch('k/00007')
@@ -115,21 +115,18 @@ describe('a revision that deletes very many keys', () => {
   it.each([
     ['as it is applied', 1_000_000],
     ['from history', 10],
-  ])(
-    'is told %s to some at a time, where many watch them all, and whole to each',
-    (_, rowBudget) => {
-      const audience = new Audience(100)
-      for (let i = 0; i < 50; i++) audience.watch('k/', 'k0')
-      audience.replica.apply(del('k/', 'k0'), rowBudget)
-      audience.catchUp()
-      expect([...audience.heard.values()]).toEqual(Array.from({ length: 50 }, () => [100]))
-      expect(audience.most).toBeGreaterThan(WATCH_TURN_BYTES)
-      // And the response that went beyond it.
-      expect(audience.most).toBeLessThan(WATCH_TURN_BYTES + 200 * EVENT_BYTES)
-    },
-  )
+  ])('is delivered %s to a few watchers at a time, and in full to each', (_, rowBudget) => {
+    const audience = new Audience(100)
+    for (let i = 0; i < 50; i++) audience.watch('k/', 'k0')
+    audience.replica.apply(del('k/', 'k0'), rowBudget)
+    audience.catchUp()
+    expect([...audience.heard.values()]).toEqual(Array.from({ length: 50 }, () => [100]))
+    expect(audience.most).toBeGreaterThan(WATCH_TURN_BYTES)
+    // The limit plus the one response that exceeded it.
+    expect(audience.most).toBeLessThan(WATCH_TURN_BYTES + 200 * EVENT_BYTES)
+  })
 
-  it('ends the stream that is to get more of it than it can, before the rest is read', () => {
+  it('ends a stream whose response would be too large, without reading the rest for it', () => {
     const audience = new Audience(2000)
     const all = audience.watch('k/', 'k0')
     const last = audience.watch('k/01999')
@@ -141,7 +138,7 @@ describe('a revision that deletes very many keys', () => {
     expect(audience.heard).toEqual(new Map([[last, [1]]]))
   })
 
-  it('is told whole to a watcher that comes while it is read', () => {
+  it('is delivered in full to a watcher that is created during the scan', () => {
     const keys = 1.5 * SLICE_ROWS * VERSIONS_PER_ROW
     const audience = new Audience(keys)
     const { revision } = audience.replica.apply(del('k/', 'k0'))

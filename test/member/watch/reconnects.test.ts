@@ -1,4 +1,4 @@
-/** Clients that all come back at once, as after a deploy, and go on where they were. */
+/** Many clients reconnect at once, as after a deploy, and resume their watches. */
 import { expect, test } from 'vitest'
 import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
@@ -8,7 +8,7 @@ const REVISIONS = 300
 const SOCKETS = 20
 const EACH = 25
 
-/** Counts the questions to the database from now on. */
+/** Counts the member's SQL queries from now on. */
 function countQueries({ disk: sql }: ClusterMember): { queries: number } {
   const asked = { queries: 0 }
   const { query } = sql
@@ -23,14 +23,14 @@ function eventsIn(messages: readonly string[]): number {
   return messages.join('').split('"mod_revision"').length - 1
 }
 
-test('many watches that begin in the past share scans of history, and none misses anything', () => {
+test('many watches that start in the past share history scans, and none misses an event', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
   for (let i = 0; i < REVISIONS; i++) m1.put(`k${i % 50}`, new Uint8Array(10))
   const start_revision = m1.revision - REVISIONS + 1
   const asked = countQueries(m1)
   const sockets = Array.from({ length: SOCKETS }, () => m1.watch())
-  // A message each, ten in a millisecond.
+  // One message per watch, ten per millisecond.
   for (let n = 0; n < SOCKETS * EACH; n++) {
     const socket = sockets[n % SOCKETS]
     if (socket === undefined) throw new Error('no socket')
@@ -45,7 +45,7 @@ test('many watches that begin in the past share scans of history, and none misse
   }
 })
 
-test('they wait the longer for each other, the more events a scan reads, however few revisions', () => {
+test('watches wait longer to share a scan if it reads many events, however few revisions it covers', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
   const revisions = 10
@@ -71,7 +71,7 @@ test('they wait the longer for each other, the more events a scan reads, however
   expect(eventsIn(socket.received)).toBe(101 * revisions)
 })
 
-test('a watch that comes alone is told of the past at once', () => {
+test('a single watch that starts in the past receives its events immediately', () => {
   const { m1 } = Cluster.single()
   m1.put('a')
   const socket = m1.watch()

@@ -8,7 +8,7 @@ import { b64 } from '../../harness/encoding.ts'
 const create = (key: string) => ({ create_request: { key: b64(key) } })
 const LARGE = Buffer.alloc(1_000_000)
 
-it("empty streams of users without a role leave room for root's watch and writes", () => {
+it("empty streams of users without a role leave memory for root's watch and writes", () => {
   const { cluster, root } = createAuthCluster(Cluster.single())
   const { m1 } = cluster
   const opened = ['eve', 'mallory'].map((user) => {

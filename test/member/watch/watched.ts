@@ -15,7 +15,7 @@ import { FakeSocket, FakeSockets } from '../../harness/sockets.ts'
 import { NOW, Replica } from '../../mvcc/replica.ts'
 import { compaction } from '../../mvcc/requests.ts'
 
-/** What a client asked of a watch. */
+/** What a client params of a watch. */
 export interface Asked {
   readonly key: string
   readonly rangeEnd: string
@@ -39,7 +39,7 @@ export interface Response {
 
 /** All that one watch was told, in order; `progress` responses have no events. */
 export interface Log {
-  readonly asked: Asked
+  readonly params: Asked
   /** First revision it is to hear of. */
   readonly from: number
   readonly responses: Response[]
@@ -67,7 +67,7 @@ export class Client {
   readonly socket = new FakeSocket()
   readonly open = new Map<string, Log>()
   /** Requests whose answer has not come. */
-  readonly creating: Pick<Log, 'asked' | 'before' | 'compactedBefore'>[] = []
+  readonly creating: Pick<Log, 'params' | 'before' | 'compactedBefore'>[] = []
   readonly errors: string[] = []
   #read = 0
 
@@ -85,9 +85,9 @@ export class Client {
       if (result.created) {
         const creating = this.creating.shift()
         if (creating === undefined)
-          throw new Error(`watch ${id} is created, and nobody asked for it`)
+          throw new Error(`watch ${id} is created, and nobody params for it`)
         if (result.canceled) throw new Error(`refused: ${result.cancel_reason}`)
-        const from = creating.asked.start > 0 ? creating.asked.start : header + 1
+        const from = creating.params.start > 0 ? creating.params.start : header + 1
         const log: Log = { ...creating, from, responses: [], left: false, compacted: null }
         this.open.set(id, log)
         logs.push(log)
@@ -317,14 +317,14 @@ export class Watched {
     this.turn(() => this.watches.onMessage(client.socket, JSON.stringify(request)))
   }
 
-  create(client: Client, asked: Asked, before: Log | null = null): void {
-    client.creating.push({ asked, before, compactedBefore: this.main.store.compactRevision })
-    const filters = [...(asked.noPut ? ['NOPUT'] : []), ...(asked.noDelete ? ['NODELETE'] : [])]
-    const { prevKv: prev_kv, fragment } = asked
+  create(client: Client, params: Asked, before: Log | null = null): void {
+    client.creating.push({ params, before, compactedBefore: this.main.store.compactRevision })
+    const filters = [...(params.noPut ? ['NOPUT'] : []), ...(params.noDelete ? ['NODELETE'] : [])]
+    const { prevKv: prev_kv, fragment } = params
     const where = {
-      key: b64(latin1Bytes(asked.key)),
-      range_end: b64(latin1Bytes(asked.rangeEnd)),
-      start_revision: String(asked.start),
+      key: b64(latin1Bytes(params.key)),
+      range_end: b64(latin1Bytes(params.rangeEnd)),
+      start_revision: String(params.start),
     }
     this.say(client, { create_request: { ...where, filters, prev_kv, fragment } })
   }
@@ -338,7 +338,7 @@ export class Watched {
     const open = [...client.open.values()]
     this.#close(client)
     const next = this.open()
-    for (const log of open) this.create(next, { ...log.asked, start: lastWhole(log) + 1 }, log)
+    for (const log of open) this.create(next, { ...log.params, start: lastWhole(log) + 1 }, log)
     return next
   }
 
@@ -374,19 +374,19 @@ export class Watched {
 
   #events: readonly Event[] | null = null
 
-  /** What a watch that asked so is to hear of the revisions [from, to]. */
-  expected(asked: Asked, from: number, to: number): Expected[] {
+  /** What a watch that params so is to hear of the revisions [from, to]. */
+  expected(params: Asked, from: number, to: number): Expected[] {
     this.#events ??= historyOf(this.truth)
     const inRange = (key: string): boolean => {
-      if (asked.rangeEnd === '') return key === asked.key
-      return key >= asked.key && (asked.rangeEnd === '\0' || key < asked.rangeEnd)
+      if (params.rangeEnd === '') return key === params.key
+      return key >= params.key && (params.rangeEnd === '\0' || key < params.rangeEnd)
     }
     return this.#events
       .filter((e) => e.kv.modRevision >= from && e.kv.modRevision <= to)
       .filter(
         (e) =>
           inRange(Buffer.from(e.kv.key).toString('latin1')) &&
-          !(e.deleted ? asked.noDelete : asked.noPut),
+          !(e.deleted ? params.noDelete : params.noPut),
       )
       .map((e) => ({ revision: e.kv.modRevision, json: jsonOf(e), previous: this.#previous(e) }))
   }

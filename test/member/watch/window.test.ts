@@ -73,8 +73,8 @@ it('a watcher that is behind catches up while every turn writes more than a usua
   }
   writeTurn()
   writeTurn()
-  const asked = { noPut: false, noDelete: false, prevKv: false, fragment: false }
-  world.create(world.open(), { ...asked, key: 'a', rangeEnd: '', start: 1 })
+  const params = { noPut: false, noDelete: false, prevKv: false, fragment: false }
+  world.create(world.open(), { ...params, key: 'a', rangeEnd: '', start: 1 })
   writeTurn()
   expect(world.watches.hub.behind).toBe(true)
   writeTurn()
