@@ -83,24 +83,24 @@ function callOf(method: number, body: Uint8Array, timeoutMs = TIMEOUT_MS): quora
   return { method, body, requestId, timeoutMs }
 }
 
-const reads = (request: TxnRequest, ms?: number) =>
+const txnCall = (request: TxnRequest, ms?: number) =>
   callOf(Method.TXN, convert.encodeTxnRequest(request), ms)
 
-interface Asked {
+interface PendingCall {
   response: CallResponse | null
 }
 
 /** Calls the member directly, bypassing the call server. */
-function ask(call: quorate.member.ICall): Asked {
-  const asked: Asked = { response: null }
+function callMember(call: quorate.member.ICall): PendingCall {
+  const pending: PendingCall = { response: null }
   m1.instance.calls([call], (_, response) => {
-    asked.response = response
+    pending.response = response
   })
-  return asked
+  return pending
 }
 
 /** Advances both clocks without fetching any response. */
-async function settled(ms = 60): Promise<void> {
+async function advance(ms = 60): Promise<void> {
   for (let n = 0; n < 20; n++) {
     cluster.run(10)
     await Promise.resolve()
@@ -116,7 +116,7 @@ async function send(call: quorate.member.ICall, acceptBytes = 0): Promise<CallRe
 }
 
 /** Returns the number of keys in each range of a transaction response. */
-function ranges({ response }: Asked): number[] {
+function ranges({ response }: PendingCall): number[] {
   expect(response?.message ?? '').toBe('')
   return etcd.TxnResponse.decode(response?.body ?? EMPTY).responses.map(
     (op) => op.responseRange?.kvs?.length ?? 0,
@@ -125,32 +125,33 @@ function ranges({ response }: Asked): number[] {
 
 test('a member holds a few large responses at a time and builds the rest as they are fetched', async () => {
   const ready: CallResponse[] = []
-  for (let i = 0; i < 12; i++) void send(reads(txn(ALL), 60_000)).then((one) => ready.push(one))
-  await settled()
+  for (let i = 0; i < 12; i++)
+    void send(txnCall(txn(ALL), 60_000)).then((reply) => ready.push(reply))
+  await advance()
   expect(ready.length).toBeLessThan(12)
   let fetched = 0
-  for (let one = ready.shift(); one !== undefined; one = ready.shift(), fetched++) {
+  for (let reply = ready.shift(); reply !== undefined; reply = ready.shift(), fetched++) {
     expect(m1.instance.memory.used).toBeLessThan(MEMORY_BUDGET_BYTES)
     // An edge in the same isolate must be able to reserve memory for the response.
     const atEdge = m1.instance.memory.open({ cluster: 'default', principal: '' })
-    expect(atEdge.tryResize(2 * (one.size ?? 0))).toBe(true)
-    const response = await send({ method: Method.NEXT, body: one.next ?? EMPTY }, one.size ?? 0)
+    expect(atEdge.tryResize(2 * (reply.size ?? 0))).toBe(true)
+    const response = await send({ method: Method.NEXT, body: reply.next ?? EMPTY }, reply.size ?? 0)
     atEdge.release()
     expect(ranges({ response })).toEqual([KEYS])
-    await settled()
+    await advance()
   }
   expect(fetched).toBe(12)
   expect(m1.node.callerBytes()).toBe(0)
 })
 
 test('responses that the edge never fetches are evicted for others', async () => {
-  for (let i = 0; i < 4; i++) void send(reads(txn(ALL), 60_000))
-  const asked = ask(reads(txn(ALL), 60_000))
-  await settled()
-  expect(asked.response).toBe(null)
-  await settled(UNCLAIMED_RESPONSE_MS)
-  await settled()
-  expect(ranges(asked)).toEqual([KEYS])
+  for (let i = 0; i < 4; i++) void send(txnCall(txn(ALL), 60_000))
+  const pending = callMember(txnCall(txn(ALL), 60_000))
+  await advance()
+  expect(pending.response).toBe(null)
+  await advance(UNCLAIMED_RESPONSE_MS)
+  await advance()
+  expect(ranges(pending)).toEqual([KEYS])
 })
 
 describe('when memory is short', () => {
@@ -158,11 +159,13 @@ describe('when memory is short', () => {
     m1.fillMemory()
     m1.put('small', 'v')
     const responses = [
-      ask(callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') })))),
-      ask(reads(txn(rangeRequest({ key: bytes('small') })))),
-      ask(callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, countOnly: true }))),
-      ask(callOf(Method.PUT, convert.encodePutRequest(put('small', 'w', true)))),
-      ask(callOf(Method.MEMBER_LIST, EMPTY)),
+      callMember(
+        callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') }))),
+      ),
+      callMember(txnCall(txn(rangeRequest({ key: bytes('small') })))),
+      callMember(callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, countOnly: true }))),
+      callMember(callOf(Method.PUT, convert.encodePutRequest(put('small', 'w', true)))),
+      callMember(callOf(Method.MEMBER_LIST, EMPTY)),
     ]
     cluster.run(50)
     for (const { response } of responses)
@@ -170,16 +173,16 @@ describe('when memory is short', () => {
   })
 
   test('a login does not wait', () => {
-    ask(callOf(Method.AUTH_BOOTSTRAP, bytes('a hash')))
+    callMember(callOf(Method.AUTH_BOOTSTRAP, bytes('a hash')))
     cluster.run(50)
     m1.fillMemory()
-    const asked = ask(callOf(Method.AUTH_RECORD, bytes('root')))
+    const pending = callMember(callOf(Method.AUTH_RECORD, bytes('root')))
     cluster.run(50)
-    expect(asked.response?.body?.length).toBeGreaterThan(0)
+    expect(pending.response?.body?.length).toBeGreaterThan(0)
   })
 
   const large: [string, () => quorate.member.ICall][] = [
-    ['a transaction of ranges', () => reads(txn(ALL))],
+    ['a transaction of ranges', () => txnCall(txn(ALL))],
     [
       'a range that cannot be paginated',
       () => callOf(Method.RANGE, convert.encodeRangeRequest({ ...ALL, minModRevision: 1 })),
@@ -199,44 +202,48 @@ describe('when memory is short', () => {
 
   test.each(large)('%s waits for memory', (_, call) => {
     const free = m1.fillMemory()
-    const asked = ask(call())
+    const pending = callMember(call())
     cluster.run(TIMEOUT_MS / 2)
-    expect(asked.response).toBe(null)
+    expect(pending.response).toBe(null)
     free()
     cluster.run(200)
-    expect(asked.response?.message ?? '').toBe('')
-    expect(asked.response?.body?.length).toBeGreaterThan(0)
+    expect(pending.response?.message ?? '').toBe('')
+    expect(pending.response?.body?.length).toBeGreaterThan(0)
   })
 
   test.each(large)('%s is rejected when its timeout expires', (_, call) => {
     const free = m1.fillMemory()
-    const asked = ask(call())
+    const pending = callMember(call())
     cluster.run(TIMEOUT_MS + 200)
-    expect(asked.response).toMatchObject({
+    expect(pending.response).toMatchObject({
       code: 14,
       message: 'quorate: too many requests: retry later',
     })
-    expect(asked.response?.unknown ?? false).toBe(false)
+    expect(pending.response?.unknown ?? false).toBe(false)
     free()
     expect(m1.node.callerBytes()).toBe(0)
   })
 
   test('a paginated range starts immediately with a short first page that has no large values', () => {
     m1.fillMemory()
-    const asked = ask(callOf(Method.RANGE, convert.encodeRangeRequest(ALL)))
+    const pending = callMember(callOf(Method.RANGE, convert.encodeRangeRequest(ALL)))
     cluster.run(50)
-    const page = etcd.RangeResponse.decode(asked.response?.body ?? EMPTY)
-    expect([asked.response?.code ?? 0, Number(page.count), page.kvs.length]).toEqual([0, KEYS, 0])
-    expect(asked.response?.next?.length).toBeGreaterThan(0)
-    const rest = ask({ method: Method.NEXT, body: asked.response?.next ?? EMPTY, timeoutMs: 1000 })
+    const page = etcd.RangeResponse.decode(pending.response?.body ?? EMPTY)
+    expect([pending.response?.code ?? 0, Number(page.count), page.kvs.length]).toEqual([0, KEYS, 0])
+    expect(pending.response?.next?.length).toBeGreaterThan(0)
+    const rest = callMember({
+      method: Method.NEXT,
+      body: pending.response?.next ?? EMPTY,
+      timeoutMs: 1000,
+    })
     cluster.run(500)
     expect(rest.response).toBe(null)
   })
 
   const writes: [string, () => quorate.member.ICall][] = [
-    ['a transaction that writes and reads', () => reads(txn(put('other', 'v'), ALL))],
-    ['a nested transaction', () => reads(txn(txn(put('other', 'v'), ALL)))],
-    ['a nested transaction of ranges, which etcd treats as a write', () => reads(txn(txn(ALL)))],
+    ['a transaction that writes and reads', () => txnCall(txn(put('other', 'v'), ALL))],
+    ['a nested transaction', () => txnCall(txn(txn(put('other', 'v'), ALL)))],
+    ['a nested transaction of ranges, which etcd treats as a write', () => txnCall(txn(txn(ALL)))],
     [
       'a put with prev_kv',
       () => callOf(Method.PUT, convert.encodePutRequest(put('k00', 'v', true))),
@@ -255,15 +262,15 @@ describe('when memory is short', () => {
     const wrote = !name.includes('of ranges')
     const free = m1.fillMemory()
     const { revision } = m1
-    const asked = ask(call())
+    const pending = callMember(call())
     cluster.run(TIMEOUT_MS / 2)
-    expect(asked.response).toBe(null)
+    expect(pending.response).toBe(null)
     expect(m1.revision).toBe(wrote ? revision + 1 : revision)
     m1.put('k01', 'later')
     free()
     cluster.run(200)
-    expect(asked.response?.message ?? '').toBe('')
-    expect(asked.response?.body?.length).toBeGreaterThan(SIZE)
+    expect(pending.response?.message ?? '').toBe('')
+    expect(pending.response?.body?.length).toBeGreaterThan(SIZE)
   })
 
   test.each(writes)(
@@ -273,20 +280,20 @@ describe('when memory is short', () => {
       const free = m1.fillMemory()
       const { revision } = m1
       const write = call()
-      const asked = ask(write)
+      const pending = callMember(write)
       cluster.run(TIMEOUT_MS + 200)
-      expect(asked.response).toMatchObject({
+      expect(pending.response).toMatchObject({
         message: 'quorate: too many requests: retry later',
         unknown: true,
       })
-      const again = ask({ ...write, retry: true })
+      const firstRetry = callMember({ ...write, retry: true })
       cluster.run(TIMEOUT_MS + 200)
-      expect(again.response).toMatchObject({ unknown: true })
+      expect(firstRetry.response).toMatchObject({ unknown: true })
       free()
-      const once = ask({ ...write, retry: true })
+      const secondRetry = callMember({ ...write, retry: true })
       cluster.run(200)
-      expect(once.response?.message ?? '').toBe('')
-      expect(once.response?.body?.length).toBeGreaterThan(SIZE)
+      expect(secondRetry.response?.message ?? '').toBe('')
+      expect(secondRetry.response?.body?.length).toBeGreaterThan(SIZE)
       expect(m1.revision).toBe(wrote ? revision + 1 : revision)
     },
   )
@@ -297,16 +304,16 @@ describe('many concurrent large ranges', () => {
   const range = (request = { ...all, minModRevision: 1 }): quorate.member.ICall =>
     callOf(Method.RANGE, convert.encodeRangeRequest(request), 60_000)
   /** Sends all calls in one turn. The returned array collects their indexes as they complete. */
-  const askAll = (calls: readonly quorate.member.ICall[]): number[] => {
-    const answered: number[] = []
-    m1.instance.calls(calls, (i) => answered.push(i))
-    return answered
+  const callAll = (calls: readonly quorate.member.ICall[]): number[] => {
+    const completed: number[] = []
+    m1.instance.calls(calls, (i) => completed.push(i))
+    return completed
   }
 
   test('start immediately if they are paginated, without reading large values', () => {
     const before = m1.disk.rows.read
-    const answered = askAll(Array.from({ length: 24 }, () => range(all)))
-    expect(answered).toHaveLength(24)
+    const completed = callAll(Array.from({ length: 24 }, () => range(all)))
+    expect(completed).toHaveLength(24)
     expect(m1.disk.rows.read - before).toBeLessThan(24 * KEYS * 2)
   })
 
@@ -315,11 +322,11 @@ describe('many concurrent large ranges', () => {
       Method.RANGE,
       convert.encodeRangeRequest(rangeRequest({ key: bytes('none'), serializable: true })),
     )
-    const answered = askAll([...Array.from({ length: 24 }, () => range()), small])
-    expect(answered).toContain(24)
-    expect(answered.length).toBeLessThanOrEqual(2 * MAX_SLICES_PER_TURN + 1)
+    const completed = callAll([...Array.from({ length: 24 }, () => range()), small])
+    expect(completed).toContain(24)
+    expect(completed.length).toBeLessThanOrEqual(2 * MAX_SLICES_PER_TURN + 1)
     cluster.run(1000)
-    expect(answered).toHaveLength(25)
+    expect(completed).toHaveLength(25)
   })
 
   test("from one user do not delay another user's", () => {
@@ -327,11 +334,11 @@ describe('many concurrent large ranges', () => {
       return { ...call, verified: { user, revision: 0 } }
     }
     const change = (method: number, message: { finish(): Uint8Array }): void => {
-      const { response } = ask(as('root', callOf(method, message.finish())))
+      const { response } = callMember(as('root', callOf(method, message.finish())))
       cluster.run(50)
       expect(response?.message ?? '').toBe('')
     }
-    ask(callOf(Method.AUTH_BOOTSTRAP, bytes('a hash')))
+    callMember(callOf(Method.AUTH_BOOTSTRAP, bytes('a hash')))
     cluster.run(50)
     change(
       Method.USER_ADD,
@@ -342,16 +349,16 @@ describe('many concurrent large ranges', () => {
       etcd.AuthUserGrantRoleRequest.encode({ user: 'ann', role: 'root' }),
     )
     const free = m1.fillMemory()
-    const answered = askAll([
+    const completed = callAll([
       ...Array.from({ length: 20 }, () => as('root', range())),
       as('ann', range()),
     ])
     cluster.run(200)
-    expect(answered).toEqual([])
+    expect(completed).toEqual([])
     free()
     cluster.run(1000)
-    expect(answered).toHaveLength(21)
-    expect(answered.indexOf(20)).toBeLessThanOrEqual(1)
+    expect(completed).toHaveLength(21)
+    expect(completed.indexOf(20)).toBeLessThanOrEqual(1)
   })
 })
 
@@ -359,9 +366,9 @@ describe('a response over the size limit', () => {
   const copies = Array.from({ length: 4 }, () => ALL)
 
   test('is rejected before it is built, and its memory is released', () => {
-    const asked = ask(reads(txn(...copies)))
+    const pending = callMember(txnCall(txn(...copies)))
     cluster.run(500)
-    expect(asked.response).toMatchObject({
+    expect(pending.response).toMatchObject({
       code: 8,
       message: `etcdserver: the response exceeds ${MEMORY_BUDGET_BYTES / 5} bytes: set a limit or request fewer keys`,
     })
@@ -370,11 +377,11 @@ describe('a response over the size limit', () => {
 
   test('to a write reports on every attempt that the write was applied', () => {
     const { revision } = m1
-    const write = reads(txn(put('other', 'v'), ...copies))
+    const write = txnCall(txn(put('other', 'v'), ...copies))
     for (const retry of [false, true, true]) {
-      const asked = ask({ ...write, retry })
+      const pending = callMember({ ...write, retry })
       cluster.run(500)
-      expect(asked.response).toMatchObject({
+      expect(pending.response).toMatchObject({
         code: 8,
         message:
           'quorate: the write was applied, but its response exceeds the size limit. Do not retry it',
@@ -393,15 +400,15 @@ test('a user whose share is used up by small responses can still write', () => {
   ).filter((reservation) => reservation.tryResize(1024))
   // This leaves enough for both calls, but not for the response to the read.
   for (const reservation of unread.slice(0, 4)) reservation.release()
-  const asked = ask(
+  const pending = callMember(
     callOf(Method.RANGE, convert.encodeRangeRequest(rangeRequest({ key: bytes('small') }))),
   )
   const lease = { kind: 'leaseGrant', id: leaseId(7n), ttl: 60 } as const
-  const granted = ask(callOf(Method.LEASE_GRANT, convert.encodeLeaseGrantRequest(lease)))
+  const granted = callMember(callOf(Method.LEASE_GRANT, convert.encodeLeaseGrantRequest(lease)))
   cluster.run(200)
-  expect(asked.response).toBe(null)
+  expect(pending.response).toBe(null)
   expect(toNumber(etcd.LeaseGrantResponse.decode(granted.response?.body ?? EMPTY).ID)).toBe(7)
   for (const reservation of unread) reservation.release()
   cluster.run(200)
-  expect(etcd.RangeResponse.decode(asked.response?.body ?? EMPTY).kvs.length).toBe(1)
+  expect(etcd.RangeResponse.decode(pending.response?.body ?? EMPTY).kvs.length).toBe(1)
 })

@@ -57,9 +57,9 @@ test('a cached count does not retain the buffer that its request arrived in', ()
   )
   const before = liveBufferMiB()
   for (let i = 0; i < 40; i++) {
-    const list = new Uint8Array(2 ** 20)
-    list.set(Buffer.from(`kl${i}`))
-    const [key, rangeEnd] = [list.subarray(0, 1), list.subarray(1, 4)]
+    const buffer = new Uint8Array(2 ** 20)
+    buffer.set(Buffer.from(`kl${i}`))
+    const [key, rangeEnd] = [buffer.subarray(0, 1), buffer.subarray(1, 4)]
     const { count } = finish(replica.store.read({ ...range(''), key, rangeEnd, countOnly: true }))
     expect(count).toBe(300)
   }

@@ -5,20 +5,20 @@ import type { FakeSocket } from '../../harness/sockets.ts'
 
 const KEYS = 5000
 
-interface Told {
+interface WatchFrame {
   readonly result: {
     readonly canceled?: boolean
     readonly events?: readonly { readonly type?: string; readonly prev_kv?: object }[]
   }
 }
 
-function toldTo({ received: taken }: FakeSocket): Told['result'][] {
-  return taken.map((text) => (JSON.parse(text) as Told).result)
+function responsesOf({ received: taken }: FakeSocket): WatchFrame['result'][] {
+  return taken.map((text) => (JSON.parse(text) as WatchFrame).result)
 }
 
 test.each(['together', 'one by one'])(
   'a synced watch receives a large delete that is compacted right away (sent %s)',
-  (how) => {
+  (mode) => {
     const cluster = new Cluster()
     const { m1 } = cluster
     for (let from = 0; from < KEYS; from += 100) m1.call(manyPuts(100, (i) => `k${from + i}`))
@@ -29,15 +29,15 @@ test.each(['together', 'one by one'])(
     const other = m1.watch({ create_request: { key: btoa('other') } })
     cluster.run(100)
     const calls = [del('k', { rangeEnd: 'l' }), compact(revision + 1), put('other', '2')]
-    if (how === 'together') {
-      const asked = calls.map((call) => m1.send(call))
-      cluster.until(() => asked.every(({ response }) => response !== undefined))
+    if (mode === 'together') {
+      const pending = calls.map((call) => m1.send(call))
+      cluster.until(() => pending.every(({ response }) => response !== undefined))
     } else for (const call of calls) m1.call(call)
     cluster.run(10_000)
     for (const socket of [all, other])
-      expect(toldTo(socket).filter(({ canceled }) => canceled)).toEqual([])
-    expect(toldTo(other).flatMap(({ events = [] }) => events)).toHaveLength(1)
-    const deletes = toldTo(all).flatMap(({ events = [] }) => events)
+      expect(responsesOf(socket).filter(({ canceled }) => canceled)).toEqual([])
+    expect(responsesOf(other).flatMap(({ events = [] }) => events)).toHaveLength(1)
+    const deletes = responsesOf(all).flatMap(({ events = [] }) => events)
     expect(deletes).toHaveLength(KEYS)
     expect(deletes.every(({ type, prev_kv }) => type === 'DELETE' && prev_kv)).toBe(true)
     // The watches no longer pin the history.
@@ -66,7 +66,7 @@ test('a client that stops reading pins no history, and loses only the watches wi
   socket.autoRead = true
   m1.put('untouched')
   cluster.run(1000)
-  const told = toldTo(socket)
-  expect(told.filter(({ canceled }) => canceled)).toMatchObject([{ watch_id: '2' }])
-  expect(told.flatMap(({ events = [] }) => events)).toHaveLength(KEYS + 1)
+  const responses = responsesOf(socket)
+  expect(responses.filter(({ canceled }) => canceled)).toMatchObject([{ watch_id: '2' }])
+  expect(responses.flatMap(({ events = [] }) => events)).toHaveLength(KEYS + 1)
 })

@@ -12,8 +12,8 @@ import { asJSON, encodeRequests } from '../../harness/watch-messages.ts'
 const WATCHES = 10_000
 const create = (i: number, more = {}) => ({ create_request: { key: b64(`key${i}`), ...more } })
 const cancel = (i: number) => ({ cancel_request: { watch_id: i } })
-const times = <T>(n: number, make: (i: number) => T): T[] =>
-  Array.from({ length: n }, (_, i) => make(i))
+const times = <T>(n: number, create2: (i: number) => T): T[] =>
+  Array.from({ length: n }, (_, i) => create2(i))
 
 function send(member: ClusterMember, socket: FakeSocket, requests: readonly object[]): void {
   member.instance.onSocketMessage(socket, encodeRequests('protobuf', requests))

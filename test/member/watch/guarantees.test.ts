@@ -35,7 +35,7 @@ const key = fc.constantFrom(...KEYS)
 const value = fc.constantFrom('', '1', 'x'.repeat(100))
 const onePut = fc.tuple(key, value).map(([k, v]) => put(k, v))
 const oneDelete = fc.tuple(key, fc.constantFrom('', '\0', 'c')).map(([k, end]) => del(k, end))
-const several = fc.uniqueArray(key, { minLength: 2, maxLength: 5 }).chain((keys) =>
+const severalOps = fc.uniqueArray(key, { minLength: 2, maxLength: 5 }).chain((keys) =>
   fc.tuple(
     ...keys.map((k) =>
       fc.oneof(
@@ -48,7 +48,7 @@ const several = fc.uniqueArray(key, { minLength: 2, maxLength: 5 }).chain((keys)
 const write: fc.Arbitrary<WriteRequest> = fc.oneof(
   { weight: 5, arbitrary: onePut },
   { weight: 2, arbitrary: oneDelete },
-  { weight: 3, arbitrary: several.map((ops) => txn([], ops)) },
+  { weight: 3, arbitrary: severalOps.map((ops) => txn([], ops)) },
 )
 const params = fc.record({
   key,
@@ -113,7 +113,7 @@ const step = fc.oneof(
   },
 )
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
-const course = fc.array(step, { minLength: 30, maxLength: 120, size: 'max' })
+const history = fc.array(step, { minLength: 30, maxLength: 120, size: 'max' })
 
 /** Runs the steps, then continues until every client has received all its events. */
 function play(steps: readonly Step[]): Watched {
@@ -186,9 +186,9 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
 
   'reliable: a watch receives every event until it ends': (log, world) => {
     const all = world.expected(log.params, log.from, world.truth.store.revision)
-    const heard = eventsOf(log)
-    expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
-    if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
+    const received = eventsOf(log)
+    expect(received.map((e) => e.json)).toEqual(all.slice(0, received.length).map((e) => e.json))
+    if (!log.left && log.compacted === null) expect(received.length).toBe(all.length)
   },
 
   'atomic: all events of a revision arrive in one response or in consecutive fragments': (
@@ -206,8 +206,8 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
       within = r.fragment
       expect(log.params.fragment || !r.fragment).toBe(true)
       if (r.fragment) continue
-      const heard = eventsOf(log).filter((e) => e.revision === last)
-      expect(heard.length).toBe(world.expected(log.params, last, last).length)
+      const received = eventsOf(log).filter((e) => e.revision === last)
+      expect(received.length).toBe(world.expected(log.params, last, last).length)
     }
   },
 
@@ -219,29 +219,29 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
     const chain: Log[] = []
     for (let l: Log | null = log; l !== null; l = l.before) chain.unshift(l)
     const first = chain[0] as Log
-    const heard = chain.flatMap((l) => {
+    const received = chain.flatMap((l) => {
       // A client discards the events of a revision that it received only in part.
-      const whole = l === log ? Number.POSITIVE_INFINITY : lastWhole(l)
-      return eventsOf(l).filter((e) => e.revision <= whole)
+      const lastComplete = l === log ? Number.POSITIVE_INFINITY : lastWhole(l)
+      return eventsOf(l).filter((e) => e.revision <= lastComplete)
     })
     const all = world.expected(log.params, first.from, world.truth.store.revision)
-    expect(heard.map((e) => e.json)).toEqual(all.slice(0, heard.length).map((e) => e.json))
-    if (!log.left && log.compacted === null) expect(heard.length).toBe(all.length)
+    expect(received.map((e) => e.json)).toEqual(all.slice(0, received.length).map((e) => e.json))
+    if (!log.left && log.compacted === null) expect(received.length).toBe(all.length)
   },
 
   'bookmarkable: all events up to a progress notification arrive before it, and later ones after it':
     (log, world) => {
-      let heard = 0
+      let received = 0
       let bookmark = 0
       for (const r of log.responses) {
         if (r.events.length > 0) {
           expect(r.events[0]?.revision).toBeGreaterThan(bookmark)
-          heard += r.events.length
+          received += r.events.length
           continue
         }
         expect(r.header).toBeGreaterThanOrEqual(bookmark)
         bookmark = r.header
-        expect(heard).toBe(world.expected(log.params, log.from, bookmark).length)
+        expect(received).toBe(world.expected(log.params, log.from, bookmark).length)
       }
     },
 
@@ -269,7 +269,7 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
 
 it('watches keep all guarantees in random histories', () => {
   fc.assert(
-    fc.property(course, (steps) => {
+    fc.property(history, (steps) => {
       const world = play(steps)
       for (const [guarantee, check] of Object.entries(GUARANTEES)) {
         try {

@@ -107,8 +107,8 @@ describe('a client that sends watch requests', () => {
     const { m1 } = cluster
     const [large, late, whole] = [m1.watch(), m1.watch(), m1.watch()]
     const half = MAX_BODY_BYTES / 2
-    const begun = '{"create_request":'.padEnd(half - 1, ' ')
-    for (const socket of [large, late, whole]) m1.instance.onSocketMessage(socket, begun)
+    const partial = '{"create_request":'.padEnd(half - 1, ' ')
+    for (const socket of [large, late, whole]) m1.instance.onSocketMessage(socket, partial)
     m1.instance.onSocketMessage(large, ' '.repeat(half + 1))
     expect(errorsOf(large)).toEqual(['etcdserver: request is too large'])
     m1.instance.onSocketMessage(whole, '{"key":"YQ=="}}')
@@ -123,25 +123,25 @@ describe('a client that sends watch requests', () => {
   it('shares one memory limit for incomplete requests with all other clients', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
-    const begun = '{"create_request":'.padEnd(MAX_BODY_BYTES - 1, ' ')
+    const partial = '{"create_request":'.padEnd(MAX_BODY_BYTES - 1, ' ')
     const sockets = Array.from({ length: 10 }, () => {
       const socket = m1.watch()
-      m1.instance.onSocketMessage(socket, begun)
+      m1.instance.onSocketMessage(socket, partial)
       return socket
     })
-    const held = sockets.findIndex((socket) => socket.closed !== null)
-    expect(m1.node.callerBytes()).toBeGreaterThan(held * MAX_BODY_BYTES)
+    const accepted = sockets.findIndex((socket) => socket.closed !== null)
+    expect(m1.node.callerBytes()).toBeGreaterThan(accepted * MAX_BODY_BYTES)
     expect(m1.node.callerBytes()).toBeLessThan(MEMORY_BUDGET_BYTES / 2)
     expect(sockets.map((socket) => socket.closed !== null)).toEqual(
-      sockets.map((_, i) => i >= held),
+      sockets.map((_, i) => i >= accepted),
     )
-    expect(errorsOf(sockets[held] as FakeSocket)).toEqual([
+    expect(errorsOf(sockets[accepted] as FakeSocket)).toEqual([
       'quorate: too many requests: retry later',
     ])
     cluster.run(BODY_TIMEOUT_MS + 100)
     expect(sockets.filter((socket) => socket.closed === null)).toEqual([])
     const after = m1.watch()
-    m1.instance.onSocketMessage(after, begun)
+    m1.instance.onSocketMessage(after, partial)
     expect(after.closed).toBeNull()
   })
 
@@ -154,12 +154,12 @@ describe('a client that sends watch requests', () => {
       m1.instance.onSocketMessage(socket, create('a').padEnd(MAX_BODY_BYTES))
       return socket
     })
-    const held = sockets.findIndex((socket) => socket.closed !== null)
-    expect(held).toBeGreaterThan(0)
+    const accepted = sockets.findIndex((socket) => socket.closed !== null)
+    expect(accepted).toBeGreaterThan(0)
     expect(sockets.map((socket) => socket.closed !== null)).toEqual(
-      sockets.map((_, i) => i >= held),
+      sockets.map((_, i) => i >= accepted),
     )
-    expect(errorsOf(sockets[held] as FakeSocket)).toEqual([
+    expect(errorsOf(sockets[accepted] as FakeSocket)).toEqual([
       'quorate: too many requests: retry later',
     ])
     cluster.run(3000)
@@ -192,23 +192,23 @@ describe('a large event', () => {
     const sockets = Array.from({ length: 100 }, () => m1.watch())
     for (const socket of sockets) m1.instance.onSocketMessage(socket, create('a'))
     // Everything sent between two samples was sent in one turn.
-    let most = 0
-    const heard = (): number =>
+    let peak = 0
+    const receivedBytes = (): number =>
       sockets.reduce(
         (sum, s) => sum + s.received.reduce((bytes, text) => bytes + text.length, 0),
         0,
       )
-    let before = heard()
-    const told = m1.batch([put('a', LARGE), put('a', 'small')])
+    let before = receivedBytes()
+    const responses = m1.batch([put('a', LARGE), put('a', 'small')])
     for (let i = 0; i < 200; i++) {
-      most = Math.max(most, heard() - before)
-      before = heard()
+      peak = Math.max(peak, receivedBytes() - before)
+      before = receivedBytes()
       cluster.run(1)
     }
-    expect(told.map((response) => response.code ?? 0)).toEqual([0, 0])
+    expect(responses.map((response) => response.code ?? 0)).toEqual([0, 0])
     for (const socket of sockets) expect(revisionsOf(socket)).toEqual(['2', '3'])
-    expect(most).toBeGreaterThan(0)
-    expect(most).toBeLessThan(2 * WATCH_TURN_BYTES + LARGE_BYTES * 2)
+    expect(peak).toBeGreaterThan(0)
+    expect(peak).toBeLessThan(2 * WATCH_TURN_BYTES + LARGE_BYTES * 2)
   })
 
   it('as the prev_kv of many small ones does not make a response too large for the client', () => {
@@ -233,23 +233,23 @@ describe('a large event', () => {
     const good = Array.from({ length: 3 }, () => m1.watch())
     for (const socket of [...slow, ...good]) m1.instance.onSocketMessage(socket, create('a'))
     for (const socket of slow) socket.autoRead = false
-    let most = 0
-    const look = (): void => {
-      most = Math.max(
-        most,
+    let peak = 0
+    const samplePeak = (): void => {
+      peak = Math.max(
+        peak,
         slow.reduce((sum, s) => sum + (s.closed === null ? s.buffered : 0), 0),
       )
     }
     for (let i = 0; i < 5; i++) {
       m1.put('a', LARGE)
-      look()
+      samplePeak()
     }
     for (let ms = 0; ms < 4 * STALLED_MS; ms += 20) {
       cluster.run(20)
-      look()
+      samplePeak()
     }
-    expect(most).toBeGreaterThan(MEMORY_BUDGET_BYTES / 4)
-    expect(most).toBeLessThan(MEMORY_BUDGET_BYTES)
+    expect(peak).toBeGreaterThan(MEMORY_BUDGET_BYTES / 4)
+    expect(peak).toBeLessThan(MEMORY_BUDGET_BYTES)
     for (const socket of good) expect(revisionsOf(socket)).toEqual(['2', '3', '4', '5', '6'])
     expect(slow.filter((socket) => socket.closed !== null).length).toBeGreaterThan(50)
     expect(4 * STALLED_MS).toBeLessThan(WATCH_STALL_MS)

@@ -22,15 +22,15 @@ const KEYS = 500
 const EVENT_BYTES = 60
 
 /** A store with `KEYS` keys, its watchers, and a record of what they receive. */
-class Audience {
+class WatchFixture {
   readonly replica = new Replica()
   readonly hub: WatchHub
   readonly watchers: Watcher[] = []
   /** The number of events in each response, by watcher. */
-  readonly heard = new Map<Watcher, number[]>()
+  readonly eventCounts = new Map<Watcher, number[]>()
   readonly overflowed: Watcher[] = []
   /** The peak number of bytes held for all watchers together. */
-  most = 0
+  peakBytes = 0
 
   constructor(keys = KEYS) {
     const entries = Array.from({ length: keys }, (_, i) => ({
@@ -55,11 +55,11 @@ class Audience {
           shrink: () => {},
         }),
       tell: (to, response) => {
-        this.look(response.bytes)
-        this.heard.set(to, [...(this.heard.get(to) ?? []), response.events])
+        this.samplePeak(response.bytes)
+        this.eventCounts.set(to, [...(this.eventCounts.get(to) ?? []), response.events])
       },
       overflowed: (to) => {
-        this.look()
+        this.samplePeak()
         this.overflowed.push(to)
         this.hub.remove(to)
       },
@@ -72,16 +72,16 @@ class Audience {
     return watcher
   }
 
-  look(more = 0): void {
+  samplePeak(more = 0): void {
     const held = this.watchers.reduce((sum, { response }) => sum + (response?.bytes ?? 0), more)
-    this.most = Math.max(this.most, held)
+    this.peakBytes = Math.max(this.peakBytes, held)
   }
 
   /** Runs until all watchers have caught up. Returns the number of slices that this took. */
   catchUp(): number {
     for (let slices = 1; slices < 10_000; slices++) {
       if (!this.hub.run(1)) return slices
-      this.look()
+      this.samplePeak()
     }
     throw new Error('a watcher never caught up')
   }
@@ -89,68 +89,68 @@ class Audience {
 
 describe('a revision that deletes very many keys', () => {
   it('is read from history in bounded steps', () => {
-    const { replica } = new Audience()
+    const { replica } = new WatchFixture()
     const { revision } = replica.apply(del('k/', 'k0'))
     const history = replica.store.history(revision)
     const steps: number[] = []
     for (let next = revision; next <= revision; ) {
-      const some = history.step(SLICE_ROWS, 1e6)
-      steps.push(some.events.length)
-      next = some.next
+      const slice = history.step(SLICE_ROWS, 1e6)
+      steps.push(slice.events.length)
+      next = slice.next
     }
     expect(steps.reduce((sum, n) => sum + n)).toBe(KEYS)
     expect(Math.max(...steps)).toBe(SLICE_ROWS * VERSIONS_PER_ROW)
   })
 
   it('costs watchers of other keys nothing, and watchers of one key only one event', () => {
-    const audience = new Audience()
-    const other = audience.watch('other')
-    const one = audience.watch('k/00007')
-    audience.replica.apply(del('k/', 'k0'), 10)
-    expect(audience.catchUp()).toBeGreaterThan(KEYS / (SLICE_ROWS * VERSIONS_PER_ROW))
-    expect([audience.heard.get(other), audience.heard.get(one)]).toEqual([undefined, [1]])
-    expect(audience.most).toBeLessThan(2 * EVENT_BYTES)
+    const fixture = new WatchFixture()
+    const other = fixture.watch('other')
+    const one = fixture.watch('k/00007')
+    fixture.replica.apply(del('k/', 'k0'), 10)
+    expect(fixture.catchUp()).toBeGreaterThan(KEYS / (SLICE_ROWS * VERSIONS_PER_ROW))
+    expect([fixture.eventCounts.get(other), fixture.eventCounts.get(one)]).toEqual([undefined, [1]])
+    expect(fixture.peakBytes).toBeLessThan(2 * EVENT_BYTES)
   })
 
   it.each([
     ['as it is applied', 1_000_000],
     ['from history', 10],
   ])('is delivered %s to a few watchers at a time, and in full to each', (_, rowBudget) => {
-    const audience = new Audience(100)
-    for (let i = 0; i < 50; i++) audience.watch('k/', 'k0')
-    audience.replica.apply(del('k/', 'k0'), rowBudget)
-    audience.catchUp()
-    expect([...audience.heard.values()]).toEqual(Array.from({ length: 50 }, () => [100]))
-    expect(audience.most).toBeGreaterThan(WATCH_TURN_BYTES)
+    const fixture = new WatchFixture(100)
+    for (let i = 0; i < 50; i++) fixture.watch('k/', 'k0')
+    fixture.replica.apply(del('k/', 'k0'), rowBudget)
+    fixture.catchUp()
+    expect([...fixture.eventCounts.values()]).toEqual(Array.from({ length: 50 }, () => [100]))
+    expect(fixture.peakBytes).toBeGreaterThan(WATCH_TURN_BYTES)
     // The limit plus the one response that exceeded it.
-    expect(audience.most).toBeLessThan(WATCH_TURN_BYTES + 200 * EVENT_BYTES)
+    expect(fixture.peakBytes).toBeLessThan(WATCH_TURN_BYTES + 200 * EVENT_BYTES)
   })
 
   it('ends a stream whose response would be too large, without reading the rest for it', () => {
-    const audience = new Audience(2000)
-    const all = audience.watch('k/', 'k0')
-    const last = audience.watch('k/01999')
-    audience.replica.apply(del('k/', 'k0'), 10)
-    audience.catchUp()
-    expect(audience.overflowed).toEqual([all])
-    expect(audience.most).toBeGreaterThan(MAX_WATCH_MESSAGE_BYTES - 2 * EVENT_BYTES)
-    expect(audience.most).toBeLessThanOrEqual(MAX_WATCH_MESSAGE_BYTES)
-    expect(audience.heard).toEqual(new Map([[last, [1]]]))
+    const fixture = new WatchFixture(2000)
+    const all = fixture.watch('k/', 'k0')
+    const last = fixture.watch('k/01999')
+    fixture.replica.apply(del('k/', 'k0'), 10)
+    fixture.catchUp()
+    expect(fixture.overflowed).toEqual([all])
+    expect(fixture.peakBytes).toBeGreaterThan(MAX_WATCH_MESSAGE_BYTES - 2 * EVENT_BYTES)
+    expect(fixture.peakBytes).toBeLessThanOrEqual(MAX_WATCH_MESSAGE_BYTES)
+    expect(fixture.eventCounts).toEqual(new Map([[last, [1]]]))
   })
 
   it('is delivered in full to a watcher that is created during the scan', () => {
     const keys = 1.5 * SLICE_ROWS * VERSIONS_PER_ROW
-    const audience = new Audience(keys)
-    const { revision } = audience.replica.apply(del('k/', 'k0'))
-    audience.hub.run(0)
-    const first = audience.watch('k/', 'k0', revision)
-    audience.hub.run(1)
+    const fixture = new WatchFixture(keys)
+    const { revision } = fixture.replica.apply(del('k/', 'k0'))
+    fixture.hub.run(0)
+    const first = fixture.watch('k/', 'k0', revision)
+    fixture.hub.run(1)
     expect(first.response?.events).toBeGreaterThan(0)
-    const second = audience.watch('k/', 'k0', revision)
-    const later = audience.watch('k/', 'k0', revision + 1)
-    audience.replica.apply(put('k/1', ''))
-    audience.catchUp()
-    expect([first, second, later].map((watcher) => audience.heard.get(watcher))).toEqual([
+    const second = fixture.watch('k/', 'k0', revision)
+    const later = fixture.watch('k/', 'k0', revision + 1)
+    fixture.replica.apply(put('k/1', ''))
+    fixture.catchUp()
+    expect([first, second, later].map((watcher) => fixture.eventCounts.get(watcher))).toEqual([
       [keys, 1],
       [keys + 1],
       [1],

@@ -6,17 +6,17 @@ import { putOp } from '../../harness/requests.ts'
 
 const REVISIONS = 300
 const SOCKETS = 20
-const EACH = 25
+const WATCHES_PER_SOCKET = 25
 
 /** Counts the member's SQL queries from now on. */
 function countQueries({ disk: sql }: ClusterMember): { queries: number } {
-  const asked = { queries: 0 }
+  const counter = { queries: 0 }
   const { query } = sql
   sql.query = (...args) => {
-    asked.queries++
+    counter.queries++
     return query.apply(sql, args)
   }
-  return asked
+  return counter
 }
 
 function eventsIn(messages: readonly string[]): number {
@@ -28,20 +28,20 @@ test('many watches that start in the past share history scans, and none misses a
   const { m1 } = cluster
   for (let i = 0; i < REVISIONS; i++) m1.put(`k${i % 50}`, new Uint8Array(10))
   const start_revision = m1.revision - REVISIONS + 1
-  const asked = countQueries(m1)
+  const counter = countQueries(m1)
   const sockets = Array.from({ length: SOCKETS }, () => m1.watch())
   // One message per watch, ten per millisecond.
-  for (let n = 0; n < SOCKETS * EACH; n++) {
+  for (let n = 0; n < SOCKETS * WATCHES_PER_SOCKET; n++) {
     const socket = sockets[n % SOCKETS]
     if (socket === undefined) throw new Error('no socket')
     m1.sendOnWatch(socket, { create_request: { key: btoa(`k${n % 50}`), start_revision } })
     if (n % 10 === 9) cluster.run(1)
   }
   cluster.run(500)
-  const scans = asked.queries / REVISIONS
+  const scans = counter.queries / REVISIONS
   expect(scans).toBeLessThan(10)
   for (const socket of sockets) {
-    expect(eventsIn(socket.received)).toBe(EACH * (REVISIONS / 50))
+    expect(eventsIn(socket.received)).toBe(WATCHES_PER_SOCKET * (REVISIONS / 50))
   }
 })
 
@@ -53,21 +53,21 @@ test('watches wait longer to share a scan if it reads many events, however few r
   for (let n = 0; n < revisions; n++) m1.txn(puts)
   cluster.run(1000)
   const start_revision = m1.revision - revisions + 1
-  const asked = countQueries(m1)
+  const counter = countQueries(m1)
   const socket = m1.watch()
   const watch = (n: number): void =>
     m1.sendOnWatch(socket, { create_request: { key: btoa(`k${n % 128}`), start_revision } })
   watch(0)
   cluster.run(1000)
-  const scan = asked.queries
+  const scan = counter.queries
   expect(scan).toBeGreaterThan(revisions)
-  asked.queries = 0
+  counter.queries = 0
   for (let n = 1; n <= 100; n++) {
     watch(n)
     cluster.run(1)
   }
   cluster.run(1000)
-  expect(asked.queries / scan).toBeLessThan(10)
+  expect(counter.queries / scan).toBeLessThan(10)
   expect(eventsIn(socket.received)).toBe(101 * revisions)
 })
 
