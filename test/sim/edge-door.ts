@@ -1,6 +1,6 @@
 /**
- * The edge as far as a run needs it. It is made for another platform than Node, so it has types of
- * its own, and is loaded by its name.
+ * The simulator's interface to the edge. The edge is type-checked for Workers rather than Node, so
+ * it is loaded with an untyped dynamic import.
  */
 import type { quorate } from '../../src/proto/generated/member.js'
 import type { ICall, ICallResponse } from '../harness/sim-member.ts'
@@ -8,11 +8,11 @@ import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 export type Ask = (call: ICall) => Promise<ICallResponse>
 
 export interface Edge {
-  /** The file that comes of it. Rejects where the member can't go on. */
+  /** Builds a snapshot file. Rejects if the member cannot complete it. */
   snapshot(door: Ask): Promise<Uint8Array>
   /**
-   * Brings a file to a founder, and asks for the cluster. Answers what its caller is told; rejects
-   * where `founder` or `create` does.
+   * Uploads a snapshot to an initial member and creates the cluster. Returns the HTTP result.
+   * Rejects if `initialMember` or `create` rejects.
    */
   restore(
     file: Uint8Array,

@@ -1,7 +1,4 @@
-/**
- * The edge's own way to take a snapshot and to restore one (src/worker), for a world that knows it
- * as edge-door.ts has it only.
- */
+/** Adapts the edge's snapshot and restore code (src/worker) to the interface in edge-loader.ts. */
 import '../harness/digest.ts'
 import { concat } from '../../src/base/bytes.ts'
 import { DEFAULT_CLUSTER } from '../../src/cluster/names.ts'
@@ -28,7 +25,7 @@ export const edge: Edge = {
 
   async restore(file, initialMember, create, now) {
     const ports = {
-      // Nobody is root yet of what is to be made.
+      // The cluster does not exist yet, so it has no root user.
       client: () => ({ call: async () => notCreatedError(DEFAULT_CLUSTER) }),
       initialMember: () => ({ call: initialMember }),
       create: (_: string, __: unknown, restored: quorate.member.IRestored) => create(restored),
@@ -38,8 +35,7 @@ export const edge: Edge = {
       body: file as BodyInit,
     })
     const context = testRequest(ports, request)
-    // Leases have their whole time from now on, by the clock of the world; and nobody reads the
-    // edge's log.
+    // Restored leases get their full TTL from the virtual clock. Also silence the edge's log.
     const real = Date.now
     const { info, log } = console
     Object.assign(console, { info: () => {}, log: () => {} })
@@ -50,7 +46,7 @@ export const edge: Edge = {
       const { code = 0 } = JSON.parse(text) as { readonly code?: number }
       return { code, ok: response.status === 200, text }
     } catch (e) {
-      // As app.ts answers it.
+      // Convert the error as app.ts does.
       if (!(e instanceof EtcdError)) throw e
       return { code: e.code, ok: false, text: e.message }
     } finally {

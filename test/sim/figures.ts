@@ -1,4 +1,4 @@
-/** What many seeds came to: summed up, passed on between processes, and told in the end. */
+/** Statistics over many seeds, merged across processes and printed at the end. */
 import { FAULTS, FaultCounts } from '../harness/faults.ts'
 import type { RunResult } from './result.ts'
 
@@ -21,17 +21,16 @@ const ZERO = {
 type Sums = typeof ZERO
 const NAMES = Object.keys(ZERO) as (keyof Sums)[]
 
-/** As a process tells it to another. */
+/** The form in which a child process sends its statistics to the parent. */
 export interface Told {
   readonly sums: Sums
   readonly faults: Readonly<Record<string, number>>
   readonly lastTrace: string
 }
 
-/** With fewer seeds than this, chance alone leaves faults out. */
+/** With fewer seeds than this, some faults may never occur by chance. */
 const SEEDS_FOR_ALL_FAULTS = 120
 
-/** Guards the sums. */
 export class Figures {
   private readonly sums: Sums = { ...ZERO }
   private readonly faults = new FaultCounts()
@@ -55,30 +54,33 @@ export class Figures {
     return { sums, faults: Object.fromEntries(this.faults.counts), lastTrace }
   }
 
-  /** A process that was to add to them ended without a word. */
+  /** Counts a child process that exited without reporting as a failure. */
   lost(): void {
     this.sums.failed++
   }
 
-  /** `wantAllFaults`: one that never happened is a failure. Answers whether all is well. */
+  /**
+   * Prints the summary and returns whether all seeds passed. With `requireAllFaults`, a fault that
+   * never occurred is also a failure.
+   */
   print(seconds: number, wantAllFaults: boolean): boolean {
     const { sums, faults } = this
     const n = sums.passed + sums.failed
     const rate = (count: number, digits: number) => (count / seconds).toFixed(digits)
     console.log(
-      `${n} seeds in ${seconds.toFixed(1)} s: ${rate(n, 2)} seeds/s, ${rate(sums.virtualMs / 1000, 0)} virtual seconds a second, ` +
-        `${rate(sums.steps / 1000, 0)}k events/s; ${sums.oneRound} let followers find out what is committed`,
+      `${n} seeds in ${seconds.toFixed(1)} s: ${rate(n, 2)} seeds/s, ${rate(sums.virtualMs / 1000, 0)} virtual s/s, ` +
+        `${rate(sums.steps / 1000, 0)}k events/s; ${sums.oneRound} seeds with one-round commits`,
     )
     console.log(
-      `${sums.ops} ops asked, ${sums.answered} answered, ${sums.unknown} unknown; ${sums.committed} entries committed, ${sums.elections} elections, ` +
-        `${sums.leasesEnded} leases ended, ${sums.watched} events of watches compared, ${sums.hashesCompared} hashes compared, ${sums.undecided} register searches given up; last trace ${this.lastTrace}`,
+      `${sums.ops} ops invoked, ${sums.answered} completed, ${sums.unknown} unknown; ${sums.committed} entries committed, ${sums.elections} elections, ` +
+        `${sums.leasesEnded} leases expired, ${sums.watched} watch events compared, ${sums.hashesCompared} hashes compared, ${sums.undecided} register searches undecided; last trace ${this.lastTrace}`,
     )
     for (const fault of FAULTS)
       console.log(`  ${fault.padEnd(28)} ${faults.counts.get(fault) ?? 0}`)
     const never = faults.missing()
     if (wantAllFaults && n >= SEEDS_FOR_ALL_FAULTS && never.length > 0) {
       sums.failed++
-      console.log(`never happened: ${never.join(', ')}`)
+      console.log(`faults that never occurred: ${never.join(', ')}`)
     }
     console.log(`${sums.passed} passed, ${sums.failed} failed`)
     return sums.failed === 0

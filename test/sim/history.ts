@@ -1,30 +1,28 @@
-/** What clients asked and heard. Checked by check/linear.ts and check/register.ts. */
+/** The history of client operations, which check/linear.ts and check/register.ts check. */
 import type { ModelOp, ModelResponse } from './model.ts'
 
 export interface Op {
   readonly client: number
   readonly request: ModelOp
-  /** The same on every try; '' on reads. */
+  /** The same for every attempt. Empty for reads. */
   readonly requestId: string
   readonly serializable: boolean
   readonly minRevision: number
   /**
-   * Positions in the order of everything that clients see; `returned` is Infinity while nobody
-   * knows.
+   * Logical times of the invocation and the return. `returned` is Infinity for an unknown outcome.
    */
   readonly invoked: number
   returned: number
-  /** unknown: it may have happened, or happen later. refused: an answer that says why not. */
+  /** An 'unknown' operation may have taken effect, or may do so later. */
   outcome: 'ok' | 'refused' | 'unknown'
-  /** What was heard, also of a refusal. null while unknown. */
+  /** The response or error, or null if the outcome is unknown. */
   response: ModelResponse | null
-  /** Of the answer's header. */
+  /** The revision in the response header. */
   revision: number
-  /** The answer held a header only. */
+  /** Whether the response had only a header. */
   bare: boolean
-  /** How often it was sent. */
   tries: number
-  /** Who answered. */
+  /** The member that responded. */
   member: string
 }
 
@@ -32,7 +30,7 @@ export function show(op: Op): string {
   const short = (_: string, v: unknown) =>
     typeof v === 'string' && v.length > 60 ? `${v.slice(0, 40)}…(${v.length})` : v
   const { client, requestId, invoked, returned, outcome, revision, tries, member } = op
-  const head = `client ${client} [${invoked}, ${returned}] ${outcome} at revision ${revision} by ${member || 'nobody'}`
-  const flags = `${op.serializable ? ' serializable' : ''}${op.minRevision > 0 ? ` min_revision ${op.minRevision}` : ''}${tries > 1 ? ` tries ${tries}` : ''}`
-  return `${head}${flags} ${requestId}\n    asked ${JSON.stringify(op.request, short)}\n    heard ${JSON.stringify(op.response, short)}`
+  const head = `client ${client} [${invoked}, ${returned}] ${outcome} at revision ${revision} by ${member || 'no member'}`
+  const flags = `${op.serializable ? ' serializable' : ''}${op.minRevision > 0 ? ` min_revision ${op.minRevision}` : ''}${tries > 1 ? ` attempts ${tries}` : ''}`
+  return `${head}${flags} ${requestId}\n    request ${JSON.stringify(op.request, short)}\n    response ${JSON.stringify(op.response, short)}`
 }

@@ -1,20 +1,20 @@
-/** Plants each bug in a process of its own and looks how soon it is found. */
+/** Plants each bug in a separate process and reports how soon the simulator finds it. */
 import { execFile } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { BUGS, type Bug } from './bugs.ts'
 import { NODE_FLAGS, RUN } from './jobs.ts'
 
 /**
- * The seed that found each bug when it was last recorded, by the bug's name: looked at first, so
- * that a hunt takes minutes. Any change of the code may shift what a seed does; then the bug is
- * hunted from seed 1 on, which is slower and as good. Record anew what has shifted.
+ * The seed that last found each bug, by bug name. Trying it first keeps a hunt to a few minutes.
+ * Any code change may alter a seed's run. The search then falls back to starting at seed 1, which
+ * is only slower. Use `--record` to update the seeds.
  */
 const RECORDED = new URL('./found.json', import.meta.url)
 
 interface Hunted {
   readonly seed: number | null
   readonly what: string
-  /** Where it found nothing and counted nothing: why. */
+  /** The process's stderr if it ended without a violation or a summary. */
   readonly error: string
 }
 
@@ -38,9 +38,9 @@ function hunt(
 
 export interface HuntOptions {
   readonly seconds: string
-  /** Writes down which seed found what. */
+  /** Whether to save the seed that found each bug. */
   readonly record: boolean
-  /** How many are hunted at once. */
+  /** The number of bugs to hunt in parallel. */
   readonly jobs: number
   readonly toy: string | undefined
 }
@@ -75,7 +75,7 @@ export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Prom
   }
   await Promise.all(Array.from({ length: options.jobs }, hunter))
   if (options.record) {
-    // Several hunters find them in any order.
+    // Parallel hunts finish in any order, so restore the order of BUGS.
     const inOrder = BUGS.filter(({ name }) => recorded[name] !== undefined)
     const seeds = Object.fromEntries(inOrder.map(({ name }) => [name, recorded[name]]))
     writeFileSync(RECORDED, `${JSON.stringify(seeds, null, 2)}\n`)

@@ -1,10 +1,13 @@
-/** Seeds divided among processes, one for each core, say. */
+/** Distributes seeds across child processes. */
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { Figures, type Told } from './figures.ts'
 
 export const RUN = fileURLToPath(new URL('./run.ts', import.meta.url))
-/** Events leave much behind that is garbage at once: a large nursery halves what that costs. */
+/**
+ * Events create much short-lived garbage. A large young generation halves the cost of collecting
+ * it.
+ */
 export const NODE_FLAGS = ['--max-semi-space-size=64']
 
 export interface Division {
@@ -12,13 +15,13 @@ export interface Division {
   readonly seeds: number
   readonly from: bigint
   readonly every: number
-  /** All other arguments, as they were given. */
+  /** The remaining command-line arguments, passed on unchanged. */
   readonly args: readonly string[]
-  /** Once one of them has failed the others go on all the same. */
+  /** Whether the other processes continue after one has failed. */
   readonly keepGoing: boolean
 }
 
-/** Every process takes each `jobs`-th seed, and prints what fails. */
+/** Runs every `jobs`-th seed in each process. The processes print their own failures. */
 export async function runJobs(division: Division): Promise<Figures> {
   const { jobs, seeds, from, every, args, keepGoing } = division
   const figures = new Figures()

@@ -1,15 +1,15 @@
-/** Small numbers for a run, so that slices, snapshots, truncation and stalled watches happen. */
+/** Small limits for a run, so that slices, snapshots, truncation and stalled watches all occur. */
 import { Prng } from '../harness/prng.ts'
 
-/** In one seed of so many a database has no room for two states. */
+/** In one of this many seeds, the database cannot hold two states during a snapshot. */
 const ROOM_FOR_ONE = 11n
 
 export interface Limits {
   readonly sliceRows: number
   readonly sliceBytes: number
-  /** A write of more keys than this waits for its finish. */
+  /** A write of more keys than this is a long entry and waits for its finish marker. */
   readonly longChanges: number
-  /** Entries among which a second try finds the first. */
+  /** The number of recent entries within which retries are deduplicated. */
   readonly requestWindow: number
   readonly logTailRows: number
   readonly logTailBytes: number
@@ -30,22 +30,24 @@ export interface Limits {
   readonly attachmentBytes: number
   readonly watchTurnBytes: number
   readonly watchRequestsPerTurn: number
-  /** How long after a write the members compare their hashes; 0: never. */
+  /** The delay between a write and the hash comparison, or 0 to disable the comparison. */
   readonly corruptCheckMs: number
-  /** Where the leader belongs; null: wherever it is. */
+  /** The preferred leaders, or null to disable leader placement. */
   readonly leaders: readonly string[] | null
-  /** Ticks of the minutes in which writes are counted for that. */
+  /** The length in ticks of the window in which leader placement counts writes. */
   readonly placementTicks: number
-  /** Rows that a piece of a backup touches, and leases that it reads at a time. */
+  /** The rows that one backup chunk may touch, and the leases that it reads at a time. */
   readonly backupRows: number
   readonly backupLeases: number
-  /** Of a file that is brought to be restored. */
+  /** The block size for uploading a file to restore. */
   readonly restoreBlockBytes: number
-  /** Which members, as leaders, let followers find out what is committed. */
+  /** Which members use one-round commits when they lead. */
   readonly oneRound: 'all' | 'none' | 'm1'
-  /** So many first lives of the second member run code that knows one format less. */
+  /** For this many incarnations, the second member runs older code that lacks the newest format. */
   readonly oldLives: number
-  /** Bytes of a database that holds two states; 0: the old one goes before the new one is whole. */
+  /**
+   * The size limit for holding two states. If 0, a member drops its state when a snapshot starts.
+   */
   readonly twoStatesBytes: number
 }
 

@@ -1,7 +1,8 @@
 /**
- * Who sends a full snapshot is lost for ever in the middle of it, and so are all others but its
- * receiver: that one has what it had, and the cluster begins anew from it. Then it grows again, and
- * those that were given up for lost come back: they hear that they are none any more, and forget.
+ * Permanently loses the sender of a full snapshot in mid-transfer, along with every member except
+ * the receiver. The receiver must still have its previous state, from which a new cluster is
+ * forced. The lost members then return, and must learn that they were removed and delete their
+ * data. The new cluster must also be able to grow.
  */
 import { quorate } from '../../src/proto/generated/member.js'
 import { type FaultCounts, violated } from '../harness/faults.ts'
@@ -20,7 +21,7 @@ const RECEIVES_WITHIN = 30_000
 const RECOVERS_WITHIN = 60_000
 const HEARD_WITHIN = 120_000
 const FORGOTTEN_WITHIN = 120_000
-/** More rows than the shortest logs keep; a longer one brings the receiver up to date without us. */
+/** More entries than the shortest logs retain. With a longer log, no snapshot is needed. */
 const WRITES = 50
 
 export interface LostWorld {
@@ -29,11 +30,11 @@ export interface LostWorld {
   readonly checker: StepChecker
   readonly faults: FaultCounts
   readonly prng: Prng
-  /** Who is in the cluster and well. */
+  /** The healthy members. */
   readonly members: readonly SimNode[]
-  /** What the cluster holds. */
+  /** The cluster's expected contents. */
   readonly model: Model
-  /** Whether the lost ones come back. */
+  /** Whether the lost members return. */
   readonly comeBack: boolean
 }
 
@@ -56,7 +57,7 @@ export function loseSender(world: LostWorld): void {
   write(world, leader, { kind: 'compact', revision, physical: false })
   receiver.downUntil = 0
   const receives = () => seen(receiver)?.longWork === 'snapshot being received'
-  // Then the log had been enough.
+  // The receiver caught up from the log, without a snapshot.
   const isUpToDate = () => (seen(receiver)?.revision ?? 0) >= revision
   const until = loop.now + RECEIVES_WITHIN
   while (loop.now < until && !receives() && !isUpToDate()) {
@@ -65,12 +66,12 @@ export function loseSender(world: LostWorld): void {
   }
   if (!receives()) return
   faults.hit('sender lost for ever')
-  // From here on one member says alone what is committed.
+  // Forcing a new cluster breaks Raft's invariants on purpose.
   checker.disabled = true
   for (const node of others) leave(node)
   const had = seen(receiver)?.revision ?? 0
   const again = recover(clients, receiver)
-  if (again < had) violated(`${receiver.object} had revision ${had}, and goes on from ${again}`)
+  if (again < had) violated(`${receiver.object} had revision ${had}, but recovered at ${again}`)
   if (world.comeBack) goOn(world, receiver, others)
 }
 
@@ -84,7 +85,7 @@ const EVERYTHING = {
   keysOnly: false,
   countOnly: false,
 } as const
-/** What was written here, and by whoever looked for rot. */
+/** The keys written by this file and by the corruption test. */
 const OURS = ['lost', 'rot']
 
 function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): void {
@@ -92,7 +93,7 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
   const { loop, nodes } = clients
   const waitFor = (ms: number, what: string, done: () => boolean): void => {
     loop.run(loop.now + ms, done)
-    if (!done()) violated(`${receiver.object} began anew, and ${what} within ${ms / 1000} s`)
+    if (!done()) violated(`after recovery on ${receiver.object}, ${what} within ${ms / 1000} s`)
   }
   let response: Op['response'] = null
   client.invoke(
@@ -104,34 +105,34 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
       response = op.response
     },
   )
-  waitFor(RESPONSE_WITHIN, 'answers no read', () => response !== null)
+  waitFor(RESPONSE_WITHIN, 'no read succeeded', () => response !== null)
   const [found, right] = [response, model.range(EVERYTHING, model.revision)].map(keptOf)
   if (found !== right)
-    violated(`${receiver.object} began anew with ${found?.slice(0, 600)}\n  right ${right}`)
+    violated(`${receiver.object} recovered with ${found?.slice(0, 600)}\n  expected ${right}`)
   faults.hit('lost members came back')
   for (const node of others) {
     node.downUntil = 0
     node.event('look', () => {})
   }
   const heard = (): boolean => others.every((n) => n.incarnation?.member?.inspect().removedMember)
-  waitFor(HEARD_WITHIN, 'not all that it left behind heard of it', heard)
+  waitFor(HEARD_WITHIN, 'some former members did not learn of their removal', heard)
   const add = etcd.MemberAddRequest.encode({ peerURLs: ['http://anew.weur:2380'] }).finish()
   const call = { method: Method.MEMBER_ADD, body: add, timeoutMs: 5000 }
   send(clients, receiver, { ...call, requestId: clients.prng.bytes(16) }, () => {})
   const hash = (node?: SimNode) => node?.incarnation?.member?.inspect().hashKV() ?? null
   const newcomer = () => nodes.find(({ object }) => object.startsWith('default/anew'))
-  waitFor(RECOVERS_WITHIN, 'no newcomer had its state', () => {
+  waitFor(RECOVERS_WITHIN, 'the new member did not catch up', () => {
     const own = hash(newcomer())
     return own !== null && own === hash(receiver)
   })
   const rows = (node: SimNode): number =>
     [...node.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].length
-  waitFor(FORGOTTEN_WITHIN, 'those that it left behind keep data', () =>
+  waitFor(FORGOTTEN_WITHIN, 'some former members did not delete their data', () =>
     others.every((node) => rows(node) === 1),
   )
 }
 
-/** As text, without what the judge has written himself. */
+/** Serializes a range response without the keys that the checks wrote. */
 function keptOf(response: Op['response']): string {
   const kvs = response?.kind === 'range' ? response.kvs : []
   return JSON.stringify(kvs.filter(({ key }) => !OURS.includes(key)))
@@ -142,7 +143,9 @@ function leave(node: SimNode): void {
   node.terminate('crash')
 }
 
-/** The revision that it made; null: nobody knows. `enough`: its answer is not waited for. */
+/**
+ * Returns the write's revision, or null if it did not succeed. Stops waiting once `stop` is true.
+ */
 function write(
   { clients: { loop }, client }: LostWorld,
   at: SimNode,
@@ -157,22 +160,22 @@ function write(
   return made ?? null
 }
 
-/** The revision with which the cluster begins anew. */
+/** Forces a new cluster from the node's state, and returns the new cluster's revision. */
 function recover(clients: ClientWorld, node: SimNode): number {
   const { loop, prng } = clients
   const until = loop.now + RECOVERS_WITHIN
-  let told = 'no answer'
+  let told = 'no response'
   while (loop.now < until) {
     let revision: number | null = null
     const body = RecoverRequest.encode({}).finish()
     const call = { method: Method.RECOVER, body, timeoutMs: 5000, requestId: prng.bytes(16) }
     send(clients, node, call, (response) => {
-      told = response?.message ?? 'cut'
+      told = response?.message ?? 'connection cut'
       if (response !== null && !response.code)
         revision = Number(Recovered.decode(response.body ?? new Uint8Array(0)).revision)
     })
     loop.run(loop.now + RESPONSE_WITHIN, () => revision !== null)
     if (revision !== null) return revision
   }
-  violated(`${node.object} can't go on with what it had before a snapshot came: ${told}`)
+  violated(`${node.object} cannot recover from the state that it had before the snapshot: ${told}`)
 }

@@ -1,7 +1,7 @@
 /**
- * Members come and go among everything else: voters and learners are added, promoted, updated and
- * removed (the leader too), and one that has lost its storage is replaced. Clients ask as an edge
- * does: the same request at one member after the other.
+ * Changes the membership during a run. Voters and learners are added, promoted, updated and
+ * removed, including the leader, and a member that lost its storage is replaced. As at the edge, a
+ * failed request is retried on other members.
  */
 
 import { quorate } from '../../src/proto/generated/member.js'
@@ -17,17 +17,17 @@ import { type ClientWorld, send } from './client.ts'
 const { Method } = quorate.member
 const TIMEOUT_MS = 4000
 const TRIES = 4
-/** No change that was asked for before this is made any more: virtual milliseconds. */
+/** The time after which a requested change can no longer take effect, in virtual milliseconds. */
 const OVER_AFTER = 12_000
-/** What is on its way when the troubles end comes to an end. */
+/** How long to wait for in-flight changes after the faults end, in milliseconds. */
 const LAST_MADE_WITHIN = 10_000
 const SETTLED_WITHIN = 90_000
-/** So long the clients go on meanwhile. */
+/** How long the clients keep running after the faults end, in milliseconds. */
 const LOADED = 2000
-/** How often, and after how many virtual milliseconds, a newcomer is looked for. */
+/** How many times to poll for a new member, and the interval in virtual milliseconds. */
 const LOOKS = 100
 const LOOK_MS = 20
-/** Beyond that a run is about nothing else. */
+/** The maximum number of voters. More would dominate the run. */
 const MOST = 7
 
 interface Shown {
@@ -36,23 +36,21 @@ interface Shown {
   readonly learner: boolean
 }
 
-/** Guards what was asked for, and what was said to be done. */
+/** Requests membership changes and checks that acknowledged ones took effect. */
 export class MemberChanges {
   private readonly world: ClientWorld
   private readonly checker: StepChecker
   private readonly prng: Prng
   private readonly meanMs: number
   private readonly replaces: boolean
-  /** Virtual seconds that it needs. */
+  /** The virtual time that the changes need, in seconds. */
   readonly takesTime: number
   private stopped = false
   private names: number
-  /** Nothing else is asked for around a replacement: who counts could not be told. */
+  /** Suspends other changes during a replacement, so that the set of voters is known. */
   private replacing = false
   private replaced = false
-  /**
-   * Ids whose addition, or removal, was acknowledged; and those whose removal was asked for at all.
-   */
+  /** The IDs whose addition or removal was acknowledged, and those whose removal was requested. */
   private readonly added = new Set<bigint>()
   private readonly removed = new Set<bigint>()
   private readonly doomed = new Set<bigint>()
@@ -127,21 +125,21 @@ export class MemberChanges {
     this.ask(Method.MEMBER_ADD, body, (response) => {
       const id = toU64(etcd.MemberAddResponse.decode(response.body ?? new Uint8Array(0)).member?.ID)
       this.added.add(id)
-      // Its id is as good as a draw.
+      // The ID is random, so it can replace a PRNG draw.
       if (id % 4n === 0n) this.wipeNewcomer(id, LOOKS)
     })
   }
 
   /**
-   * Its storage is gone before it has its state. Nobody has ever asked for its vote, so its object
-   * is introduced once more, under the same id.
+   * Wipes a new member before it has the state. It has never voted, so its object can be introduced
+   * again under the same ID.
    */
   private wipeNewcomer(id: bigint, looks: number): void {
     const { world, checker } = this
     const node = checker.nodeOf(id)
     if (node === undefined && looks > 0)
       world.loop.after(LOOK_MS, () => this.wipeNewcomer(id, looks - 1))
-    // Who can hold two states is without one at the beginning only.
+    // A member that can hold two states lacks one only when it is new.
     if (
       node?.incarnation?.member?.inspect().restoring !== true ||
       !checker.keepsStateDuringSnapshot
@@ -163,8 +161,7 @@ export class MemberChanges {
   }
 
   /**
-   * A voter's storage is gone, while nothing else changes; it is removed, and another takes its
-   * name.
+   * Wipes a voter while no other change is pending, removes it, and adds a member with its name.
    */
   private replace(): void {
     const { world, prng, checker } = this
@@ -193,7 +190,7 @@ export class MemberChanges {
     this.add(victim.object.replace(/^default\//, '').replace(/\..*/, ''), false)
   }
 
-  /** It holds no change that is not applied, as far as one can see from outside. */
+  /** Reports whether the node appears to have no unapplied membership change. */
   private idle(node: SimNode, voters: readonly bigint[]): boolean {
     const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || seen.restoring || seen.conf.voters.join() !== voters.join())
@@ -253,11 +250,11 @@ export class MemberChanges {
     attempt(0)
   }
 
-  // ---- when all is well ----
+  // ---- after healing ----
 
   /**
-   * Everybody who was added comes up, learners are promoted, and whoever was removed hears of it.
-   * Answers the members' nodes.
+   * Waits until added members have started, learners are promoted and removed members know of their
+   * removal. Returns the nodes of the final members.
    */
   settle(calm: () => void): SimNode[] {
     const { world, checker } = this
@@ -272,9 +269,9 @@ export class MemberChanges {
     while (!settled()) {
       if (loop.now > until)
         violated(
-          `the members did not settle: ${members.map((m) => `${m.id.toString(16)} ${m.name} ${m.learner ? 'learner' : ''}`).join(', ')}\n${this.state()}`,
+          `the membership did not settle: ${members.map((m) => `${m.id.toString(16)} ${m.name} ${m.learner ? 'learner' : ''}`).join(', ')}\n${this.state()}`,
         )
-      // With logs this short a learner may never be level with a leader under load.
+      // With such short logs, a learner may never catch up while the leader is under load.
       calm()
       members = this.list(members)
       for (const m of members)
@@ -288,21 +285,22 @@ export class MemberChanges {
     const ids = new Set(members.map((m) => m.id))
     for (const id of this.added)
       if (!ids.has(id) && !this.doomed.has(id))
-        violated(`member ${id.toString(16)} was added, and is not there`)
+        violated(`member ${id.toString(16)} was added, but is not in the member list`)
     for (const id of this.removed)
-      if (ids.has(id)) violated(`member ${id.toString(16)} was removed, and is there`)
+      if (ids.has(id))
+        violated(`member ${id.toString(16)} was removed, but is still in the member list`)
     const nodes = members.map(({ id }) => checker.nodeOf(id)).filter((n) => n !== undefined)
-    if (nodes.length < members.length) violated('a member that is on record was never seen to live')
+    if (nodes.length < members.length) violated('a listed member was never seen running')
     for (const node of nodes)
       if (!node.usable && !node.wiped)
-        violated(`${node.object} is a member and says that it was removed`)
+        violated(`${node.object} is a member but reports that it was removed`)
     this.farewell(nodes)
     return nodes.filter((n) => !n.wiped)
   }
 
   /**
-   * Who was removed while it was away hears so once it asks somebody who knows; if it knows nobody
-   * any more it stays away.
+   * Checks that a member that was removed while down learns of it from a current member. If it
+   * knows no current member, it is shut down.
    */
   private farewell(members: readonly SimNode[]): void {
     const { world } = this
@@ -316,7 +314,7 @@ export class MemberChanges {
           [{ method: Method.CHECK, body: Buffer.from('linearizable_read'), timeoutMs: 3000 }],
           (_, response) => {
             if (response !== null && !response.code)
-              violated(`${node.object} is no member and confirms a linearizable read`)
+              violated(`${node.object} is not a member but confirmed a linearizable read`)
           },
         )
       loop.run(loop.now + 2000)
@@ -325,7 +323,7 @@ export class MemberChanges {
     for (const node of left()) {
       const seen = node.incarnation?.member?.inspect()
       if (seen !== undefined && !seen.uninitialized && seen.conf.voters.some((id) => known.has(id)))
-        violated(`${node.object} was removed, asks those who know, and has not heard of it`)
+        violated(`${node.object} can reach current members but did not learn of its removal`)
       node.downUntil = Number.POSITIVE_INFINITY
       node.terminate('crash')
       node.removed = true
@@ -336,7 +334,7 @@ export class MemberChanges {
     const lines = this.world.nodes.map((n) => {
       const seen = n.incarnation?.member?.inspect()
       if (seen === undefined || seen.uninitialized)
-        return `  ${n.object}: ${n.removed ? 'removed' : 'not in memory, or blank'}`
+        return `  ${n.object}: ${n.removed ? 'removed' : 'not in memory, or uninitialized'}`
       const { term, role, commit, applied, lastIndex, longWork, conf } = seen
       const hex = (ids: readonly bigint[]) => ids.map((id) => id.toString(16)).join()
       const text = JSON.stringify({ term, role, commit, applied, lastIndex, longWork })

@@ -1,7 +1,6 @@
 /**
- * etcd's key space as a plain in-memory model with its whole history, written from etcd's
- * documentation and not from src/mvcc, so that the two can disagree. Keys and values are strings of
- * bytes (latin1).
+ * An in-memory model of etcd's key space with its full history. It is written from etcd's
+ * documentation, independently of src/mvcc. Keys and values are latin1 byte strings.
  */
 export interface Kv {
   readonly key: string
@@ -15,10 +14,10 @@ export interface Kv {
 export interface RangeOp {
   readonly kind: 'range'
   readonly key: string
-  /** '' = one key; '\0' = from key on. */
+  /** '' selects a single key, and '\0' selects all keys from `key` on. */
   readonly end: string
   readonly limit: number
-  /** 0 = the newest. */
+  /** 0 selects the newest revision. */
   readonly revision: number
   readonly order: 'none' | 'ascend' | 'descend'
   readonly keysOnly: boolean
@@ -28,7 +27,7 @@ export interface PutOp {
   readonly kind: 'put'
   readonly key: string
   readonly value: string
-  /** '0' = none. */
+  /** '0' means no lease. */
   readonly lease: string
   readonly prevKv: boolean
 }
@@ -79,15 +78,15 @@ export type ModelResponse =
 
 interface Version {
   readonly main: number
-  /** null = deleted. */
+  /** Null for a delete. */
   readonly kv: Kv | null
 }
 
-/** One change of one key, in the order of the log. */
+/** A change to one key. */
 export interface Change {
   readonly revision: number
   readonly key: string
-  /** null = deleted. */
+  /** Null for a delete. */
   readonly kv: Kv | null
 }
 
@@ -102,7 +101,7 @@ export function isWrite(op: ModelOp): boolean {
   return true
 }
 
-/** Guards the history of every key. Nothing is ever forgotten; compaction only moves a bound. */
+/** Stores the history of every key. Compaction only moves a bound and deletes nothing. */
 export class Model {
   revision = 1
   compacted = -1
@@ -111,10 +110,10 @@ export class Model {
   readonly compactions = new Set<number>()
   private readonly history = new Map<string, Version[]>()
   private keys: string[] = []
-  /** Seconds granted, by id. */
+  /** The granted TTL in seconds, by lease ID. */
   readonly leases = new Map<string, number>()
 
-  /** Applies one write (or a read inside the log) and says what etcd would answer. */
+  /** Applies a logged request and returns the response that etcd would give. */
   apply(op: ModelOp): ModelResponse {
     switch (op.kind) {
       case 'compact':
@@ -130,13 +129,13 @@ export class Model {
       case 'revoke':
         return this.revoke(op.id)
       case 'keepalive':
-        throw new Error('a keepalive is no entry')
+        throw new Error('keepalives are not logged')
       default:
         return this.write(op)
     }
   }
 
-  /** What a Range answers at a revision. */
+  /** Returns the response to a range request at revision `at`. */
   range(op: RangeOp, at: number): KvResponse {
     const kvs: Kv[] = []
     for (const key of this.span(op.key, op.end)) {
@@ -147,7 +146,7 @@ export class Model {
     if (op.countOnly) return { kind: 'range', kvs: [], more: false, count }
     if (op.order === 'descend') kvs.reverse()
     const more = op.limit > 0 && kvs.length > op.limit
-    // etcd 3.7 answers keys_only from its index, which knows no leases.
+    // etcd 3.7 serves keys_only from its index, which does not store leases.
     const cut = more ? kvs.slice(0, op.limit) : kvs
     return {
       kind: 'range',
@@ -157,7 +156,9 @@ export class Model {
     }
   }
 
-  /** A txn without writes, answered at a revision: as if it were the one that comes to it. */
+  /**
+   * Evaluates a read-only txn at revision `at`, as if it were the txn that created that revision.
+   */
   readTxn(op: TxnOp, at: number): KvResponse {
     return this.ops(op, at - 1, this.branches(op, at)).response
   }
@@ -195,7 +196,10 @@ export class Model {
     return response
   }
 
-  /** A put on a lease that is not there; in a txn only the branch taken counts. */
+  /**
+   * Reports whether the operation puts a key on a missing lease. In a txn, only the branch that
+   * runs counts.
+   */
   private unknownLease(op: KvOp): boolean {
     if (op.kind === 'put') return op.lease !== '0' && !this.leases.has(op.lease)
     if (op.kind !== 'txn') return false
@@ -207,7 +211,7 @@ export class Model {
     return walk(op)
   }
 
-  /** All compares, nested ones too, see the state before the transaction. */
+  /** Evaluates all comparisons, including nested ones, against the state before the transaction. */
   private branches(op: TxnOp, at: number): Map<TxnOp, boolean> {
     const taken = new Map<TxnOp, boolean>()
     const walk = (txn: TxnOp) => {

@@ -1,6 +1,6 @@
 /**
- * What callers of several clusters were told, and what must be so then: a cluster has what was
- * written to it, and nothing of another, whatever names they have and had.
+ * Records the responses that callers received and checks them. A cluster must contain its own
+ * writes and none from another cluster, even if names are reused.
  */
 
 import { parseVersion } from '../../../src/backup/parse.ts'
@@ -14,18 +14,18 @@ import type { Objects, SimCluster } from './objects.ts'
 const SUM_BYTES = 32
 const NAME = /^(.+)\/\d{8}T\d{6}Z-r(\d+)-i(\d+)-([0-9a-f]+)\.db$/
 
-/** A key that was to be written once, to the cluster of a name. */
+/** A write of a unique key to the cluster with a given name. */
 interface Written {
   readonly key: string
   readonly name: string
-  /** Null: nobody knows. */
+  /** Null until a response or a read shows which cluster applied the write. */
   cluster: SimCluster | null
   revision: number
-  /** When its caller heard that it is done; infinite: he never did. */
+  /** The logical time of the acknowledgment, or Infinity if there was none. */
   returned: number
 }
 
-/** A backup, by its name. */
+/** The parts of a backup's key. */
 export interface NamedBackup {
   readonly key: string
   readonly name: string
@@ -34,13 +34,12 @@ export interface NamedBackup {
   readonly cluster: SimCluster
 }
 
-/** Guards all that was said to be done. */
 export class Ledger {
-  /** Counts up with everything that callers do and hear. */
+  /** A logical clock that orders all caller events. */
   order = 0
   reads = 0
   private readonly written = new Map<string, Written>()
-  /** By cluster: since when no member of it has anything to say. */
+  /** The logical time at which each cluster's deletion was confirmed. */
   private readonly gone = new Map<SimCluster, number>()
   private readonly objects: Objects
   private readonly bucket: SimBucket
@@ -50,18 +49,18 @@ export class Ledger {
     this.bucket = bucket
   }
 
-  /** Who answered a call to `name` that was asked at `asked`. */
+  /** Returns the cluster that served a call to `name`, and checks that it was the right one. */
   private answerer(name: string, asked: number, header: unknown): SimCluster {
     const { cluster_id: id } = header as { readonly cluster_id: string }
     const cluster = this.objects.clusterWithId(BigInt(id))
     if (cluster.name !== name)
-      violated(`a call to cluster ${name} was answered by one of ${cluster.key}`)
+      violated(`a call to cluster ${name} was served by a member of ${cluster.key}`)
     if ((this.gone.get(cluster) ?? asked) < asked)
-      violated(`${cluster.key} was deleted, as its owner had heard, and answers`)
+      violated(`${cluster.key} served a call after its deletion was confirmed`)
     return cluster
   }
 
-  /** Nobody asks for the same key again. */
+  /** Starts a write with a new unique key. */
   begin(name: string): Written {
     const key = `k${this.order++}`
     const written = { key, name, cluster: null, revision: 0, returned: Number.POSITIVE_INFINITY }
@@ -78,12 +77,12 @@ export class Ledger {
   private found(written: Written, cluster: SimCluster): void {
     if (written.cluster !== null && written.cluster !== cluster)
       violated(
-        `${written.key}, written once to ${written.name}, is in ${written.cluster.key} and in ${cluster.key}`,
+        `${written.key} was written once to ${written.name}, but is in both ${written.cluster.key} and ${cluster.key}`,
       )
     written.cluster = cluster
   }
 
-  /** All keys of a cluster, by a linearizable read that was asked at `asked`. */
+  /** Checks the result of a linearizable read of all keys, invoked at logical time `invoked`. */
   async read(name: string, asked: number, header: unknown, keys: readonly string[]): Promise<void> {
     this.reads++
     const cluster = this.answerer(name, asked, header)
@@ -95,30 +94,30 @@ export class Ledger {
       if (before.has(key)) continue
       const written = this.written.get(key)
       if (written === undefined || written.name !== name)
-        violated(`${cluster.key} has ${key}, which was written to ${written?.name ?? 'nobody'}`)
+        violated(`${cluster.key} has ${key}, which was written to ${written?.name ?? 'no cluster'}`)
       this.found(written, cluster)
     }
     for (const written of this.written.values())
       if (written.cluster === cluster && written.returned < asked && !there.has(written.key))
-        violated(`${cluster.key} has lost ${written.key} of revision ${written.revision}`)
+        violated(`${cluster.key} lost ${written.key}, written at revision ${written.revision}`)
   }
 
-  /** The keys with which a cluster began. */
+  /** Returns the keys that the cluster was restored with, if any. */
   async restored({ key, restoredFrom }: SimCluster): Promise<ReadonlySet<string>> {
     if (restoredFrom === '') return new Set()
     for (const file of this.bucket.allFiles.values())
       if (sumOf(file) === restoredFrom) return keysOf(file)
-    violated(`${key} was restored from a file that was never whole`)
+    violated(`${key} was restored from a file that was never stored in the bucket`)
   }
 
-  /** The owner heard that his cluster begins with this backup. */
+  /** Checks a successful restore of cluster `name` from the backup `from`. */
   restoredFrom(name: string, from: string): void {
     const cluster = this.objects.named(name).at(-1)
     if (cluster?.restoredFrom !== sumOf(this.bucket.allFiles.get(from)))
-      violated(`${cluster?.key} was to be restored from ${from}, and is of another file`)
+      violated(`${cluster?.key} was restored from a file other than ${from}`)
   }
 
-  /** The owner heard that nothing is left of what had this name. */
+  /** Records that the deletion of every cluster with this name was confirmed. */
   deleted(name: string): void {
     for (const cluster of this.objects.named(name))
       if (!this.gone.has(cluster)) this.gone.set(cluster, this.order)
@@ -128,40 +127,43 @@ export class Ledger {
   // ---- backups ----
 
   named(key: string): NamedBackup {
-    const [, name = '', revision, index, id] = NAME.exec(key) ?? violated(`a backup named ${key}`)
+    const [, name = '', revision, index, id] =
+      NAME.exec(key) ?? violated(`invalid backup name: ${key}`)
     const cluster = this.objects.clusterWithId(BigInt(`0x${id}`))
     return { key, name, revision: Number(revision), index: Number(index), cluster }
   }
 
-  /** The edge removes a backup, where `keep` of a name are to stay; 0: all. */
+  /** Checks the edge's removal of a backup. `keep` is the number to retain, or 0 for all. */
   removed(key: string, keep: number): void {
     if (!this.bucket.files.has(key)) return
     const { name, cluster, index } = this.named(key)
     const left = [...this.bucket.files.keys()].map((other) => this.named(other))
     const others = left.filter((other) => other.name === name && other.key !== key)
     if (keep === 0 || others.length < keep)
-      violated(`${key} is removed, and only ${others.length} are left of ${keep || 'all'}`)
-    // Of a cluster before, two that were made together may go in any order.
+      violated(`${key} was removed, leaving ${others.length} backups instead of ${keep || 'all'}`)
+    // Concurrent backups of an earlier generation may be removed in any order.
     const same = others.filter((other) => other.cluster === cluster)
     const isPresent = others.every((other) => other.cluster.generation <= cluster.generation)
     if (isPresent && same.length > 0 && same.every((other) => other.index < index))
-      violated(`${key} is removed, and what is left of ${cluster.key} is older`)
+      violated(`${key} was removed although the remaining backups of ${cluster.key} are older`)
   }
 
-  /** Somebody who asked at `asked` heard that this is a backup of what there is. */
+  /** Checks a successful backup that was requested at logical time `invoked`. */
   backedUp(name: string, asked: number, key: string): void {
     const backup = this.named(key)
     const { cluster } = backup
-    if (!this.bucket.allFiles.has(key)) violated(`${key} is said to be there, and never was`)
+    if (!this.bucket.allFiles.has(key)) violated(`backup ${key} was reported but never stored`)
     if (backup.name !== name || cluster.name !== name)
-      violated(`${key} is said to be a backup of ${name}, and is of ${cluster.key}`)
+      violated(`${key} was reported as a backup of ${name}, but is from ${cluster.key}`)
     for (const written of this.written.values())
       if (
         written.cluster === cluster &&
         written.returned < asked &&
         written.revision > backup.revision
       )
-        violated(`${key} was asked for after ${written.key} was written at ${written.revision}`)
+        violated(
+          `backup ${key} lacks ${written.key}, which was written at revision ${written.revision} before the backup was requested`,
+        )
   }
 }
 
@@ -169,7 +171,7 @@ function sumOf(file?: Uint8Array): string {
   return Buffer.from(file?.subarray(-SUM_BYTES) ?? []).toString('hex')
 }
 
-/** All keys that a backup holds. */
+/** Returns all keys in a backup. */
 export async function keysOf(file: Uint8Array): Promise<ReadonlySet<string>> {
   const read = async (offset: number, length: number) => file.subarray(offset, offset + length)
   const reader = await Reader.open(read, file.length - SUM_BYTES)

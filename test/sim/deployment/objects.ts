@@ -1,4 +1,6 @@
-/** All objects of a deployment, by name: they spring up where their first caller says. */
+/**
+ * A deployment's Durable Objects. Each is created on first use, in the region of the caller's hint.
+ */
 import { type FaultCounts, violated } from '../../harness/faults.ts'
 import type { Loop } from '../../harness/loop.ts'
 import type { Network } from '../../harness/network.ts'
@@ -19,24 +21,24 @@ export interface ObjectsWorld {
   readonly make: MakeMember
 }
 
-/** One cluster, as its members have it. */
+/** One cluster and its members. */
 export interface SimCluster {
-  /** As its objects are named: `a.3`. */
+  /** The prefix of its object names, such as `a.3`. */
   readonly key: string
-  /** `a`. */
+  /** The name without the generation, such as `a`. */
   readonly name: string
   readonly generation: number
   readonly checker: StepChecker
   readonly nodes: SimNode[]
-  /** SHA-256 of the file that it was restored from, as hex; empty: of none. */
+  /** The hex SHA-256 of the file that it was restored from, or empty. */
   restoredFrom: string
 }
 
-/** Guards who is where, and in which cluster. */
+/** Tracks each object's region and cluster. */
 export class Objects {
   readonly nodes: SimNode[] = []
   readonly clusters = new Map<string, SimCluster>()
-  /** In which region each object is. */
+  /** The region of each object. */
   readonly regions = new Map<string, string>()
   private readonly byId = new Map<bigint, SimCluster>()
   private readonly world: ObjectsWorld
@@ -51,12 +53,12 @@ export class Objects {
     }
   }
 
-  /** The cluster whose members say that this is its id. */
+  /** Returns the cluster whose members report this ID. */
   clusterWithId(id: bigint): SimCluster {
     return this.byId.get(id) ?? violated(`no member is in cluster ${id.toString(16)}`)
   }
 
-  /** The clusters that had this name, the newest last. */
+  /** Returns all generations of a cluster name, oldest first. */
   named(name: string): SimCluster[] {
     return [...this.clusters.values()]
       .filter((cluster) => cluster.name === name)
@@ -114,7 +116,7 @@ export class Objects {
     if (seen === undefined || seen.uninitialized || this.byId.get(seen.cluster) === cluster) return
     const other = this.byId.get(seen.cluster)
     if (other !== undefined)
-      violated(`${node.object} is in the cluster of ${other.key}: ${seen.cluster.toString(16)}`)
+      violated(`${node.object} has the cluster ID of ${other.key}: ${seen.cluster.toString(16)}`)
     this.byId.set(seen.cluster, cluster)
     cluster.restoredFrom = Buffer.from(seen.restoredFrom ?? []).toString('hex')
   }

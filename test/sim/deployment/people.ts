@@ -1,4 +1,4 @@
-/** Who calls several clusters: people who read and write, owners, and the schedule of backups. */
+/** A deployment's callers: key-value clients, admins and the backup schedule. */
 
 import { b64 } from '../../harness/encoding.ts'
 import type { FaultCounts } from '../../harness/faults.ts'
@@ -11,7 +11,7 @@ import type { Ledger } from './ledger.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
 const ofB64 = (text: string): string => Buffer.from(text, 'base64').toString()
-/** How often owners ask until they know: some give up at once. */
+/** The possible attempt limits for an admin call. Some admins never retry. */
 const TRIES = [1, 6] as const
 
 export interface PeopleWorld {
@@ -22,14 +22,14 @@ export interface PeopleWorld {
   readonly ledger: Ledger
   readonly bucket: SimBucket
   readonly names: readonly string[]
-  /** Any that lives. */
+  /** Returns a random live isolate. */
   isolate(): Isolate
 }
 
-/** What an owner knows of his name. */
+/** Whether a cluster exists, according to the responses that its admin received. */
 export type Belief = 'present' | 'absent' | 'unknown'
 
-/** Guards what callers do, until they are to stop. */
+/** Runs the callers until `stopped` is set. */
 export class People {
   stopped = false
   running = 0
@@ -44,7 +44,7 @@ export class People {
     for (const name of world.names) this.beliefs.set(name, 'absent')
   }
 
-  /** One more who goes on until all are to stop. */
+  /** Starts a caller that repeats `step` until stopped. */
   begin(course: () => Promise<void>): void {
     this.running++
     this.world.time.spawn(async () => {
@@ -61,13 +61,13 @@ export class People {
       headers: id === undefined ? {} : { 'quorate-request-id': id },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     })
-    const { message = '' } = heard?.json ?? { message: 'cut' }
+    const { message = '' } = heard?.json ?? { message: 'connection cut' }
     trace.event(time.loop.now, `${method} ${path}`, 'caller', heard?.status ?? 0, String(message))
     if (heard?.status === 200) this.answered++
     return heard
   }
 
-  // ---- who reads and writes ----
+  // ---- key-value clients ----
 
   async use(): Promise<void> {
     const { prng, time, names } = this.world
@@ -104,9 +104,9 @@ export class People {
     return true
   }
 
-  // ---- owners ----
+  // ---- admins ----
 
-  /** What the owner of one name does next: there is one owner for each. */
+  /** Runs one admin action. Each cluster name has a single admin. */
   async own(name: string): Promise<void> {
     const { prng, time } = this.world
     const belief = this.beliefs.get(name)
@@ -120,7 +120,7 @@ export class People {
     await time.sleep(prng.exponential(1500))
   }
 
-  /** The same request, named, until its outcome is known; null: it never was. */
+  /** Retries a call with one idempotency key until its outcome is known, or returns null. */
   private async insist(method: string, path: string, body?: object): Promise<EdgeReply | null> {
     const { prng, time } = this.world
     const id = Buffer.from(prng.bytes(16)).toString('hex')
@@ -160,7 +160,7 @@ export class People {
     if (heard?.status !== 200) {
       const { message } = heard?.json ?? {}
       if (/snapshot|damaged/.test(String(message)) && bucket.files.has(from))
-        violated(`${from} can't be restored: ${message}`)
+        violated(`${from} cannot be restored: ${message}`)
       return false
     }
     faults.hit('restored from the bucket')
@@ -178,7 +178,7 @@ export class People {
     return true
   }
 
-  /** The platform's clock has the edge back up all clusters that are named to it. */
+  /** Fires the cron trigger, which backs up all configured clusters. */
   async schedule(everyMs: number): Promise<void> {
     const { time, prng, ledger } = this.world
     await time.sleep(everyMs * (0.5 + prng.float()))
@@ -186,9 +186,11 @@ export class People {
     await this.world.isolate().scheduled()
   }
 
-  /** Nobody hears what becomes of a schedule, but who reads the edge's log. */
+  /**
+   * Checks a line of the edge's log, the only place where scheduled backups report their results.
+   */
   onLog(line: Readonly<Record<string, unknown>>): void {
-    if (line.event === 'mistake') violated(`a mistake at the edge: ${line.error}`)
+    if (line.event === 'mistake') violated(`internal error at the edge: ${line.error}`)
     if (line.event !== 'backup') return
     this.world.faults.hit('backed up')
     this.world.ledger.backedUp(String(line.cluster), this.scheduledAt, String(line.key))

@@ -18,7 +18,7 @@ export class EdgeSocket {
   private readonly time: VirtualTime
   private readonly listeners: [EventType, Listener][] = []
   private peer: Peer | null = null
-  /** What the edge did before `connect`. */
+  /** Actions that the edge took before `connect`. */
   private readonly outgoing: ((peer: Peer) => void)[] = []
   /** Events that arrived before `accept`. Null after it. */
   private incoming: [EventType, object][] | null = []
@@ -70,12 +70,12 @@ export class EdgeSocket {
     })
   }
 
-  /** Reports that the connection has ended. */
+  /** Notifies the edge that the connection has ended. */
   hangUp(): void {
     this.dispatch('close', { code: 1006, reason: '' })
   }
 
-  /** Closes the connection because its isolate is gone. No listener runs again. */
+  /** Closes the connection because its isolate was evicted. No listener runs again. */
   destroy(): void {
     this.listeners.length = 0
     this.close()
@@ -96,7 +96,7 @@ export class EdgeSocket {
   }
 }
 
-/** A `Response` that can switch protocols. Node's own rejects status 101. */
+/** A `Response` that can switch protocols. Node's `Response` rejects status 101. */
 export class EdgeResponse extends Response {
   readonly webSocket: EdgeSocket | null
 
