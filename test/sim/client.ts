@@ -98,8 +98,8 @@ export class Client {
       outcome: 'unknown',
       response: null,
       revision: 0,
-      bare: false,
-      tries: 0,
+      headerOnly: false,
+      attempts: 0,
       member: '',
     }
     world.history.push(op)
@@ -118,13 +118,13 @@ export class Client {
         `client ${this.id}`,
         request.kind,
         revision,
-        op.tries,
+        op.attempts,
       )
       if (op.outcome === 'ok') this.observe(op)
       done(op)
     }
     const attempt = (node: SimNode) => {
-      op.tries++
+      op.attempts++
       const sent = world.loop.now
       const order = world.order
       let settled = false
@@ -134,7 +134,7 @@ export class Client {
         method: methodOf(request),
         body,
         requestId,
-        retry: op.tries > 1,
+        retry: op.attempts > 1,
         ageMs: sent - startedAt,
         timeoutMs,
         minRevision: invocation.minRevision,
@@ -143,7 +143,7 @@ export class Client {
         if (settled || finished) return
         settled = true
         if (outcome === 'unknown') isUncertain = true
-        if (op.tries < maxAttempts) {
+        if (op.attempts < maxAttempts) {
           const others = world.nodes.filter((n) => n !== node && n.usable)
           world.loop.after(20 + world.prng.exponential(100), () => {
             if (!finished) attempt(others.length > 0 ? world.prng.pick(others) : node)
@@ -152,7 +152,7 @@ export class Client {
         }
         if (write && !isUncertain) {
           op.outcome = 'refused'
-          op.response = { kind: 'refused', why: error }
+          op.response = { kind: 'refused', message: error }
           op.member = member
         }
         finish()
@@ -168,7 +168,7 @@ export class Client {
         }
         if (code !== 0 && STATE_ERRORS.has(message)) {
           op.outcome = 'refused'
-          op.response = { kind: 'refused', why: message }
+          op.response = { kind: 'refused', message }
           op.member = member
           settled = true
           return finish()
@@ -187,7 +187,7 @@ export class Client {
           op.outcome = 'ok'
           op.response = decoded.response
           op.revision = decoded.revision
-          op.bare = decoded.headerOnly
+          op.headerOnly = decoded.headerOnly
           op.member = member
           if (request.kind === 'grant')
             world.renewals.push({

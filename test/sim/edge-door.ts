@@ -5,18 +5,18 @@
 import type { quorate } from '../../src/proto/generated/member.js'
 import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 
-export type Ask = (call: ICall) => Promise<ICallResponse>
+export type CallMember = (call: ICall) => Promise<ICallResponse>
 
 export interface Edge {
   /** Builds a snapshot file. Rejects if the member cannot complete it. */
-  snapshot(door: Ask): Promise<Uint8Array>
+  snapshot(member: CallMember): Promise<Uint8Array>
   /**
    * Uploads a snapshot to an initial member and creates the cluster. Returns the HTTP result.
    * Rejects if `initialMember` or `create` rejects.
    */
   restore(
     file: Uint8Array,
-    initialMember: Ask,
+    initialMember: CallMember,
     create: (restored: quorate.member.IRestored) => Promise<ICallResponse>,
     now: () => number,
   ): Promise<{ readonly code: number; readonly ok: boolean; readonly text: string }>

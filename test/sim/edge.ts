@@ -36,7 +36,7 @@ export const edge: Edge = {
     })
     const context = testRequest(ports, request)
     // Restored leases get their full TTL from the virtual clock. Also silence the edge's log.
-    const real = Date.now
+    const realNow = Date.now
     const { info, log } = console
     Object.assign(console, { info: () => {}, log: () => {} })
     Date.now = now
@@ -50,7 +50,7 @@ export const edge: Edge = {
       if (!(e instanceof EtcdError)) throw e
       return { code: e.code, ok: false, text: e.message }
     } finally {
-      Date.now = real
+      Date.now = realNow
       Object.assign(console, { info, log })
     }
   },

@@ -22,7 +22,7 @@ type Sums = typeof ZERO
 const NAMES = Object.keys(ZERO) as (keyof Sums)[]
 
 /** The form in which a child process sends its statistics to the parent. */
-export interface Told {
+export interface StatsReport {
   readonly sums: Sums
   readonly faults: Readonly<Record<string, number>>
   readonly lastTrace: string
@@ -31,31 +31,31 @@ export interface Told {
 /** With fewer seeds than this, some faults may never occur by chance. */
 const SEEDS_FOR_ALL_FAULTS = 120
 
-export class Figures {
+export class RunStats {
   private readonly sums: Sums = { ...ZERO }
   private readonly faults = new FaultCounts()
   private lastTrace = ''
 
   add(result: RunResult, passed: boolean): void {
-    const one = { ...result, passed: Number(passed), failed: Number(!passed) }
-    for (const name of NAMES) this.sums[name] += Number(one[name])
+    const counts = { ...result, passed: Number(passed), failed: Number(!passed) }
+    for (const name of NAMES) this.sums[name] += Number(counts[name])
     this.faults.add(result.faults)
     this.lastTrace = result.hash
   }
 
-  join({ sums, faults, lastTrace }: Told): void {
+  merge({ sums, faults, lastTrace }: StatsReport): void {
     for (const name of NAMES) this.sums[name] += sums[name]
     for (const fault of FAULTS) this.faults.hit(fault, faults[fault] ?? 0)
     this.lastTrace = lastTrace
   }
 
-  get told(): Told {
+  get report(): StatsReport {
     const { sums, lastTrace } = this
     return { sums, faults: Object.fromEntries(this.faults.counts), lastTrace }
   }
 
   /** Counts a child process that exited without reporting as a failure. */
-  lost(): void {
+  addCrash(): void {
     this.sums.failed++
   }
 
@@ -63,7 +63,7 @@ export class Figures {
    * Prints the summary and returns whether all seeds passed. With `requireAllFaults`, a fault that
    * never occurred is also a failure.
    */
-  print(seconds: number, wantAllFaults: boolean): boolean {
+  print(seconds: number, requireAllFaults: boolean): boolean {
     const { sums, faults } = this
     const n = sums.passed + sums.failed
     const rate = (count: number, digits: number) => (count / seconds).toFixed(digits)
@@ -77,10 +77,10 @@ export class Figures {
     )
     for (const fault of FAULTS)
       console.log(`  ${fault.padEnd(28)} ${faults.counts.get(fault) ?? 0}`)
-    const never = faults.missing()
-    if (wantAllFaults && n >= SEEDS_FOR_ALL_FAULTS && never.length > 0) {
+    const missing = faults.missing()
+    if (requireAllFaults && n >= SEEDS_FOR_ALL_FAULTS && missing.length > 0) {
       sums.failed++
-      console.log(`faults that never occurred: ${never.join(', ')}`)
+      console.log(`faults that never occurred: ${missing.join(', ')}`)
     }
     console.log(`${sums.passed} passed, ${sums.failed} failed`)
     return sums.failed === 0

@@ -20,17 +20,17 @@ export interface Op {
   /** The revision in the response header. */
   revision: number
   /** Whether the response had only a header. */
-  bare: boolean
-  tries: number
+  headerOnly: boolean
+  attempts: number
   /** The member that responded. */
   member: string
 }
 
-export function show(op: Op): string {
-  const short = (_: string, v: unknown) =>
+export function formatOp(op: Op): string {
+  const truncate = (_: string, v: unknown) =>
     typeof v === 'string' && v.length > 60 ? `${v.slice(0, 40)}…(${v.length})` : v
-  const { client, requestId, invoked, returned, outcome, revision, tries, member } = op
+  const { client, requestId, invoked, returned, outcome, revision, attempts, member } = op
   const head = `client ${client} [${invoked}, ${returned}] ${outcome} at revision ${revision} by ${member || 'no member'}`
-  const flags = `${op.serializable ? ' serializable' : ''}${op.minRevision > 0 ? ` min_revision ${op.minRevision}` : ''}${tries > 1 ? ` attempts ${tries}` : ''}`
-  return `${head}${flags} ${requestId}\n    request ${JSON.stringify(op.request, short)}\n    response ${JSON.stringify(op.response, short)}`
+  const flags = `${op.serializable ? ' serializable' : ''}${op.minRevision > 0 ? ` min_revision ${op.minRevision}` : ''}${attempts > 1 ? ` attempts ${attempts}` : ''}`
+  return `${head}${flags} ${requestId}\n    request ${JSON.stringify(op.request, truncate)}\n    response ${JSON.stringify(op.response, truncate)}`
 }

@@ -11,9 +11,9 @@ import { NODE_FLAGS, RUN } from './jobs.ts'
  */
 const RECORDED = new URL('./found.json', import.meta.url)
 
-interface Hunted {
+interface HuntResult {
   readonly seed: number | null
-  readonly what: string
+  readonly violation: string
   /** The process's stderr if it ended without a violation or a summary. */
   readonly error: string
 }
@@ -23,15 +23,15 @@ function hunt(
   from: number,
   seeds: number,
   { seconds, toy }: HuntOptions,
-): Promise<Hunted> {
+): Promise<HuntResult> {
   const args = [...NODE_FLAGS, RUN, '--bug', bug.name, '--seconds', seconds]
   args.push('--from', String(from), '--seeds', String(seeds))
   if (toy !== undefined) args.push('--toy', toy)
   return new Promise((resolve) => {
     execFile(process.execPath, args, { maxBuffer: 1 << 28 }, (_, stdout, stderr) => {
-      const [, seed, what = ''] = /^seed (\d+): (.*)$/m.exec(stdout) ?? []
+      const [, seed, violation = ''] = /^seed (\d+): (.*)$/m.exec(stdout) ?? []
       const error = seed === undefined && !/\d+ passed/.test(stdout) ? stderr.slice(-2000) : ''
-      resolve({ seed: seed === undefined ? null : Number(seed), what, error })
+      resolve({ seed: seed === undefined ? null : Number(seed), violation, error })
     })
   })
 }
@@ -50,18 +50,18 @@ export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Prom
     ? (JSON.parse(readFileSync(RECORDED, 'utf8')) as Record<string, number>)
     : {}
   let found = 0
-  const one = async (bug: Bug): Promise<void> => {
-    const began = performance.now()
+  const huntBug = async (bug: Bug): Promise<void> => {
+    const startedAt = performance.now()
     const known = recorded[bug.name]
-    let hunted = known === undefined ? null : await hunt(bug, known, 1, options)
-    if (hunted === null || hunted.seed === null) hunted = await hunt(bug, 1, bug.within, options)
-    const { seed, what, error } = hunted
-    const took = ((performance.now() - began) / 1000).toFixed(1)
+    let result = known === undefined ? null : await hunt(bug, known, 1, options)
+    if (result === null || result.seed === null) result = await hunt(bug, 1, bug.within, options)
+    const { seed, violation, error } = result
+    const took = ((performance.now() - startedAt) / 1000).toFixed(1)
     if (seed !== null) {
       found++
       recorded[bug.name] = seed
       console.log(
-        `found  ${bug.name}: seed ${seed} of at most ${bug.within}, ${took} s: ${what.slice(0, 160)}`,
+        `found  ${bug.name}: seed ${seed} of at most ${bug.within}, ${took} s: ${violation.slice(0, 160)}`,
       )
     } else {
       delete recorded[bug.name]
@@ -71,7 +71,7 @@ export async function huntBugs(bugs: readonly Bug[], options: HuntOptions): Prom
   }
   const waiting = [...bugs]
   const hunter = async (): Promise<void> => {
-    for (let bug = waiting.shift(); bug !== undefined; bug = waiting.shift()) await one(bug)
+    for (let bug = waiting.shift(); bug !== undefined; bug = waiting.shift()) await huntBug(bug)
   }
   await Promise.all(Array.from({ length: options.jobs }, hunter))
   if (options.record) {

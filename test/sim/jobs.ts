@@ -1,7 +1,7 @@
 /** Distributes seeds across child processes. */
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { Figures, type Told } from './figures.ts'
+import { RunStats, type StatsReport } from './figures.ts'
 
 export const RUN = fileURLToPath(new URL('./run.ts', import.meta.url))
 /**
@@ -10,7 +10,7 @@ export const RUN = fileURLToPath(new URL('./run.ts', import.meta.url))
  */
 export const NODE_FLAGS = ['--max-semi-space-size=64']
 
-export interface Division {
+export interface JobOptions {
   readonly jobs: number
   readonly seeds: number
   readonly from: bigint
@@ -22,34 +22,34 @@ export interface Division {
 }
 
 /** Runs every `jobs`-th seed in each process. The processes print their own failures. */
-export async function runJobs(division: Division): Promise<Figures> {
-  const { jobs, seeds, from, every, args, keepGoing } = division
-  const figures = new Figures()
+export async function runJobs(options: JobOptions): Promise<RunStats> {
+  const { jobs, seeds, from, every, args, keepGoing } = options
+  const stats = new RunStats()
   const children = Array.from({ length: Math.min(jobs, seeds) }, (_, i) => {
-    const own = [
+    const seedArgs = [
       ...['--seeds', String(Math.ceil((seeds - i) / jobs))],
       ...['--from', String(from + BigInt(i * every)), '--every', String(every * jobs)],
     ]
-    return fork(RUN, [...args, ...own, '--part'], { execArgv: NODE_FLAGS })
+    return fork(RUN, [...args, ...seedArgs, '--part'], { execArgv: NODE_FLAGS })
   })
-  let over = false
+  let aborted = false
   const ended = children.map(
     (child) =>
       new Promise<void>((resolve) => {
-        let heard = false
-        child.once('message', (told: Told) => {
-          heard = true
-          figures.join(told)
-          if (told.sums.failed === 0 || keepGoing || over) return
-          over = true
+        let reported = false
+        child.once('message', (report: StatsReport) => {
+          reported = true
+          stats.merge(report)
+          if (report.sums.failed === 0 || keepGoing || aborted) return
+          aborted = true
           for (const other of children) if (other !== child) other.kill()
         })
         child.once('exit', () => {
-          if (!heard && !over) figures.lost()
+          if (!reported && !aborted) stats.addCrash()
           resolve()
         })
       }),
   )
   await Promise.all(ended)
-  return figures
+  return stats
 }

@@ -2,7 +2,7 @@
 import { Prng } from '../harness/prng.ts'
 
 /** In one of this many seeds, the database cannot hold two states during a snapshot. */
-const ROOM_FOR_ONE = 11n
+const SINGLE_STATE_EVERY = 11n
 
 export interface Limits {
   readonly sliceRows: number
@@ -44,7 +44,7 @@ export interface Limits {
   /** Which members use one-round commits when they lead. */
   readonly oneRound: 'all' | 'none' | 'm1'
   /** For this many incarnations, the second member runs older code that lacks the newest format. */
-  readonly oldLives: number
+  readonly oldCodeIncarnations: number
   /**
    * The size limit for holding two states. If 0, a member drops its state when a snapshot starts.
    */
@@ -53,7 +53,7 @@ export interface Limits {
 
 export function drawLimits(prng: Prng, seed: bigint): Limits {
   const watch = new Prng(seed, 'watch limits')
-  const place = new Prng(seed, 'placement')
+  const placement = new Prng(seed, 'placement')
   const backup = new Prng(seed, 'backup limits')
   const requestWindow = new Prng(seed, 'request window').pick([10_000, 10_000, 10_000, 100])
   return {
@@ -81,13 +81,13 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
     watchTurnBytes: watch.pick([2_000, 16_000_000]),
     watchRequestsPerTurn: watch.pick([2, 512]),
     corruptCheckMs: new Prng(seed, 'corruption').pick([0, 1500, 6000]),
-    leaders: place.pick([null, [], [], ['m2', 'm1'], ['m3']]),
-    placementTicks: place.pick([4, 10]),
+    leaders: placement.pick([null, [], [], ['m2', 'm1'], ['m3']]),
+    placementTicks: placement.pick([4, 10]),
     backupRows: backup.pick([3, 15, 2000]),
     backupLeases: backup.pick([1, 3, 1000]),
     restoreBlockBytes: backup.pick([8_192, 524_288]),
     oneRound: seed % 2n === 1n ? 'none' : new Prng(seed, 'one round').pick(['all', 'all', 'm1']),
-    oldLives: requestWindow < 10_000 ? 0 : new Prng(seed, 'old code').pick([0, 1, 2, 4]),
-    twoStatesBytes: seed % ROOM_FOR_ONE === 0n ? 0 : 1e9,
+    oldCodeIncarnations: requestWindow < 10_000 ? 0 : new Prng(seed, 'old code').pick([0, 1, 2, 4]),
+    twoStatesBytes: seed % SINGLE_STATE_EVERY === 0n ? 0 : 1e9,
   }
 }

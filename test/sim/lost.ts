@@ -16,15 +16,15 @@ import type { Model, ModelOp } from './model.ts'
 
 const { Method, RecoverRequest, Recovered } = quorate.member
 const LEADER = 2
-const RESPONSE_WITHIN = 10_000
-const RECEIVES_WITHIN = 30_000
-const RECOVERS_WITHIN = 60_000
-const HEARD_WITHIN = 120_000
-const FORGOTTEN_WITHIN = 120_000
+const RESPONSE_TIMEOUT_MS = 10_000
+const SNAPSHOT_TIMEOUT_MS = 30_000
+const RECOVERY_TIMEOUT_MS = 60_000
+const NOTIFY_TIMEOUT_MS = 120_000
+const WIPE_TIMEOUT_MS = 120_000
 /** More entries than the shortest logs retain. With a longer log, no snapshot is needed. */
 const WRITES = 50
 
-export interface LostWorld {
+export interface QuorumLossWorld {
   readonly clients: ClientWorld
   readonly client: Client
   readonly checker: StepChecker
@@ -35,20 +35,20 @@ export interface LostWorld {
   /** The cluster's expected contents. */
   readonly model: Model
   /** Whether the lost members return. */
-  readonly comeBack: boolean
+  readonly membersReturn: boolean
 }
 
-export function loseSender(world: LostWorld): void {
+export function loseSender(world: QuorumLossWorld): void {
   const { clients, checker, faults, prng, members } = world
   const { loop } = clients
-  const seen = (node: SimNode) => node.incarnation?.member?.inspect()
-  const leader = members.find((node) => seen(node)?.role === LEADER)
-  const voters = leader === undefined ? [] : (seen(leader)?.conf.voters ?? [])
-  const followers = members.filter((n) => n !== leader && voters.includes(seen(n)?.id ?? 0n))
+  const inspect = (node: SimNode) => node.incarnation?.member?.inspect()
+  const leader = members.find((node) => inspect(node)?.role === LEADER)
+  const voters = leader === undefined ? [] : (inspect(leader)?.conf.voters ?? [])
+  const followers = members.filter((n) => n !== leader && voters.includes(inspect(n)?.id ?? 0n))
   if (leader === undefined || followers.length * 2 <= voters.length) return
   const receiver = prng.pick(followers)
   const others = members.filter((node) => node !== receiver)
-  leave(receiver)
+  takeDown(receiver)
   let revision = 0
   for (let i = 0; i < WRITES; i++) {
     const put = { kind: 'put', key: 'lost', value: `${i}`, lease: '0', prevKv: false } as const
@@ -56,23 +56,24 @@ export function loseSender(world: LostWorld): void {
   }
   write(world, leader, { kind: 'compact', revision, physical: false })
   receiver.downUntil = 0
-  const receives = () => seen(receiver)?.longWork === 'snapshot being received'
+  const isReceiving = () => inspect(receiver)?.longWork === 'snapshot being received'
   // The receiver caught up from the log, without a snapshot.
-  const isUpToDate = () => (seen(receiver)?.revision ?? 0) >= revision
-  const until = loop.now + RECEIVES_WITHIN
-  while (loop.now < until && !receives() && !isUpToDate()) {
+  const isUpToDate = () => (inspect(receiver)?.revision ?? 0) >= revision
+  const until = loop.now + SNAPSHOT_TIMEOUT_MS
+  while (loop.now < until && !isReceiving() && !isUpToDate()) {
     const put = { kind: 'put', key: 'lost', value: 'more', lease: '0', prevKv: false } as const
-    write(world, leader, put, receives)
+    write(world, leader, put, isReceiving)
   }
-  if (!receives()) return
+  if (!isReceiving()) return
   faults.hit('sender lost for ever')
   // Forcing a new cluster breaks Raft's invariants on purpose.
   checker.disabled = true
-  for (const node of others) leave(node)
-  const had = seen(receiver)?.revision ?? 0
-  const again = recover(clients, receiver)
-  if (again < had) violated(`${receiver.object} had revision ${had}, but recovered at ${again}`)
-  if (world.comeBack) goOn(world, receiver, others)
+  for (const node of others) takeDown(node)
+  const previous = inspect(receiver)?.revision ?? 0
+  const recovered = recover(clients, receiver)
+  if (recovered < previous)
+    violated(`${receiver.object} had revision ${previous}, but recovered at ${recovered}`)
+  if (world.membersReturn) checkRecovery(world, receiver, others)
 }
 
 const EVERYTHING = {
@@ -86,14 +87,18 @@ const EVERYTHING = {
   countOnly: false,
 } as const
 /** The keys written by this file and by the corruption test. */
-const OURS = ['lost', 'rot']
+const CHECKER_KEYS = ['lost', 'rot']
 
-function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): void {
+function checkRecovery(
+  world: QuorumLossWorld,
+  receiver: SimNode,
+  others: readonly SimNode[],
+): void {
   const { clients, client, faults, model } = world
   const { loop, nodes } = clients
-  const waitFor = (ms: number, what: string, done: () => boolean): void => {
+  const waitFor = (ms: number, problem: string, done: () => boolean): void => {
     loop.run(loop.now + ms, done)
-    if (!done()) violated(`after recovery on ${receiver.object}, ${what} within ${ms / 1000} s`)
+    if (!done()) violated(`after recovery on ${receiver.object}, ${problem} within ${ms / 1000} s`)
   }
   let response: Op['response'] = null
   client.invoke(
@@ -105,40 +110,41 @@ function goOn(world: LostWorld, receiver: SimNode, others: readonly SimNode[]): 
       response = op.response
     },
   )
-  waitFor(RESPONSE_WITHIN, 'no read succeeded', () => response !== null)
-  const [found, right] = [response, model.range(EVERYTHING, model.revision)].map(keptOf)
-  if (found !== right)
-    violated(`${receiver.object} recovered with ${found?.slice(0, 600)}\n  expected ${right}`)
+  waitFor(RESPONSE_TIMEOUT_MS, 'no read succeeded', () => response !== null)
+  const [found, expected] = [response, model.range(EVERYTHING, model.revision)].map(serializeKeys)
+  if (found !== expected)
+    violated(`${receiver.object} recovered with ${found?.slice(0, 600)}\n  expected ${expected}`)
   faults.hit('lost members came back')
   for (const node of others) {
     node.downUntil = 0
     node.event('look', () => {})
   }
-  const heard = (): boolean => others.every((n) => n.incarnation?.member?.inspect().removedMember)
-  waitFor(HEARD_WITHIN, 'some former members did not learn of their removal', heard)
+  const allNotified = (): boolean =>
+    others.every((n) => n.incarnation?.member?.inspect().removedMember)
+  waitFor(NOTIFY_TIMEOUT_MS, 'some former members did not learn of their removal', allNotified)
   const add = etcd.MemberAddRequest.encode({ peerURLs: ['http://anew.weur:2380'] }).finish()
   const call = { method: Method.MEMBER_ADD, body: add, timeoutMs: 5000 }
   send(clients, receiver, { ...call, requestId: clients.prng.bytes(16) }, () => {})
   const hash = (node?: SimNode) => node?.incarnation?.member?.inspect().hashKV() ?? null
   const newcomer = () => nodes.find(({ object }) => object.startsWith('default/anew'))
-  waitFor(RECOVERS_WITHIN, 'the new member did not catch up', () => {
-    const own = hash(newcomer())
-    return own !== null && own === hash(receiver)
+  waitFor(RECOVERY_TIMEOUT_MS, 'the new member did not catch up', () => {
+    const newcomerHash = hash(newcomer())
+    return newcomerHash !== null && newcomerHash === hash(receiver)
   })
-  const rows = (node: SimNode): number =>
+  const countTables = (node: SimNode): number =>
     [...node.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].length
-  waitFor(FORGOTTEN_WITHIN, 'some former members did not delete their data', () =>
-    others.every((node) => rows(node) === 1),
+  waitFor(WIPE_TIMEOUT_MS, 'some former members did not delete their data', () =>
+    others.every((node) => countTables(node) === 1),
   )
 }
 
 /** Serializes a range response without the keys that the checks wrote. */
-function keptOf(response: Op['response']): string {
+function serializeKeys(response: Op['response']): string {
   const kvs = response?.kind === 'range' ? response.kvs : []
-  return JSON.stringify(kvs.filter(({ key }) => !OURS.includes(key)))
+  return JSON.stringify(kvs.filter(({ key }) => !CHECKER_KEYS.includes(key)))
 }
 
-function leave(node: SimNode): void {
+function takeDown(node: SimNode): void {
   node.downUntil = Number.POSITIVE_INFINITY
   node.terminate('crash')
 }
@@ -147,35 +153,37 @@ function leave(node: SimNode): void {
  * Returns the write's revision, or null if it did not succeed. Stops waiting once `stop` is true.
  */
 function write(
-  { clients: { loop }, client }: LostWorld,
+  { clients: { loop }, client }: QuorumLossWorld,
   at: SimNode,
   request: ModelOp,
-  enough = () => false,
+  stop = () => false,
 ): number | null {
-  let made: number | null | undefined
+  let result: number | null | undefined
   client.invoke({ request, serializable: false, minRevision: 0 }, at, 1, 3000, (op) => {
-    made = op.outcome === 'ok' ? op.revision : null
+    result = op.outcome === 'ok' ? op.revision : null
   })
-  loop.run(loop.now + RESPONSE_WITHIN, () => made !== undefined || enough())
-  return made ?? null
+  loop.run(loop.now + RESPONSE_TIMEOUT_MS, () => result !== undefined || stop())
+  return result ?? null
 }
 
 /** Forces a new cluster from the node's state, and returns the new cluster's revision. */
 function recover(clients: ClientWorld, node: SimNode): number {
   const { loop, prng } = clients
-  const until = loop.now + RECOVERS_WITHIN
-  let told = 'no response'
+  const until = loop.now + RECOVERY_TIMEOUT_MS
+  let lastError = 'no response'
   while (loop.now < until) {
     let revision: number | null = null
     const body = RecoverRequest.encode({}).finish()
     const call = { method: Method.RECOVER, body, timeoutMs: 5000, requestId: prng.bytes(16) }
     send(clients, node, call, (response) => {
-      told = response?.message ?? 'connection cut'
+      lastError = response?.message ?? 'connection cut'
       if (response !== null && !response.code)
         revision = Number(Recovered.decode(response.body ?? new Uint8Array(0)).revision)
     })
-    loop.run(loop.now + RESPONSE_WITHIN, () => revision !== null)
+    loop.run(loop.now + RESPONSE_TIMEOUT_MS, () => revision !== null)
     if (revision !== null) return revision
   }
-  violated(`${node.object} cannot recover from the state that it had before the snapshot: ${told}`)
+  violated(
+    `${node.object} cannot recover from the state that it had before the snapshot: ${lastError}`,
+  )
 }

@@ -16,21 +16,21 @@ import { type ClientWorld, send } from './client.ts'
 
 const { Method } = quorate.member
 const TIMEOUT_MS = 4000
-const TRIES = 4
+const MAX_ATTEMPTS = 4
 /** The time after which a requested change can no longer take effect, in virtual milliseconds. */
-const OVER_AFTER = 12_000
+const CHANGE_EXPIRY_MS = 12_000
 /** How long to wait for in-flight changes after the faults end, in milliseconds. */
-const LAST_MADE_WITHIN = 10_000
-const SETTLED_WITHIN = 90_000
+const DRAIN_MS = 10_000
+const SETTLE_TIMEOUT_MS = 90_000
 /** How long the clients keep running after the faults end, in milliseconds. */
-const LOADED = 2000
+const LOAD_MS = 2000
 /** How many times to poll for a new member, and the interval in virtual milliseconds. */
-const LOOKS = 100
-const LOOK_MS = 20
+const MAX_POLLS = 100
+const POLL_MS = 20
 /** The maximum number of voters. More would dominate the run. */
-const MOST = 7
+const MAX_VOTERS = 7
 
-interface Shown {
+interface ListedMember {
   readonly id: bigint
   readonly name: string
   readonly learner: boolean
@@ -44,26 +44,26 @@ export class MemberChanges {
   private readonly meanMs: number
   private readonly replaces: boolean
   /** The virtual time that the changes need, in seconds. */
-  readonly takesTime: number
+  readonly minSeconds: number
   private stopped = false
-  private names: number
+  private nameCounter: number
   /** Suspends other changes during a replacement, so that the set of voters is known. */
   private replacing = false
   private replaced = false
   /** The IDs whose addition or removal was acknowledged, and those whose removal was requested. */
   private readonly added = new Set<bigint>()
   private readonly removed = new Set<bigint>()
-  private readonly doomed = new Set<bigint>()
+  private readonly removalRequested = new Set<bigint>()
   changes = 0
 
   constructor(world: ClientWorld, checker: StepChecker, prng: Prng, replaces: boolean) {
     this.world = world
     this.checker = checker
     this.prng = prng
-    this.names = world.nodes.length
+    this.nameCounter = world.nodes.length
     this.meanMs = prng.pick([500, 1500, 5000])
     this.replaces = replaces
-    this.takesTime = replaces ? 30 : 0
+    this.minSeconds = replaces ? 30 : 0
   }
 
   start(): void {
@@ -71,50 +71,53 @@ export class MemberChanges {
     if (this.replaces)
       loop.after(this.prng.between(2000, 12_000), () => {
         this.replacing = true
-        loop.after(OVER_AFTER, () => this.replace())
-        loop.after(2 * OVER_AFTER, () => {
+        loop.after(CHANGE_EXPIRY_MS, () => this.replace())
+        loop.after(2 * CHANGE_EXPIRY_MS, () => {
           this.replacing = false
         })
       })
-    this.later()
+    this.scheduleNext()
   }
 
   stop(): void {
     this.stopped = true
   }
 
-  private later(): void {
+  private scheduleNext(): void {
     const { world, prng } = this
     world.loop.after(prng.exponential(this.meanMs), () => {
       if (this.stopped) return
-      if (!this.replacing) this.draw()
-      this.later()
+      if (!this.replacing) this.randomChange()
+      this.scheduleNext()
     })
   }
 
-  private draw(): void {
+  private randomChange(): void {
     const { prng } = this
     const voters = this.voters
-    const dice = prng.int(10)
-    if (dice < 3 && voters.length < MOST) this.add(`m${++this.names}`, prng.chance(0.4))
-    else if (dice < 5)
-      this.ask(
+    const roll = prng.int(10)
+    if (roll < 3 && voters.length < MAX_VOTERS) this.add(`m${++this.nameCounter}`, prng.chance(0.4))
+    else if (roll < 5)
+      this.request(
         Method.MEMBER_PROMOTE,
-        etcd.MemberPromoteRequest.encode({ ID: fromU64(this.anybody()) }).finish(),
+        etcd.MemberPromoteRequest.encode({ ID: fromU64(this.randomId()) }).finish(),
       )
-    else if (dice < 6) {
-      const ID = this.anybody()
-      const peerURLs = [`http://moved-${++this.names}.weur:2380`]
-      this.ask(
+    else if (roll < 6) {
+      const ID = this.randomId()
+      const peerURLs = [`http://moved-${++this.nameCounter}.weur:2380`]
+      this.request(
         Method.MEMBER_UPDATE,
         etcd.MemberUpdateRequest.encode({ ID: fromU64(ID), peerURLs }).finish(),
       )
-    } else if (dice < 9 && this.replaces && !this.replaced)
-      this.ask(Method.MEMBER_LIST, new Uint8Array(0))
-    else if (dice < 7) this.remove(this.leader ?? this.anybody())
-    else if (dice < 9) this.remove(this.anybody())
+    } else if (roll < 9 && this.replaces && !this.replaced)
+      this.request(Method.MEMBER_LIST, new Uint8Array(0))
+    else if (roll < 7) this.remove(this.leader ?? this.randomId())
+    else if (roll < 9) this.remove(this.randomId())
     else
-      this.ask(Method.MEMBER_LIST, etcd.MemberListRequest.encode({ linearizable: true }).finish())
+      this.request(
+        Method.MEMBER_LIST,
+        etcd.MemberListRequest.encode({ linearizable: true }).finish(),
+      )
   }
 
   private add(name: string, learner: boolean): void {
@@ -122,11 +125,11 @@ export class MemberChanges {
       peerURLs: [`http://${name}.weur:2380`],
       isLearner: learner,
     }).finish()
-    this.ask(Method.MEMBER_ADD, body, (response) => {
+    this.request(Method.MEMBER_ADD, body, (response) => {
       const id = toU64(etcd.MemberAddResponse.decode(response.body ?? new Uint8Array(0)).member?.ID)
       this.added.add(id)
       // The ID is random, so it can replace a PRNG draw.
-      if (id % 4n === 0n) this.wipeNewcomer(id, LOOKS)
+      if (id % 4n === 0n) this.wipeNewcomer(id, MAX_POLLS)
     })
   }
 
@@ -134,11 +137,11 @@ export class MemberChanges {
    * Wipes a new member before it has the state. It has never voted, so its object can be introduced
    * again under the same ID.
    */
-  private wipeNewcomer(id: bigint, looks: number): void {
+  private wipeNewcomer(id: bigint, pollsLeft: number): void {
     const { world, checker } = this
     const node = checker.nodeOf(id)
-    if (node === undefined && looks > 0)
-      world.loop.after(LOOK_MS, () => this.wipeNewcomer(id, looks - 1))
+    if (node === undefined && pollsLeft > 0)
+      world.loop.after(POLL_MS, () => this.wipeNewcomer(id, pollsLeft - 1))
     // A member that can hold two states lacks one only when it is new.
     if (
       node?.incarnation?.member?.inspect().restoring !== true ||
@@ -152,8 +155,8 @@ export class MemberChanges {
   }
 
   private remove(id: bigint): void {
-    this.doomed.add(id)
-    this.ask(
+    this.removalRequested.add(id)
+    this.request(
       Method.MEMBER_REMOVE,
       etcd.MemberRemoveRequest.encode({ ID: fromU64(id) }).finish(),
       () => this.removed.add(id),
@@ -170,7 +173,7 @@ export class MemberChanges {
     const nodes = voters
       .map((id) => checker.nodeOf(id))
       .filter((n) => n?.alive && n.usable && n.up) as SimNode[]
-    const settled = nodes.every((n) => checker.last(n).applied > 5 && this.idle(n, voters))
+    const settled = nodes.every((n) => checker.last(n).applied > 5 && this.isIdle(n, voters))
     if (voters.length < 3 || nodes.length < voters.length || !settled) {
       if (this.replacing) world.loop.after(100, () => this.replace())
       return
@@ -181,17 +184,17 @@ export class MemberChanges {
     world.faults.hit('wiped member replaced')
     victim.terminate('wipe')
     this.replaced = true
-    const again = (): void => {
+    const retryRemove = (): void => {
       if (this.stopped || this.removed.has(id)) return
       this.remove(id)
-      world.loop.after(3000, again)
+      world.loop.after(3000, retryRemove)
     }
-    again()
+    retryRemove()
     this.add(victim.object.replace(/^default\//, '').replace(/\..*/, ''), false)
   }
 
   /** Reports whether the node appears to have no unapplied membership change. */
-  private idle(node: SimNode, voters: readonly bigint[]): boolean {
+  private isIdle(node: SimNode, voters: readonly bigint[]): boolean {
     const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || seen.restoring || seen.conf.voters.join() !== voters.join())
       return false
@@ -211,22 +214,22 @@ export class MemberChanges {
     return this.checker.newest?.conf.voters ?? []
   }
 
-  private anybody(): bigint {
+  private randomId(): bigint {
     const { newest } = this.checker
     return this.prng.pick([...(newest?.ids ?? []), ...(newest?.conf.learners ?? []), 77n])
   }
 
-  private ask(
+  private request(
     method: quorate.member.Method,
     body: Uint8Array,
     done?: (response: ICallResponse) => void,
   ): void {
     const { world, prng } = this
     const requestId = prng.bytes(16)
-    const began = world.loop.now
+    const startedAt = world.loop.now
     const attempt = (n: number): void => {
       const nodes = world.nodes.filter((node) => node.usable)
-      if (n === TRIES || this.stopped || nodes.length === 0) return
+      if (n === MAX_ATTEMPTS || this.stopped || nodes.length === 0) return
       send(
         world,
         prng.pick(nodes),
@@ -235,7 +238,7 @@ export class MemberChanges {
           body,
           requestId,
           retry: n > 0,
-          ageMs: world.loop.now - began,
+          ageMs: world.loop.now - startedAt,
           timeoutMs: TIMEOUT_MS,
         },
         (response) => {
@@ -256,27 +259,27 @@ export class MemberChanges {
    * Waits until added members have started, learners are promoted and removed members know of their
    * removal. Returns the nodes of the final members.
    */
-  settle(calm: () => void): SimNode[] {
+  settle(pauseClients: () => void): SimNode[] {
     const { world, checker } = this
     const { loop } = world
-    let members: Shown[] = []
-    loop.run(loop.now + LOADED)
-    calm()
-    loop.run(loop.now + LAST_MADE_WITHIN)
-    const until = loop.now + SETTLED_WITHIN
+    let members: ListedMember[] = []
+    loop.run(loop.now + LOAD_MS)
+    pauseClients()
+    loop.run(loop.now + DRAIN_MS)
+    const until = loop.now + SETTLE_TIMEOUT_MS
     const settled = (): boolean =>
       members.length > 0 && members.every((m) => m.name !== '' && !m.learner)
     while (!settled()) {
       if (loop.now > until)
         violated(
-          `the membership did not settle: ${members.map((m) => `${m.id.toString(16)} ${m.name} ${m.learner ? 'learner' : ''}`).join(', ')}\n${this.state()}`,
+          `the membership did not settle: ${members.map((m) => `${m.id.toString(16)} ${m.name} ${m.learner ? 'learner' : ''}`).join(', ')}\n${this.describe()}`,
         )
       // With such short logs, a learner may never catch up while the leader is under load.
-      calm()
+      pauseClients()
       members = this.list(members)
       for (const m of members)
         if (m.learner && m.name !== '')
-          this.once(
+          this.requestOnce(
             Method.MEMBER_PROMOTE,
             etcd.MemberPromoteRequest.encode({ ID: fromU64(m.id) }).finish(),
           )
@@ -284,7 +287,7 @@ export class MemberChanges {
     }
     const ids = new Set(members.map((m) => m.id))
     for (const id of this.added)
-      if (!ids.has(id) && !this.doomed.has(id))
+      if (!ids.has(id) && !this.removalRequested.has(id))
         violated(`member ${id.toString(16)} was added, but is not in the member list`)
     for (const id of this.removed)
       if (ids.has(id))
@@ -294,7 +297,7 @@ export class MemberChanges {
     for (const node of nodes)
       if (!node.usable && !node.wiped)
         violated(`${node.object} is a member but reports that it was removed`)
-    this.farewell(nodes)
+    this.checkRemoved(nodes)
     return nodes.filter((n) => !n.wiped)
   }
 
@@ -302,14 +305,14 @@ export class MemberChanges {
    * Checks that a member that was removed while down learns of it from a current member. If it
    * knows no current member, it is shut down.
    */
-  private farewell(members: readonly SimNode[]): void {
+  private checkRemoved(members: readonly SimNode[]): void {
     const { world } = this
     const { loop } = world
-    const left = (): SimNode[] => world.nodes.filter((n) => n.usable && !members.includes(n))
+    const stragglers = (): SimNode[] => world.nodes.filter((n) => n.usable && !members.includes(n))
     const until = loop.now + 30_000
-    while (left().length > 0 && loop.now < until) {
+    while (stragglers().length > 0 && loop.now < until) {
       this.list([])
-      for (const node of left())
+      for (const node of stragglers())
         node.call(
           [{ method: Method.CHECK, body: Buffer.from('linearizable_read'), timeoutMs: 3000 }],
           (_, response) => {
@@ -320,7 +323,7 @@ export class MemberChanges {
       loop.run(loop.now + 2000)
     }
     const known = new Set(members.map((n) => n.incarnation?.member?.inspect().id))
-    for (const node of left()) {
+    for (const node of stragglers()) {
       const seen = node.incarnation?.member?.inspect()
       if (seen !== undefined && !seen.uninitialized && seen.conf.voters.some((id) => known.has(id)))
         violated(`${node.object} can reach current members but did not learn of its removal`)
@@ -330,7 +333,7 @@ export class MemberChanges {
     }
   }
 
-  private state(): string {
+  private describe(): string {
     const lines = this.world.nodes.map((n) => {
       const seen = n.incarnation?.member?.inspect()
       if (seen === undefined || seen.uninitialized)
@@ -343,7 +346,7 @@ export class MemberChanges {
     return lines.join('\n')
   }
 
-  private once(
+  private requestOnce(
     method: quorate.member.Method,
     body: Uint8Array,
     done: (response: ICallResponse) => void = () => {},
@@ -356,9 +359,9 @@ export class MemberChanges {
     })
   }
 
-  private list(before: Shown[]): Shown[] {
+  private list(before: ListedMember[]): ListedMember[] {
     let members = before
-    this.once(
+    this.requestOnce(
       Method.MEMBER_LIST,
       etcd.MemberListRequest.encode({ linearizable: true }).finish(),
       (response) => {

@@ -74,7 +74,7 @@ export type ModelResponse =
   | { readonly kind: 'grant'; readonly id: string }
   | { readonly kind: 'revoke' }
   | { readonly kind: 'keepalive'; readonly ttl: number }
-  | { readonly kind: 'refused'; readonly why: string }
+  | { readonly kind: 'refused'; readonly message: string }
 
 interface Version {
   readonly main: number
@@ -117,13 +117,13 @@ export class Model {
   apply(op: ModelOp): ModelResponse {
     switch (op.kind) {
       case 'compact':
-        if (op.revision <= this.compacted) return { kind: 'refused', why: COMPACTED }
-        if (op.revision > this.revision) return { kind: 'refused', why: FUTURE }
+        if (op.revision <= this.compacted) return { kind: 'refused', message: COMPACTED }
+        if (op.revision > this.revision) return { kind: 'refused', message: FUTURE }
         this.compacted = op.revision
         this.compactions.add(op.revision)
         return { kind: 'compact' }
       case 'grant':
-        if (this.leases.has(op.id)) return { kind: 'refused', why: LEASE_EXISTS }
+        if (this.leases.has(op.id)) return { kind: 'refused', message: LEASE_EXISTS }
         this.leases.set(op.id, op.ttl)
         return { kind: 'grant', id: op.id }
       case 'revoke':
@@ -160,7 +160,7 @@ export class Model {
    * Evaluates a read-only txn at revision `at`, as if it were the txn that created that revision.
    */
   readTxn(op: TxnOp, at: number): KvResponse {
-    return this.ops(op, at - 1, this.branches(op, at)).response
+    return this.execute(op, at - 1, this.branches(op, at)).response
   }
 
   get(key: string, at: number): Kv | null {
@@ -177,21 +177,21 @@ export class Model {
   }
 
   private revoke(id: string): ModelResponse {
-    if (!this.leases.delete(id)) return { kind: 'refused', why: NO_LEASE }
-    const held = this.keys.filter((key) => this.get(key, this.revision)?.lease === id)
-    if (held.length > 0) {
+    if (!this.leases.delete(id)) return { kind: 'refused', message: NO_LEASE }
+    const attached = this.keys.filter((key) => this.get(key, this.revision)?.lease === id)
+    if (attached.length > 0) {
       this.revision++
-      for (const key of held) this.record(key, null)
+      for (const key of attached) this.record(key, null)
     }
     return { kind: 'revoke' }
   }
 
   private write(op: KvOp): ModelResponse {
     const bad = this.unknownLease(op)
-    if (bad) return { kind: 'refused', why: NO_LEASE }
+    if (bad) return { kind: 'refused', message: NO_LEASE }
     const before = this.revision
     const branches = op.kind === 'txn' ? this.branches(op, before) : new Map<TxnOp, boolean>()
-    const { response, wrote } = this.ops(op, before, branches)
+    const { response, wrote } = this.execute(op, before, branches)
     if (wrote) this.revision = before + 1
     return response
   }
@@ -230,7 +230,7 @@ export class Model {
       if (kv === null) return false
       order = kv.value < c.operand ? -1 : kv.value > c.operand ? 1 : 0
     } else {
-      const have =
+      const actual =
         kv === null
           ? 0
           : c.target === 'version'
@@ -238,14 +238,14 @@ export class Model {
             : c.target === 'create'
               ? kv.create
               : kv.mod
-      order = have - c.operand
+      order = actual - c.operand
     }
     if (c.result === 'equal') return order === 0
     if (c.result === 'not equal') return order !== 0
     return c.result === 'greater' ? order > 0 : order < 0
   }
 
-  private ops(
+  private execute(
     op: KvOp,
     before: number,
     branches: Map<TxnOp, boolean>,
@@ -283,7 +283,7 @@ export class Model {
         const succeeded = branches.get(op) ?? false
         let wrote = false
         const responses = (succeeded ? op.success : op.failure).map((o) => {
-          const done = this.ops(o, before, branches)
+          const done = this.execute(o, before, branches)
           wrote ||= done.wrote
           return done.response
         })

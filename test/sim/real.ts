@@ -82,7 +82,9 @@ export function makeReal(ports: Ports, object: string, l: Limits, incarnation: n
   const member = new Member(ports, {
     object,
     maxFormat:
-      object.endsWith('/m2') && incarnation <= l.oldLives ? CLUSTER_FORMAT - 1 : CLUSTER_FORMAT,
+      object.endsWith('/m2') && incarnation <= l.oldCodeIncarnations
+        ? CLUSTER_FORMAT - 1
+        : CLUSTER_FORMAT,
     leaders: l.leaders,
     corruptCheckMs: l.corruptCheckMs,
     oneRound: l.oneRound === 'all' || (l.oneRound === 'm1' && object.endsWith('/m1')),

@@ -20,7 +20,7 @@ import { checkFile, LONG_TTL, type State } from './check/state.ts'
 import { StepChecker } from './check/steps.ts'
 import { type ClientWorld, send } from './client.ts'
 import { decode, encode, num } from './codec.ts'
-import { type Ask, type Edge, loadEdge } from './edge-door.ts'
+import { type CallMember, type Edge, loadEdge } from './edge-door.ts'
 import type { Limits } from './limits.ts'
 import type { MakeMember } from './real.ts'
 
@@ -417,7 +417,7 @@ export class Restoring {
       violated(
         `${node.object}, restored, answers ${found.slice(0, 400)}\n  right ${right.slice(0, 400)}`,
       )
-    const ask: Ask = async (call) => this.read(node, call)
+    const ask: CallMember = async (call) => this.read(node, call)
     await checkFile(
       `what ${node.object} was restored to`,
       await edge.snapshot(ask),

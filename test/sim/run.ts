@@ -10,7 +10,7 @@ import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
 import '../../scripts/proto/test-codec.ts'
 import { BUGS, findBug } from './bugs.ts'
-import type { Figures } from './figures.ts'
+import type { RunStats } from './figures.ts'
 import { runJobs } from './jobs.ts'
 import { mutateSource } from './mutate.ts'
 
@@ -41,7 +41,7 @@ const seeds = Number(values.seeds)
 const from = BigInt(values.from)
 const every = Number(values.every)
 
-async function runHere(): Promise<Figures> {
+async function runHere(): Promise<RunStats> {
   const bug = values.bug === undefined ? null : findBug(values.bug)
   const mutated = mutateSource(
     bug?.mutations ?? [],
@@ -71,7 +71,7 @@ if (values.bugs) {
   process.exitCode = found ? 0 : 1
 } else if (values.part) {
   const figures = await runHere()
-  process.send?.(figures.told)
+  process.send?.(figures.report)
   process.disconnect()
 } else {
   const began = performance.now()

@@ -102,8 +102,8 @@ const NOBODY = {
   outcome: 'unknown',
   response: null,
   revision: 0,
-  bare: false,
-  tries: 0,
+  headerOnly: false,
+  attempts: 0,
   member: '',
 } as const
 
@@ -241,7 +241,7 @@ class World {
     const prng = new Prng(this.options.seed, 'lifetime')
     const short = prng.pick(LIFETIMES)
     const drawn = prng.chance(0.1) ? LONG_LIFE : short
-    return Math.max(drawn, this.chaos.minSeconds, this.memberChanges?.takesTime ?? 0)
+    return Math.max(drawn, this.chaos.minSeconds, this.memberChanges?.minSeconds ?? 0)
   }
 
   async live(): Promise<void> {
@@ -304,7 +304,7 @@ class World {
     const prng = new Prng(this.options.seed, 'lost')
     if (client === undefined) return
     const comeBack = new Prng(this.options.seed, 'come back').chance(0.8)
-    loseSender({ clients, client, checker, faults, prng, members, model, comeBack })
+    loseSender({ clients, client, checker, faults, prng, members, model, membersReturn: comeBack })
   }
 
   /** Every snapshot holds what the log made by then; one of them may become another cluster. */

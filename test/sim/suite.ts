@@ -2,7 +2,7 @@
 
 import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
 import { loadEdge } from './edge-door.ts'
-import { Figures } from './figures.ts'
+import { RunStats } from './figures.ts'
 import { applyLimits, makeReal } from './real.ts'
 import type { RunResult } from './result.ts'
 import { run } from './scenario.ts'
@@ -25,8 +25,8 @@ export interface SuiteOptions {
 // Before anybody looks whether all that is changed in src/ was loaded.
 await loadEdge()
 
-export async function runSeeds(options: SuiteOptions): Promise<Figures> {
-  const figures = new Figures()
+export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
+  const figures = new RunStats()
   for (let i = 0; i < options.seeds; i++) {
     const seed = options.from + BigInt(i * options.every)
     const result = await one(seed, options)

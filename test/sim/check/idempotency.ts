@@ -160,8 +160,8 @@ function toUnknownOp(
     outcome: 'unknown',
     response: null,
     revision: 0,
-    bare: false,
-    tries: 1,
+    headerOnly: false,
+    attempts: 1,
     member: '',
   }
 }

@@ -3,7 +3,7 @@
  * with unknown outcomes are tried in the gaps. Suitable only for the small histories in tests.
  */
 import { Violation, violated } from '../../harness/faults.ts'
-import { type Op, show } from '../history.ts'
+import { formatOp, type Op } from '../history.ts'
 import { isWrite, type KvResponse } from '../model.ts'
 import { checkLinear, type Verdict, type WitnessedWrite } from './linear.ts'
 
@@ -29,7 +29,7 @@ export function checkWithoutLog(ops: readonly Op[]): Verdict {
     else {
       const other = writerOf.get(op.revision)
       if (other !== undefined)
-        violated(`two writes at one revision\n  ${show(other)}\n  ${show(op)}`)
+        violated(`two writes at one revision\n  ${formatOp(other)}\n  ${formatOp(op)}`)
       writerOf.set(op.revision, op)
     }
   }

@@ -26,8 +26,8 @@ function op(
     outcome: unknown ? 'unknown' : response.kind === 'refused' ? 'refused' : 'ok',
     response,
     revision,
-    bare: false,
-    tries: 1,
+    headerOnly: false,
+    attempts: 1,
     member: 'a',
     ...overrides,
   }
@@ -162,7 +162,7 @@ const good: readonly (readonly [string, () => Op[]])[] = [
   [
     'a retry that returns the revision of the first attempt',
     () => [
-      put([1, 9], 'x', 'a', 2, { tries: 2 }),
+      put([1, 9], 'x', 'a', 2, { attempts: 2 }),
       put([3, 4], 'y', 'b', 3),
       get([10, 11], 'x', 3, kv('x', 'a', 2)),
     ],
@@ -201,7 +201,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
   [
     'a write applied twice',
     () => [
-      put([1, 9], 'x', 'a', 2, { tries: 2 }),
+      put([1, 9], 'x', 'a', 2, { attempts: 2 }),
       put([3, 4], 'x', 'b', 3),
       get([10, 11], 'x', 4, kv('x', 'a', 4, 3, 2)),
     ],
@@ -320,7 +320,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     () => [
       op([1, 2], { kind: 'put', key: 'x', value: 'a', lease: '0', prevKv: false }, 0, {
         kind: 'refused',
-        why: 'no leader',
+        message: 'no leader',
       }),
       get([3, 4], 'x', 2, kv('x', 'a', 2)),
     ],
@@ -330,7 +330,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     'a future revision error for a revision that was already observed',
     () => [
       put([1, 2], 'x', 'a', 2),
-      op([3, 4], range('x', '', 2), 0, { kind: 'refused', why: FUTURE }),
+      op([3, 4], range('x', '', 2), 0, { kind: 'refused', message: FUTURE }),
     ],
     /future revision/,
   ],
@@ -338,7 +338,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     'a compacted error without a compaction',
     () => [
       put([1, 2], 'x', 'a', 2),
-      op([3, 4], range('x', '', 1), 0, { kind: 'refused', why: COMPACTED }),
+      op([3, 4], range('x', '', 1), 0, { kind: 'refused', message: COMPACTED }),
     ],
     /compacted/,
   ],

@@ -6,7 +6,7 @@
  * that position, and the order must respect real time.
  */
 import { violated } from '../../harness/faults.ts'
-import { type Op, show } from '../history.ts'
+import { formatOp, type Op } from '../history.ts'
 import {
   COMPACTED,
   FUTURE,
@@ -63,19 +63,19 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
       )
     if (!deepEqual(op.request, request))
       violated(
-        `the logged request differs from the client's request\n  ${show(op)}\n  log: ${JSON.stringify(request)}`,
+        `the logged request differs from the client's request\n  ${formatOp(op)}\n  log: ${JSON.stringify(request)}`,
       )
-    if (ordered.has(op)) violated(`applied twice\n  ${show(op)}`)
+    if (ordered.has(op)) violated(`applied twice\n  ${formatOp(op)}`)
     ordered.add(op)
     const before = model.revision
     const expected: ModelResponse =
-      refused === null ? model.apply(op.request) : { kind: 'refused', why: refused }
+      refused === null ? model.apply(op.request) : { kind: 'refused', message: refused }
     if (model.revision !== before) writerOf.set(model.revision, op)
     if (op.request.kind === 'compact' && expected.kind === 'compact')
       compactions.push({ op, revision: op.request.revision })
     if (op.returned < latestInvoked && latest !== null) {
       violated(
-        `real-time order violated: the first operation returned before the second was invoked, but is ordered after it\n  ${show(op)}\n  ${show(latest)}`,
+        `real-time order violated: the first operation returned before the second was invoked, but is ordered after it\n  ${formatOp(op)}\n  ${formatOp(latest)}`,
       )
     }
     if (op.invoked > latestInvoked) {
@@ -97,7 +97,8 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
     if (ordered.has(op)) continue
     checked++
     if (op.outcome === 'refused') checkRejection(op, bounds, compactions)
-    else if (isWrite(op.request)) violated(`acknowledged write is not in the log\n  ${show(op)}`)
+    else if (isWrite(op.request))
+      violated(`acknowledged write is not in the log\n  ${formatOp(op)}`)
     // check/leases.ts checks keepalives.
     else if (op.request.kind !== 'keepalive') checkRead(op, model, bounds)
   }
@@ -116,18 +117,21 @@ function checkWrite(
   if (expected.kind === 'refused' || op.outcome === 'refused') {
     if (!deepEqual(actual, expected))
       violated(
-        `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
+        `wrong response\n  ${formatOp(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
       )
     return
   }
   if (op.revision !== revision)
-    violated(`wrong revision in the response, expected ${revision}\n  ${show(op)}`)
+    violated(`wrong revision in the response, expected ${revision}\n  ${formatOp(op)}`)
   // After compaction, a retry by the client or the member returns only the header.
-  if (op.bare && compacted.some((c) => c.revision >= op.revision && c.op.invoked < op.returned))
+  if (
+    op.headerOnly &&
+    compacted.some((c) => c.revision >= op.revision && c.op.invoked < op.returned)
+  )
     return
   if (!deepEqual(actual, expected))
     violated(
-      `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
+      `wrong response\n  ${formatOp(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
     )
 }
 
@@ -135,20 +139,22 @@ function checkRead(op: Op, model: Model, bounds: Bounds): void {
   const { request } = op
   if (op.revision > model.revision)
     violated(
-      `read at revision ${op.revision}, but the newest revision is ${model.revision}\n  ${show(op)}`,
+      `read at revision ${op.revision}, but the newest revision is ${model.revision}\n  ${formatOp(op)}`,
     )
   let expected: KvResponse
   if (request.kind === 'txn') expected = model.readTxn(request, op.revision)
   else if (request.kind === 'range') {
     const at = request.revision > 0 ? request.revision : op.revision
-    if (at > op.revision) violated(`read a revision above the one in the header\n  ${show(op)}`)
+    if (at > op.revision) violated(`read a revision above the one in the header\n  ${formatOp(op)}`)
     if (!op.serializable && request.revision > 0 && at < bounds.compactedBefore(op)) {
-      violated(`read a revision after its compaction was acknowledged\n  ${show(op)}`)
+      violated(`read a revision after its compaction was acknowledged\n  ${formatOp(op)}`)
     }
     expected = model.range(request, at)
   } else throw new Error('not a read')
   if (!deepEqual(op.response, expected))
-    violated(`wrong read\n  ${show(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`)
+    violated(
+      `wrong read\n  ${formatOp(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
+    )
 }
 
 /** Checks the revision in the header against real time and the requested minimum. */
@@ -156,37 +162,39 @@ function checkBounds(op: Op, bounds: Bounds, writerOf: Map<number, Op>): void {
   if (op.outcome !== 'ok') return
   const writer = writerOf.get(op.revision)
   if (writer !== undefined && writer.invoked > op.returned)
-    violated(`response from the future\n  ${show(op)}\n  ${show(writer)}`)
+    violated(`response from the future\n  ${formatOp(op)}\n  ${formatOp(writer)}`)
   const minimum =
     isWrite(op.request) || !op.serializable
       ? bounds.revisionBefore(op)
       : bounds.memberRevisionBefore(op)
   // A retried write returns its original revision, which other writes may have passed since.
-  if (op.revision < minimum && !(isWrite(op.request) && op.tries > 1)) {
+  if (op.revision < minimum && !(isWrite(op.request) && op.attempts > 1)) {
     violated(
-      `${op.serializable ? "a member's revision went backward" : 'stale response'}: revision ${minimum} had already been observed\n  ${show(op)}`,
+      `${op.serializable ? "a member's revision went backward" : 'stale response'}: revision ${minimum} had already been observed\n  ${formatOp(op)}`,
     )
   }
   if (op.revision < op.minRevision)
-    violated(`response is below the requested minimum revision\n  ${show(op)}`)
+    violated(`response is below the requested minimum revision\n  ${formatOp(op)}`)
 }
 
 function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
   const { request, response } = op
   if (response?.kind !== 'refused') return
   const requested = request.kind === 'range' || request.kind === 'compact' ? request.revision : 0
-  if (response.why === FUTURE) {
+  if (response.message === FUTURE) {
     const minimum = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)
     if (requested <= minimum)
       violated(
-        `rejected as a future revision, but revision ${minimum} had already been observed\n  ${show(op)}`,
+        `rejected as a future revision, but revision ${minimum} had already been observed\n  ${formatOp(op)}`,
       )
   }
-  if (response.why === COMPACTED) {
+  if (response.message === COMPACTED) {
     const passed = (revision: number) =>
       request.kind === 'compact' ? revision >= requested : revision > requested
     if (!compactions.some((c) => passed(c.revision) && c.op.invoked < op.returned)) {
-      violated(`rejected as compacted, but no compaction had reached that revision\n  ${show(op)}`)
+      violated(
+        `rejected as compacted, but no compaction had reached that revision\n  ${formatOp(op)}`,
+      )
     }
   }
 }

@@ -4,7 +4,7 @@
  * history is also linearizable for each key, so a multi-key operation is projected onto each key.
  */
 import { violated } from '../../harness/faults.ts'
-import { type Op, show } from '../history.ts'
+import { formatOp, type Op } from '../history.ts'
 import type { KvOp, KvResponse } from '../model.ts'
 
 /** A register's value, or null if the key does not exist. */
@@ -140,7 +140,7 @@ export function project(op: Op, key: string): RegisterOp | null {
     invoked: op.invoked,
     returned: op.outcome === 'unknown' ? Number.POSITIVE_INFINITY : op.returned,
     choices,
-    label: () => show(op),
+    label: () => formatOp(op),
   }
 }
 
@@ -150,7 +150,7 @@ function knownEffects(op: Op, key: string): Choice[] | null {
   if (request.kind === 'revoke') return [{}, { set: null }]
   if (request.kind === 'compact' || request.kind === 'grant' || request.kind === 'keepalive')
     return null
-  if (op.bare && op.tries > 1 && request.kind !== 'put') return possibleEffects(op, key)
+  if (op.headerOnly && op.attempts > 1 && request.kind !== 'put') return possibleEffects(op, key)
   const choice: Choice = {}
   if (!recordEffect(request, response as KvResponse, key, choice)) return null
   return [choice]

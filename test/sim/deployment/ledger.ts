@@ -11,11 +11,11 @@ import type { SimBucket } from './bucket.ts'
 import type { Objects, SimCluster } from './objects.ts'
 
 /** A backup ends with its SHA-256. */
-const SUM_BYTES = 32
+const CHECKSUM_BYTES = 32
 const NAME = /^(.+)\/\d{8}T\d{6}Z-r(\d+)-i(\d+)-([0-9a-f]+)\.db$/
 
 /** A write of a unique key to the cluster with a given name. */
-interface Written {
+interface TrackedWrite {
   readonly key: string
   readonly name: string
   /** Null until a response or a read shows which cluster applied the write. */
@@ -26,7 +26,7 @@ interface Written {
 }
 
 /** The parts of a backup's key. */
-export interface NamedBackup {
+export interface BackupInfo {
   readonly key: string
   readonly name: string
   readonly revision: number
@@ -38,9 +38,9 @@ export class Ledger {
   /** A logical clock that orders all caller events. */
   order = 0
   reads = 0
-  private readonly written = new Map<string, Written>()
+  private readonly written = new Map<string, TrackedWrite>()
   /** The logical time at which each cluster's deletion was confirmed. */
-  private readonly gone = new Map<SimCluster, number>()
+  private readonly deletedAt = new Map<SimCluster, number>()
   private readonly objects: Objects
   private readonly bucket: SimBucket
 
@@ -50,31 +50,31 @@ export class Ledger {
   }
 
   /** Returns the cluster that served a call to `name`, and checks that it was the right one. */
-  private answerer(name: string, asked: number, header: unknown): SimCluster {
+  private checkResponder(name: string, invoked: number, header: unknown): SimCluster {
     const { cluster_id: id } = header as { readonly cluster_id: string }
     const cluster = this.objects.clusterWithId(BigInt(id))
     if (cluster.name !== name)
       violated(`a call to cluster ${name} was served by a member of ${cluster.key}`)
-    if ((this.gone.get(cluster) ?? asked) < asked)
+    if ((this.deletedAt.get(cluster) ?? invoked) < invoked)
       violated(`${cluster.key} served a call after its deletion was confirmed`)
     return cluster
   }
 
   /** Starts a write with a new unique key. */
-  begin(name: string): Written {
+  startWrite(name: string): TrackedWrite {
     const key = `k${this.order++}`
     const written = { key, name, cluster: null, revision: 0, returned: Number.POSITIVE_INFINITY }
     this.written.set(key, written)
     return written
   }
 
-  done(written: Written, asked: number, header: unknown): void {
-    this.found(written, this.answerer(written.name, asked, header))
+  finishWrite(written: TrackedWrite, invoked: number, header: unknown): void {
+    this.assignCluster(written, this.checkResponder(written.name, invoked, header))
     written.revision = Number((header as { readonly revision: string }).revision)
     written.returned = this.order++
   }
 
-  private found(written: Written, cluster: SimCluster): void {
+  private assignCluster(written: TrackedWrite, cluster: SimCluster): void {
     if (written.cluster !== null && written.cluster !== cluster)
       violated(
         `${written.key} was written once to ${written.name}, but is in both ${written.cluster.key} and ${cluster.key}`,
@@ -83,50 +83,55 @@ export class Ledger {
   }
 
   /** Checks the result of a linearizable read of all keys, invoked at logical time `invoked`. */
-  async read(name: string, asked: number, header: unknown, keys: readonly string[]): Promise<void> {
+  async checkRead(
+    name: string,
+    invoked: number,
+    header: unknown,
+    keys: readonly string[],
+  ): Promise<void> {
     this.reads++
-    const cluster = this.answerer(name, asked, header)
-    const there = new Set(keys)
-    const before = await this.restored(cluster)
+    const cluster = this.checkResponder(name, invoked, header)
+    const present = new Set(keys)
+    const before = await this.restoredKeys(cluster)
     for (const key of before)
-      if (!there.has(key)) violated(`${cluster.key} was restored without ${key}`)
+      if (!present.has(key)) violated(`${cluster.key} was restored without ${key}`)
     for (const key of keys) {
       if (before.has(key)) continue
       const written = this.written.get(key)
       if (written === undefined || written.name !== name)
         violated(`${cluster.key} has ${key}, which was written to ${written?.name ?? 'no cluster'}`)
-      this.found(written, cluster)
+      this.assignCluster(written, cluster)
     }
     for (const written of this.written.values())
-      if (written.cluster === cluster && written.returned < asked && !there.has(written.key))
+      if (written.cluster === cluster && written.returned < invoked && !present.has(written.key))
         violated(`${cluster.key} lost ${written.key}, written at revision ${written.revision}`)
   }
 
   /** Returns the keys that the cluster was restored with, if any. */
-  async restored({ key, restoredFrom }: SimCluster): Promise<ReadonlySet<string>> {
+  async restoredKeys({ key, restoredFrom }: SimCluster): Promise<ReadonlySet<string>> {
     if (restoredFrom === '') return new Set()
     for (const file of this.bucket.allFiles.values())
-      if (sumOf(file) === restoredFrom) return keysOf(file)
+      if (checksumOf(file) === restoredFrom) return readBackupKeys(file)
     violated(`${key} was restored from a file that was never stored in the bucket`)
   }
 
   /** Checks a successful restore of cluster `name` from the backup `from`. */
-  restoredFrom(name: string, from: string): void {
-    const cluster = this.objects.named(name).at(-1)
-    if (cluster?.restoredFrom !== sumOf(this.bucket.allFiles.get(from)))
+  checkRestore(name: string, from: string): void {
+    const cluster = this.objects.generations(name).at(-1)
+    if (cluster?.restoredFrom !== checksumOf(this.bucket.allFiles.get(from)))
       violated(`${cluster?.key} was restored from a file other than ${from}`)
   }
 
   /** Records that the deletion of every cluster with this name was confirmed. */
-  deleted(name: string): void {
-    for (const cluster of this.objects.named(name))
-      if (!this.gone.has(cluster)) this.gone.set(cluster, this.order)
+  recordDeletion(name: string): void {
+    for (const cluster of this.objects.generations(name))
+      if (!this.deletedAt.has(cluster)) this.deletedAt.set(cluster, this.order)
     this.order++
   }
 
   // ---- backups ----
 
-  named(key: string): NamedBackup {
+  parseBackupKey(key: string): BackupInfo {
     const [, name = '', revision, index, id] =
       NAME.exec(key) ?? violated(`invalid backup name: ${key}`)
     const cluster = this.objects.clusterWithId(BigInt(`0x${id}`))
@@ -134,23 +139,23 @@ export class Ledger {
   }
 
   /** Checks the edge's removal of a backup. `keep` is the number to retain, or 0 for all. */
-  removed(key: string, keep: number): void {
+  checkRemoval(key: string, keep: number): void {
     if (!this.bucket.files.has(key)) return
-    const { name, cluster, index } = this.named(key)
-    const left = [...this.bucket.files.keys()].map((other) => this.named(other))
-    const others = left.filter((other) => other.name === name && other.key !== key)
+    const { name, cluster, index } = this.parseBackupKey(key)
+    const stored = [...this.bucket.files.keys()].map((other) => this.parseBackupKey(other))
+    const others = stored.filter((other) => other.name === name && other.key !== key)
     if (keep === 0 || others.length < keep)
       violated(`${key} was removed, leaving ${others.length} backups instead of ${keep || 'all'}`)
     // Concurrent backups of an earlier generation may be removed in any order.
     const same = others.filter((other) => other.cluster === cluster)
-    const isPresent = others.every((other) => other.cluster.generation <= cluster.generation)
-    if (isPresent && same.length > 0 && same.every((other) => other.index < index))
+    const isLatest = others.every((other) => other.cluster.generation <= cluster.generation)
+    if (isLatest && same.length > 0 && same.every((other) => other.index < index))
       violated(`${key} was removed although the remaining backups of ${cluster.key} are older`)
   }
 
   /** Checks a successful backup that was requested at logical time `invoked`. */
-  backedUp(name: string, asked: number, key: string): void {
-    const backup = this.named(key)
+  checkBackup(name: string, invoked: number, key: string): void {
+    const backup = this.parseBackupKey(key)
     const { cluster } = backup
     if (!this.bucket.allFiles.has(key)) violated(`backup ${key} was reported but never stored`)
     if (backup.name !== name || cluster.name !== name)
@@ -158,7 +163,7 @@ export class Ledger {
     for (const written of this.written.values())
       if (
         written.cluster === cluster &&
-        written.returned < asked &&
+        written.returned < invoked &&
         written.revision > backup.revision
       )
         violated(
@@ -167,14 +172,14 @@ export class Ledger {
   }
 }
 
-function sumOf(file?: Uint8Array): string {
-  return Buffer.from(file?.subarray(-SUM_BYTES) ?? []).toString('hex')
+function checksumOf(file?: Uint8Array): string {
+  return Buffer.from(file?.subarray(-CHECKSUM_BYTES) ?? []).toString('hex')
 }
 
 /** Returns all keys in a backup. */
-export async function keysOf(file: Uint8Array): Promise<ReadonlySet<string>> {
+export async function readBackupKeys(file: Uint8Array): Promise<ReadonlySet<string>> {
   const read = async (offset: number, length: number) => file.subarray(offset, offset + length)
-  const reader = await Reader.open(read, file.length - SUM_BYTES)
+  const reader = await Reader.open(read, file.length - CHECKSUM_BYTES)
   const keys = new Set<string>()
   for await (const entry of reader.entries('key')) keys.add(text(parseVersion(entry).key))
   return keys

@@ -59,7 +59,7 @@ export class Objects {
   }
 
   /** Returns all generations of a cluster name, oldest first. */
-  named(name: string): SimCluster[] {
+  generations(name: string): SimCluster[] {
     return [...this.clusters.values()]
       .filter((cluster) => cluster.name === name)
       .sort((a, b) => a.generation - b.generation)
@@ -96,7 +96,7 @@ export class Objects {
       createMember: (ports, name) => make(ports, name, limits, node.incarnationCount),
       afterEvent: (n) => {
         checker.afterEvent(n)
-        this.learn(cluster, n)
+        this.recordClusterId(cluster, n)
       },
       afterBoot: (n) => checker.afterBoot(n),
       afterTermination: (n) => checker.afterDeath(n),
@@ -111,7 +111,7 @@ export class Objects {
     return node
   }
 
-  private learn(cluster: SimCluster, node: SimNode): void {
+  private recordClusterId(cluster: SimCluster, node: SimNode): void {
     const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || seen.uninitialized || this.byId.get(seen.cluster) === cluster) return
     const other = this.byId.get(seen.cluster)

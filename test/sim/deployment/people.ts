@@ -10,11 +10,11 @@ import type { EdgeReply, Isolate } from './isolate.ts'
 import type { Ledger } from './ledger.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
-const ofB64 = (text: string): string => Buffer.from(text, 'base64').toString()
+const fromB64 = (text: string): string => Buffer.from(text, 'base64').toString()
 /** The possible attempt limits for an admin call. Some admins never retry. */
-const TRIES = [1, 6] as const
+const ATTEMPT_LIMITS = [1, 6] as const
 
-export interface PeopleWorld {
+export interface CallersWorld {
   readonly time: VirtualTime
   readonly prng: Prng
   readonly faults: FaultCounts
@@ -27,49 +27,49 @@ export interface PeopleWorld {
 }
 
 /** Whether a cluster exists, according to the responses that its admin received. */
-export type Belief = 'present' | 'absent' | 'unknown'
+export type Presence = 'present' | 'absent' | 'unknown'
 
 /** Runs the callers until `stopped` is set. */
-export class People {
+export class Callers {
   stopped = false
   running = 0
-  asked = 0
-  answered = 0
-  readonly beliefs = new Map<string, Belief>()
-  private readonly world: PeopleWorld
+  calls = 0
+  successes = 0
+  readonly presence = new Map<string, Presence>()
+  private readonly world: CallersWorld
   private scheduledAt = 0
 
-  constructor(world: PeopleWorld) {
+  constructor(world: CallersWorld) {
     this.world = world
-    for (const name of world.names) this.beliefs.set(name, 'absent')
+    for (const name of world.names) this.presence.set(name, 'absent')
   }
 
   /** Starts a caller that repeats `step` until stopped. */
-  begin(course: () => Promise<void>): void {
+  spawn(step: () => Promise<void>): void {
     this.running++
     this.world.time.spawn(async () => {
-      while (!this.stopped) await course()
+      while (!this.stopped) await step()
       this.running--
     })
   }
 
   async call(method: string, path: string, body?: object, id?: string): Promise<EdgeReply | null> {
     const { trace, time } = this.world
-    this.asked++
-    const heard = await this.world.isolate().fetch(path, {
+    this.calls++
+    const reply = await this.world.isolate().fetch(path, {
       method,
       headers: id === undefined ? {} : { 'quorate-request-id': id },
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     })
-    const { message = '' } = heard?.json ?? { message: 'connection cut' }
-    trace.event(time.loop.now, `${method} ${path}`, 'caller', heard?.status ?? 0, String(message))
-    if (heard?.status === 200) this.answered++
-    return heard
+    const { message = '' } = reply?.json ?? { message: 'connection cut' }
+    trace.event(time.loop.now, `${method} ${path}`, 'caller', reply?.status ?? 0, String(message))
+    if (reply?.status === 200) this.successes++
+    return reply
   }
 
   // ---- key-value clients ----
 
-  async use(): Promise<void> {
+  async readOrWrite(): Promise<void> {
     const { prng, time, names } = this.world
     const name = prng.pick(['default', ...names])
     if (prng.chance(0.7)) await this.write(name)
@@ -79,27 +79,27 @@ export class People {
 
   async write(name: string): Promise<boolean> {
     const { ledger } = this.world
-    const written = ledger.begin(name)
-    const asked = ledger.order++
+    const written = ledger.startWrite(name)
+    const invoked = ledger.order++
     const body = { key: b64(written.key), value: b64(name) }
-    const heard = await this.call('POST', `/clusters/${name}/v3/kv/put`, body)
-    if (heard?.status !== 200) return false
-    ledger.done(written, asked, heard.json.header)
+    const reply = await this.call('POST', `/clusters/${name}/v3/kv/put`, body)
+    if (reply?.status !== 200) return false
+    ledger.finishWrite(written, invoked, reply.json.header)
     return true
   }
 
   async read(name: string): Promise<boolean> {
     const { ledger } = this.world
-    const asked = ledger.order++
+    const invoked = ledger.order++
     const body = { key: b64('k'), range_end: b64('l') }
-    const heard = await this.call('POST', `/clusters/${name}/v3/kv/range`, body)
-    if (heard?.status !== 200) return false
-    const { header, kvs = [] } = heard.json as { header: unknown; kvs?: { key: string }[] }
-    await ledger.read(
+    const reply = await this.call('POST', `/clusters/${name}/v3/kv/range`, body)
+    if (reply?.status !== 200) return false
+    const { header, kvs = [] } = reply.json as { header: unknown; kvs?: { key: string }[] }
+    await ledger.checkRead(
       name,
-      asked,
+      invoked,
       header,
-      kvs.map(({ key }) => ofB64(key)),
+      kvs.map(({ key }) => fromB64(key)),
     )
     return true
   }
@@ -107,45 +107,49 @@ export class People {
   // ---- admins ----
 
   /** Runs one admin action. Each cluster name has a single admin. */
-  async own(name: string): Promise<void> {
+  async administer(name: string): Promise<void> {
     const { prng, time } = this.world
-    const belief = this.beliefs.get(name)
-    const dice = prng.float()
-    if (belief === 'present') {
-      if (dice < 0.3) await this.delete(name)
+    const presence = this.presence.get(name)
+    const roll = prng.float()
+    if (presence === 'present') {
+      if (roll < 0.3) await this.delete(name)
       else await this.backUp(name)
-    } else if (belief === 'unknown' && dice < 0.5) await this.delete(name)
-    else if (dice < 0.6) await this.make(name)
+    } else if (presence === 'unknown' && roll < 0.5) await this.delete(name)
+    else if (roll < 0.6) await this.create(name)
     else await this.restoreAny(name)
     await time.sleep(prng.exponential(1500))
   }
 
   /** Retries a call with one idempotency key until its outcome is known, or returns null. */
-  private async insist(method: string, path: string, body?: object): Promise<EdgeReply | null> {
+  private async callWithRetries(
+    method: string,
+    path: string,
+    body?: object,
+  ): Promise<EdgeReply | null> {
     const { prng, time } = this.world
     const id = Buffer.from(prng.bytes(16)).toString('hex')
-    for (let left = prng.pick(TRIES); left > 0; left--) {
-      const heard = await this.call(method, path, body, id)
-      if (heard !== null && heard.status < 500 && heard.status !== 409) return heard
+    for (let remaining = prng.pick(ATTEMPT_LIMITS); remaining > 0; remaining--) {
+      const reply = await this.call(method, path, body, id)
+      if (reply !== null && reply.status < 500 && reply.status !== 409) return reply
       await time.sleep(prng.exponential(300))
     }
     return null
   }
 
-  async make(name: string): Promise<void> {
-    const heard = await this.insist('POST', `/clusters/${name}`, {})
-    this.beliefs.set(name, heard?.status === 200 ? 'present' : 'unknown')
-    if (heard?.status === 200) this.world.faults.hit('cluster made')
+  async create(name: string): Promise<void> {
+    const reply = await this.callWithRetries('POST', `/clusters/${name}`, {})
+    this.presence.set(name, reply?.status === 200 ? 'present' : 'unknown')
+    if (reply?.status === 200) this.world.faults.hit('cluster made')
   }
 
   async delete(name: string): Promise<void> {
     const { ledger, faults } = this.world
-    this.beliefs.set(name, 'unknown')
-    const heard = await this.insist('DELETE', `/clusters/${name}`)
-    if (heard?.status !== 200 && heard?.status !== 404) return
-    this.beliefs.set(name, 'absent')
-    if (heard.json.state === 'deleted') ledger.deleted(name)
-    if (heard.status === 200) faults.hit('cluster deleted')
+    this.presence.set(name, 'unknown')
+    const reply = await this.callWithRetries('DELETE', `/clusters/${name}`)
+    if (reply?.status !== 200 && reply?.status !== 404) return
+    this.presence.set(name, 'absent')
+    if (reply.json.state === 'deleted') ledger.recordDeletion(name)
+    if (reply.status === 200) faults.hit('cluster deleted')
   }
 
   private async restoreAny(name: string): Promise<void> {
@@ -155,26 +159,26 @@ export class People {
 
   async restore(name: string, from: string): Promise<boolean> {
     const { bucket, faults, ledger } = this.world
-    const heard = await this.insist('POST', `/clusters/${name}/restore?from=${from}`)
-    this.beliefs.set(name, heard?.status === 200 ? 'present' : 'unknown')
-    if (heard?.status !== 200) {
-      const { message } = heard?.json ?? {}
+    const reply = await this.callWithRetries('POST', `/clusters/${name}/restore?from=${from}`)
+    this.presence.set(name, reply?.status === 200 ? 'present' : 'unknown')
+    if (reply?.status !== 200) {
+      const { message } = reply?.json ?? {}
       if (/snapshot|damaged/.test(String(message)) && bucket.files.has(from))
         violated(`${from} cannot be restored: ${message}`)
       return false
     }
     faults.hit('restored from the bucket')
-    ledger.restoredFrom(name, from)
+    ledger.checkRestore(name, from)
     return true
   }
 
   async backUp(name: string): Promise<boolean> {
     const { ledger, faults } = this.world
-    const asked = ledger.order++
-    const heard = await this.call('POST', `/clusters/${name}/backup`)
-    if (heard?.status !== 200) return false
+    const invoked = ledger.order++
+    const reply = await this.call('POST', `/clusters/${name}/backup`)
+    if (reply?.status !== 200) return false
     faults.hit('backed up')
-    ledger.backedUp(name, asked, String(heard.json.key))
+    ledger.checkBackup(name, invoked, String(reply.json.key))
     return true
   }
 
@@ -193,6 +197,6 @@ export class People {
     if (line.event === 'mistake') violated(`internal error at the edge: ${line.error}`)
     if (line.event !== 'backup') return
     this.world.faults.hit('backed up')
-    this.world.ledger.backedUp(String(line.cluster), this.scheduledAt, String(line.key))
+    this.world.ledger.checkBackup(String(line.cluster), this.scheduledAt, String(line.key))
   }
 }

@@ -20,9 +20,9 @@ import { limitsOf, type MakeMember } from '../real.ts'
 import { failureOf, type RunOptions, type RunResult } from '../result.ts'
 import { SimBucket } from './bucket.ts'
 import { Isolate, type IsolateWorld } from './isolate.ts'
-import { keysOf, Ledger } from './ledger.ts'
+import { Ledger, readBackupKeys } from './ledger.ts'
 import { Objects, type SimCluster } from './objects.ts'
-import { People } from './people.ts'
+import { Callers } from './people.ts'
 import { VirtualTime } from './virtual-time.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
@@ -72,9 +72,9 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
     checkers.reduce((total, checker) => total + select(checker), 0)
   return {
     ...{ seed, failure, hash: trace.hash, steps: loop.steps, virtualMs: loop.now, faults },
-    ops: callers.asked,
-    answered: callers.answered,
-    unknown: callers.asked - callers.answered,
+    ops: callers.calls,
+    answered: callers.successes,
+    unknown: callers.calls - callers.successes,
     committed: sum((checker) => checker.lastCommit),
     elections: sum((checker) => checker.elections),
     hashesCompared: sum((checker) => checker.hashesCompared),
@@ -86,7 +86,7 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
 /** One simulated deployment: its objects, bucket and isolates. */
 class Deployment {
   readonly objects: Objects
-  readonly callers: People
+  readonly callers: Callers
   private readonly world: DeploymentWorld
   private readonly prng: Prng
   private readonly time: VirtualTime
@@ -109,8 +109,8 @@ class Deployment {
     this.bucket = new SimBucket(time, new Prng(seed, 'bucket'), faults)
     this.ledger = new Ledger(this.objects, this.bucket)
     const keep = prng.pick([0, 2, 4])
-    this.bucket.onDelete = (key) => time.verify(() => this.ledger.removed(key, keep))
-    this.callers = new People({
+    this.bucket.onDelete = (key) => time.verify(() => this.ledger.checkRemoval(key, keep))
+    this.callers = new Callers({
       ...{ time, faults, trace, ledger: this.ledger, bucket: this.bucket },
       prng: new Prng(seed, 'people'),
       names: NAMES,
@@ -157,10 +157,10 @@ class Deployment {
   async run(): Promise<void> {
     const { callers, time, prng, chaos, world, bucket } = this
     await this.create()
-    for (let i = 0; i < 3; i++) callers.begin(() => callers.use())
-    for (const name of NAMES) callers.begin(() => callers.own(name))
+    for (let i = 0; i < 3; i++) callers.spawn(() => callers.readOrWrite())
+    for (const name of NAMES) callers.spawn(() => callers.administer(name))
     const everyMs = prng.pick([2000, 6000])
-    callers.begin(() => callers.schedule(everyMs))
+    callers.spawn(() => callers.schedule(everyMs))
     chaos.start()
     await time.run((world.seconds || prng.pick([6, 12, 20])) * 1000)
     chaos.heal()
@@ -213,7 +213,7 @@ class Deployment {
     const list = await this.list()
     for (const name of NAMES) {
       const found = list.find((c) => c.name === name && c.state !== 'deleting')
-      const presence = callers.beliefs.get(name)
+      const presence = callers.presence.get(name)
       if (presence === 'present' && found?.state !== 'ready')
         violated(`cluster ${name} was created, but is ${found?.state ?? 'missing'}`)
       if (presence === 'absent' && found !== undefined)
@@ -222,7 +222,7 @@ class Deployment {
       if (found?.state === 'creating')
         await this.eventually(`could not delete the partly created cluster ${name}`, async () => {
           await callers.delete(name)
-          return callers.beliefs.get(name) === 'absent'
+          return callers.presence.get(name) === 'absent'
         })
     }
     const ready = list.filter(({ state }) => state === 'ready').map(({ name }) => name)
@@ -293,12 +293,12 @@ class Deployment {
 
   /** Checks that a backup contains exactly its cluster's state at the backup's index. */
   private async checkBackup(key: string, file: Uint8Array): Promise<void> {
-    const { index, cluster } = this.ledger.named(key)
+    const { index, cluster } = this.ledger.parseBackupKey(key)
     const state = stateAt(cluster.checker.committed, index)
     if (cluster.restoredFrom === '') return checkFile(key, file, state)
-    const expected = new Set(await this.ledger.restored(cluster))
+    const expected = new Set(await this.ledger.restoredKeys(cluster))
     for (const change of state.model.changes) expected.add(change.key)
-    const found = await keysOf(file)
+    const found = await readBackupKeys(file)
     if ([...expected].sort().join() !== [...found].sort().join())
       violated(`${key} contains ${[...found]}, expected ${[...expected]}`)
   }

@@ -92,7 +92,8 @@ export class EdgeSocket {
       return
     }
     this.time.wake()
-    for (const [wanted, listener] of this.listeners) if (wanted === type) listener(event)
+    for (const [listenerType, listener] of this.listeners)
+      if (listenerType === type) listener(event)
   }
 }
 
