@@ -10,7 +10,7 @@ import { restore } from '../../src/worker/owner/restore.ts'
 import { notCreatedError } from '../../src/worker/routing/cluster-creation.ts'
 import { openBackup } from '../../src/worker/service/backup.ts'
 import { testBudget, testRequest } from '../worker/scope.ts'
-import type { Edge } from './edge-door.ts'
+import type { Edge } from './edge-loader.ts'
 
 const BLOB_BYTES = 32 * 1024
 

@@ -1,7 +1,7 @@
 /** Distributes seeds across child processes. */
 import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import { RunStats, type StatsReport } from './figures.ts'
+import { RunStats, type StatsReport } from './stats.ts'
 
 export const RUN = fileURLToPath(new URL('./run.ts', import.meta.url))
 /**

@@ -20,7 +20,7 @@ import { checkFile, LONG_TTL, type State } from './check/state.ts'
 import { StepChecker } from './check/steps.ts'
 import { type ClientWorld, send } from './client.ts'
 import { decode, encode, num } from './codec.ts'
-import { type CallMember, type Edge, loadEdge } from './edge-door.ts'
+import { type CallMember, type Edge, loadEdge } from './edge-loader.ts'
 import type { Limits } from './limits.ts'
 import type { MakeMember } from './real.ts'
 

@@ -10,9 +10,9 @@ import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
 import '../../scripts/proto/test-codec.ts'
 import { BUGS, findBug } from './bugs.ts'
-import type { RunStats } from './figures.ts'
 import { runJobs } from './jobs.ts'
 import { mutateSource } from './mutate.ts'
+import type { RunStats } from './stats.ts'
 
 // Each planted bug runs in a new process, which would otherwise compile all of src/ again.
 enableCompileCache()

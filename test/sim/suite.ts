@@ -1,11 +1,11 @@
 /** Many seeds, one after the other: which fail, and how to see it again. */
 
 import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
-import { loadEdge } from './edge-door.ts'
-import { RunStats } from './figures.ts'
+import { loadEdge } from './edge-loader.ts'
 import { applyLimits, makeReal } from './real.ts'
 import type { RunResult } from './result.ts'
 import { run } from './scenario.ts'
+import { RunStats } from './stats.ts'
 
 export interface SuiteOptions {
   readonly seeds: number

@@ -19,10 +19,10 @@ import { drawLimits, type Limits } from '../limits.ts'
 import { limitsOf, type MakeMember } from '../real.ts'
 import { failureOf, type RunOptions, type RunResult } from '../result.ts'
 import { SimBucket } from './bucket.ts'
+import { Callers } from './callers.ts'
 import { Isolate, type IsolateWorld } from './isolate.ts'
 import { Ledger, readBackupKeys } from './ledger.ts'
 import { Objects, type SimCluster } from './objects.ts'
-import { Callers } from './people.ts'
 import { VirtualTime } from './virtual-time.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
