@@ -1,67 +1,97 @@
 /**
- * The tables of docs/reference/limits.md, from the comments of src/limits/. `node scripts/limits.ts` writes
- * them; test/limits/limits.test.ts refuses a page that says something else.
+ * Generates the tables in docs/reference/limits.md from the doc comments in src/limits/. Run
+ * `node scripts/limits.ts` after changing a limit. test/limits/limits.test.ts fails if the page is
+ * out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import * as values from '../src/limits.ts'
 
 export interface Limit {
   readonly name: string
-  /** As the comment begins: "Bytes", "Milliseconds", "Entries". */
-  readonly unit: string
-  /** What is bounded. */
-  readonly what: string
-  /** What happens beyond it; empty: nothing but that it is so. */
-  readonly beyond: string
-  /** The test that goes to its edge, for one that a caller can meet; else empty. */
+  readonly description: string
+  /** What happens if the limit is exceeded, or empty if the comment does not say. */
+  readonly ifExceeded: string
+  /** The test that covers the boundary. Empty for an internal limit. */
   readonly test: string
 }
 
-/** The text of all limits, in the order of src/limits.ts. */
+/** The files in src/limits/ that make up each table of client-facing limits, in page order. */
+const SECTIONS: readonly (readonly string[])[] = [
+  ['requests', 'responses', 'maintenance', 'calls', 'memory'],
+  ['watches', 'sessions'],
+  ['clusters', 'snapshots'],
+  ['auth'],
+]
+
+/** Returns the source of all files that src/limits.ts exports. */
 export function limitsSource(): string {
   const files = readFileSync('src/limits.ts', 'utf8').matchAll(/^export \* from '(.+)'$/gm)
   return [...files].map(([, file]) => readFileSync(`src/${file}`, 'utf8')).join('\n')
 }
 
-const COMMENT = /^([A-Z]\w*): (.+?)\.(?: Beyond it: (.+?)\.)?(?: Test: (.+))?$/
+const COMMENT = /^([A-Z].+?\.)(?: If exceeded: (.+?\.))?(?: Test: (.+))?$/
 
-/**
- * The limits in their order. Throws where one has no comment of its own, or one of another form.
- */
-export function limitsOf(source: string): Limit[] {
+/** Parses limits in source order. Throws if a doc comment is missing or malformed. */
+export function parseLimits(source: string): Limit[] {
   return [...source.matchAll(/(?:\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\n)?export const (\w+)/g)].map(
     ([, comment = '', name = '']) => {
       const text = comment
         .replace(/^\s*\* ?/gm, ' ')
         .replace(/\s+/g, ' ')
         .trim()
-      const [, unit, what, beyond = '', test = ''] = COMMENT.exec(text) ?? []
-      if (unit === undefined || what === undefined)
-        throw new Error(`${name} needs a comment "Unit: what it bounds.": ${text}`)
-      return { name, unit, what, beyond, test }
+      const [, description, ifExceeded = '', test = ''] = COMMENT.exec(text) ?? []
+      if (description === undefined)
+        throw new Error(`${name} needs a doc comment that starts with a full sentence: ${text}`)
+      return { name, description, ifExceeded, test }
     },
   )
 }
 
-const KiB = 1024
-const MiB = 1024 * KiB
-
-function shown({ name, unit }: Limit): string {
-  const n = (values as Readonly<Record<string, number>>)[name] ?? Number.NaN
-  const text = n.toLocaleString('en-US')
-  if (unit !== 'Bytes') return text
-  if (n % (MiB / 2) === 0) return `${n / MiB} MiB`
-  return n % KiB === 0 ? `${n / KiB} KiB` : `${text} bytes`
+/** The units for each name suffix, largest first. A value uses the first one that divides it. */
+const UNITS: Readonly<Record<string, readonly (readonly [size: number, unit: string])[]>> = {
+  BYTES: [
+    [2 ** 30, 'GiB'],
+    [2 ** 20, 'MiB'],
+    [2 ** 10, 'KiB'],
+    [1, 'bytes'],
+  ],
+  MS: [
+    [3_600_000, 'h'],
+    [60_000, 'min'],
+    [1000, 's'],
+    [1, 'ms'],
+  ],
+  TTL: [[1, 's']],
+  TICKS: [[1, 'ticks']],
+  CHARS: [[1, 'characters']],
+  SECOND: [[1, 'per second']],
 }
 
-/** Names of limits and etcd's flags as code. */
-function marked(text: string): string {
-  return text.replace(/`[^`]*`|--[a-z-]+|\b[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+\b/g, (found) =>
-    found.startsWith('`') ? found : `\`${found}\``,
+function formatValue(name: string): string {
+  const value = (values as Readonly<Record<string, number>>)[name] ?? Number.NaN
+  const units = UNITS[name.slice(name.lastIndexOf('_') + 1)] ?? []
+  // Large units may also be halved, as in "1.5 MiB".
+  const [size, unit] = units.find(
+    ([size]) => value >= size && value % (size >= 2 ** 20 ? size / 2 : size) === 0,
+  ) ?? [1, '']
+  return `${(value / size).toLocaleString('en-US')} ${unit}`.trim().replace(/^1 ticks$/, '1 tick')
+}
+
+/** Wraps the names of constants and flags in backticks. */
+function markCode(text: string): string {
+  return text.replace(/`[^`]*`|--[a-z-]+|\b[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+\b/g, (match) =>
+    match.startsWith('`') ? match : `\`${match}\``,
   )
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
+function renderTable(limits: readonly Limit[]): string {
+  const head = ['Name', 'Value', 'Description', 'If exceeded']
+  const rows = limits.map(({ name, description, ifExceeded }) => [
+    `\`${name}\``,
+    formatValue(name),
+    markCode(description),
+    markCode(ifExceeded).replace(/^[a-z]/, (letter) => letter.toUpperCase()),
+  ])
   const widths = head.map((cell, i) =>
     Math.max(cell.length, ...rows.map((row) => (row[i] ?? '').length)),
   )
@@ -70,35 +100,25 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [line(head), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n')
 }
 
-/**
- * The page with its tables as the comments have them: of what a caller can meet, and of the rest.
- */
-export function pageOf(page: string, limits: readonly Limit[]): string {
-  const row = (limit: Limit) => [
-    `\`${limit.name}\``,
-    shown(limit),
-    limit.unit.toLowerCase(),
-    marked(limit.what),
-  ]
-  const callers = limits.filter(({ test }) => test !== '')
-  const inside = limits.filter(({ test }) => test === '')
-  const tables = [
-    table(
-      ['limit', 'value', 'unit', 'what it bounds', 'beyond it', 'test'],
-      callers.map((limit) => [...row(limit), marked(limit.beyond), limit.test]),
+/** Returns `page` with its generated tables replaced: one per section, then the internal limits. */
+export function renderPage(page: string): string {
+  const groups = [
+    ...SECTIONS.map((files) =>
+      files
+        .flatMap((file) => parseLimits(readFileSync(`src/limits/${file}.ts`, 'utf8')))
+        .filter(({ test }) => test !== ''),
     ),
-    table(
-      ['limit', 'value', 'unit', 'what it bounds', 'beyond it'],
-      inside.map((limit) => [...row(limit), marked(limit.beyond)]),
-    ),
+    parseLimits(limitsSource()).filter(({ test }) => test === ''),
   ]
-  return page.replace(
-    /^\| limit +\| value +\|(?!.*\| whose).*\n(?:\|.*\n)*/gm,
-    () => `${tables.shift()}\n`,
-  )
+  return page.replace(/^\| Name +\| Value +\|.*\n(?:\|.*\n)*/gm, () => {
+    const limits = groups.shift()
+    if (limits === undefined)
+      throw new Error('the page has more "Name | Value" tables than expected')
+    return `${renderTable(limits)}\n`
+  })
 }
 
 if (import.meta.main) {
   const page = readFileSync('docs/reference/limits.md', 'utf8')
-  writeFileSync('docs/reference/limits.md', pageOf(page, limitsOf(limitsSource())))
+  writeFileSync('docs/reference/limits.md', renderPage(page))
 }
