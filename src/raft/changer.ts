@@ -1,7 +1,7 @@
 /**
- * Makes the next configuration from the present one (thesis §4.1 single-server changes, §4.3 joint
- * consensus). Pure: the result is a new configuration with new Progress objects, and a refused
- * change leaves nothing behind.
+ * Computes the next configuration from the current one (thesis §4.1 for single-server changes, §4.3
+ * for joint consensus). The functions are pure. Each returns a new configuration with new Progress
+ * objects, so a rejected change has no side effects.
  */
 import { type LogIndex, logIndex, type MemberId } from '../types.ts'
 import {
@@ -20,15 +20,17 @@ export interface Membership {
   readonly progress: ProgressMap
 }
 
-/** The base of a change. The tracker is used only to make new Progress objects. */
+/**
+ * The configuration that a change starts from. The tracker is only used to create Progress objects.
+ */
 export interface ChangeBase extends Membership {
   readonly tracker: Tracker
   readonly lastIndex: LogIndex
 }
 
 /**
- * Applies `cc`, whichever of the three kinds of change it is. Throws where it does not fit the
- * configuration.
+ * Applies `cc` as a simple change or as entering or leaving a joint configuration. Throws if it is
+ * invalid for the current configuration.
  */
 export function change(base: ChangeBase, cc: ConfChange): Membership {
   if (leavesJoint(cc)) return leaveJoint(base)
@@ -37,17 +39,17 @@ export function change(base: ChangeBase, cc: ConfChange): Membership {
 }
 
 /**
- * (1 2 3) becomes (new)&&(1 2 3). A demoted voter stays a voter of the outgoing half and waits in
- * learnersNext: if it were voter and learner at once, some would count it in a quorum and others
- * would not.
+ * Enters a joint configuration: (1 2 3) becomes (new)&&(1 2 3). A demoted voter remains a voter in
+ * the outgoing configuration and is staged in learnersNext. If it were both a voter and a learner,
+ * some nodes would count it toward a quorum and others would not.
  */
 export function enterJoint(
   base: ChangeBase,
   autoLeave: boolean,
   changes: readonly ConfChangeSingle[],
 ): Membership {
-  if (base.conf.votersOutgoing.length > 0) refuse('the configuration is joint already')
-  if (base.conf.voters.length === 0) refuse('no voters to make a joint configuration of')
+  if (base.conf.votersOutgoing.length > 0) refuse('config is already joint')
+  if (base.conf.voters.length === 0) refuse("can't make a zero-voter config joint")
   const draft = copy(base)
   draft.outgoing = new Set(draft.incoming)
   apply(base, draft, changes)
@@ -56,7 +58,7 @@ export function enterJoint(
 }
 
 export function leaveJoint(base: ChangeBase): Membership {
-  if (base.conf.votersOutgoing.length === 0) refuse('there is no joint configuration to leave')
+  if (base.conf.votersOutgoing.length === 0) refuse("can't leave a non-joint config")
   const draft = copy(base)
   for (const id of draft.learnersNext) {
     draft.learners.add(id)
@@ -73,23 +75,24 @@ export function leaveJoint(base: ChangeBase): Membership {
 }
 
 /**
- * Changes at once. At most one voter may come or go, since majorities of sets that differ by two
- * need not overlap.
+ * Applies changes without joint consensus. At most one voter may be added or removed, because the
+ * majorities of two sets that differ by two voters need not overlap.
  */
 export function simple(base: ChangeBase, changes: readonly ConfChangeSingle[]): Membership {
-  if (base.conf.votersOutgoing.length > 0) refuse('a joint configuration is only left, not changed')
+  if (base.conf.votersOutgoing.length > 0)
+    refuse("can't apply simple config change in joint config")
   const draft = copy(base)
   apply(base, draft, changes)
   const before = new Set(base.conf.voters)
   const kept = base.conf.voters.filter((id) => draft.incoming.has(id)).length
   if (before.size + draft.incoming.size - 2 * kept > 1)
-    refuse('more than one voter changed in one step')
+    refuse('more than one voter changed without entering joint config')
   return finish(draft)
 }
 
 /**
- * The membership that a ConfState describes, built from nothing: first its outgoing half, then the
- * step into the joint state.
+ * Rebuilds the configuration described by a ConfState. Starting from an empty one, it adds the
+ * outgoing voters and then enters the joint state.
  */
 export function restore(tracker: Tracker, lastIndex: LogIndex, target: ConfState): Membership {
   let at: ChangeBase = { conf: NO_CONF, progress: new Map(), tracker, lastIndex }
@@ -112,11 +115,11 @@ export function restore(tracker: Tracker, lastIndex: LogIndex, target: ConfState
     for (const c of add(target.votersOutgoing)) step(simple(at, [c]))
     step(enterJoint(at, target.autoLeave, incoming))
   }
-  if (!sameConf(at.conf, target)) refuse('the restored config is not the one asked for')
+  if (!sameConf(at.conf, target)) refuse('the restored config does not match the ConfState')
   return at
 }
 
-/** Whether the two are equal as sets. */
+/** Reports whether two configurations are equal, ignoring the order of IDs. */
 export function sameConf(a: ConfState, b: ConfState): boolean {
   const same = (x: readonly MemberId[], y: readonly MemberId[]) => {
     const [p, q] = [sortedIds(x), sortedIds(y)]
@@ -176,7 +179,7 @@ function apply(base: ChangeBase, draft: Draft, changes: readonly ConfChangeSingl
     else if (type === ConfChangeType.AddLearner) makeLearner(base, draft, id)
     else if (type === ConfChangeType.RemoveNode) remove(draft, id)
   }
-  if (draft.incoming.size === 0) refuse('no voter would be left')
+  if (draft.incoming.size === 0) refuse('removed all voters')
 }
 
 function makeVoter(base: ChangeBase, draft: Draft, id: MemberId): void {
@@ -200,7 +203,7 @@ function makeLearner(base: ChangeBase, draft: Draft, id: MemberId): void {
   }
   if (pr.isLearner) return
   remove(draft, id)
-  draft.progress.set(id, pr) // it keeps its place in the log
+  draft.progress.set(id, pr) // preserve its replication progress
   if (draft.outgoing.has(id)) {
     draft.learnersNext.add(id)
   } else {
@@ -218,16 +221,16 @@ function remove(draft: Draft, id: MemberId): void {
 }
 
 function init(base: ChangeBase, draft: Draft, id: MemberId, isLearner: boolean): void {
-  // Probing starts at the end of the log. A new member's log is most likely empty: its first
-  // refusal says so.
+  // Start probing at the last index. A new member's log is probably empty, which its first
+  // rejection will reveal.
   const pr = base.tracker.newProgress(logIndex(Math.max(base.lastIndex, 1)), isLearner)
-  // Without this, a CheckQuorum before the new member's first message could depose the leader for
-  // having added it.
+  // Otherwise a CheckQuorum that runs before the new member's first message could make the leader
+  // step down.
   pr.recentActive = true
   draft.progress.set(id, pr)
 }
 
-/** What every configuration must satisfy; a breach here is a bug or a corrupt ConfState. */
+/** Checks the invariants of a configuration. A violation means a bug or a corrupt ConfState. */
 function check({ conf, progress }: Membership): void {
   const incoming = new Set(conf.voters)
   const outgoing = new Set(conf.votersOutgoing)
@@ -240,7 +243,7 @@ function check({ conf, progress }: Membership): void {
       refuse(`${id} is in learnersNext but already marked as a learner`)
   }
   for (const id of conf.learners) {
-    if (outgoing.has(id) || incoming.has(id)) refuse(`${id} is a learner and a voter`)
+    if (outgoing.has(id) || incoming.has(id)) refuse(`${id} is both a learner and a voter`)
     if (!progress.get(id)?.isLearner) refuse(`${id} is a learner but not marked as one`)
   }
   if (outgoing.size === 0) {
@@ -250,5 +253,5 @@ function check({ conf, progress }: Membership): void {
 }
 
 function refuse(why: string): never {
-  throw new Error(`configuration change refused: ${why}`)
+  throw new Error(`configuration change rejected: ${why}`)
 }

@@ -1,6 +1,6 @@
 /**
- * Changes of membership as they travel in the log. A V1 change of the Raft literature is a change
- * of one member with the transition Auto; one type serves both.
+ * Configuration changes and their encoding in the log. One type covers both versions in
+ * etcd-io/raft: a V1 change is a single change with the Auto transition.
  */
 import { type MemberId, memberId } from '../types.ts'
 
@@ -8,15 +8,19 @@ export const ConfChangeType = { AddNode: 0, RemoveNode: 1, UpdateNode: 2, AddLea
 export type ConfChangeType = (typeof ConfChangeType)[keyof typeof ConfChangeType]
 
 /**
- * How the change takes effect. Auto: at once where it moves at most one voter, else through a joint
- * configuration that is left by itself. JointImplicit: always joint, left by itself. JointExplicit:
- * joint until a zero change is proposed.
+ * How a change takes effect.
+ *
+ * - Auto: directly if it is a single change, otherwise through a joint configuration that is left
+ *   automatically.
+ * - JointImplicit: always through a joint configuration that is left automatically.
+ * - JointExplicit: through a joint configuration that lasts until an empty change is proposed.
  */
 export const ConfChangeTransition = { Auto: 0, JointImplicit: 1, JointExplicit: 2 } as const
 export type ConfChangeTransition = (typeof ConfChangeTransition)[keyof typeof ConfChangeTransition]
 
 /**
- * `id` 0: the change is skipped when applied (so the host voids a change that it refuses at apply).
+ * A change with `id` 0 is skipped, which lets the host cancel a change that it rejects at apply
+ * time.
  */
 export interface ConfChangeSingle {
   readonly type: ConfChangeType
@@ -26,20 +30,20 @@ export interface ConfChangeSingle {
 export interface ConfChange {
   readonly transition: ConfChangeTransition
   readonly changes: readonly ConfChangeSingle[]
-  /** The proposer's own bytes; Raft does not read them. */
+  /** Opaque application data. */
   readonly context: Uint8Array
 }
 
 const NOTHING = new Uint8Array(0)
 
-/** Leaves a joint configuration. */
+/** The empty change, which leaves a joint configuration. */
 export const LEAVE_JOINT: ConfChange = {
   transition: ConfChangeTransition.Auto,
   changes: [],
   context: NOTHING,
 }
 
-/** One member, one step (V1). */
+/** Returns a single-server (V1) change. */
 export function singleChange(
   type: ConfChangeType,
   id: MemberId,
@@ -53,7 +57,8 @@ export function leavesJoint(cc: ConfChange): boolean {
 }
 
 /**
- * Whether the change goes through a joint configuration and, if so, whether that is left by itself.
+ * Returns null unless the change uses joint consensus. `autoLeave` is true if the joint
+ * configuration is left automatically.
  */
 export function entersJoint(cc: ConfChange): { readonly autoLeave: boolean } | null {
   if (cc.transition === ConfChangeTransition.Auto && cc.changes.length <= 1) return null
@@ -65,9 +70,10 @@ const HEADER = 4 // version, transition, count (2)
 const PER_CHANGE = 9 // type, id (8, little endian)
 
 /**
- * Version 1: version, transition, number of changes, each change as type and id, then the context
- * to the end. The zero change has no bytes at all: an entry of no size is never refused for the
- * uncommitted limit, and leaving a joint configuration must always be possible.
+ * Encodes a change in format version 1: the version, the transition, the number of changes, the
+ * type and ID of each change, and then the context. The empty change is encoded as zero bytes.
+ * Empty entries are exempt from the uncommitted size limit, so leaving a joint configuration is
+ * always possible.
  */
 export function encodeConfChange(cc: ConfChange): Uint8Array {
   if (leavesJoint(cc) && cc.context.length === 0) return NOTHING
@@ -88,11 +94,11 @@ export function encodeConfChange(cc: ConfChange): Uint8Array {
 export function decodeConfChange(data: Uint8Array): ConfChange {
   if (data.length === 0) return LEAVE_JOINT
   if (data[0] !== VERSION)
-    throw new Error(`configuration change of version ${data[0]}, this code reads ${VERSION}`)
+    throw new Error(`unsupported configuration change version ${data[0]} (expected ${VERSION})`)
   const view = new DataView(data.buffer, data.byteOffset, data.byteLength)
   const count = data.length < HEADER ? Number.POSITIVE_INFINITY : view.getUint16(2, true)
   const end = HEADER + PER_CHANGE * count
-  if (data.length < end) throw new Error('configuration change is cut short')
+  if (data.length < end) throw new Error('configuration change is truncated')
   const changes: ConfChangeSingle[] = []
   for (let at = HEADER; at < end; at += PER_CHANGE) {
     changes.push({
@@ -105,5 +111,5 @@ export function decodeConfChange(data: Uint8Array): ConfChange {
 
 function known<T extends number>(values: Readonly<Record<string, T>>, n: number | undefined): T {
   for (const value of Object.values(values)) if (value === n) return value
-  throw new Error(`configuration change with an unknown value ${n}`)
+  throw new Error(`configuration change contains an unknown value ${n}`)
 }

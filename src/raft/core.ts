@@ -20,8 +20,8 @@ export const ZERO_INDEX = logIndex(0)
 export const ZERO_TERM = term(0)
 
 /**
- * Guards one node's consensus state. The functions that change it are in the files beside this one:
- * election, replicate, receive, reads, membership, roles and step.
+ * The Raft state of one node. The functions that modify it are in the neighboring files: election,
+ * replicate, receive, reads, membership, roles and step.
  */
 export class Core {
   readonly id: MemberId
@@ -37,44 +37,53 @@ export class Core {
   isLearner = false
   leadTransferee: MemberId = NO_MEMBER
 
-  /** To be sent at once. */
+  /** Messages that can be sent immediately. */
   messages: Message[] = []
   /**
-   * Sent once the state that they tell of is durable; those to this node itself are then taken in.
+   * Messages that must wait until the state they depend on is durable. Self-addressed ones are
+   * stepped at that point.
    */
   afterAppend: Message[] = []
   readStates: ReadState[] = []
-  /** What a follower's own copy commits, of the entries that came since the last Ready. */
+  /**
+   * On a follower, the index that persisting the entries received since the last Ready will commit.
+   */
   committable: Committable | null = null
 
   /**
-   * At or after the last configuration change in the log: no other change is proposed until that
-   * one is applied.
+   * An index at or after the latest configuration change in the log. No other change may be
+   * proposed until it is applied.
    */
   pendingConfIndex: LogIndex = ZERO_INDEX
-  /** Bytes proposed in this term and not yet applied, an estimate from below. */
+  /** A lower bound on the bytes proposed in this term and not yet applied. */
   uncommittedBytes = 0
-  /** ReadIndex requests that wait for the first commit of this term. */
+  /** ReadIndex requests that are waiting for the first commit of this term. */
   pendingReads: Message[] = []
   /**
-   * A leader that has put off the first entry of its term: all that its log holds is committed, and
-   * it knows that.
+   * True if this leader has deferred the first entry of its term. It may do so only if it knows
+   * that its whole log is committed.
    */
   owesFirstEntry = false
-  /** Of a candidate: the reads that its election confirms; null: none waited when it began. */
+  /**
+   * On a candidate, the context of the reads that winning the election will confirm. Null if none
+   * were pending when it started.
+   */
   electionReads: Uint8Array | null = null
 
-  /** Ticks since the last message of the leader; on a leader, ticks since its last CheckQuorum. */
+  /**
+   * On a follower, ticks since the last message from the leader. On a leader, ticks since the last
+   * CheckQuorum.
+   */
   electionElapsed = 0
   heartbeatElapsed = 0
   /**
-   * The node's time stood still. That it heard from a leader is no reason to refuse a candidate,
-   * until it hears from a leader again.
+   * True if the leader lease no longer applies, for example because ticks stopped during a sleep.
+   * The node does not ignore vote requests again until it receives another message from a leader.
    */
   leaseOver = false
   /**
-   * In [electionTicks, 2 × electionTicks), so that members that lost their leader together do not
-   * all campaign together (paper §5.2).
+   * Randomized in [electionTicks, 2 × electionTicks), so that followers that lose their leader at
+   * the same time do not all campaign at once (paper §5.2).
    */
   electionTimeout = 0
 
@@ -100,7 +109,7 @@ export class Core {
       const { committed, lastIndex } = this.log
       invariant(
         hardState.commit >= committed && hardState.commit <= lastIndex,
-        'the stored commit lies in the log',
+        'the stored commit index is within the log',
         hardState.commit,
       )
       this.log.commitTo(hardState.commit)
@@ -109,7 +118,7 @@ export class Core {
     }
     invariant(
       uninitialized || this.term >= this.log.lastTerm,
-      'the stored term is that of the log or newer',
+      'the stored term is at least the last log term',
       this.term,
       this.log.lastTerm,
     )
@@ -120,23 +129,23 @@ export class Core {
 
 function validate(c: Config): void {
   const whole = (n: number) => Number.isInteger(n) && n >= 0
-  if (c.id === NO_MEMBER) throw new RangeError('raft config: id 0 is none')
+  if (c.id === NO_MEMBER) throw new RangeError('raft config: id must not be 0')
   if (!whole(c.heartbeatTicks) || c.heartbeatTicks < 1)
     throw new RangeError('raft config: heartbeatTicks must be at least 1')
   if (!whole(c.electionTicks) || c.electionTicks <= c.heartbeatTicks)
-    throw new RangeError('raft config: electionTicks must be more than heartbeatTicks')
+    throw new RangeError('raft config: electionTicks must be greater than heartbeatTicks')
   if (!whole(c.maxInflightAppends) || c.maxInflightAppends < 1)
     throw new RangeError('raft config: maxInflightAppends must be at least 1')
   if (c.maxInflightBytes !== 0 && c.maxInflightBytes < c.maxAppendBytes)
-    throw new RangeError('raft config: maxInflightBytes must hold one append')
+    throw new RangeError('raft config: maxInflightBytes must be at least maxAppendBytes')
   if (c.bootNonce.length < 8) throw new RangeError('raft config: bootNonce must be 8 bytes or more')
-  // 1 is ReadOnlyOption.LeaseBased: without CheckQuorum a deposed leader would never notice, and
-  // its lease would never end.
+  // 1 is ReadOnlyOption.LeaseBased. Without CheckQuorum, a deposed leader would never step down and
+  // its lease would never expire.
   if (c.readOnly === 1 && !c.checkQuorum)
     throw new RangeError('raft config: lease-based reads need checkQuorum')
 }
 
-/** A message with the given fields. */
+/** Creates a message, with defaults for the omitted fields. */
 export function message(type: MessageType, to: MemberId, fields: Partial<Message>): Message {
   return build(type, to, fields.from ?? NO_MEMBER, fields.term ?? ZERO_TERM, fields)
 }
@@ -167,20 +176,20 @@ function build(
 }
 
 /**
- * Queues a message for the next Ready. The host promises that all messages wait for the Ready's
- * hard state and entries (`Ready.messages`). Here only the node's messages to itself are held back:
- * its own vote and acknowledgement count once they are durable, in `advance()`. Whoever reads such
- * an answer relies on it even after this node's restart (thesis §3.8).
+ * Queues a message for the next Ready. The host must send messages only after the Ready's hard
+ * state and entries are durable (see `Ready.messages`), because the receiver relies on a vote or
+ * acknowledgment even if this node restarts (thesis §3.8). The core itself holds back only
+ * self-addressed messages: its own vote and acknowledgments count in `advance()`, once they are
+ * durable.
  */
 export function send(r: Core, type: MessageType, to: MemberId, fields: Partial<Message>): void {
   let { term } = r
   if (isVote(type)) {
-    // A vote's term is not always this node's own: a pre-vote asks about a term that nobody is in
-    // yet.
+    // Vote messages carry an explicit term, because a pre-vote is for a future term.
     term = fields.term ?? ZERO_TERM
     invariant(term !== 0, 'a vote carries its term')
   } else if (type === MessageType.Prop || type === MessageType.ReadIndex) {
-    term = ZERO_TERM // passed on as if the leader's own host had asked
+    term = ZERO_TERM // forwarded to the leader and treated as a local message
   }
   emit(r, build(type, to, fields.from ?? r.id, term, fields))
 }
@@ -190,7 +199,7 @@ function emit(r: Core, m: Message): void {
   if (t === MessageType.AppResp || t === MessageType.VoteResp || t === MessageType.PreVoteResp) {
     r.afterAppend.push(m)
   } else {
-    invariant(m.to !== r.id, 'only acknowledgements go to the node itself', t)
+    invariant(m.to !== r.id, 'only responses are self-addressed', t)
     r.messages.push(m)
   }
 }
@@ -204,9 +213,9 @@ function isVote(t: MessageType): boolean {
   )
 }
 
-/** The start of every change of role or term. */
+/** Resets the volatile state on every change of role or term. */
 export function reset(r: Core, to: Term): void {
-  invariant(to >= r.term, 'the term never goes back', to, r.term)
+  invariant(to >= r.term, 'the term never decreases', to, r.term)
   if (r.term !== to) {
     r.term = to
     r.vote = NO_MEMBER
@@ -242,7 +251,7 @@ export function becomeFollower(r: Core, to: Term, leader: MemberId): void {
   r.role = Role.Follower
 }
 
-/** Thesis §9.6: asks whether it would be elected, without a change of its term or vote. */
+/** Starts the PreVote phase, which changes neither the term nor the vote (thesis §9.6). */
 export function becomePreCandidate(r: Core): void {
   invariant(r.role !== Role.Leader, 'a leader does not campaign')
   r.tracker.resetVotes()
@@ -263,8 +272,8 @@ export function castVote(r: Core, candidate: MemberId): void {
 }
 
 /**
- * Whether this node may campaign: it is a voter (or one on its way out), and its state is not about
- * to be replaced.
+ * Reports whether this node may campaign. It must be a voter, possibly an outgoing one, and have no
+ * pending snapshot.
  */
 export function promotable(r: Core): boolean {
   const pr = r.tracker.progress.get(r.id)

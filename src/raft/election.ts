@@ -1,5 +1,6 @@
 /**
- * Elections: paper §5.2 and §5.4.1, thesis §9.6 (PreVote), §3.10 (transfer), §6.2.3 (leader lease).
+ * Leader election (paper §5.2 and §5.4.1), PreVote (thesis §9.6), leadership transfer (thesis
+ * §3.10) and the leader lease (thesis §6.2.3).
  */
 
 import { invariant } from '../base/invariant.ts'
@@ -20,8 +21,8 @@ import { EntryType, type Message, MessageType, Role } from './types.ts'
 export type Campaign = 'pre-election' | 'election' | 'forced'
 
 /**
- * In the context of a vote request: the election is wanted (a transfer, a wake-up), so the leader
- * lease does not prevent it.
+ * The vote request context that overrides the leader lease. Used for leadership transfers and after
+ * a wake.
  */
 const FORCED = new Uint8Array([1])
 
@@ -29,7 +30,7 @@ export function isForced(m: Message): boolean {
   return m.context.length === FORCED.length && m.context[0] === FORCED[0]
 }
 
-/** Starts an election, if this node may. */
+/** Starts an election if this node is allowed to campaign. */
 export function hup(r: Core, kind: Campaign): void {
   if (r.role === Role.Leader || !promotable(r) || lacksVoters(r)) return
   if (r.config.mayCampaign?.() === false) return
@@ -37,14 +38,13 @@ export function hup(r: Core, kind: Campaign): void {
 }
 
 /**
- * A node that has two changes of membership to apply does not know who its voters are. Two
- * candidates whose configurations differ by more than one change could both be elected. With one
- * change to apply it may campaign: any majority before the change and any after it share a voter.
- * It must be able to campaign, because the entries before the change may need a leader to be
- * applied.
+ * Reports whether two or more configuration changes are unapplied. Such a node must not campaign,
+ * because two candidates whose configurations differ by more than one change could both win. One
+ * unapplied change is safe, since any majorities before and after it overlap. That case must be
+ * allowed, because applying the entries before the change may require a leader.
  *
- * Only a node that has applied one change proposes the next. So of two changes in the log the first
- * is committed, which this node may have forgotten.
+ * A leader proposes a change only after it has applied the previous one. If the log has two
+ * changes, the first is therefore committed, even if this node has lost its commit index.
  */
 function lacksVoters(r: Core): boolean {
   const held = r.config.changesHeld?.() ?? 0
@@ -73,7 +73,7 @@ export function campaign(r: Core, kind: Campaign): void {
   const { lastIndex, lastTerm } = r.log
   for (const id of r.tracker.voterIds()) {
     if (id === r.id) {
-      // Its own vote counts once it is durable, like any other vote.
+      // The candidate's own vote counts only once it is durable, like any other.
       send(r, voteResponse(type), id, { term: asked })
     } else {
       const context = kind === 'forced' ? FORCED : NO_CONTEXT
@@ -88,8 +88,8 @@ function voteResponse(type: MessageType): MessageType {
 }
 
 /**
- * Whether a vote for a higher term is left unanswered, because this node heard from a leader within
- * the shortest election timeout.
+ * Reports whether the leader lease is in effect. A node that has received a message from a leader
+ * within the minimum election timeout ignores vote requests for higher terms.
  */
 export function inLease(r: Core): boolean {
   return (
@@ -101,20 +101,20 @@ export function inLease(r: Core): boolean {
 }
 
 /**
- * Answers a Vote or PreVote. A learner answers too: the group may have made it a voter by an entry
- * that it does not hold yet. Say 1 is a learner and {2,3} commit its promotion between them, then 2
- * dies: of three voters two are left, and 3 needs the vote of 1, which will only learn of its
- * promotion from leader 3.
+ * Responds to a Vote or PreVote request. Learners must vote too, because they may have been
+ * promoted by an entry that they do not have yet. Suppose that 1 is a learner, 2 and 3 commit its
+ * promotion, and then 2 fails. Two of the three voters remain, so 3 needs the vote of 1, which will
+ * not learn of its promotion until 3 is the leader.
  */
 export function handleVote(r: Core, m: Message): void {
   const real = m.type === MessageType.Vote
   const mayVote =
-    r.vote === m.from || // asked again
-    (r.vote === 0n && r.leader === 0n) || // free, and nobody leads this term
-    (!real && m.term > r.term) // a pre-vote binds nobody
+    r.vote === m.from || // a repeat of a vote already cast
+    (r.vote === 0n && r.leader === 0n) || // no vote and no leader in this term
+    (!real && m.term > r.term) // a pre-vote for a future term
   if (mayVote && r.log.isUpToDate({ term: m.logTerm, index: m.index })) {
-    // The answer has the term that was asked about: a pre-candidate that is ahead would drop an
-    // answer with this node's own term as late.
+    // Respond with the term of the request. A pre-candidate that is ahead would drop a response
+    // with this node's term as stale.
     send(r, voteResponse(m.type), m.from, { term: m.term })
     if (real) {
       r.electionElapsed = 0
@@ -125,33 +125,34 @@ export function handleVote(r: Core, m: Message): void {
   }
 }
 
-/** Counts a vote, and returns the state of the election. */
+/** Records a vote and returns the current election result. */
 export function poll(r: Core, from: MemberId, granted: boolean) {
   r.tracker.recordVote(from, granted)
   return r.tracker.tally()
 }
 
 export function becomeLeader(r: Core): void {
-  invariant(r.role !== Role.Follower, 'a follower becomes leader by an election')
+  invariant(r.role !== Role.Follower, 'a follower cannot become leader without an election')
   const { electionReads } = r
   const votes = [...r.tracker.votes]
   reset(r, r.term)
   for (const [id, granted] of votes) r.tracker.recordVote(id, granted)
-  // A quorum gave its votes after these reads began. Had anybody been elected to a later term
-  // before that, one of the quorum would have been in that term, and refused. So all that was
-  // committed before the reads began is in this log.
+  // A quorum voted after these reads started. If a leader of a later term had been elected before
+  // then, one member of that quorum would have been in that term and rejected the vote. This log
+  // therefore has every entry that was committed before the reads started.
   if (electionReads !== null) r.readStates.push({ index: r.log.lastIndex, context: electionReads })
   r.leader = r.id
   r.role = Role.Leader
   const own = r.tracker.progress.get(r.id)
   invariant(own !== undefined, 'a leader is a member')
   own.becomeReplicate()
-  own.recentActive = true // and stays so: CheckQuorum counts the leader itself
-  // There may be a configuration change among the entries not yet applied. Instead of looking for
-  // it, wait for all of them.
+  own.recentActive = true // never reset, so CheckQuorum counts the leader itself
+  // The unapplied entries may include a configuration change. Rather than scan for one, wait until
+  // all of them are applied.
   r.pendingConfIndex = r.log.lastIndex
-  // Thesis §6.4 and paper §8: an entry of its own term tells the new leader what is committed. One
-  // that knows it already may wait until it has something to write.
+  // A new leader learns the commit index by committing an entry in its own term (thesis §6.4, paper
+  // §8). If it already knows that its whole log is committed, it may defer that entry until the
+  // first write.
   r.owesFirstEntry = true
   const knowsAll = r.log.committed === r.log.lastIndex
   if (!knowsAll || r.config.mayPutOffFirstEntry?.() !== true) writeFirstEntry(r)

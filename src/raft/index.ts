@@ -1,4 +1,4 @@
-/** What the consensus core offers. */
+/** The public API of the Raft core. */
 export {
   type ConfChange,
   ConfChangeType,

@@ -1,4 +1,4 @@
-/** A leader's reactions to messages. */
+/** Message handling on the leader. */
 
 import { failInvariant, invariant } from '../base/invariant.ts'
 import { logIndex, type MemberId, NO_MEMBER } from '../types.ts'
@@ -30,7 +30,7 @@ export function stepLeader(r: Core, m: Message): StepError | null {
     case MessageType.App:
     case MessageType.Heartbeat:
     case MessageType.Snap:
-      // The message is of this very term, else step() had made this node a follower.
+      // The message is from the current term, or step() would have made this node a follower.
       return failInvariant('one leader per term', r.term, m.from)
   }
   const pr = r.tracker.progress.get(m.from)
@@ -43,9 +43,9 @@ export function stepLeader(r: Core, m: Message): StepError | null {
     case MessageType.HeartbeatResp:
       pr.recentActive = true
       pr.paused = false
-      // A full window gets an empty append here, in case all that fills it was lost. A probing peer
-      // that lacks nothing gets one so that its log is known again. A peer that waits for a
-      // snapshot gets nothing: it counts as paused.
+      // If the window is full, this sends an empty append in case all in-flight appends were lost.
+      // A probed peer that is up to date also gets one, so that it can return to the replicate
+      // state. A peer that is waiting for a snapshot is paused and gets nothing.
       if (pr.match < r.log.lastIndex || pr.state === 'probe') sendAppend(r, m.from)
       readAcknowledged(r, m)
       break
@@ -56,7 +56,7 @@ export function stepLeader(r: Core, m: Message): StepError | null {
       endSnapshot(pr, !m.reject)
       break
     case MessageType.Unreachable:
-      // Some of the appends that were sent ahead are probably lost.
+      // Some of the pipelined appends were probably lost.
       if (pr.state === 'replicate') pr.becomeProbe()
       break
     case MessageType.TransferLeader:
@@ -66,12 +66,12 @@ export function stepLeader(r: Core, m: Message): StepError | null {
   return null
 }
 
-/** Appends and sends proposals. */
+/** Appends proposals to the log and replicates them. */
 export function proposeToLeader(r: Core, entries: readonly Draft[]): StepError | null {
   invariant(entries.length > 0, 'a proposal has entries')
-  // The leader was removed while it leads: it may finish what is under way, but not begin more.
+  // A leader that has been removed may finish replicating but must not accept new proposals.
   if (!r.tracker.progress.has(r.id)) return 'proposal dropped'
-  // The next leader would lack entries that are appended now, and the transfer would never end.
+  // New entries would keep the transferee from catching up, so the transfer would never finish.
   if (r.leadTransferee !== NO_MEMBER) return 'proposal dropped'
   writeFirstEntry(r)
   const drafts = entries.some((e) => e.type === EntryType.ConfChange)
@@ -83,9 +83,9 @@ export function proposeToLeader(r: Core, entries: readonly Draft[]): StepError |
 }
 
 /**
- * A configuration change that can't be made now (another is unapplied, or it does not fit the joint
- * state) is replaced by a no-op. The applied configuration allows only a guess, since the log may
- * hold later changes.
+ * Replaces a configuration change with a no-op if another is unapplied or it does not match the
+ * joint state. The check is approximate, because it uses the applied configuration and the log may
+ * contain later changes.
  */
 function checkConfChanges(r: Core, entries: readonly Draft[]): Draft[] {
   return entries.map((entry, i) => {
@@ -102,16 +102,18 @@ function checkConfChanges(r: Core, entries: readonly Draft[]): Draft[] {
 }
 
 /**
- * A follower lacks the entry before an append. Its hint says where its log may agree. Of the places
- * up to the hint, the leader takes the last one whose term in its own log is not larger than the
- * hint's: below the hint, the follower's log can't have a larger term. Together with the follower's
- * own guess, at most one probe is sent for each term:
+ * Handles a rejected append. The follower's hint is its best guess at where the logs match. The
+ * leader backs up further, to the last index at or below the hint whose term is not greater than
+ * the hint's term, since the follower cannot have a greater term there. Together, the two steps
+ * need at most one probe per term:
  *
- *   index     1 2 3 4 5 6 7 8 9
- *   leader    1 3 3 3 5 5 5 5 5
- *   follower  1 1 1 1 2 2
+ * ```
+ * index     1 2 3 4 5 6 7 8 9
+ * leader    1 3 3 3 5 5 5 5 5
+ * follower  1 1 1 1 2 2
+ * ```
  *
- * The hint is index 6, term 2. So the next probe is at 1, and none is at 5, 4, 3 and 2.
+ * The hint is index 6, term 2, so the next probe is at index 1 and skips 5, 4, 3 and 2.
  */
 function appendRejected(r: Core, pr: Progress, m: Message): void {
   pr.recentActive = true
@@ -124,11 +126,11 @@ function appendRejected(r: Core, pr: Progress, m: Message): void {
 
 function appendAcknowledged(r: Core, pr: Progress, m: Message): void {
   pr.recentActive = true
-  // An acknowledgement without news still tells that a probing peer's log is as the leader assumes.
+  // An acknowledgment that does not advance match still confirms the log position of a probed peer.
   if (!pr.maybeUpdate(m.index) && !(pr.match === m.index && pr.state === 'probe')) return
   invariant(
     pr.match <= r.log.lastIndex,
-    'a peer acknowledges only what the leader has',
+    "a peer's match index is within the leader's log",
     pr.match,
     r.log.lastIndex,
   )
@@ -136,8 +138,8 @@ function appendAcknowledged(r: Core, pr: Progress, m: Message): void {
   if (pr.state === 'probe') {
     pr.becomeReplicate()
   } else if (pr.state === 'snapshot') {
-    // Any snapshot will do, wherever it came from and whatever its index, as long as this log goes
-    // on from there.
+    // Replication can resume once the peer's log connects to the leader's, whatever snapshot got it
+    // there.
     if (pr.match + 1 >= r.log.firstIndex) {
       pr.becomeProbe()
       pr.becomeReplicate()
@@ -153,24 +155,23 @@ function appendAcknowledged(r: Core, pr: Progress, m: Message): void {
     sendAppend(r, m.from)
   }
   if (m.from === r.id) return
-  // There may be room for several appends now.
+  // The window may have space for several appends now.
   while (maybeSendAppend(r, m.from, false));
   if (m.from === r.leadTransferee && pr.match === r.log.lastIndex) sendTimeoutNow(r, m.from)
 }
 
 function endSnapshot(pr: Progress, ok: boolean): void {
   if (pr.state !== 'snapshot') return
-  // Cleared first: else becomeProbe would take a snapshot that never arrived for the base of the
-  // next append.
+  // Clear this first, or becomeProbe would probe from a snapshot that never arrived.
   if (!ok) pr.pendingSnapshot = logIndex(0)
   pr.becomeProbe()
-  // The peer sends next: its acknowledgement of the snapshot, or its answer to a heartbeat.
+  // Wait for the peer to acknowledge the snapshot or respond to a heartbeat.
   pr.paused = true
 }
 
 /**
- * Thesis §3.10: brings the target up to date, then has it campaign. It is given up after an
- * election timeout.
+ * Starts a leadership transfer (thesis §3.10): brings the transferee up to date, then tells it to
+ * campaign. The transfer is aborted after an election timeout.
  */
 function transfer(r: Core, pr: Progress, to: MemberId): void {
   if (pr.isLearner || r.leadTransferee === to) return
@@ -183,8 +184,8 @@ function transfer(r: Core, pr: Progress, to: MemberId): void {
 }
 
 /**
- * Thesis §6.2: a leader that hears from no quorum for an election timeout steps down, so that its
- * callers look elsewhere.
+ * Steps down if no quorum was active during the last election timeout, so that clients can fail
+ * over (thesis §6.2).
  */
 export function checkQuorum(r: Core): void {
   if (!r.tracker.quorumActive()) becomeFollower(r, r.term, NO_MEMBER)

@@ -11,18 +11,18 @@ export interface EntryId {
 const NONE: readonly Entry[] = []
 
 /**
- * Guards one member's log: the entries in storage, the tail that is not durable yet, and how far
- * the log is committed and applied. applied ≤ applying ≤ committed ≤ last.
+ * One node's Raft log: the entries in storage, the unstable tail, and the commit and applied
+ * indexes. Invariant: applied ≤ applying ≤ committed ≤ lastIndex.
  */
 export class RaftLog {
   committed: LogIndex
-  /** Index of the last entry that was handed out to be applied. */
+  /** The index of the last entry handed to the host to be applied. */
   applying: LogIndex
   applied: LogIndex
   readonly tail: Tail
   readonly #storage: LogStorage
   readonly #maxApplyBytes: number
-  /** The end of the log. Only this object changes it, so storage is not asked for it again. */
+  /** The cached end of the log. Only this object changes it, so storage is read just once. */
   #lastIndex_: LogIndex
   #lastTerm_: Term
 
@@ -35,7 +35,7 @@ export class RaftLog {
       failInvariant('the last entry of the stored log has a term', this.#lastIndex_, lastTerm)
     this.#lastTerm_ = lastTerm
     this.tail = new Tail(logIndex(this.#lastIndex_ + 1))
-    // Compacted means applied and therefore committed.
+    // Compacted entries were applied, so they are committed.
     this.committed = logIndex(storage.firstIndex() - 1)
     this.applying = this.committed
     this.applied = this.committed
@@ -53,8 +53,8 @@ export class RaftLog {
   }
 
   /**
-   * The term is known for firstIndex-1 ≤ i ≤ lastIndex: the entry before the first is gone, but its
-   * term is kept to match against.
+   * Returns the term of entry `i`, for firstIndex-1 ≤ i ≤ lastIndex. The term of the last compacted
+   * entry is retained for log matching.
    */
   term(i: LogIndex): Term | 'compacted' | 'unavailable' {
     if (i === this.#lastIndex_) return this.#lastTerm_
@@ -69,14 +69,16 @@ export class RaftLog {
     return this.term(id.index) === id.term
   }
 
-  /** Whether a log that ends with `id` is at least as up to date as this one (paper §5.4.1). */
+  /**
+   * Reports whether a log that ends with `id` is at least as up to date as this one (paper §5.4.1).
+   */
   isUpToDate(id: EntryId): boolean {
     return (
       id.term > this.#lastTerm_ || (id.term === this.#lastTerm_ && id.index >= this.#lastIndex_)
     )
   }
 
-  /** Puts `entries` at the end, replacing what is there from their first index on. */
+  /** Appends `entries`, truncating any existing entries from their first index on. */
   append(entries: readonly Entry[]): void {
     const first = entries[0]
     const last = entries.at(-1)
@@ -99,10 +101,10 @@ export class RaftLog {
   }
 
   /**
-   * A follower's append (paper §5.3): `entries` follow the entry `prev`. Returns the last index
-   * that is now known to equal the leader's, or null where the log has no entry `prev`. Entries
-   * that are there already are left alone: a late append must not cut off what a newer one of the
-   * same leader added after it.
+   * Appends entries from the leader that follow the entry `prev` (paper §5.3). Returns the last
+   * index known to match the leader's log, or null if this log does not contain `prev`. Matching
+   * entries are left in place, so that a delayed append cannot truncate entries from a later append
+   * by the same leader.
    */
   maybeAppend(prev: EntryId, entries: readonly Entry[], commit: LogIndex): LogIndex | null {
     if (!this.matches(prev)) return null
@@ -117,21 +119,21 @@ export class RaftLog {
       )
       this.append(conflict === prev.index + 1 ? entries : entries.slice(conflict - prev.index - 1))
     }
-    // The leader's commit may lie beyond what this append proves equal.
+    // The leader's commit index may be beyond the entries that this append has verified.
     this.commitTo(commit < last ? commit : last)
     return last
   }
 
-  /** The first of `entries` that the log does not hold, or null. */
+  /** Returns the index of the first of `entries` that is not in this log, or null if all are. */
   findConflict(entries: readonly Entry[]): LogIndex | null {
     for (const entry of entries) if (!this.matches(entry)) return entry.index
     return null
   }
 
   /**
-   * The last index ≤ `index` at which this log could still agree with a log whose term there is
-   * `bound`. Terms only grow along a log, so entries of larger terms can't be shared. An index
-   * whose term is unknown here might be shared.
+   * Returns the last index ≤ `index` at which this log could match a log that has the term `bound`
+   * at `index`. Terms never decrease along a log, so an entry with a greater term cannot match. An
+   * index whose term is unknown might match.
    */
   findConflictByTerm(index: LogIndex, bound: Term): EntryId {
     for (let i = index; i > 0; i = logIndex(i - 1)) {
@@ -149,8 +151,8 @@ export class RaftLog {
   }
 
   /**
-   * Commits up to `index` if that entry is of term `at`: an older term's entry is never committed
-   * by counting (paper §5.4.2, figure 8).
+   * Commits up to `index` if that entry has the term `at`. Entries from earlier terms are never
+   * committed by counting replicas (paper §5.4.2, figure 8).
    */
   maybeCommit(index: LogIndex, at: Term): boolean {
     if (index <= this.committed || this.term(index) !== at) return false
@@ -180,8 +182,8 @@ export class RaftLog {
   }
 
   /**
-   * A snapshot that waits comes first: otherwise nobody could tell what is applied before it and
-   * what after.
+   * Reports whether there are committed entries to apply. A pending snapshot must be applied first,
+   * or the order of the two would be ambiguous.
    */
   hasNextCommitted(): boolean {
     return this.applying < this.committed && this.tail.snapshot === null
@@ -200,12 +202,12 @@ export class RaftLog {
     return entries
   }
 
-  /** Entries from `lo` to the end of the log, as many as fit. */
+  /** Returns the entries from `lo` to the end of the log, limited to `maxBytes`. */
   entriesFrom(lo: LogIndex, maxBytes: number): readonly Entry[] | 'compacted' {
     return lo > this.#lastIndex_ ? NONE : this.slice(lo, this.#lastIndex_ + 1, maxBytes)
   }
 
-  /** Calls `visit` with the entries in [lo, hi), a page at a time, until it returns false. */
+  /** Calls `visit` with the entries in [lo, hi), one page at a time, until it returns false. */
   scan(
     lo: LogIndex,
     hi: LogIndex,
@@ -222,7 +224,7 @@ export class RaftLog {
     }
   }
 
-  /** Entries in [lo, hi): at least one, then as many as fit in `maxBytes` of data. */
+  /** Returns the entries in [lo, hi), limited to `maxBytes` of data but at least one. */
   slice(lo: number, hi: number, maxBytes: number): readonly Entry[] | 'compacted' {
     invariant(lo <= hi && hi <= this.#lastIndex_ + 1, 'a slice lies within the log', lo, hi)
     if (lo < this.firstIndex) return 'compacted'
@@ -250,11 +252,11 @@ export class RaftLog {
     return this.tail.snapshot ?? this.#storage.snapshot()
   }
 
-  /** The log starts anew after a leader's snapshot. */
+  /** Discards the log and restarts it after a snapshot from the leader. */
   restore(snapshot: SnapshotMeta): void {
     invariant(
       snapshot.index > this.committed,
-      'a snapshot never takes the commit back',
+      'a snapshot never decreases the commit index',
       snapshot.index,
       this.committed,
     )
@@ -266,8 +268,8 @@ export class RaftLog {
 }
 
 /**
- * The longest prefix that fits, but at least one entry: a limit below the size of an entry must not
- * stop the log.
+ * Returns the longest prefix that fits in `maxBytes`, but at least one entry, so that an oversized
+ * entry cannot stall the log.
  */
 export function limit(entries: readonly Entry[], maxBytes: number): readonly Entry[] {
   let bytes = entries[0]?.data.length ?? 0

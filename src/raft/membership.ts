@@ -1,4 +1,4 @@
-/** Configuration changes as they are applied: thesis chapter 4. */
+/** Applies committed configuration changes (thesis chapter 4). */
 import { NO_MEMBER } from '../types.ts'
 import { change, type Membership, restore } from './changer.ts'
 import type { ConfChange } from './confchange.ts'
@@ -12,7 +12,7 @@ export function applyConfChange(r: Core, cc: ConfChange): ConfState {
   return switchTo(r, change({ conf, progress, tracker: r.tracker, lastIndex: r.log.lastIndex }, cc))
 }
 
-/** Takes over a configuration from elsewhere, at an index that this log reaches. */
+/** Switches to the configuration of a snapshot whose index is within this log. */
 export function restoreConf(r: Core, conf: ConfState): void {
   switchTo(r, restore(r.tracker, r.log.lastIndex, conf))
 }
@@ -23,22 +23,22 @@ function switchTo(r: Core, { conf, progress }: Membership): ConfState {
   r.isLearner = own?.isLearner ?? false
 
   if ((own === undefined || r.isLearner) && r.role === Role.Leader) {
-    // Thesis §4.2.2. Without stepDownOnRemoval the leader goes on to manage a group that it is no
-    // part of, until another leads.
+    // Thesis §4.2.2. Without stepDownOnRemoval, the leader keeps managing a group that it does not
+    // belong to until another leader is elected.
     if (r.config.stepDownOnRemoval) becomeFollower(r, r.term, NO_MEMBER)
     return conf
   }
   if (r.role !== Role.Leader || conf.voters.length === 0) return conf
 
   if (maybeCommit(r)) {
-    // There may be fewer voters, so a quorum may now hold entries that it did not hold before.
+    // With fewer voters, more entries may now be on a quorum.
     releasePendingReads(r)
     broadcastAppend(r)
   } else {
-    // a newcomer need not wait for a heartbeat
+    // Probe new members now instead of at the next heartbeat.
     for (const id of r.tracker.ids) if (id !== r.id) maybeSendAppend(r, id, false)
   }
-  answerConfirmed(r) // a leader that is alone now gets no more acknowledgements
+  answerConfirmed(r) // a leader that is now the only voter gets no more acknowledgments
   if (r.leadTransferee !== NO_MEMBER && !r.tracker.isVoter(r.leadTransferee)) abortTransfer(r)
   return conf
 }

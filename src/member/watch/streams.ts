@@ -20,14 +20,14 @@ import { Scheduler } from './scheduler.ts'
 import { type StreamOwner, WatchStream } from './stream.ts'
 import { isStream, loadRows, StreamRecord } from './stream-record.ts'
 
-/** How a client opens a stream. */
+/** The options with which a client opens a stream. */
 export interface WatchOptions {
   /** etcd's `hasleader`: the stream is rejected or ended while no leader is known. */
   readonly requireLeader: boolean
   readonly encoding: WatchEncoding
   /**
-   * The socket is the edge's own, and the edge acknowledges the bytes that its reader has consumed:
-   * as a decimal total in a text message.
+   * True if the socket belongs to the edge, which acknowledges the bytes that its reader has
+   * consumed by sending a decimal total in a text message.
    */
   readonly acks: boolean
   /** The client's credentials, if any. */
@@ -48,7 +48,9 @@ export interface WatchesEnvironment extends ReportsEnvironment {
   readonly memory: MemberMemory
   header(at: Revision): Header
   readonly hasLeader: boolean
-  /** The member has applied everything that it ever showed to a client (Replica.isCurrent). */
+  /**
+   * Whether the member has applied everything that it ever exposed to a client (Replica.isCurrent).
+   */
   readonly isCurrent: boolean
   /** Runs a turn, which calls `settle`. */
   turn(): void
@@ -74,7 +76,7 @@ export class Watches implements Part, StreamOwner {
   #turnBytes = 0
   #compactRevision: Revision
   #ticksWithoutLeader = 0
-  /** Auth as of the last review. It starts as null, so every incarnation reviews once. */
+  /** The auth state at the last review. It starts as null, so every incarnation reviews once. */
   #auth: { readonly enabled: boolean; readonly revision: AuthRevision } | null = null
   /** The last header in each encoding. */
   readonly #headers = new Map<WatchEncoding, { at: Revision; term: Term; data: Encoded }>()
@@ -102,7 +104,7 @@ export class Watches implements Part, StreamOwner {
     for (const socket of sockets.open()) {
       const { attachment } = socket
       if (isStream(attachment)) attachments.set(socket, attachment)
-      else socket.close(1011, 'no stream of watches')
+      else socket.close(1011, 'not a watch stream')
     }
     const rows = loadRows(sql, attachments.values())
     for (const [socket, attachment] of attachments) {
@@ -233,8 +235,8 @@ export class Watches implements Part, StreamOwner {
   }
 
   /**
-   * Handles a message if it is an acknowledgement, and returns whether it was. Most need no turn:
-   * `turn` is called only if the acknowledgement unblocks the stream.
+   * Handles a message if it is an acknowledgment, and returns whether it was. Most need no turn:
+   * `turn` is called only if the acknowledgment unblocks the stream.
    */
   onAcknowledgement(socket: ClientSocket, data: Encoded, turn: () => void): boolean {
     const stream = this.#streams.get(socket)
@@ -261,7 +263,7 @@ export class Watches implements Part, StreamOwner {
     stream.record.deleteRows()
   }
 
-  // ---- a turn ----
+  // ---- per-turn processing ----
 
   /**
    * Processes requests and serves watchers that are behind, at the end of the turn's transaction.
@@ -270,11 +272,13 @@ export class Watches implements Part, StreamOwner {
   settle(): boolean {
     const { store } = this.#env
     this.hub.followStore()
-    // First, so that no watcher is sent history that was written after it lost its permission.
+    // Review first, so that no watcher is sent history that was written after it lost its
+    // permission.
     if (!store.restoring) this.#reviewAuth()
     this.#scheduler.run()
     const isScanning = this.#scanPace.run()
-    // After the scan: a progress request that waited for a restart must find its watchers synced.
+    // Poll after the scan, so that a progress request that waited for a restart finds its watchers
+    // synced.
     this.#scheduler.poll()
     if (store.compactRevision !== this.#compactRevision) {
       // Otherwise an idle watch would resume below the compacted revision after a restart.
@@ -293,7 +297,7 @@ export class Watches implements Part, StreamOwner {
     return isScanning || this.#scheduler.hasReady
   }
 
-  /** After a change of auth, cancels the watches that their users may no longer have. */
+  /** After an auth change, cancels the watches that their users are no longer permitted to have. */
   #reviewAuth(): void {
     const { store, access } = this.#env
     const { enabled, revision } = store.auth
@@ -336,7 +340,7 @@ export class Watches implements Part, StreamOwner {
     this.#reports.send(this.#streams.values(), now)
   }
 
-  // ---- the end ----
+  // ---- sleep and shutdown ----
 
   /** Brings every attachment up to the current revision, because hibernation may follow. */
   beforeSleep(): void {
@@ -344,7 +348,7 @@ export class Watches implements Part, StreamOwner {
       if (stream.attached !== this.hub.syncedRevision) stream.attach()
   }
 
-  /** This incarnation has ended. The platform closes the sockets. */
+  /** Releases all streams when the incarnation ends. The platform closes the sockets. */
   stop(): void {
     for (const stream of this.#streams.values()) {
       stream.releaseMemory()
