@@ -182,7 +182,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     }
     const network = readHeader('quorate-network')
     const credentials = JSON.parse(readHeader('quorate-who') ?? '{}') as NonNullable<
-      WatchOptions['who']
+      WatchOptions['credentials']
     >
     const holder =
       network === null
@@ -198,7 +198,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       requireLeader: options.has('leader'),
       encoding: options.has('protobuf') ? 'protobuf' : 'json',
       acks: options.has('acks'),
-      who: credentials,
+      credentials,
       network,
     })
     return response

@@ -15,7 +15,7 @@ import type { Progress } from './progress.ts'
 import { NO_CONF, type ProgressMap, sortedIds, type Tracker } from './tracker.ts'
 import type { ConfState } from './types.ts'
 
-export interface Membership {
+export interface TrackedConfig {
   readonly conf: ConfState
   readonly progress: ProgressMap
 }
@@ -23,7 +23,7 @@ export interface Membership {
 /**
  * The configuration that a change starts from. The tracker is only used to create Progress objects.
  */
-export interface ChangeBase extends Membership {
+export interface ChangeBase extends TrackedConfig {
   readonly tracker: Tracker
   readonly lastIndex: LogIndex
 }
@@ -32,7 +32,7 @@ export interface ChangeBase extends Membership {
  * Applies `cc` as a simple change or as entering or leaving a joint configuration. Throws if it is
  * invalid for the current configuration.
  */
-export function change(base: ChangeBase, cc: ConfChange): Membership {
+export function applyChange(base: ChangeBase, cc: ConfChange): TrackedConfig {
   if (leavesJoint(cc)) return leaveJoint(base)
   const joint = entersJoint(cc)
   return joint === null ? simple(base, cc.changes) : enterJoint(base, joint.autoLeave, cc.changes)
@@ -47,9 +47,9 @@ export function enterJoint(
   base: ChangeBase,
   autoLeave: boolean,
   changes: readonly ConfChangeSingle[],
-): Membership {
-  if (base.conf.votersOutgoing.length > 0) refuse('config is already joint')
-  if (base.conf.voters.length === 0) refuse("can't make a zero-voter config joint")
+): TrackedConfig {
+  if (base.conf.votersOutgoing.length > 0) fail('config is already joint')
+  if (base.conf.voters.length === 0) fail("can't make a zero-voter config joint")
   const draft = copy(base)
   draft.outgoing = new Set(draft.incoming)
   apply(base, draft, changes)
@@ -57,8 +57,8 @@ export function enterJoint(
   return finish(draft)
 }
 
-export function leaveJoint(base: ChangeBase): Membership {
-  if (base.conf.votersOutgoing.length === 0) refuse("can't leave a non-joint config")
+export function leaveJoint(base: ChangeBase): TrackedConfig {
+  if (base.conf.votersOutgoing.length === 0) fail("can't leave a non-joint config")
   const draft = copy(base)
   for (const id of draft.learnersNext) {
     draft.learners.add(id)
@@ -78,15 +78,14 @@ export function leaveJoint(base: ChangeBase): Membership {
  * Applies changes without joint consensus. At most one voter may be added or removed, because the
  * majorities of two sets that differ by two voters need not overlap.
  */
-export function simple(base: ChangeBase, changes: readonly ConfChangeSingle[]): Membership {
-  if (base.conf.votersOutgoing.length > 0)
-    refuse("can't apply simple config change in joint config")
+export function simple(base: ChangeBase, changes: readonly ConfChangeSingle[]): TrackedConfig {
+  if (base.conf.votersOutgoing.length > 0) fail("can't apply simple config change in joint config")
   const draft = copy(base)
   apply(base, draft, changes)
   const before = new Set(base.conf.voters)
   const kept = base.conf.voters.filter((id) => draft.incoming.has(id)).length
   if (before.size + draft.incoming.size - 2 * kept > 1)
-    refuse('more than one voter changed without entering joint config')
+    fail('more than one voter changed without entering joint config')
   return finish(draft)
 }
 
@@ -94,29 +93,29 @@ export function simple(base: ChangeBase, changes: readonly ConfChangeSingle[]): 
  * Rebuilds the configuration described by a ConfState. Starting from an empty one, it adds the
  * outgoing voters and then enters the joint state.
  */
-export function restore(tracker: Tracker, lastIndex: LogIndex, target: ConfState): Membership {
-  let at: ChangeBase = { conf: NO_CONF, progress: new Map(), tracker, lastIndex }
-  const step = (m: Membership) => {
-    at = { ...m, tracker, lastIndex }
+export function restore(tracker: Tracker, lastIndex: LogIndex, target: ConfState): TrackedConfig {
+  let current: ChangeBase = { conf: NO_CONF, progress: new Map(), tracker, lastIndex }
+  const step = (m: TrackedConfig) => {
+    current = { ...m, tracker, lastIndex }
   }
   const add = (ids: readonly MemberId[]) => ids.map((id) => ({ type: ConfChangeType.AddNode, id }))
-  const learn = (ids: readonly MemberId[]) =>
+  const addLearners = (ids: readonly MemberId[]) =>
     ids.map((id) => ({ type: ConfChangeType.AddLearner, id }))
   const remove = target.votersOutgoing.map((id) => ({ type: ConfChangeType.RemoveNode, id }))
   const incoming = [
     ...remove,
     ...add(target.voters),
-    ...learn(target.learners),
-    ...learn(target.learnersNext),
+    ...addLearners(target.learners),
+    ...addLearners(target.learnersNext),
   ]
   if (target.votersOutgoing.length === 0) {
-    for (const c of incoming) step(simple(at, [c]))
+    for (const c of incoming) step(simple(current, [c]))
   } else {
-    for (const c of add(target.votersOutgoing)) step(simple(at, [c]))
-    step(enterJoint(at, target.autoLeave, incoming))
+    for (const c of add(target.votersOutgoing)) step(simple(current, [c]))
+    step(enterJoint(current, target.autoLeave, incoming))
   }
-  if (!sameConf(at.conf, target)) refuse('the restored config does not match the ConfState')
-  return at
+  if (!sameConf(current.conf, target)) fail('the restored config does not match the ConfState')
+  return current
 }
 
 /** Reports whether two configurations are equal, ignoring the order of IDs. */
@@ -134,7 +133,7 @@ export function sameConf(a: ConfState, b: ConfState): boolean {
   )
 }
 
-interface Draft {
+interface ConfigDraft {
   incoming: Set<MemberId>
   outgoing: Set<MemberId>
   learners: Set<MemberId>
@@ -143,8 +142,8 @@ interface Draft {
   progress: Map<MemberId, Progress>
 }
 
-function copy(base: Membership): Draft {
-  check(base)
+function copy(base: TrackedConfig): ConfigDraft {
+  checkInvariants(base)
   const progress = new Map<MemberId, Progress>()
   for (const [id, pr] of base.progress) progress.set(id, pr.copy())
   return {
@@ -157,7 +156,7 @@ function copy(base: Membership): Draft {
   }
 }
 
-function finish(draft: Draft): Membership {
+function finish(draft: ConfigDraft): TrackedConfig {
   const membership = {
     conf: {
       voters: sortedIds(draft.incoming),
@@ -168,21 +167,21 @@ function finish(draft: Draft): Membership {
     },
     progress: draft.progress,
   }
-  check(membership)
+  checkInvariants(membership)
   return membership
 }
 
-function apply(base: ChangeBase, draft: Draft, changes: readonly ConfChangeSingle[]): void {
+function apply(base: ChangeBase, draft: ConfigDraft, changes: readonly ConfChangeSingle[]): void {
   for (const { type, id } of changes) {
     if (id === 0n) continue
     if (type === ConfChangeType.AddNode) makeVoter(base, draft, id)
     else if (type === ConfChangeType.AddLearner) makeLearner(base, draft, id)
     else if (type === ConfChangeType.RemoveNode) remove(draft, id)
   }
-  if (draft.incoming.size === 0) refuse('removed all voters')
+  if (draft.incoming.size === 0) fail('removed all voters')
 }
 
-function makeVoter(base: ChangeBase, draft: Draft, id: MemberId): void {
+function makeVoter(base: ChangeBase, draft: ConfigDraft, id: MemberId): void {
   const pr = draft.progress.get(id)
   draft.incoming.add(id)
   if (pr === undefined) {
@@ -194,7 +193,7 @@ function makeVoter(base: ChangeBase, draft: Draft, id: MemberId): void {
   draft.learnersNext.delete(id)
 }
 
-function makeLearner(base: ChangeBase, draft: Draft, id: MemberId): void {
+function makeLearner(base: ChangeBase, draft: ConfigDraft, id: MemberId): void {
   const pr = draft.progress.get(id)
   if (pr === undefined) {
     draft.learners.add(id)
@@ -212,7 +211,7 @@ function makeLearner(base: ChangeBase, draft: Draft, id: MemberId): void {
   }
 }
 
-function remove(draft: Draft, id: MemberId): void {
+function remove(draft: ConfigDraft, id: MemberId): void {
   if (!draft.progress.has(id)) return
   draft.incoming.delete(id)
   draft.learners.delete(id)
@@ -220,7 +219,7 @@ function remove(draft: Draft, id: MemberId): void {
   if (!draft.outgoing.has(id)) draft.progress.delete(id)
 }
 
-function init(base: ChangeBase, draft: Draft, id: MemberId, isLearner: boolean): void {
+function init(base: ChangeBase, draft: ConfigDraft, id: MemberId, isLearner: boolean): void {
   // Start probing at the last index. A new member's log is probably empty, which its first
   // rejection will reveal.
   const pr = base.tracker.newProgress(logIndex(Math.max(base.lastIndex, 1)), isLearner)
@@ -231,27 +230,27 @@ function init(base: ChangeBase, draft: Draft, id: MemberId, isLearner: boolean):
 }
 
 /** Checks the invariants of a configuration. A violation means a bug or a corrupt ConfState. */
-function check({ conf, progress }: Membership): void {
+function checkInvariants({ conf, progress }: TrackedConfig): void {
   const incoming = new Set(conf.voters)
   const outgoing = new Set(conf.votersOutgoing)
   for (const ids of [conf.voters, conf.votersOutgoing, conf.learners, conf.learnersNext]) {
-    for (const id of ids) if (!progress.has(id)) refuse(`no progress for ${id}`)
+    for (const id of ids) if (!progress.has(id)) fail(`no progress for ${id}`)
   }
   for (const id of conf.learnersNext) {
-    if (!outgoing.has(id)) refuse(`${id} is in learnersNext but not an outgoing voter`)
+    if (!outgoing.has(id)) fail(`${id} is in learnersNext but not an outgoing voter`)
     if (progress.get(id)?.isLearner)
-      refuse(`${id} is in learnersNext but already marked as a learner`)
+      fail(`${id} is in learnersNext but already marked as a learner`)
   }
   for (const id of conf.learners) {
-    if (outgoing.has(id) || incoming.has(id)) refuse(`${id} is both a learner and a voter`)
-    if (!progress.get(id)?.isLearner) refuse(`${id} is a learner but not marked as one`)
+    if (outgoing.has(id) || incoming.has(id)) fail(`${id} is both a learner and a voter`)
+    if (!progress.get(id)?.isLearner) fail(`${id} is a learner but not marked as one`)
   }
   if (outgoing.size === 0) {
-    if (conf.learnersNext.length > 0) refuse('learnersNext must be empty when not joint')
-    if (conf.autoLeave) refuse('autoLeave must be false when not joint')
+    if (conf.learnersNext.length > 0) fail('learnersNext must be empty when not joint')
+    if (conf.autoLeave) fail('autoLeave must be false when not joint')
   }
 }
 
-function refuse(why: string): never {
-  throw new Error(`configuration change rejected: ${why}`)
+function fail(reason: string): never {
+  throw new Error(`configuration change rejected: ${reason}`)
 }

@@ -34,20 +34,20 @@ export interface ConfChange {
   readonly context: Uint8Array
 }
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** The empty change, which leaves a joint configuration. */
 export const LEAVE_JOINT: ConfChange = {
   transition: ConfChangeTransition.Auto,
   changes: [],
-  context: NOTHING,
+  context: EMPTY,
 }
 
 /** Returns a single-server (V1) change. */
 export function singleChange(
   type: ConfChangeType,
   id: MemberId,
-  context: Uint8Array = NOTHING,
+  context: Uint8Array = EMPTY,
 ): ConfChange {
   return { transition: ConfChangeTransition.Auto, changes: [{ type, id }], context }
 }
@@ -76,7 +76,7 @@ const PER_CHANGE = 9 // type, id (8, little endian)
  * always possible.
  */
 export function encodeConfChange(cc: ConfChange): Uint8Array {
-  if (leavesJoint(cc) && cc.context.length === 0) return NOTHING
+  if (leavesJoint(cc) && cc.context.length === 0) return EMPTY
   const at = HEADER + PER_CHANGE * cc.changes.length
   const out = new Uint8Array(at + cc.context.length)
   const view = new DataView(out.buffer)
@@ -102,14 +102,21 @@ export function decodeConfChange(data: Uint8Array): ConfChange {
   const changes: ConfChangeSingle[] = []
   for (let at = HEADER; at < end; at += PER_CHANGE) {
     changes.push({
-      type: known(ConfChangeType, data[at]),
+      type: decodeEnum(ConfChangeType, data[at]),
       id: memberId(view.getBigUint64(at + 1, true)),
     })
   }
-  return { transition: known(ConfChangeTransition, data[1]), changes, context: data.slice(end) }
+  return {
+    transition: decodeEnum(ConfChangeTransition, data[1]),
+    changes,
+    context: data.slice(end),
+  }
 }
 
-function known<T extends number>(values: Readonly<Record<string, T>>, n: number | undefined): T {
+function decodeEnum<T extends number>(
+  values: Readonly<Record<string, T>>,
+  n: number | undefined,
+): T {
   for (const value of Object.values(values)) if (value === n) return value
   throw new Error(`configuration change contains an unknown value ${n}`)
 }

@@ -63,7 +63,7 @@ export class Core {
    * True if this leader has deferred the first entry of its term. It may do so only if it knows
    * that its whole log is committed.
    */
-  owesFirstEntry = false
+  firstEntryDeferred = false
   /**
    * On a candidate, the context of the reads that winning the election will confirm. Null if none
    * were pending when it started.
@@ -80,7 +80,7 @@ export class Core {
    * True if the leader lease no longer applies, for example because ticks stopped during a sleep.
    * The node does not ignore vote requests again until it receives another message from a leader.
    */
-  leaseOver = false
+  leaseExpired = false
   /**
    * Randomized in [electionTicks, 2 × electionTicks), so that followers that lose their leader at
    * the same time do not all campaign at once (paper §5.2).
@@ -128,13 +128,13 @@ export class Core {
 }
 
 function validate(c: Config): void {
-  const whole = (n: number) => Number.isInteger(n) && n >= 0
+  const isNonNegativeInt = (n: number) => Number.isInteger(n) && n >= 0
   if (c.id === NO_MEMBER) throw new RangeError('raft config: id must not be 0')
-  if (!whole(c.heartbeatTicks) || c.heartbeatTicks < 1)
+  if (!isNonNegativeInt(c.heartbeatTicks) || c.heartbeatTicks < 1)
     throw new RangeError('raft config: heartbeatTicks must be at least 1')
-  if (!whole(c.electionTicks) || c.electionTicks <= c.heartbeatTicks)
+  if (!isNonNegativeInt(c.electionTicks) || c.electionTicks <= c.heartbeatTicks)
     throw new RangeError('raft config: electionTicks must be greater than heartbeatTicks')
-  if (!whole(c.maxInflightAppends) || c.maxInflightAppends < 1)
+  if (!isNonNegativeInt(c.maxInflightAppends) || c.maxInflightAppends < 1)
     throw new RangeError('raft config: maxInflightAppends must be at least 1')
   if (c.maxInflightBytes !== 0 && c.maxInflightBytes < c.maxAppendBytes)
     throw new RangeError('raft config: maxInflightBytes must be at least maxAppendBytes')
@@ -223,7 +223,7 @@ export function reset(r: Core, to: Term): void {
   r.leader = NO_MEMBER
   r.electionElapsed = 0
   r.heartbeatElapsed = 0
-  r.leaseOver = false
+  r.leaseExpired = false
   r.electionTimeout = r.config.electionTicks + r.config.random(r.config.electionTicks)
   r.leadTransferee = NO_MEMBER
 
@@ -240,7 +240,7 @@ export function reset(r: Core, to: Term): void {
   r.uncommittedBytes = 0
   r.readOnly.reset()
   r.pendingReads = []
-  r.owesFirstEntry = false
+  r.firstEntryDeferred = false
   r.electionReads = null
   r.committable = null
 }

@@ -32,7 +32,7 @@ export function isForced(m: Message): boolean {
 
 /** Starts an election if this node is allowed to campaign. */
 export function hup(r: Core, kind: Campaign): void {
-  if (r.role === Role.Leader || !promotable(r) || lacksVoters(r)) return
+  if (r.role === Role.Leader || !promotable(r) || hasMultipleUnappliedChanges(r)) return
   if (r.config.mayCampaign?.() === false) return
   campaign(r, kind)
 }
@@ -46,10 +46,10 @@ export function hup(r: Core, kind: Campaign): void {
  * A leader proposes a change only after it has applied the previous one. If the log has two
  * changes, the first is therefore committed, even if this node has lost its commit index.
  */
-function lacksVoters(r: Core): boolean {
-  const held = r.config.changesHeld?.() ?? 0
+function hasMultipleUnappliedChanges(r: Core): boolean {
+  const unapplied = r.config.changesHeld?.() ?? 0
   const { applied, lastIndex } = r.log
-  if (applied >= lastIndex) return held > 1
+  if (applied >= lastIndex) return unapplied > 1
   let previous = 0
   let last = 0
   const page = r.config.maxCommittedBytesPerReady || r.config.maxAppendBytes
@@ -58,7 +58,7 @@ function lacksVoters(r: Core): boolean {
     return true
   })
   if (previous > 0) r.log.commitTo(logIndex(previous))
-  return previous > 0 || held + (last > 0 ? 1 : 0) > 1
+  return previous > 0 || unapplied + (last > 0 ? 1 : 0) > 1
 }
 
 export function campaign(r: Core, kind: Campaign): void {
@@ -68,17 +68,23 @@ export function campaign(r: Core, kind: Campaign): void {
     becomeCandidate(r)
     r.electionReads = r.config.onCampaign?.() ?? null
   }
-  const asked = pre ? term(r.term + 1) : r.term
+  const voteTerm = pre ? term(r.term + 1) : r.term
   const type = pre ? MessageType.PreVote : MessageType.Vote
   const { lastIndex, lastTerm } = r.log
   for (const id of r.tracker.voterIds()) {
     if (id === r.id) {
       // The candidate's own vote counts only once it is durable, like any other.
-      send(r, voteResponse(type), id, { term: asked })
+      send(r, voteResponse(type), id, { term: voteTerm })
     } else {
       const context = kind === 'forced' ? FORCED : NO_CONTEXT
       const incarnation = r.config.incarnationOf?.(id) ?? 0n
-      send(r, type, id, { term: asked, index: lastIndex, logTerm: lastTerm, context, incarnation })
+      send(r, type, id, {
+        term: voteTerm,
+        index: lastIndex,
+        logTerm: lastTerm,
+        context,
+        incarnation,
+      })
     }
   }
 }
@@ -95,7 +101,7 @@ export function inLease(r: Core): boolean {
   return (
     r.config.checkQuorum &&
     r.leader !== 0n &&
-    !r.leaseOver &&
+    !r.leaseExpired &&
     r.electionElapsed < r.config.electionTicks
   )
 }
@@ -107,16 +113,16 @@ export function inLease(r: Core): boolean {
  * not learn of its promotion until 3 is the leader.
  */
 export function handleVote(r: Core, m: Message): void {
-  const real = m.type === MessageType.Vote
+  const isRealVote = m.type === MessageType.Vote
   const mayVote =
     r.vote === m.from || // a repeat of a vote already cast
     (r.vote === 0n && r.leader === 0n) || // no vote and no leader in this term
-    (!real && m.term > r.term) // a pre-vote for a future term
+    (!isRealVote && m.term > r.term) // a pre-vote for a future term
   if (mayVote && r.log.isUpToDate({ term: m.logTerm, index: m.index })) {
     // Respond with the term of the request. A pre-candidate that is ahead would drop a response
     // with this node's term as stale.
     send(r, voteResponse(m.type), m.from, { term: m.term })
-    if (real) {
+    if (isRealVote) {
       r.electionElapsed = 0
       castVote(r, m.from)
     }
@@ -153,7 +159,7 @@ export function becomeLeader(r: Core): void {
   // A new leader learns the commit index by committing an entry in its own term (thesis §6.4, paper
   // §8). If it already knows that its whole log is committed, it may defer that entry until the
   // first write.
-  r.owesFirstEntry = true
-  const knowsAll = r.log.committed === r.log.lastIndex
-  if (!knowsAll || r.config.mayPutOffFirstEntry?.() !== true) writeFirstEntry(r)
+  r.firstEntryDeferred = true
+  const allCommitted = r.log.committed === r.log.lastIndex
+  if (!allCommitted || r.config.mayPutOffFirstEntry?.() !== true) writeFirstEntry(r)
 }

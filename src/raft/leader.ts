@@ -37,8 +37,8 @@ export function stepLeader(r: Core, m: Message): StepError | null {
   if (pr === undefined) return null
   switch (m.type) {
     case MessageType.AppResp:
-      if (m.reject) appendRejected(r, pr, m)
-      else appendAcknowledged(r, pr, m)
+      if (m.reject) handleAppendRejection(r, pr, m)
+      else handleAppendAck(r, pr, m)
       break
     case MessageType.HeartbeatResp:
       pr.recentActive = true
@@ -53,14 +53,14 @@ export function stepLeader(r: Core, m: Message): StepError | null {
       r.tracker.recordVote(m.from, !m.reject)
       break
     case MessageType.SnapStatus:
-      endSnapshot(pr, !m.reject)
+      handleSnapshotStatus(pr, !m.reject)
       break
     case MessageType.Unreachable:
       // Some of the pipelined appends were probably lost.
       if (pr.state === 'replicate') pr.becomeProbe()
       break
     case MessageType.TransferLeader:
-      transfer(r, pr, m.from)
+      startTransfer(r, pr, m.from)
       break
   }
   return null
@@ -115,7 +115,7 @@ function checkConfChanges(r: Core, entries: readonly Draft[]): Draft[] {
  *
  * The hint is index 6, term 2, so the next probe is at index 1 and skips 5, 4, 3 and 2.
  */
-function appendRejected(r: Core, pr: Progress, m: Message): void {
+function handleAppendRejection(r: Core, pr: Progress, m: Message): void {
   pr.recentActive = true
   const hint =
     m.logTerm > 0 ? r.log.findConflictByTerm(m.rejectHint, m.logTerm).index : m.rejectHint
@@ -124,7 +124,7 @@ function appendRejected(r: Core, pr: Progress, m: Message): void {
   sendAppend(r, m.from)
 }
 
-function appendAcknowledged(r: Core, pr: Progress, m: Message): void {
+function handleAppendAck(r: Core, pr: Progress, m: Message): void {
   pr.recentActive = true
   // An acknowledgment that does not advance match still confirms the log position of a probed peer.
   if (!pr.maybeUpdate(m.index) && !(pr.match === m.index && pr.state === 'probe')) return
@@ -160,7 +160,7 @@ function appendAcknowledged(r: Core, pr: Progress, m: Message): void {
   if (m.from === r.leadTransferee && pr.match === r.log.lastIndex) sendTimeoutNow(r, m.from)
 }
 
-function endSnapshot(pr: Progress, ok: boolean): void {
+function handleSnapshotStatus(pr: Progress, ok: boolean): void {
   if (pr.state !== 'snapshot') return
   // Clear this first, or becomeProbe would probe from a snapshot that never arrived.
   if (!ok) pr.pendingSnapshot = logIndex(0)
@@ -173,7 +173,7 @@ function endSnapshot(pr: Progress, ok: boolean): void {
  * Starts a leadership transfer (thesis §3.10): brings the transferee up to date, then tells it to
  * campaign. The transfer is aborted after an election timeout.
  */
-function transfer(r: Core, pr: Progress, to: MemberId): void {
+function startTransfer(r: Core, pr: Progress, to: MemberId): void {
   if (pr.isLearner || r.leadTransferee === to) return
   abortTransfer(r)
   if (to === r.id) return

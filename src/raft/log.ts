@@ -8,7 +8,7 @@ export interface EntryId {
   readonly index: LogIndex
 }
 
-const NONE: readonly Entry[] = []
+const NO_ENTRIES: readonly Entry[] = []
 
 /**
  * One node's Raft log: the entries in storage, the unstable tail, and the commit and applied
@@ -190,7 +190,7 @@ export class RaftLog {
   }
 
   nextCommitted(): readonly Entry[] {
-    if (!this.hasNextCommitted()) return NONE
+    if (!this.hasNextCommitted()) return NO_ENTRIES
     const entries = this.slice(this.applying + 1, this.committed + 1, this.#maxApplyBytes)
     if (entries === 'compacted')
       failInvariant('unapplied entries are not compacted', this.applying + 1, this.firstIndex)
@@ -204,7 +204,7 @@ export class RaftLog {
 
   /** Returns the entries from `lo` to the end of the log, limited to `maxBytes`. */
   entriesFrom(lo: LogIndex, maxBytes: number): readonly Entry[] | 'compacted' {
-    return lo > this.#lastIndex_ ? NONE : this.slice(lo, this.#lastIndex_ + 1, maxBytes)
+    return lo > this.#lastIndex_ ? NO_ENTRIES : this.slice(lo, this.#lastIndex_ + 1, maxBytes)
   }
 
   /** Calls `visit` with the entries in [lo, hi), one page at a time, until it returns false. */
@@ -228,21 +228,21 @@ export class RaftLog {
   slice(lo: number, hi: number, maxBytes: number): readonly Entry[] | 'compacted' {
     invariant(lo <= hi && hi <= this.#lastIndex_ + 1, 'a slice lies within the log', lo, hi)
     if (lo < this.firstIndex) return 'compacted'
-    if (lo === hi) return NONE
+    if (lo === hi) return NO_ENTRIES
     const start = this.tail.start
-    if (lo >= start) return limit(this.tail.slice(lo, hi), maxBytes)
+    if (lo >= start) return limitSize(this.tail.slice(lo, hi), maxBytes)
     const cut = Math.min(hi, start)
     const stored = this.#storage.entries(logIndex(lo), logIndex(cut), maxBytes)
     if (stored === 'compacted') return stored
     if (stored === 'unavailable') failInvariant('the stored log reaches up to the tail', lo, cut)
-    const fits = limit(stored, maxBytes)
+    const fits = limitSize(stored, maxBytes)
     if (hi <= start || fits.length < cut - lo) return fits
-    let room = maxBytes - dataBytes(fits)
+    let remainingBytes = maxBytes - dataBytes(fits)
     const out = [...fits]
-    for (let i = start; i < hi && room > 0; i = logIndex(i + 1)) {
+    for (let i = start; i < hi && remainingBytes > 0; i = logIndex(i + 1)) {
       const entry = this.tail.at(i)
-      if (entry === undefined || entry.data.length > room) break
-      room -= entry.data.length
+      if (entry === undefined || entry.data.length > remainingBytes) break
+      remainingBytes -= entry.data.length
       out.push(entry)
     }
     return out
@@ -271,7 +271,7 @@ export class RaftLog {
  * Returns the longest prefix that fits in `maxBytes`, but at least one entry, so that an oversized
  * entry cannot stall the log.
  */
-export function limit(entries: readonly Entry[], maxBytes: number): readonly Entry[] {
+export function limitSize(entries: readonly Entry[], maxBytes: number): readonly Entry[] {
   let bytes = entries[0]?.data.length ?? 0
   for (let i = 1; i < entries.length; i++) {
     bytes += entries[i]?.data.length ?? 0

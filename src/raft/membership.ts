@@ -1,6 +1,6 @@
 /** Applies committed configuration changes (thesis chapter 4). */
 import { NO_MEMBER } from '../types.ts'
-import { change, type Membership, restore } from './changer.ts'
+import { applyChange, restore, type TrackedConfig } from './changer.ts'
 import type { ConfChange } from './confchange.ts'
 import { becomeFollower, type Core } from './core.ts'
 import { answerConfirmed, releasePendingReads } from './reads.ts'
@@ -9,15 +9,18 @@ import { type ConfState, Role } from './types.ts'
 
 export function applyConfChange(r: Core, cc: ConfChange): ConfState {
   const { conf, progress } = r.tracker
-  return switchTo(r, change({ conf, progress, tracker: r.tracker, lastIndex: r.log.lastIndex }, cc))
+  return switchToConfig(
+    r,
+    applyChange({ conf, progress, tracker: r.tracker, lastIndex: r.log.lastIndex }, cc),
+  )
 }
 
 /** Switches to the configuration of a snapshot whose index is within this log. */
 export function restoreConf(r: Core, conf: ConfState): void {
-  switchTo(r, restore(r.tracker, r.log.lastIndex, conf))
+  switchToConfig(r, restore(r.tracker, r.log.lastIndex, conf))
 }
 
-function switchTo(r: Core, { conf, progress }: Membership): ConfState {
+function switchToConfig(r: Core, { conf, progress }: TrackedConfig): ConfState {
   r.tracker.use(conf, progress)
   const own = progress.get(r.id)
   r.isLearner = own?.isLearner ?? false

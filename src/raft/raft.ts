@@ -185,7 +185,7 @@ export class Raft {
   /** Writes the first entry of this leader's term, if it was put off. */
   writeFirstEntry(): void {
     const { core } = this
-    if (!core.owesFirstEntry) return
+    if (!core.firstEntryDeferred) return
     writeFirstEntry(core)
     broadcastAppend(core)
   }
@@ -205,7 +205,7 @@ export class Raft {
    * quiescence had a bug from it.)
    */
   sleep(): void {
-    this.core.leaseOver = true
+    this.core.leaseExpired = true
   }
 
   /** Ticks go on, with a whole election timeout ahead. A leader tells everybody at once. */

@@ -75,5 +75,5 @@ function readIndexOf(r: Core): LogIndex {
 }
 
 function committedInTerm(r: Core): boolean {
-  return r.owesFirstEntry || r.log.term(r.log.committed) === r.term
+  return r.firstEntryDeferred || r.log.term(r.log.committed) === r.term
 }

@@ -16,8 +16,8 @@ export type Draft = Pick<Entry, 'type' | 'data'>
  * the term comes before it.
  */
 export function writeFirstEntry(r: Core): void {
-  if (!r.owesFirstEntry) return
-  r.owesFirstEntry = false
+  if (!r.firstEntryDeferred) return
+  r.firstEntryDeferred = false
   invariant(
     appendEntries(r, [{ type: EntryType.Normal, data: NO_CONTEXT }]),
     'the first entry of a term is never refused',

@@ -116,7 +116,7 @@ function candidateOf(r: Core): MemberId {
 
 function onLeaderMessage(r: Core, m: Message): void {
   r.electionElapsed = 0
-  r.leaseOver = false
+  r.leaseExpired = false
   r.leader = m.from
 }
 

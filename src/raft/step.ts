@@ -72,7 +72,7 @@ function tickElection(r: Core): void {
   r.electionElapsed = 0
   // Set even if this node may not campaign (it may have a change to apply): the leader is no longer
   // a reason to refuse another candidate.
-  r.leaseOver = true
+  r.leaseExpired = true
   hup(r, r.config.preVote ? 'pre-election' : 'election')
 }
 
@@ -96,7 +96,7 @@ function tickLeader(r: Core): void {
 export function wake(r: Core): void {
   r.electionElapsed = 0
   if (r.role !== Role.Leader) return
-  r.leaseOver = false
+  r.leaseExpired = false
   r.heartbeatElapsed = 0
   broadcastHeartbeat(r)
 }

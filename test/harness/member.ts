@@ -369,8 +369,11 @@ export class ClusterMember {
   }
 
   /** Like `watch`, with credentials. */
-  watchAs(who: NonNullable<WatchOptions['who']>, ...watchRequests: readonly object[]): FakeSocket {
-    return this.watchWith({ who }, ...watchRequests)
+  watchAs(
+    who: NonNullable<WatchOptions['credentials']>,
+    ...watchRequests: readonly object[]
+  ): FakeSocket {
+    return this.watchWith({ credentials: who }, ...watchRequests)
   }
 
   /** Like `watch`, with options for the stream. */

@@ -3,10 +3,10 @@ import {
   type ChangeBase,
   enterJoint,
   leaveJoint,
-  type Membership,
   restore,
   sameConf,
   simple,
+  type TrackedConfig,
 } from '../../src/raft/changer.ts'
 import {
   type ConfChange,
@@ -30,14 +30,14 @@ import { changesOf, showConf, showProgress } from './encode.ts'
 import { id } from './group.ts'
 
 const tracker = new Tracker(10, 0)
-const base = (m: Membership, lastIndex: number): ChangeBase => ({
+const base = (m: TrackedConfig, lastIndex: number): ChangeBase => ({
   ...m,
   tracker,
   lastIndex: logIndex(lastIndex),
 })
-const empty: Membership = { conf: NO_CONF, progress: new Map() }
+const empty: TrackedConfig = { conf: NO_CONF, progress: new Map() }
 
-function show({ conf, progress }: Membership): string[] {
+function show({ conf, progress }: TrackedConfig): string[] {
   const ids = [...progress.keys()].sort((a, b) => (a < b ? -1 : 1))
   return [
     showConf(conf),
@@ -90,7 +90,7 @@ test('changes one by one and the same through a joint configuration arrive at th
   })
   fc.assert(
     fc.property(setup, changes, (before, after) => {
-      const oneByOne = (m: Membership, cs: readonly ConfChangeSingle[]) =>
+      const oneByOne = (m: TrackedConfig, cs: readonly ConfChangeSingle[]) =>
         cs.reduce((now, c) => simple(base(now, 10), [c]), m)
       const start = oneByOne(empty, [{ type: ConfChangeType.AddNode, id: id(1) }, ...before])
       const joint = enterJoint(base(start, 10), false, after)

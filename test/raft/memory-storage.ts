@@ -1,4 +1,4 @@
-import { limit } from '../../src/raft/log.ts'
+import { limitSize } from '../../src/raft/log.ts'
 import { NO_CONF } from '../../src/raft/tracker.ts'
 import type { ConfState, Entry, HardState, LogStorage, SnapshotMeta } from '../../src/raft/types.ts'
 import { type LogIndex, logIndex, NO_MEMBER, type Term, term } from '../../src/types.ts'
@@ -25,7 +25,7 @@ export class MemoryStorage implements LogStorage {
     if (lo <= this.#base.index) return 'compacted'
     if (hi > this.lastIndex() + 1) return 'unavailable'
     const from = lo - this.#base.index - 1
-    return limit(this.#log.slice(from, from + hi - lo), maxBytes)
+    return limitSize(this.#log.slice(from, from + hi - lo), maxBytes)
   }
 
   term(i: LogIndex): Term | 'compacted' | 'unavailable' {

@@ -80,7 +80,7 @@ export class Woken {
       this.#reads()
     }
     for (const { raft } of this.#group.nodes)
-      if (raft.core.owesFirstEntry) this.#happened.emptyTerms++
+      if (raft.core.firstEntryDeferred) this.#happened.emptyTerms++
   }
 
   #step(): void {

@@ -31,7 +31,7 @@ export interface WatchOptions {
    */
   readonly acks: boolean
   /** The client's credentials, if any. */
-  readonly who?: Credentials
+  readonly credentials?: Credentials
   /** The network of a client without credentials, if it is known. */
   readonly network?: string | null
 }
@@ -165,18 +165,18 @@ export class Watches implements Part, StreamOwner {
   }
 
   unavailable(): EtcdError | null {
-    if (this.#env.store.restoring) return beingRestored()
+    if (this.#env.store.restoring) return restoringError()
     return this.#env.isCurrent ? null : Errors.catchingUp()
   }
 
   /** The token may be newer than this member's state, or the member may have just restarted. */
-  mustWait(who: Credentials): boolean {
+  mustWait(credentials: Credentials): boolean {
     const { access, store, isCurrent } = this.#env
-    return access.isBehind(who) || !(store.restoring || isCurrent)
+    return access.isBehind(credentials) || !(store.restoring || isCurrent)
   }
 
-  permit(who: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
-    return this.#env.access.requireWatch(who, key, rangeEnd)
+  permit(credentials: Credentials, key: Uint8Array, rangeEnd: Uint8Array): string {
+    return this.#env.access.requireWatch(credentials, key, rangeEnd)
   }
 
   onQueued(bytes: number): void {
@@ -195,29 +195,30 @@ export class Watches implements Part, StreamOwner {
   // ---- socket events ----
 
   open(socket: ClientSocket, options: WatchOptions): void {
-    const { requireLeader, encoding, acks, who = {} } = options
+    const { requireLeader, encoding, acks, credentials = {} } = options
     const { sql, random, access } = this.#env
-    const principal = access.principalOf(who) || (options.network ?? '')
+    const principal = access.principalOf(credentials) || (options.network ?? '')
     const identity = {
       id: random.bytes(8),
       requireLeader,
       encoding,
       acks,
-      credentials: who,
+      credentials,
       principal,
     }
     const stream = new WatchStream(socket, new StreamRecord(sql, identity), this, this.nextReport())
     this.#streams.set(socket, stream)
     this.counts.opened++
     this.touch(stream)
-    const error = requireLeader && !this.#env.hasLeader ? Errors.noLeader() : this.#admit(who)
+    const error =
+      requireLeader && !this.#env.hasLeader ? Errors.noLeader() : this.#admit(credentials)
     if (error !== null) stream.fail(error)
   }
 
-  #admit(who: Credentials): EtcdError | null {
-    if (this.#env.store.restoring) return beingRestored()
+  #admit(credentials: Credentials): EtcdError | null {
+    if (this.#env.store.restoring) return restoringError()
     try {
-      this.#env.access.admit(who)
+      this.#env.access.admit(credentials)
       return null
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e
@@ -360,6 +361,6 @@ export class Watches implements Part, StreamOwner {
   }
 }
 
-function beingRestored(): EtcdError {
+function restoringError(): EtcdError {
   return new EtcdError(Code.Unavailable, 'quorate: this member is being restored from a snapshot')
 }

@@ -150,7 +150,7 @@ describe('a client that sends watch requests', () => {
     const { m1 } = cluster
     const token = `${'a'.repeat(16)}.999999`
     const sockets = Array.from({ length: MEMORY_BUDGET_BYTES / MAX_BODY_BYTES / 2 }, () => {
-      const socket = m1.watchWith({ who: { token } })
+      const socket = m1.watchWith({ credentials: { token } })
       m1.instance.onSocketMessage(socket, create('a').padEnd(MAX_BODY_BYTES))
       return socket
     })
