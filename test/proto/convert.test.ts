@@ -26,8 +26,8 @@ const lease = int64.map(leaseId)
 
 const long = (v: bigint | number, unsigned = false) => Long.fromString(String(v), unsigned)
 /**
- * What a message of the generated code says, as plain data: bytes as hex, 64-bit numbers as
- * strings, unset as absent.
+ * Converts a generated message to plain data: bytes become hex, 64-bit numbers become strings, and
+ * unset fields are dropped.
  */
 function plain(v: unknown): unknown {
   if (Long.isLong(v)) return v.toString()
@@ -97,7 +97,7 @@ const { txn } = fc.letrec<{ op: RequestOp; txn: TxnRequest }>((tie) => ({
   }),
 }))
 
-/** The same request as the generated code's properties. */
+/** Converts a request to the properties that the generated code expects. */
 function properties(op: RequestOp): Record<string, unknown> {
   switch (op.kind) {
     case 'put':
@@ -150,7 +150,7 @@ function properties(op: RequestOp): Record<string, unknown> {
   }
 }
 
-/** Views of a larger buffer compare like arrays of their own. */
+/** Compares by content, so that a view into a larger buffer equals a standalone array. */
 const same = (a: unknown, b: unknown) => expect(plain(a)).toEqual(plain(b))
 
 describe('requests', () => {
@@ -166,7 +166,7 @@ describe('requests', () => {
     ],
     ['txn', txn, etcd.TxnRequest, convert.decodeTxn, convert.encodeTxnRequest],
   ])(
-    'a %s that the generated code wrote reads the same, and the generated code reads ours',
+    'a %s round-trips between our codec and the generated code',
     (_, arbitrary, Type, decode, encode) => {
       fc.assert(
         fc.property(arbitrary as fc.Arbitrary<RequestOp>, (op) => {
@@ -180,7 +180,7 @@ describe('requests', () => {
     },
   )
 
-  it('numbers beyond 2^53 arrive clamped, leases exact', () => {
+  it('numbers beyond 2^53 are clamped, but lease IDs stay exact', () => {
     const huge = etcd.RangeRequest.encode({
       limit: Long.MAX_VALUE,
       revision: Long.MIN_VALUE,
@@ -194,7 +194,7 @@ describe('requests', () => {
     ).toBe(-(2n ** 63n))
   })
 
-  it('the union of a compare that is not its target reads as zero', () => {
+  it('a compare operand that does not match its target decodes as zero', () => {
     const other = etcd.TxnRequest.encode({
       compare: [
         { target: 1, value: Buffer.from('x') },
@@ -207,7 +207,7 @@ describe('requests', () => {
     ])
   })
 
-  it('bytes that are no message are refused, never read past their end', () => {
+  it('malformed bytes are rejected and never read out of bounds', () => {
     for (const decode of [
       convert.decodePut,
       convert.decodeRange,
@@ -227,7 +227,7 @@ describe('requests', () => {
       )
     }
     expect(() => convert.decodePut(new Uint8Array([0x0a, 5, 1]))).toThrow('invalid wire-format')
-    // A submessage that claims bytes of its parent's end.
+    // A submessage whose length extends past the end of its parent.
     expect(() => convert.decodeTxn(new Uint8Array([0x12, 4, 0x12, 9, 0x0a, 1, 65]))).toThrow(
       'invalid wire-format',
     )
@@ -264,7 +264,7 @@ describe('requests', () => {
     same(convert.decodePut(unknown), convert.decodePut(known))
   })
 
-  it('small requests', () => {
+  it('the other requests round-trip', () => {
     same(
       convert.decodeCompaction(
         etcd.CompactionRequest.encode({ revision: long(77), physical: true } as never).finish(),
@@ -369,9 +369,7 @@ const { txnResponse } = fc.letrec<{
   }),
 }))
 
-/**
- * What the generated code should read: properties without zeros, as `shown` of what it did read.
- */
+/** Reports whether a value is a protobuf default, which comparisons ignore. */
 const zero = (v: unknown) =>
   v === '0' || v === '' || v === false || v === 0 || (Array.isArray(v) && v.length === 0)
 function shown(v: unknown): unknown {
@@ -421,13 +419,13 @@ const strings = (v: unknown): unknown =>
         ? String(v)
         : v
 
-describe('answers', () => {
+describe('responses', () => {
   it.each([
     ['range', rangeResponse, etcd.RangeResponse, convert.encodeRangeResponse],
     ['put', putResponse, etcd.PutResponse, convert.encodePutResponse],
     ['deleteRange', deleteResponse, etcd.DeleteRangeResponse, convert.encodeDeleteRangeResponse],
     ['txn', txnResponse, etcd.TxnResponse, convert.encodeTxnResponse],
-  ])('the generated code reads the answer to a %s', (_, arbitrary, Type, encode) => {
+  ])('the generated code decodes our %s response', (_, arbitrary, Type, encode) => {
     fc.assert(
       fc.property(header, arbitrary as fc.Arbitrary<OpResponse>, (h, a) => {
         const read = Type.decode(encode(h, a as never))
@@ -438,7 +436,7 @@ describe('answers', () => {
     )
   })
 
-  it('the generated code reads the other answers', () => {
+  it('the generated code decodes our other responses', () => {
     fc.assert(
       fc.property(
         header,

@@ -1,6 +1,6 @@
 import { MESSAGES, type MessageName } from '../../src/proto/generated/etcd-schema.ts'
 
-/** The names of all messages in etcd.proto. */
+/** Returns the names of all messages in etcd.proto. */
 export function messageNames(): MessageName[] {
   return Object.keys(MESSAGES) as MessageName[]
 }

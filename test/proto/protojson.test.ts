@@ -18,15 +18,15 @@ const { root } = protobuf.parse(readFileSync(file, 'utf8'), { keepCase: true })
 const read = (name: MessageName, json: string) => requestFromJSON(name, encoder.encode(json))
 const shown = (name: MessageName, wire: Uint8Array) =>
   JSON.parse(decoder.decode(writeJSON(name, wire)))
-/** What the wire says to code that is not ours. */
+/** Decodes the bytes with protobuf.js, as an independent check. */
 const decoded = (name: MessageName, wire: Uint8Array) => {
   const type = root.lookupType(name)
   return type.toObject(type.decode(wire), { longs: String, enums: String, bytes: String })
 }
 
-/** A value of a field: as a caller may write it, and as etcd writes it back. */
+/** A field value in a form that a client may send, and in the form that etcd writes. */
 interface Told {
-  readonly told: unknown
+  readonly input: unknown
   readonly canonical: unknown
 }
 
@@ -35,7 +35,7 @@ const RANGE: Partial<Record<Kind, [bigint, bigint]>> = {
   [Kind.uint64]: [0n, 2n ** 64n - 1n],
   [Kind.uint32]: [0n, 2n ** 32n - 1n],
 }
-/** Marks a number that JSON.stringify would round: it is put in bare afterwards. */
+/** Marks a number that JSON.stringify would round. `stringify` later emits it unquoted. */
 const bare = (v: bigint) => `\u0001${v}\u0001`
 const stringify = (v: unknown) => JSON.stringify(v).replace(/"\\u0001(-?\d+)\\u0001"/g, '$1')
 
@@ -44,11 +44,11 @@ const bytes = fc.uint8Array({ maxLength: 40 }).chain((b) => {
   const unpadded = standard.replace(/=+$/, '')
   const url = unpadded.replaceAll('+', '-').replaceAll('/', '_')
   const forms = [standard, unpadded, url, url.padEnd(standard.length, '=')]
-  return fc.constantFrom(...forms).map((told): Told => ({ told, canonical: standard }))
+  return fc.constantFrom(...forms).map((input): Told => ({ input, canonical: standard }))
 })
 
 function scalar(field: Field): fc.Arbitrary<Told> {
-  const same = (v: unknown): Told => ({ told: v, canonical: v })
+  const same = (v: unknown): Told => ({ input: v, canonical: v })
   switch (field.kind) {
     case Kind.bytes:
       return bytes
@@ -62,7 +62,7 @@ function scalar(field: Field): fc.Arbitrary<Told> {
         .chain((n) =>
           fc
             .constantFrom(n, field.enumNames[n])
-            .map((told): Told => ({ told, canonical: field.enumNames[n] })),
+            .map((input): Told => ({ input, canonical: field.enumNames[n] })),
         )
     default: {
       const [min, max] = RANGE[field.kind] ?? [0n, 0n]
@@ -73,8 +73,8 @@ function scalar(field: Field): fc.Arbitrary<Told> {
       )
       return value.chain((v) =>
         fc.constantFrom(String(v), bare(v), `${v}.0`, `${v}0e-1`).map(
-          (told): Told => ({
-            told: v === 0n && told.includes('e') ? '0' : told,
+          (input): Told => ({
+            input: v === 0n && input.includes('e') ? '0' : input,
             canonical: field.kind === Kind.uint32 ? Number(v) : String(v),
           }),
         ),
@@ -85,7 +85,10 @@ function scalar(field: Field): fc.Arbitrary<Told> {
 
 const isZero = (v: unknown) => v === '0' || v === 0 || v === '' || v === false
 
-/** A whole message: some of its fields, under either name, one of each oneof. */
+/**
+ * Generates a message with a random subset of its fields, under either name, and at most one per
+ * oneof.
+ */
 function arbitrary(name: MessageName, depth = 0): fc.Arbitrary<Told> {
   const type = message(name)
   const fields = type.fields.filter((f) => f.kind !== Kind.message || depth < 4)
@@ -97,39 +100,39 @@ function arbitrary(name: MessageName, depth = 0): fc.Arbitrary<Told> {
     const all = used.map((f) => {
       const one: fc.Arbitrary<Told> = f.repeated
         ? fc.array(value(f), { maxLength: 3 }).map((list) => ({
-            told: list.map((t) => t.told),
+            input: list.map((t) => t.input),
             canonical: list.map((t) => t.canonical),
           }))
         : fc.oneof(
             { weight: 8, arbitrary: value(f) },
-            { weight: 1, arbitrary: fc.constant({ told: null, canonical: undefined }) },
+            { weight: 1, arbitrary: fc.constant({ input: null, canonical: undefined }) },
           )
       return fc.tuple(fc.constant(f), fc.constantFrom(f.name, f.jsonName), one)
     })
     return fc.tuple(fc.constant(0), ...all).map(([, ...entries]): Told => {
-      const told: Record<string, unknown> = {}
+      const input: Record<string, unknown> = {}
       const canonical: Record<string, unknown> = {}
       for (const [f, key, v] of entries as [Field, string, Told][]) {
-        told[key] = v.told
+        input[key] = v.input
         if (v.canonical === undefined || (Array.isArray(v.canonical) && v.canonical.length === 0))
           continue
         const zero = isZero(v.canonical) || (f.kind === Kind.enum && v.canonical === f.enumNames[0])
         if (!zero || f.oneof !== null) canonical[f.name] = v.canonical
       }
-      return { told, canonical }
+      return { input, canonical }
     })
   })
 }
 
-describe('a message in JSON', () => {
+describe('a JSON message', () => {
   it.each(messageNames())(
-    '%s: every form a caller may write means the same, and is written back as etcd does',
+    "%s: all accepted input forms decode the same and are written in etcd's canonical form",
     (name) => {
       fc.assert(
-        fc.property(arbitrary(name), ({ told, canonical }) => {
-          const wire = read(name, stringify(told))
+        fc.property(arbitrary(name), ({ input, canonical }) => {
+          const wire = read(name, stringify(input))
           expect(shown(name, wire)).toEqual(canonical)
-          // Other code reads the same from our wire.
+          // protobuf.js decodes our bytes to the same message.
           const type = root.lookupType(name)
           const theirs = type.encode(type.fromObject(decoded(name, wire))).finish()
           expect(shown(name, theirs)).toEqual(canonical)
@@ -139,7 +142,7 @@ describe('a message in JSON', () => {
     },
   )
 
-  it('a page of a thousand keys, whole or in pages, is the same text', () => {
+  it('with a thousand keys is the same text whether it is written whole or in pages', () => {
     const kv = { key: 'YQ==', create_revision: '2', mod_revision: '3', version: '1', value: 'Yg==' }
     const header = {
       cluster_id: '14443903163313418560',
@@ -173,7 +176,7 @@ describe('a message in JSON', () => {
     ['{"count":"1"}', [{ kvs: [{}] }], '{"kvs":[{}],"count":"1"}'],
     ['{"more":true}', [], '{"more":true}'],
     ['{"kvs":[{}]}', [{ kvs: [{}] }], '{"kvs":[{},{}]}'],
-  ])('pages that begin with %s', (first, more, whole) => {
+  ])('joins pages that start with %s', (first, more, whole) => {
     const paged = new PagedJSON('RangeResponse', 'kvs')
     const chunks = [
       paged.first(read('RangeResponse', first)),
@@ -183,7 +186,7 @@ describe('a message in JSON', () => {
     expect(chunks.map((p) => decoder.decode(p)).join('')).toBe(whole)
   })
 
-  it('concatenated values are read one after the other', () => {
+  it('can be followed by more values, which are read in order', () => {
     const json = encoder.encode(' {"ID":"1"}{"ID":2}\n{} ')
     const ids: unknown[] = []
     for (
@@ -196,7 +199,7 @@ describe('a message in JSON', () => {
     expect(ids).toEqual([{ ID: '1' }, { ID: '2' }, {}])
   })
 
-  it('a value of 1.5 MiB, and one that must grow the buffer, are exact', () => {
+  it('keeps a 1.5 MiB value intact, also if the buffer must grow', () => {
     const value = Buffer.alloc(1572864, 'quorate!')
     for (const text of [value.toString('base64'), value.toString('base64url')]) {
       const wire = read('PutRequest', JSON.stringify({ key: 'YQ==', value: text }))
@@ -220,7 +223,7 @@ describe('a message in JSON', () => {
     )
   })
 
-  it('an enum number without a name is written as the number', () => {
+  it('writes an unknown enum value as a number', () => {
     expect(shown('RangeRequest', read('RangeRequest', '{"sort_order":9}'))).toEqual({
       sort_order: 9,
     })
@@ -229,15 +232,15 @@ describe('a message in JSON', () => {
     })
   })
 
-  it('wire that does not fit the table is refused, whatever it is', () => {
+  it('is either written or rejected cleanly for arbitrary protobuf bytes', () => {
     for (const name of messageNames()) {
       fc.assert(
         fc.property(fc.uint8Array({ maxLength: 60 }), (wire) => {
           try {
             JSON.parse(decoder.decode(writeJSON(name, wire)))
           } catch (e) {
-            // A repeated field with gaps, or text that is no UTF-8, may give JSON that is odd,
-            // never a crash.
+            // A repeated field with gaps or invalid UTF-8 may produce malformed JSON, but never a
+            // crash.
             expect(e instanceof EtcdError || e instanceof SyntaxError).toBe(true)
           }
         }),
@@ -247,8 +250,8 @@ describe('a message in JSON', () => {
   })
 })
 
-describe('what is no JSON', () => {
-  /** Text near to a request: valid JSON with a few characters changed. */
+describe('invalid JSON', () => {
+  /** Generates a valid request with a few characters changed. */
   const near = fc
     .tuple(
       arbitrary('TxnRequest'),
@@ -256,8 +259,8 @@ describe('what is no JSON', () => {
         maxLength: 3,
       }),
     )
-    .map(([{ told }, edits]) => {
-      let text = stringify(told)
+    .map(([{ input }, edits]) => {
+      let text = stringify(input)
       for (const [at, char, cut] of edits) {
         const i = at % (text.length + 1)
         text = text.slice(0, i) + char + text.slice(i + cut)
@@ -273,14 +276,14 @@ describe('what is no JSON', () => {
     }
   }
 
-  it('is called so exactly when JSON.parse says so, and is never accepted', () => {
+  it('is detected exactly when JSON.parse rejects it, and is never accepted', () => {
     fc.assert(
       fc.property(fc.oneof(near, fc.json(), fc.string({ unit: 'binary' })), (text) => {
         const json = encoder.encode(text)
         const scanned = scan(json, 0)
         if (parses(text)) expect(scanned.kind).toBe('whole')
         else if (scanned.kind === 'whole') {
-          // Only because something follows the first value.
+          // This is only allowed if the text is a valid value followed by more input.
           const end = [...Array(text.length).keys()].find((i) => parses(text.slice(0, i)))
           expect(end, text).toBeDefined()
         }
@@ -299,7 +302,7 @@ describe('what is no JSON', () => {
     )
   })
 
-  it('random bytes are refused or read, nothing else', () => {
+  it('from random bytes only ever throws an EtcdError', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), (json) => {
         try {
@@ -312,7 +315,7 @@ describe('what is no JSON', () => {
     )
   })
 
-  it('depth ends at 100, wherever it is', () => {
+  it('includes nesting deeper than 100 levels in any field', () => {
     const ok = (json: string) => expect(() => read('TxnRequest', json)).not.toThrow()
     const deep = (json: string) =>
       expect(() => read('TxnRequest', json)).toThrow("invalid character '[' exceeded max depth")
@@ -323,7 +326,7 @@ describe('what is no JSON', () => {
     deep(`${'{"success":[{"request_txn":'.repeat(34)}{}${'}]}'.repeat(34)}`)
   })
 
-  it('what is wrong at the end of a long text is found in no time', () => {
+  it('at the end of a long text is detected quickly', () => {
     const started = cpuTimeMs()
     const fault = new Uint8Array([0xff, 0x22, 0x7d])
     for (const char of ['a', 'é', '😀', '\\u0061']) {
@@ -333,7 +336,7 @@ describe('what is no JSON', () => {
     expect(cpuTimeMs() - started).toBeLessThan(3000)
   })
 
-  it('huge numbers take no time', () => {
+  it('with huge numbers is handled quickly', () => {
     const started = cpuTimeMs()
     const digits = '9'.repeat(1_000_000)
     for (const n of [

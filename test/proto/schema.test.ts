@@ -17,7 +17,7 @@ function typesOf(ns: protobuf.NamespaceBase): protobuf.Type[] {
   )
 }
 
-it('the table says what etcd.proto says', () => {
+it('the message table matches etcd.proto', () => {
   const types = typesOf(root)
   expect(messageNames().sort()).toEqual(types.map((t) => t.name).sort())
   for (const type of types) {
@@ -47,7 +47,7 @@ it('the table says what etcd.proto says', () => {
   }
 })
 
-it('enums count from zero, so that a name has its place for a number', () => {
+it("enum values are consecutive from zero, so a name's position is its number", () => {
   const enums = (ns: protobuf.NamespaceBase): protobuf.Enum[] =>
     ns.nestedArray.flatMap((o) =>
       o instanceof protobuf.Enum ? [o] : o instanceof protobuf.Namespace ? enums(o) : [],

@@ -10,7 +10,10 @@ const create = (key: string, more: object = {}) => ({ create_request: { key: b64
 const cancel = (id: string | number) => ({ cancel_request: { watch_id: id } })
 const progress = { progress_request: {} }
 
-/** What came since the last look, the parts of the header that are ids left out. */
+/**
+ * Removes and returns the responses received since the last call, with the header reduced to its
+ * revision.
+ */
 function heard(socket: FakeSocket): unknown[] {
   return socket.received.splice(0).map((text) => {
     const frame = JSON.parse(text)
@@ -34,8 +37,8 @@ const gone = (key: string, modified: number) => ({
   kv: { key: b64(key), mod_revision: String(modified) },
 })
 
-describe('a stream of watches', () => {
-  it('tells a watch of what happens to its key, one response a revision', () => {
+describe('a watch stream', () => {
+  it('sends a watch the events for its keys, one response per revision', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     m1.sendOnWatch(socket, create('a'), create('a', { range_end: b64('c'), prev_kv: true }))
@@ -76,7 +79,7 @@ describe('a stream of watches', () => {
     expect(heard(socket)).toEqual([{ at: '7', events: [{ kv: kv('a', 'x', 2, 7, 6) }] }])
   })
 
-  it('filters puts or deletes, and sends nothing where all is filtered', () => {
+  it('filters puts or deletes, and sends nothing if all events are filtered', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     m1.sendOnWatch(
@@ -93,7 +96,7 @@ describe('a stream of watches', () => {
     ])
   })
 
-  it('reports progress to those who ask for it and saw nothing, however long the member was away', () => {
+  it('sends progress notifications to idle watches that request them, also across sleeps and restarts', () => {
     const cluster = Cluster.single({ watchProgressMs: 1000 })
     const { m1 } = cluster
     const socket = m1.watch()
@@ -110,7 +113,7 @@ describe('a stream of watches', () => {
     heard(socket)
     cluster.run(700)
     expect(heard(socket)).toEqual([{ at: '2', watch_id: '1' }])
-    cluster.run(5000) // it sleeps
+    cluster.run(5000) // the member sleeps
     heard(socket)
     // The interval has up to 10% of jitter. Start at a report, so that exactly one more is due.
     cluster.until(() => socket.received.length > 0)
@@ -124,7 +127,7 @@ describe('a stream of watches', () => {
     expect(m1.disk.alarm).toBeNull()
   })
 
-  it('cuts a response into fragments where the watch asks for it, and says so where it is too large', () => {
+  it('fragments a large response if the watch allows it, and otherwise ends with an error', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     m1.node.memoryBytes = SELF_HOSTED_MEMORY_BUDGET_BYTES
@@ -138,10 +141,10 @@ describe('a stream of watches', () => {
     heard(fragments)
     heard(whole)
     m1.del('a', { rangeEnd: 'b' })
-    // So much is told in turns of its own.
+    // A response this large is sent in later turns.
     cluster.run(50)
     const frames = heard(fragments) as { fragment?: boolean; events: { kv: { key: string } }[] }[]
-    // Two values of a million bytes stay below two MiB.
+    // Two values of a million bytes fit in 2 MiB.
     expect(frames.map((f) => [f.fragment ?? false, f.events.length])).toEqual([
       ...Array.from({ length: 9 }, () => [true, 2]),
       [false, 2],
@@ -153,19 +156,18 @@ describe('a stream of watches', () => {
   })
 })
 
-describe('a stream that is asked', () => {
-  it('answers as etcd 3.7.3 does, request by request', () => {
+describe('watch requests', () => {
+  it('get the same responses as from etcd 3.7.3', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     for (let i = 0; i < 10; i++) m1.put('a', String(i))
-    // What it compacted is still on the disk: no watch is to see it all the same.
+    // The compacted revisions are still on disk, but no watch may see them.
     m1.compact(4)
     const socket = m1.watch()
     const compacted = 'etcdserver: mvcc: required revision has been compacted'
     const duplicate = 'mvcc: duplicate watch ID provided on the WatchStream'
     const refused = { at: '11', watch_id: '-1', created: true, canceled: true }
-    // What a watch that was overtaken by a compaction leaves behind is etcd's too: its id is taken
-    // until it is cancelled.
+    // As in etcd, a watch that is canceled as compacted keeps its ID until the client cancels it.
     const conversation: readonly (readonly [object, readonly object[]])[] = [
       [progress, []],
       [
@@ -216,7 +218,7 @@ describe('a stream that is asked', () => {
     ]
     for (const [request, responses] of conversation) {
       m1.sendOnWatch(socket, request)
-      // One after the other at one moment: history is scanned for those that come together.
+      // Wait between requests, because watches created at the same time share a history scan.
       cluster.run(100)
       expect(heard(socket), JSON.stringify(request)).toEqual(responses)
     }
@@ -226,7 +228,7 @@ describe('a stream that is asked', () => {
     expect(heard(socket)).toMatchObject([{ watch_id: '8' }])
   })
 
-  it('ends with an error at what is no request, where nothing is watched', () => {
+  it('that are malformed end a stream without watches with an error', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     m1.sendOnWatch(socket, create('a'), cancel(0))
@@ -241,7 +243,7 @@ describe('a stream that is asked', () => {
   })
 
   it.each(['xx', '{bad', '[]', '{"create_request":{"key":5}}', `{"create_request":{"key":"Y`])(
-    'goes on with its watches at what is no request, and hears nothing of its client any more: %s',
+    'are ignored after malformed input, while existing watches continue: %s',
     (junk) => {
       const { m1 } = Cluster.single()
       const socket = m1.watch()
@@ -262,7 +264,7 @@ describe('a stream that is asked', () => {
     },
   )
 
-  it('takes a request in several messages, cut anywhere but within a string', () => {
+  it('can be split across messages anywhere except inside a string', () => {
     const [a, b, c] = ['a', 'b', 'c'].map((key) => JSON.stringify(create(key))) as [
       string,
       string,
@@ -284,7 +286,7 @@ describe('a stream that is asked', () => {
     expect(heard(socket)).toMatchObject([{ created: true }, { watch_id: '1' }, { watch_id: '2' }])
   })
 
-  it('has limits', () => {
+  it('are limited in total key size and in message size', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()
@@ -309,8 +311,8 @@ describe('a stream that is asked', () => {
   })
 })
 
-describe('a stream at a member that can serve nobody', () => {
-  it('is refused by a member without a cluster', () => {
+describe('a stream on an unavailable member', () => {
+  it('is rejected if the member is uninitialized', () => {
     const socket = new Cluster({ size: 1, exact: true, created: false }).m1.watch()
     expect(heard(socket)).toMatchObject([
       { code: 14, error: expect.stringContaining('quorate: uninitialized member') },
@@ -318,7 +320,7 @@ describe('a stream at a member that can serve nobody', () => {
     expect(socket.closed?.code).toBe(1013)
   })
 
-  it('is cut off once no leader was known for three elections, if it requires one, and refused meanwhile', () => {
+  it('that requires a leader is rejected without one, and closed after three election timeouts', () => {
     const world = new Watched()
     const patient = world.open().socket
     const strict = new FakeSocket()
@@ -343,8 +345,8 @@ describe('a stream at a member that can serve nobody', () => {
   })
 })
 
-describe('a stream whose client is slow', () => {
-  it('holds a slow client’s events back until it takes them, and cuts off one that takes nothing', () => {
+describe('a stream with a slow client', () => {
+  it('holds events back until the client reads, and is closed if the client stops reading', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const slow = m1.watch()
@@ -382,7 +384,7 @@ describe('a stream whose client is slow', () => {
     expect(m1.replica?.watches.busyReason()).toBe(null)
   })
 
-  it('counts what an edge says its client has taken', () => {
+  it("uses the edge's acknowledgments to track what the client has read", () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const edge = m1.watchWith({ acks: true })
@@ -408,8 +410,8 @@ describe('a stream whose client is slow', () => {
   })
 })
 
-describe('a stream whose member loses its memory', () => {
-  it('goes on after its member lost its memory', () => {
+describe('a stream whose member restarts', () => {
+  it('continues to deliver events', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()
@@ -439,7 +441,7 @@ describe('a stream whose member loses its memory', () => {
     ])
   })
 
-  it('that is quiet while history is compacted wakes up where it was', () => {
+  it('resumes at the right revision if it was idle during a compaction', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const quiet = m1.watch()
@@ -450,7 +452,7 @@ describe('a stream whose member loses its memory', () => {
     m1.restart()
     cluster.run(100)
     for (let i = 0; i < 20; i++) m1.put('a', String(i))
-    // Nothing was told since: only rest() says how far all are.
+    // No events were sent since, so only beforeSleep() records the watches' progress.
     const before = rested.attachCount
     m1.replica?.watches.beforeSleep()
     expect(rested.attachCount).toBe(before + 1)
@@ -465,7 +467,7 @@ describe('a stream whose member loses its memory', () => {
     }
   })
 
-  it('with ten thousand watches survives its member’s memory, in few rows', () => {
+  it('restores 10,000 watches from a few rows', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()
@@ -500,7 +502,7 @@ describe('a stream whose member loses its memory', () => {
     expect([...m1.disk.query('SELECT count(*) FROM watch_stream')]).toEqual([[0]])
   })
 
-  it('hears of a delete in slices when it shows, as one revision, whenever memory is lost meanwhile', () => {
+  it('receives a sliced delete as one revision once it is visible, despite restarts in between', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const socket = m1.watch()

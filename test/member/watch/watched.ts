@@ -1,7 +1,8 @@
 /**
- * A store with watchers, driven turn by turn as a member drives it, and clients that write down
- * what they hear. Beside it the cluster: a store that has everything, from which snapshots come,
- * and one that is never compacted, which is the truth.
+ * A test rig for watches: a store with watchers, driven turn by turn as in a member, and clients
+ * that record what they receive. Two more stores stand in for the cluster. `source` has every
+ * committed entry and provides snapshots. `truth` is never compacted and provides the expected
+ * events.
  */
 
 import { MemoryBudget } from '../../../src/base/memory-budget.ts'
@@ -19,7 +20,7 @@ import { compaction } from '../../mvcc/requests.ts'
 export interface Asked {
   readonly key: string
   readonly rangeEnd: string
-  /** 0: now. */
+  /** The start revision. 0 means the next one. */
   readonly start: number
   readonly noPut: boolean
   readonly noDelete: boolean
@@ -37,19 +38,19 @@ export interface Response {
   readonly fragment: boolean
 }
 
-/** All that one watch was told, in order; `progress` responses have no events. */
+/** All responses to one watch, in order. Progress notifications have no events. */
 export interface Log {
   readonly params: Asked
-  /** First revision it is to hear of. */
+  /** The first revision that the watch should receive. */
   readonly from: number
   readonly responses: Response[]
-  /** Cancelled by its client, or the client went away. */
+  /** Whether the client canceled the watch or disconnected. */
   left: boolean
-  /** Cancelled because its revisions are compacted. */
+  /** The compact revision, if the watch was canceled as compacted. */
   compacted: number | null
-  /** What was compacted when it was created. */
+  /** The compact revision when the watch was created. */
   readonly compactedBefore: number
-  /** The watch that this one continues. */
+  /** The watch that this one resumes. */
   readonly before: Log | null
 }
 
@@ -62,16 +63,16 @@ export function lastWhole(log: Log): number {
   return last
 }
 
-/** One stream's other end. */
+/** The client side of one stream. */
 export class Client {
   readonly socket = new FakeSocket()
   readonly open = new Map<string, Log>()
-  /** Requests whose answer has not come. */
-  readonly creating: Pick<Log, 'params' | 'before' | 'compactedBefore'>[] = []
+  /** Create requests that have no response yet. */
+  readonly creating: Pick<Log, 'params' | 'resumes' | 'compactedBefore'>[] = []
   readonly errors: string[] = []
   #read = 0
 
-  /** Reads what the socket has taken; finished logs go to `logs`. */
+  /** Processes new messages from the socket, and adds the log of each new watch to `logs`. */
   read(logs: Log[]): void {
     for (; this.#read < this.socket.received.length; this.#read++) {
       const frame = JSON.parse(this.socket.received[this.#read] as string)
@@ -86,14 +87,14 @@ export class Client {
         const creating = this.creating.shift()
         if (creating === undefined)
           throw new Error(`watch ${id} is created, and nobody params for it`)
-        if (result.canceled) throw new Error(`refused: ${result.cancel_reason}`)
+        if (result.canceled) throw new Error(`watch rejected: ${result.cancel_reason}`)
         const from = creating.params.start > 0 ? creating.params.start : header + 1
         const log: Log = { ...creating, from, responses: [], left: false, compacted: null }
         this.open.set(id, log)
         logs.push(log)
       } else if (result.canceled) {
         const log = this.open.get(id)
-        if (log === undefined) throw new Error(`watch ${id} is cancelled, and not open`)
+        if (log === undefined) throw new Error(`watch ${id} was canceled but is not open`)
         if (result.compact_revision !== undefined) log.compacted = Number(result.compact_revision)
         else log.left = true
         this.open.delete(id)
@@ -108,7 +109,7 @@ export class Client {
         const response = { header, events, fragment: result.fragment === true }
         const told = id === '-1' ? [...this.open.values()] : [this.open.get(id)]
         for (const log of told) {
-          if (log === undefined) throw new Error(`watch ${id} hears something, and is not open`)
+          if (log === undefined) throw new Error(`watch ${id} received a response but is not open`)
           log.responses.push(response)
         }
       }
@@ -131,7 +132,7 @@ export class Watched {
   watches: Watches
   now = NOW
   hasLeader = true
-  /** Compactions that may have overtaken somebody: somebody was behind. */
+  /** Compact revisions that were applied while a watch was behind, and so may have overtaken it. */
   readonly overtook = new Set<number>()
   #more = false
   #random = 1
@@ -192,13 +193,13 @@ export class Watched {
   }
 
   /**
-   * Entries are committed; `here`: applied at once, in batches of `size`, else only a snapshot will
-   * bring them.
+   * Commits entries. With `applyLocally`, the main store applies them now in batches of `size`.
+   * Otherwise it only gets them from a later snapshot.
    */
   commit(requests: readonly WriteRequest[], here: boolean, size: number, rowBudget: number): void {
     const entries = requests.map((request) => ({ request, id: null }))
     this.source.applyAll(entries, size)
-    // Compaction is the one thing that the truth does not know.
+    // The reference store skips compactions.
     this.truth.applyAll(
       requests.map((request) => ({
         request: request.kind === 'compaction' ? null : request,
@@ -224,7 +225,7 @@ export class Watched {
     }
   }
 
-  /** Applies one entry of the log. False: it goes on in a later turn. */
+  /** Applies one log entry. Returns false if the entry needs another turn. */
   #write(batch: Batch, request: WriteRequest, rowBudget: number): boolean {
     const { store, log } = this.main
     log[store.appliedIndex] = { request, id: null }
@@ -239,7 +240,7 @@ export class Watched {
     if (at > compactRevision && at > 0) this.commit([compaction(at)], here, 1, 1000)
   }
 
-  /** The store is what a snapshot of the source says, in as many turns as it takes. */
+  /** Installs a snapshot of the source in the main store, over as many turns as it takes. */
   jump(full: boolean, loseMemoryAt: number, next: readonly WriteRequest[] = []): void {
     const { main, source } = this
     if (main.store.appliedIndex === source.store.appliedIndex && !full) return
@@ -254,7 +255,7 @@ export class Watched {
         const chunk = state.chunk(importing.cursor, 20, 2000)
         this.turn(() => {
           if (!main.store.importChunk(chunk.data)) return
-          // What is committed behind the snapshot is applied in the same turn.
+          // Entries committed after the snapshot are applied in the same turn.
           const entries = next.map((request) => ({ request, id: null }))
           for (const replica of [this.source, this.truth]) replica.applyAll(entries, entries.length)
           const batch = main.store.beginBatch()
@@ -268,7 +269,10 @@ export class Watched {
     this.overtook.add(main.store.compactRevision)
   }
 
-  /** Clients read until all their requests are processed: a restore would reject them. */
+  /**
+   * Lets the clients read until all their requests are processed, since a restore would reject
+   * them.
+   */
   #finishRequests(): void {
     this.relieve()
     while (this.watches.holdsMessages) {
@@ -287,7 +291,7 @@ export class Watched {
     this.#neighbour.release()
   }
 
-  /** Whether the store has all that is committed: else only a snapshot brings it on. */
+  /** Whether the main store has all committed entries. If not, it needs a snapshot. */
   get level(): boolean {
     return this.main.store.appliedIndex === this.source.store.appliedIndex
   }
@@ -333,7 +337,10 @@ export class Watched {
     this.say(client, { cancel_request: { watch_id: id } })
   }
 
-  /** The client goes away, and comes back on a new stream for what it has not heard whole. */
+  /**
+   * Disconnects the client and resumes its watches on a new stream after their last complete
+   * revision.
+   */
   reconnect(client: Client): Client {
     const open = [...client.open.values()]
     this.#close(client)
@@ -355,7 +362,7 @@ export class Watched {
     this.turn(() => this.watches.tick(this.now))
   }
 
-  /** Until everybody has heard everything. */
+  /** Runs until every client has received all its events. */
   quiesce(): void {
     this.relieve()
     if (!this.level) this.jump(false, -1)
@@ -366,11 +373,11 @@ export class Watched {
     for (let n = 0; n < 10_000 && (this.#more || this.watches.busyReason() !== null); n++)
       this.tick()
     if (this.#more || this.watches.busyReason() !== null)
-      throw new Error('it does not come to rest')
+      throw new Error('the watches never became idle')
     for (const client of this.clients) client.read(this.logs)
   }
 
-  // ---- the truth ----
+  // ---- Expected events ----
 
   #events: readonly Event[] | null = null
 

@@ -1,4 +1,4 @@
-/** A stream's send window follows its reader. */
+/** A stream's send window adapts to its reader. */
 import { expect, it } from 'vitest'
 import { STALLED_MS } from '../../../src/base/memory-budget.ts'
 import {
@@ -17,7 +17,7 @@ import { Watched } from './watched.ts'
 
 const VALUE = Buffer.alloc(500_000)
 
-/** One member, and a protobuf stream that watches the key `a`. */
+/** Creates one member and a protobuf stream for watching the key `a`. */
 function watching(acks: boolean) {
   const cluster = Cluster.single()
   const { m1 } = cluster
@@ -64,7 +64,7 @@ it.each([true, false])('a reader 200 ms away keeps up with 20 MB/s (acks: %s)', 
   expect(received.events).toBe(written)
 })
 
-it('a watcher that is behind catches up while every turn writes more than a usual scan reads', () => {
+it('a lagging watcher catches up even if every turn writes more than a normal scan reads', () => {
   const world = new Watched()
   const writes = Array.from({ length: 4 }, () => put('b', 'x'.repeat(SLICE_BYTES)))
   const writeTurn = (): void => {
@@ -129,7 +129,7 @@ it('a watcher waits for memory, and gets a retryable error if none is freed', ()
   expect(JSON.parse(socket.received[0] ?? '').error).toMatchObject({ code: 14 })
 })
 
-it('a stream stops waiting for memory when the starved watch is cancelled', () => {
+it('a stream stops waiting for memory when the starved watch is canceled', () => {
   const { cluster, m1, socket, create, exhaustMemory } = watching(false)
   m1.put('a', VALUE)
   exhaustMemory()
