@@ -151,7 +151,7 @@ function properties(op: RequestOp): Record<string, unknown> {
 }
 
 /** Compares by content, so that a view into a larger buffer equals a standalone array. */
-const same = (a: unknown, b: unknown) => expect(plain(a)).toEqual(plain(b))
+const expectSame = (a: unknown, b: unknown) => expect(plain(a)).toEqual(plain(b))
 
 describe('requests', () => {
   it.each([
@@ -171,10 +171,10 @@ describe('requests', () => {
       fc.assert(
         fc.property(arbitrary as fc.Arbitrary<RequestOp>, (op) => {
           const theirs = Type.encode(properties(op) as never).finish()
-          same(decode(theirs), op)
+          expectSame(decode(theirs), op)
           const ours = encode(op as never)
-          same(decode(ours), op)
-          same(decode(Type.encode(Type.decode(ours) as never).finish()), op)
+          expectSame(decode(ours), op)
+          expectSame(decode(Type.encode(Type.decode(ours) as never).finish()), op)
         }),
       )
     },
@@ -261,11 +261,11 @@ describe('requests', () => {
       3,
       4,
     ])
-    same(convert.decodePut(unknown), convert.decodePut(known))
+    expectSame(convert.decodePut(unknown), convert.decodePut(known))
   })
 
   it('the other requests round-trip', () => {
-    same(
+    expectSame(
       convert.decodeCompaction(
         etcd.CompactionRequest.encode({ revision: long(77), physical: true } as never).finish(),
       ),
@@ -275,7 +275,7 @@ describe('requests', () => {
         physical: true,
       },
     )
-    same(
+    expectSame(
       convert.decodeCompaction(
         convert.encodeCompactionRequest({ kind: 'compaction', revision: -5, physical: false }),
       ),
@@ -370,15 +370,15 @@ const { txnResponse } = fc.letrec<{
 }))
 
 /** Reports whether a value is a protobuf default, which comparisons ignore. */
-const zero = (v: unknown) =>
+const isDefault = (v: unknown) =>
   v === '0' || v === '' || v === false || v === 0 || (Array.isArray(v) && v.length === 0)
-function shown(v: unknown): unknown {
-  if (Array.isArray(v)) return v.map(shown)
+function withoutDefaults(v: unknown): unknown {
+  if (Array.isArray(v)) return v.map(withoutDefaults)
   if (v !== null && typeof v === 'object') {
     return Object.fromEntries(
       Object.entries(v)
-        .filter(([, x]) => !zero(x))
-        .map(([k, x]) => [k, shown(x)]),
+        .filter(([, x]) => !isDefault(x))
+        .map(([k, x]) => [k, withoutDefaults(x)]),
     )
   }
   return v
@@ -429,8 +429,8 @@ describe('responses', () => {
     fc.assert(
       fc.property(header, arbitrary as fc.Arbitrary<OpResponse>, (h, a) => {
         const read = Type.decode(encode(h, a as never))
-        expect(shown(strings(plain(read)))).toEqual(
-          shown(strings({ header: plain(h), ...response(a) })),
+        expect(withoutDefaults(strings(plain(read)))).toEqual(
+          withoutDefaults(strings({ header: plain(h), ...response(a) })),
         )
       }),
     )
@@ -447,8 +447,8 @@ describe('responses', () => {
         fc.array(fc.string()),
         (h, id, n, ids, keys, words) => {
           const check = (read: unknown, want: Record<string, unknown>) =>
-            expect(shown(strings(plain(read)))).toEqual(
-              shown(strings({ header: plain(h), ...(plain(want) as object) })),
+            expect(withoutDefaults(strings(plain(read)))).toEqual(
+              withoutDefaults(strings({ header: plain(h), ...(plain(want) as object) })),
             )
           check(etcd.CompactionResponse.decode(convert.encodeCompactionResponse(h)), {})
           check(etcd.LeaseRevokeResponse.decode(convert.encodeLeaseRevokeResponse(h)), {})

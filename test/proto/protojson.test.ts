@@ -16,7 +16,7 @@ const file = new URL('../../src/proto/etcd.proto', import.meta.url)
 const { root } = protobuf.parse(readFileSync(file, 'utf8'), { keepCase: true })
 
 const read = (name: MessageName, json: string) => requestFromJSON(name, encoder.encode(json))
-const shown = (name: MessageName, wire: Uint8Array) =>
+const toJson = (name: MessageName, wire: Uint8Array) =>
   JSON.parse(decoder.decode(writeJSON(name, wire)))
 /** Decodes the bytes with protobuf.js, as an independent check. */
 const decoded = (name: MessageName, wire: Uint8Array) => {
@@ -25,7 +25,7 @@ const decoded = (name: MessageName, wire: Uint8Array) => {
 }
 
 /** A field value in a form that a client may send, and in the form that etcd writes. */
-interface Told {
+interface JsonSample {
   readonly input: unknown
   readonly canonical: unknown
 }
@@ -44,11 +44,11 @@ const bytes = fc.uint8Array({ maxLength: 40 }).chain((b) => {
   const unpadded = standard.replace(/=+$/, '')
   const url = unpadded.replaceAll('+', '-').replaceAll('/', '_')
   const forms = [standard, unpadded, url, url.padEnd(standard.length, '=')]
-  return fc.constantFrom(...forms).map((input): Told => ({ input, canonical: standard }))
+  return fc.constantFrom(...forms).map((input): JsonSample => ({ input, canonical: standard }))
 })
 
-function scalar(field: Field): fc.Arbitrary<Told> {
-  const same = (v: unknown): Told => ({ input: v, canonical: v })
+function scalar(field: Field): fc.Arbitrary<JsonSample> {
+  const same = (v: unknown): JsonSample => ({ input: v, canonical: v })
   switch (field.kind) {
     case Kind.bytes:
       return bytes
@@ -62,7 +62,7 @@ function scalar(field: Field): fc.Arbitrary<Told> {
         .chain((n) =>
           fc
             .constantFrom(n, field.enumNames[n])
-            .map((input): Told => ({ input, canonical: field.enumNames[n] })),
+            .map((input): JsonSample => ({ input, canonical: field.enumNames[n] })),
         )
     default: {
       const [min, max] = RANGE[field.kind] ?? [0n, 0n]
@@ -73,7 +73,7 @@ function scalar(field: Field): fc.Arbitrary<Told> {
       )
       return value.chain((v) =>
         fc.constantFrom(String(v), bare(v), `${v}.0`, `${v}0e-1`).map(
-          (input): Told => ({
+          (input): JsonSample => ({
             input: v === 0n && input.includes('e') ? '0' : input,
             canonical: field.kind === Kind.uint32 ? Number(v) : String(v),
           }),
@@ -89,7 +89,7 @@ const isZero = (v: unknown) => v === '0' || v === 0 || v === '' || v === false
  * Generates a message with a random subset of its fields, under either name, and at most one per
  * oneof.
  */
-function arbitrary(name: MessageName, depth = 0): fc.Arbitrary<Told> {
+function arbitrary(name: MessageName, depth = 0): fc.Arbitrary<JsonSample> {
   const type = message(name)
   const fields = type.fields.filter((f) => f.kind !== Kind.message || depth < 4)
   return fc.shuffledSubarray(fields as Field[]).chain((chosen) => {
@@ -98,7 +98,7 @@ function arbitrary(name: MessageName, depth = 0): fc.Arbitrary<Told> {
     const value = (f: Field) =>
       f.kind === Kind.message ? arbitrary(f.messageName as MessageName, depth + 1) : scalar(f)
     const all = used.map((f) => {
-      const one: fc.Arbitrary<Told> = f.repeated
+      const one: fc.Arbitrary<JsonSample> = f.repeated
         ? fc.array(value(f), { maxLength: 3 }).map((list) => ({
             input: list.map((t) => t.input),
             canonical: list.map((t) => t.canonical),
@@ -109,10 +109,10 @@ function arbitrary(name: MessageName, depth = 0): fc.Arbitrary<Told> {
           )
       return fc.tuple(fc.constant(f), fc.constantFrom(f.name, f.jsonName), one)
     })
-    return fc.tuple(fc.constant(0), ...all).map(([, ...entries]): Told => {
+    return fc.tuple(fc.constant(0), ...all).map(([, ...entries]): JsonSample => {
       const input: Record<string, unknown> = {}
       const canonical: Record<string, unknown> = {}
-      for (const [f, key, v] of entries as [Field, string, Told][]) {
+      for (const [f, key, v] of entries as [Field, string, JsonSample][]) {
         input[key] = v.input
         if (v.canonical === undefined || (Array.isArray(v.canonical) && v.canonical.length === 0))
           continue
@@ -131,11 +131,11 @@ describe('a JSON message', () => {
       fc.assert(
         fc.property(arbitrary(name), ({ input, canonical }) => {
           const wire = read(name, stringify(input))
-          expect(shown(name, wire)).toEqual(canonical)
+          expect(toJson(name, wire)).toEqual(canonical)
           // protobuf.js decodes our bytes to the same message.
           const type = root.lookupType(name)
           const theirs = type.encode(type.fromObject(decoded(name, wire))).finish()
-          expect(shown(name, theirs)).toEqual(canonical)
+          expect(toJson(name, theirs)).toEqual(canonical)
         }),
         { numRuns: 40 },
       )
@@ -194,7 +194,7 @@ describe('a JSON message', () => {
       r !== null;
       r = readJSON('LeaseKeepAliveRequest', json, r.next)
     ) {
-      ids.push(shown('LeaseKeepAliveRequest', r.message))
+      ids.push(toJson('LeaseKeepAliveRequest', r.message))
     }
     expect(ids).toEqual([{ ID: '1' }, { ID: '2' }, {}])
   })
@@ -205,7 +205,7 @@ describe('a JSON message', () => {
       const wire = read('PutRequest', JSON.stringify({ key: 'YQ==', value: text }))
       const put = root.lookupType('PutRequest').decode(wire) as unknown as { value: Uint8Array }
       expect(Buffer.compare(put.value, value)).toBe(0)
-      expect(shown('PutRequest', wire).value).toBe(value.toString('base64'))
+      expect(toJson('PutRequest', wire).value).toBe(value.toString('base64'))
     }
     const nested = JSON.stringify({
       success: [
@@ -216,18 +216,18 @@ describe('a JSON message', () => {
         },
       ],
     })
-    expect(shown('TxnRequest', read('TxnRequest', nested))).toEqual(JSON.parse(nested))
+    expect(toJson('TxnRequest', read('TxnRequest', nested))).toEqual(JSON.parse(nested))
     const negative = JSON.stringify({ filters: Array.from({ length: 3000 }, () => -1) })
-    expect(shown('WatchCreateRequest', read('WatchCreateRequest', negative)).filters).toHaveLength(
+    expect(toJson('WatchCreateRequest', read('WatchCreateRequest', negative)).filters).toHaveLength(
       3000,
     )
   })
 
   it('writes an unknown enum value as a number', () => {
-    expect(shown('RangeRequest', read('RangeRequest', '{"sort_order":9}'))).toEqual({
+    expect(toJson('RangeRequest', read('RangeRequest', '{"sort_order":9}'))).toEqual({
       sort_order: 9,
     })
-    expect(shown('RangeRequest', read('RangeRequest', '{"sort_order":-1}'))).toEqual({
+    expect(toJson('RangeRequest', read('RangeRequest', '{"sort_order":-1}'))).toEqual({
       sort_order: -1,
     })
   })
@@ -252,7 +252,7 @@ describe('a JSON message', () => {
 
 describe('invalid JSON', () => {
   /** Generates a valid request with a few characters changed. */
-  const near = fc
+  const mutatedRequest = fc
     .tuple(
       arbitrary('TxnRequest'),
       fc.array(fc.tuple(fc.nat(), fc.constantFrom(...'{}[]":,0-1e.tn\\u\u0001é '), fc.nat(2)), {
@@ -278,7 +278,7 @@ describe('invalid JSON', () => {
 
   it('is detected exactly when JSON.parse rejects it, and is never accepted', () => {
     fc.assert(
-      fc.property(fc.oneof(near, fc.json(), fc.string({ unit: 'binary' })), (text) => {
+      fc.property(fc.oneof(mutatedRequest, fc.json(), fc.string({ unit: 'binary' })), (text) => {
         const json = encoder.encode(text)
         const scanned = scan(json, 0)
         if (parses(text)) expect(scanned.kind).toBe('whole')

@@ -29,7 +29,7 @@ it('the message table matches etcd.proto', () => {
       repeated: f.repeated,
       oneof: f.oneof,
     }))
-    const wanted = type.fieldsArray.map((f) => {
+    const expected = type.fieldsArray.map((f) => {
       f.resolve()
       const { resolvedType } = f
       return {
@@ -43,7 +43,7 @@ it('the message table matches etcd.proto', () => {
         oneof: f.partOf?.name ?? null,
       }
     })
-    expect(fields, type.name).toEqual(wanted)
+    expect(fields, type.name).toEqual(expected)
   }
 })
 

@@ -8,7 +8,7 @@ import type { RequestOp, WriteRequest } from '../../../src/mvcc/model/types.ts'
 import fc from '../../harness/fast-check.ts'
 import { rounds } from '../../harness/seed.ts'
 import { del, put, txn } from '../../mvcc/requests.ts'
-import { type Asked, type Log, lastWhole, Watched } from './watched.ts'
+import { lastCompleteRevision, type WatchLog, type WatchParams, WatchRig } from './watched.ts'
 
 // Small, so that slices, batches, stalls and overflows happen within a short history.
 vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({
@@ -116,31 +116,31 @@ type Step = typeof step extends fc.Arbitrary<infer T> ? T : never
 const history = fc.array(step, { minLength: 30, maxLength: 120, size: 'max' })
 
 /** Runs the steps, then continues until every client has received all its events. */
-function play(steps: readonly Step[]): Watched {
-  const world = new Watched()
-  world.open()
-  world.open()
+function play(steps: readonly Step[]): WatchRig {
+  const rig = new WatchRig()
+  rig.open()
+  rig.open()
   let behind = false
   for (const s of steps) {
-    const client = 'client' in s ? world.clients[s.client % world.clients.length] : undefined
-    if (s.do === 'write') world.commit(s.requests, !behind, s.size, s.rows)
-    else if (s.do === 'compact') world.compact(s.share, !behind)
-    else if (s.do === 'purge') world.turn(() => world.main.store.compactSlice(4, world.now))
-    else if (s.do === 'tick') world.tick()
-    else if (s.do === 'evict') world.evict()
-    else if (s.do === 'squeeze') world.squeeze()
-    else if (s.do === 'sleep') world.watches.beforeSleep()
-    else if (s.do === 'open' && world.clients.length < 4) world.open()
+    const client = 'client' in s ? rig.clients[s.client % rig.clients.length] : undefined
+    if (s.do === 'write') rig.commit(s.requests, !behind, s.size, s.rows)
+    else if (s.do === 'compact') rig.compact(s.share, !behind)
+    else if (s.do === 'purge') rig.turn(() => rig.main.store.compactSlice(4, rig.now))
+    else if (s.do === 'tick') rig.tick()
+    else if (s.do === 'evict') rig.evict()
+    else if (s.do === 'squeeze') rig.exhaustMemory()
+    else if (s.do === 'sleep') rig.watches.beforeSleep()
+    else if (s.do === 'open' && rig.clients.length < 4) rig.open()
     else if (s.do === 'fall behind') behind = true
     else if (s.do === 'jump') {
-      world.jump(s.full, s.lose, s.next)
+      rig.installSnapshot(s.full, s.lose, s.next)
       behind = false
     } else if (client !== undefined) {
       if (s.do === 'create') {
-        const { revision } = world.main.store
+        const { revision } = rig.main.store
         const start =
           s.params.start === null ? 0 : Math.max(1, Math.ceil(revision * s.params.start))
-        world.create(client, {
+        rig.create(client, {
           ...s.params,
           start,
           rangeEnd:
@@ -151,27 +151,27 @@ function play(steps: readonly Step[]): Watched {
         const id = ids[s.watch % ids.length]
         // Read buffered responses first: they would otherwise arrive for a canceled watch.
         client.socket.read()
-        client.read(world.logs)
-        if (id !== undefined && client.open.has(id)) world.cancel(client, id)
-      } else if (s.do === 'progress') world.say(client, { progress_request: {} })
+        client.read(rig.logs)
+        if (id !== undefined && client.open.has(id)) rig.cancel(client, id)
+      } else if (s.do === 'progress') rig.sendRequest(client, { progress_request: {} })
       else if (s.do === 'slow') client.socket.autoRead = false
       else if (s.do === 'read') client.socket.read(s.messages)
       else if (s.do === 'fast') {
         client.socket.read()
         client.socket.autoRead = true
-      } else if (s.do === 'reconnect') world.reconnect(client)
-      client.read(world.logs)
+      } else if (s.do === 'reconnect') rig.reconnect(client)
+      client.read(rig.logs)
     }
   }
-  world.quiesce()
-  for (const client of world.clients) expect(client.errors).toEqual([])
-  return world
+  rig.quiesce()
+  for (const client of rig.clients) expect(client.errors).toEqual([])
+  return rig
 }
 
-const eventsOf = (log: Log) => log.responses.flatMap((r) => r.events)
+const eventsOf = (log: WatchLog) => log.responses.flatMap((r) => r.events)
 
 /** Each must hold for every watch of every history. */
-const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
+const GUARANTEES: Record<string, (log: WatchLog, rig: WatchRig) => void> = {
   'ordered: events arrive in revision order': (log) => {
     const revisions = eventsOf(log).map((e) => e.revision)
     expect(revisions).toEqual([...revisions].sort((a, b) => a - b))
@@ -184,16 +184,16 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
     expect(new Set(seen).size).toBe(seen.length)
   },
 
-  'reliable: a watch receives every event until it ends': (log, world) => {
-    const all = world.expected(log.params, log.from, world.truth.store.revision)
+  'reliable: a watch receives every event until it ends': (log, rig) => {
+    const all = rig.expected(log.params, log.from, rig.truth.store.revision)
     const received = eventsOf(log)
     expect(received.map((e) => e.json)).toEqual(all.slice(0, received.length).map((e) => e.json))
-    if (!log.left && log.compacted === null) expect(received.length).toBe(all.length)
+    if (!log.ended && log.compacted === null) expect(received.length).toBe(all.length)
   },
 
   'atomic: all events of a revision arrive in one response or in consecutive fragments': (
     log,
-    world,
+    rig,
   ) => {
     let last = 0
     let within = false
@@ -207,30 +207,30 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
       expect(log.params.fragment || !r.fragment).toBe(true)
       if (r.fragment) continue
       const received = eventsOf(log).filter((e) => e.revision === last)
-      expect(received.length).toBe(world.expected(log.params, last, last).length)
+      expect(received.length).toBe(rig.expected(log.params, last, last).length)
     }
   },
 
   'resumable: a watch that resumes after its last revision misses and repeats nothing': (
     log,
-    world,
+    rig,
   ) => {
-    if (log.before === null) return
-    const chain: Log[] = []
-    for (let l: Log | null = log; l !== null; l = l.before) chain.unshift(l)
-    const first = chain[0] as Log
+    if (log.resumes === null) return
+    const chain: WatchLog[] = []
+    for (let l: WatchLog | null = log; l !== null; l = l.resumes) chain.unshift(l)
+    const first = chain[0] as WatchLog
     const received = chain.flatMap((l) => {
       // A client discards the events of a revision that it received only in part.
-      const lastComplete = l === log ? Number.POSITIVE_INFINITY : lastWhole(l)
+      const lastComplete = l === log ? Number.POSITIVE_INFINITY : lastCompleteRevision(l)
       return eventsOf(l).filter((e) => e.revision <= lastComplete)
     })
-    const all = world.expected(log.params, first.from, world.truth.store.revision)
+    const all = rig.expected(log.params, first.from, rig.truth.store.revision)
     expect(received.map((e) => e.json)).toEqual(all.slice(0, received.length).map((e) => e.json))
-    if (!log.left && log.compacted === null) expect(received.length).toBe(all.length)
+    if (!log.ended && log.compacted === null) expect(received.length).toBe(all.length)
   },
 
   'bookmarkable: all events up to a progress notification arrive before it, and later ones after it':
-    (log, world) => {
+    (log, rig) => {
       let received = 0
       let bookmark = 0
       for (const r of log.responses) {
@@ -241,19 +241,19 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
         }
         expect(r.header).toBeGreaterThanOrEqual(bookmark)
         bookmark = r.header
-        expect(received).toBe(world.expected(log.params, log.from, bookmark).length)
+        expect(received).toBe(rig.expected(log.params, log.from, bookmark).length)
       }
     },
 
-  'a watch is canceled as compacted only if it started too early or was behind': (log, world) => {
+  'a watch is canceled as compacted only if it started too early or was behind': (log, rig) => {
     if (log.compacted === null) return
     const tooLate = log.params.start > 0 && log.params.start < log.compactedBefore
-    expect(tooLate || world.overtook.has(log.compacted)).toBe(true)
+    expect(tooLate || rig.overtakingCompactions.has(log.compacted)).toBe(true)
   },
 
-  'prev_kv is sent if it was requested and is not compacted': (log, world) => {
-    const { compactRevision, revision } = world.main.store
-    const all: readonly (Asked | { previous: string | null })[] = world.expected(
+  'prev_kv is sent if it was requested and is not compacted': (log, rig) => {
+    const { compactRevision, revision } = rig.main.store
+    const all: readonly (WatchParams | { previous: string | null })[] = rig.expected(
       log.params,
       log.from,
       revision,
@@ -270,10 +270,10 @@ const GUARANTEES: Record<string, (log: Log, world: Watched) => void> = {
 it('watches keep all guarantees in random histories', () => {
   fc.assert(
     fc.property(history, (steps) => {
-      const world = play(steps)
+      const rig = play(steps)
       for (const [guarantee, check] of Object.entries(GUARANTEES)) {
         try {
-          for (const log of world.logs) check(log, world)
+          for (const log of rig.logs) check(log, rig)
         } catch (cause) {
           throw new Error(`violated: ${guarantee}`, { cause })
         }

@@ -4,7 +4,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { del, deleteOp, put, putOp } from '../../harness/requests.ts'
 import { FakeSocket } from '../../harness/sockets.ts'
-import { Watched } from './watched.ts'
+import { WatchRig } from './watched.ts'
 
 const create = (key: string, more: object = {}) => ({ create_request: { key: b64(key), ...more } })
 const cancel = (id: string | number) => ({ cancel_request: { watch_id: id } })
@@ -14,7 +14,7 @@ const progress = { progress_request: {} }
  * Removes and returns the responses received since the last call, with the header reduced to its
  * revision.
  */
-function heard(socket: FakeSocket): unknown[] {
+function takeResponses(socket: FakeSocket): unknown[] {
   return socket.received.splice(0).map((text) => {
     const frame = JSON.parse(text)
     if (frame.error !== undefined) return { error: frame.error.message, code: frame.error.code }
@@ -32,7 +32,7 @@ const kv = (key: string, value: string, created: number, modified: number, versi
   version: String(version),
   value: b64(value),
 })
-const gone = (key: string, modified: number) => ({
+const deleteEvent = (key: string, modified: number) => ({
   type: 'DELETE',
   kv: { key: b64(key), mod_revision: String(modified) },
 })
@@ -42,13 +42,13 @@ describe('a watch stream', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     m1.sendOnWatch(socket, create('a'), create('a', { range_end: b64('c'), prev_kv: true }))
-    expect(heard(socket)).toEqual([
+    expect(takeResponses(socket)).toEqual([
       { at: '1', created: true },
       { at: '1', watch_id: '1', created: true },
     ])
     m1.batch([put('a', '1'), put('b', '2'), put('c', '3')])
     m1.txn([putOp('a', '4'), deleteOp('b'), putOp('bb', '5')])
-    expect(heard(socket)).toEqual([
+    expect(takeResponses(socket)).toEqual([
       { at: '2', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
       { at: '2', watch_id: '1', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
       { at: '3', watch_id: '1', events: [{ kv: kv('b', '2', 3, 3, 1) }] },
@@ -58,7 +58,7 @@ describe('a watch stream', () => {
         watch_id: '1',
         events: [
           { kv: kv('a', '4', 2, 5, 2), prev_kv: kv('a', '1', 2, 2, 1) },
-          { ...gone('b', 5), prev_kv: kv('b', '2', 3, 3, 1) },
+          { ...deleteEvent('b', 5), prev_kv: kv('b', '2', 3, 3, 1) },
           { kv: kv('bb', '5', 5, 5, 1) },
         ],
       },
@@ -71,12 +71,12 @@ describe('a watch stream', () => {
     for (let i = 0; i < 5; i++) m1.put('a', String(i))
     const socket = m1.watch()
     m1.sendOnWatch(socket, create('a', { start_revision: 4 }))
-    expect(heard(socket)).toEqual([
+    expect(takeResponses(socket)).toEqual([
       { at: '6', created: true },
       { at: '6', events: [4, 5, 6].map((r) => ({ kv: kv('a', String(r - 2), 2, r, r - 1) })) },
     ])
     m1.put('a', 'x')
-    expect(heard(socket)).toEqual([{ at: '7', events: [{ kv: kv('a', 'x', 2, 7, 6) }] }])
+    expect(takeResponses(socket)).toEqual([{ at: '7', events: [{ kv: kv('a', 'x', 2, 7, 6) }] }])
   })
 
   it('filters puts or deletes, and sends nothing if all events are filtered', () => {
@@ -87,12 +87,12 @@ describe('a watch stream', () => {
       create('a', { filters: ['NOPUT'] }),
       create('a', { filters: ['NODELETE'] }),
     )
-    heard(socket)
+    takeResponses(socket)
     m1.put('a', '1')
     m1.del('a')
-    expect(heard(socket)).toEqual([
+    expect(takeResponses(socket)).toEqual([
       { at: '2', watch_id: '1', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
-      { at: '3', events: [gone('a', 3)] },
+      { at: '3', events: [deleteEvent('a', 3)] },
     ])
   })
 
@@ -106,24 +106,24 @@ describe('a watch stream', () => {
       create('b', { progress_notify: true }),
       create('c'),
     )
-    heard(socket)
+    takeResponses(socket)
     expect(m1.disk.alarm).toBeGreaterThanOrEqual(m1.node.now() + 1000)
     cluster.run(500)
     m1.put('a', '1')
-    heard(socket)
+    takeResponses(socket)
     cluster.run(700)
-    expect(heard(socket)).toEqual([{ at: '2', watch_id: '1' }])
+    expect(takeResponses(socket)).toEqual([{ at: '2', watch_id: '1' }])
     cluster.run(5000) // the member sleeps
-    heard(socket)
+    takeResponses(socket)
     // The interval has up to 10% of jitter. Start at a report, so that exactly one more is due.
     cluster.until(() => socket.received.length > 0)
-    heard(socket)
+    takeResponses(socket)
     m1.restart()
     cluster.run(1200)
-    expect(heard(socket)).toEqual([{ at: '2' }, { at: '2', watch_id: '1' }])
+    expect(takeResponses(socket)).toEqual([{ at: '2' }, { at: '2', watch_id: '1' }])
     m1.sendOnWatch(socket, cancel(0), cancel(1))
     cluster.run(1200)
-    heard(socket)
+    takeResponses(socket)
     expect(m1.disk.alarm).toBeNull()
   })
 
@@ -138,19 +138,24 @@ describe('a watch stream', () => {
     m1.sendOnWatch(whole, create('a', { range_end: b64('b'), prev_kv: true }))
     const value = Buffer.alloc(1_000_000, 'x')
     for (let i = 0; i < 20; i++) m1.put(`a${String(i).padStart(2, '0')}`, value)
-    heard(fragments)
-    heard(whole)
+    takeResponses(fragments)
+    takeResponses(whole)
     m1.del('a', { rangeEnd: 'b' })
     // A response this large is sent in later turns.
     cluster.run(50)
-    const frames = heard(fragments) as { fragment?: boolean; events: { kv: { key: string } }[] }[]
+    const frames = takeResponses(fragments) as {
+      fragment?: boolean
+      events: { kv: { key: string } }[]
+    }[]
     // Two values of a million bytes fit in 2 MiB.
     expect(frames.map((f) => [f.fragment ?? false, f.events.length])).toEqual([
       ...Array.from({ length: 9 }, () => [true, 2]),
       [false, 2],
     ])
     expect(frames.flatMap((f) => f.events.map((e) => e.kv.key))).toHaveLength(20)
-    expect(heard(whole)).toMatchObject([{ code: 8, error: expect.stringContaining('fragment') }])
+    expect(takeResponses(whole)).toMatchObject([
+      { code: 8, error: expect.stringContaining('fragment') },
+    ])
     expect(whole.closed?.code).toBe(1008)
     expect(fragments.closed).toBeNull()
   })
@@ -166,7 +171,7 @@ describe('watch requests', () => {
     const socket = m1.watch()
     const compacted = 'etcdserver: mvcc: required revision has been compacted'
     const duplicate = 'mvcc: duplicate watch ID provided on the WatchStream'
-    const refused = { at: '11', watch_id: '-1', created: true, canceled: true }
+    const rejected = { at: '11', watch_id: '-1', created: true, canceled: true }
     // As in etcd, a watch that is canceled as compacted keeps its ID until the client cancels it.
     const conversation: readonly (readonly [object, readonly object[]])[] = [
       [progress, []],
@@ -177,18 +182,18 @@ describe('watch requests', () => {
           { at: '0', watch_id: '7', canceled: true, compact_revision: '4' },
         ],
       ],
-      [create('a', { watch_id: '7' }), [{ ...refused, cancel_reason: duplicate }]],
+      [create('a', { watch_id: '7' }), [{ ...rejected, cancel_reason: duplicate }]],
       [progress, []],
       [cancel('7'), [{ at: '11', watch_id: '7', canceled: true }]],
       [progress, []],
       [create('a', { watch_id: '7' }), [{ at: '11', watch_id: '7', created: true }]],
       [progress, [{ at: '11', watch_id: '-1' }]],
-      [create('a', { start_revision: '-1' }), [{ ...refused, cancel_reason: compacted }]],
+      [create('a', { start_revision: '-1' }), [{ ...rejected, cancel_reason: compacted }]],
       [{ create_request: {} }, [{ at: '11', created: true }]],
       [{ create_request: { range_end: 'AA==' } }, [{ at: '11', watch_id: '1', created: true }]],
       [
         create('b', { range_end: b64('a') }),
-        [{ ...refused, cancel_reason: 'mvcc: watcher range is empty' }],
+        [{ ...rejected, cancel_reason: 'mvcc: watcher range is empty' }],
       ],
       [create('z', { start_revision: '100' }), [{ at: '11', watch_id: '2', created: true }]],
       [progress, []],
@@ -220,21 +225,21 @@ describe('watch requests', () => {
       m1.sendOnWatch(socket, request)
       // Wait between requests, because watches created at the same time share a history scan.
       cluster.run(100)
-      expect(heard(socket), JSON.stringify(request)).toEqual(responses)
+      expect(takeResponses(socket), JSON.stringify(request)).toEqual(responses)
     }
     m1.sendOnWatch(socket, create('q'), create('q'))
-    expect(heard(socket)).toMatchObject([{ watch_id: '5' }, { watch_id: '6' }])
+    expect(takeResponses(socket)).toMatchObject([{ watch_id: '5' }, { watch_id: '6' }])
     m1.sendOnWatch(socket, create('q'))
-    expect(heard(socket)).toMatchObject([{ watch_id: '8' }])
+    expect(takeResponses(socket)).toMatchObject([{ watch_id: '8' }])
   })
 
   it('that are malformed end a stream without watches with an error', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     m1.sendOnWatch(socket, create('a'), cancel(0))
-    heard(socket)
+    takeResponses(socket)
     m1.instance.onSocketMessage(socket, '{bad')
-    expect(heard(socket)).toEqual([
+    expect(takeResponses(socket)).toEqual([
       { error: "invalid character 'b' looking for beginning of object key string", code: 3 },
     ])
     expect(socket.closed?.code).toBe(1008)
@@ -256,10 +261,10 @@ describe('watch requests', () => {
       ]) {
         m1.instance.onSocketMessage(socket, text)
       }
-      heard(socket)
+      takeResponses(socket)
       m1.put('b', '1')
       m1.put('a', '1')
-      expect(heard(socket)).toEqual([{ at: '3', events: [{ kv: kv('a', '1', 3, 3, 1) }] }])
+      expect(takeResponses(socket)).toEqual([{ at: '3', events: [{ kv: kv('a', '1', 3, 3, 1) }] }])
       expect(socket.closed).toBeNull()
     },
   )
@@ -275,7 +280,7 @@ describe('watch requests', () => {
       const socket = m1.watch()
       for (const chunk of [a.slice(0, at), a.slice(at)]) m1.instance.onSocketMessage(socket, chunk)
       const within = (a.slice(0, at).match(/"/g)?.length ?? 0) % 2 === 1
-      expect(heard(socket)[0], `${at}`).toMatchObject(within ? { code: 3 } : {})
+      expect(takeResponses(socket)[0], `${at}`).toMatchObject(within ? { code: 3 } : {})
       expect(socket.closed === null, `${at}`).toBe(!within)
     }
     const socket = m1.watch()
@@ -283,7 +288,11 @@ describe('watch requests', () => {
     for (const chunk of [a.slice(0, 1), ' ', '', (a + b).slice(1, cut), (a + b + c).slice(cut)]) {
       m1.instance.onSocketMessage(socket, chunk)
     }
-    expect(heard(socket)).toMatchObject([{ created: true }, { watch_id: '1' }, { watch_id: '2' }])
+    expect(takeResponses(socket)).toMatchObject([
+      { created: true },
+      { watch_id: '1' },
+      { watch_id: '2' },
+    ])
   })
 
   it('are limited in total key size and in message size', () => {
@@ -297,51 +306,52 @@ describe('watch requests', () => {
       cancel_reason: 'etcdserver: too many requests',
     }
     for (let i = 0; i < 5; i++) m1.sendOnWatch(socket, create(`${i}${'k'.repeat(1_500_000)}`))
-    heard(socket)
+    takeResponses(socket)
     m1.sendOnWatch(socket, create(`5${'k'.repeat(1_500_000)}`))
-    expect(heard(socket)).toMatchObject([tooMany])
+    expect(takeResponses(socket)).toMatchObject([tooMany])
     m1.sendOnWatch(socket, cancel(0), create(`5${'k'.repeat(1_500_000)}`))
-    expect(heard(socket)).toMatchObject([{ canceled: true }, { watch_id: '5', created: true }])
+    expect(takeResponses(socket)).toMatchObject([
+      { canceled: true },
+      { watch_id: '5', created: true },
+    ])
     m1.restart()
     cluster.run(50)
     m1.batch([put(`5${'k'.repeat(1_400_000)}`, ''), put(`4${'k'.repeat(1_400_000)}`, '')])
     expect(socket.closed).toBeNull()
     m1.instance.onSocketMessage(socket, ' '.repeat(2 * 1024 * 1024 + 1))
-    expect(heard(socket)).toMatchObject([{ error: 'etcdserver: request is too large', code: 3 }])
+    expect(takeResponses(socket)).toMatchObject([
+      { error: 'etcdserver: request is too large', code: 3 },
+    ])
   })
 })
 
 describe('a stream on an unavailable member', () => {
   it('is rejected if the member is uninitialized', () => {
     const socket = new Cluster({ size: 1, exact: true, created: false }).m1.watch()
-    expect(heard(socket)).toMatchObject([
+    expect(takeResponses(socket)).toMatchObject([
       { code: 14, error: expect.stringContaining('quorate: uninitialized member') },
     ])
     expect(socket.closed?.code).toBe(1013)
   })
 
   it('that requires a leader is rejected without one, and closed after three election timeouts', () => {
-    const world = new Watched()
-    const patient = world.open().socket
+    const rig = new WatchRig()
+    const lenient = rig.open().socket
     const strict = new FakeSocket()
     const late = new FakeSocket()
-    world.turn(() =>
-      world.watches.open(strict, { requireLeader: true, encoding: 'json', acks: false }),
-    )
+    rig.turn(() => rig.watches.open(strict, { requireLeader: true, encoding: 'json', acks: false }))
     for (const hasLeader of [false, true, false]) {
-      world.hasLeader = hasLeader
-      for (let n = 0; n < 29; n++) world.tick()
+      rig.hasLeader = hasLeader
+      for (let n = 0; n < 29; n++) rig.tick()
     }
     expect(strict.closed).toBeNull()
-    world.turn(() =>
-      world.watches.open(late, { requireLeader: true, encoding: 'json', acks: false }),
-    )
+    rig.turn(() => rig.watches.open(late, { requireLeader: true, encoding: 'json', acks: false }))
     const noLeader = [{ error: 'etcdserver: no leader', code: 14 }]
-    expect(heard(late)).toEqual(noLeader)
-    world.tick()
-    expect(heard(strict)).toEqual(noLeader)
-    expect([strict.closed?.code, late.closed?.code, patient.closed]).toEqual([1013, 1013, null])
-    expect(world.watches.size).toBe(1)
+    expect(takeResponses(late)).toEqual(noLeader)
+    rig.tick()
+    expect(takeResponses(strict)).toEqual(noLeader)
+    expect([strict.closed?.code, late.closed?.code, lenient.closed]).toEqual([1013, 1013, null])
+    expect(rig.watches.size).toBe(1)
   })
 })
 
@@ -350,12 +360,12 @@ describe('a stream with a slow client', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const slow = m1.watch()
-    const quick = m1.watch()
+    const fast = m1.watch()
     slow.autoRead = false
-    for (const socket of [slow, quick]) m1.sendOnWatch(socket, create('a'))
+    for (const socket of [slow, fast]) m1.sendOnWatch(socket, create('a'))
     const value = Buffer.alloc(100_000, 'x')
     for (let i = 0; i < 100; i++) m1.put('a', value)
-    expect(quick.received).toHaveLength(101)
+    expect(fast.received).toHaveLength(101)
     expect(slow.peakBuffered).toBeLessThan(1_500_000)
     expect(m1.replica?.watches.busyReason()).toBe('watches')
     for (let i = 0; i < 1000 && slow.waiting > 0; i++) {
@@ -368,7 +378,7 @@ describe('a stream with a slow client', () => {
           (e: { kv: { mod_revision: string } }) => e.kv.mod_revision,
         ),
       )
-    expect(revisions(slow)).toEqual(revisions(quick))
+    expect(revisions(slow)).toEqual(revisions(fast))
     // It reads 4 MB per second, and its window grows accordingly.
     expect(slow.peakBuffered).toBeLessThan(7_000_000)
     expect(m1.replica?.watches.busyReason()).toBe(null)
@@ -380,7 +390,7 @@ describe('a stream with a slow client', () => {
     })
     slow.read()
     expect(JSON.parse(slow.received.at(-1) ?? '').error.code).toBe(14)
-    expect(quick.closed).toBeNull()
+    expect(fast.closed).toBeNull()
     expect(m1.replica?.watches.busyReason()).toBe(null)
   })
 
@@ -420,7 +430,7 @@ describe('a stream whose member restarts', () => {
     m1.restart()
     cluster.run(100)
     m1.put('a', '2')
-    expect(heard(socket)).toEqual([
+    expect(takeResponses(socket)).toEqual([
       { at: '1', watch_id: '-5', created: true },
       { at: '2', watch_id: '-5', events: [{ kv: kv('a', '1', 2, 2, 1) }] },
       { at: '3', watch_id: '-5', events: [{ kv: kv('a', '2', 2, 3, 2) }] },
@@ -435,7 +445,7 @@ describe('a stream whose member restarts', () => {
     m1.node.terminate('eviction')
     m1.sendOnWatch(socket, { progress_request: {} })
     cluster.run(1000)
-    expect(heard(socket)).toEqual([
+    expect(takeResponses(socket)).toEqual([
       { at: '1', created: true },
       { at: '2', watch_id: '-1' },
     ])
@@ -460,7 +470,7 @@ describe('a stream whose member restarts', () => {
     cluster.run(100)
     m1.put('q', '1')
     for (const socket of [quiet, rested]) {
-      expect(heard(socket)).toEqual([
+      expect(takeResponses(socket)).toEqual([
         { at: '1', created: true },
         { at: '42', events: [{ kv: kv('q', '1', 42, 42, 1) }] },
       ])
@@ -477,15 +487,15 @@ describe('a stream whose member restarts', () => {
       if (i === 5000) m1.restart()
     }
     expect(m1.disk.rows.written - rows).toBeLessThan(60)
-    expect(heard(socket)).toHaveLength(10_000)
+    expect(takeResponses(socket)).toHaveLength(10_000)
     m1.sendOnWatch(socket, create('one more'))
-    expect(heard(socket)).toMatchObject([
+    expect(takeResponses(socket)).toMatchObject([
       { canceled: true, cancel_reason: 'etcdserver: too many requests' },
     ])
     m1.restart()
     cluster.run(100)
     m1.batch([put('key/7', 'w'), put('key/777', 'x'), put('key/none', 'y'), put('key/9999', 'z')])
-    expect(heard(socket)).toMatchObject([
+    expect(takeResponses(socket)).toMatchObject([
       { watch_id: '7' },
       { watch_id: '777' },
       { watch_id: '9999' },
@@ -493,9 +503,9 @@ describe('a stream whose member restarts', () => {
     m1.sendOnWatch(socket, cancel(777))
     m1.restart()
     cluster.run(100)
-    heard(socket)
+    takeResponses(socket)
     m1.batch([put('key/777', 'x'), put('key/9999', 'z')])
-    expect(heard(socket)).toMatchObject([{ watch_id: '9999' }])
+    expect(takeResponses(socket)).toMatchObject([{ watch_id: '9999' }])
     socket.close(1000, 'gone')
     m1.restart()
     cluster.run(100)
@@ -510,17 +520,17 @@ describe('a stream whose member restarts', () => {
       m1.batch(Array.from({ length: 500 }, (_, k) => put(`a${String(i + k).padStart(4, '0')}`, '')))
     }
     m1.sendOnWatch(socket, create('a', { range_end: b64('b') }), create('a0007'))
-    heard(socket)
+    takeResponses(socket)
     m1.send(del('a', { rangeEnd: 'b' }))
     const { revision } = m1
-    expect(heard(socket)).toEqual([])
+    expect(takeResponses(socket)).toEqual([])
     for (let n = 0; n < 100 && m1.revision === revision; n++) {
       if (n % 3 === 1) m1.restart()
       cluster.run(1)
     }
     cluster.run(10)
     m1.put('a0007', 'again')
-    const frames = heard(socket) as {
+    const frames = takeResponses(socket) as {
       at: string
       watch_id?: string
       events: { type?: string; kv: { mod_revision: string } }[]

@@ -17,7 +17,7 @@ import { NOW, Replica } from '../../mvcc/replica.ts'
 import { compaction } from '../../mvcc/requests.ts'
 
 /** What a client params of a watch. */
-export interface Asked {
+export interface WatchParams {
   readonly key: string
   readonly rangeEnd: string
   /** The start revision. 0 means the next one. */
@@ -28,7 +28,7 @@ export interface Asked {
   readonly fragment: boolean
 }
 
-export interface Response {
+export interface LoggedResponse {
   readonly header: number
   readonly events: readonly {
     readonly revision: number
@@ -39,22 +39,22 @@ export interface Response {
 }
 
 /** All responses to one watch, in order. Progress notifications have no events. */
-export interface Log {
-  readonly params: Asked
+export interface WatchLog {
+  readonly params: WatchParams
   /** The first revision that the watch should receive. */
   readonly from: number
-  readonly responses: Response[]
+  readonly responses: LoggedResponse[]
   /** Whether the client canceled the watch or disconnected. */
-  left: boolean
+  ended: boolean
   /** The compact revision, if the watch was canceled as compacted. */
   compacted: number | null
   /** The compact revision when the watch was created. */
   readonly compactedBefore: number
   /** The watch that this one resumes. */
-  readonly before: Log | null
+  readonly resumes: WatchLog | null
 }
 
-export function lastWhole(log: Log): number {
+export function lastCompleteRevision(log: WatchLog): number {
   let last = log.from - 1
   for (const r of log.responses) {
     if (r.events.length === 0) last = Math.max(last, r.header)
@@ -64,16 +64,16 @@ export function lastWhole(log: Log): number {
 }
 
 /** The client side of one stream. */
-export class Client {
+export class RecordingClient {
   readonly socket = new FakeSocket()
-  readonly open = new Map<string, Log>()
+  readonly open = new Map<string, WatchLog>()
   /** Create requests that have no response yet. */
-  readonly creating: Pick<Log, 'params' | 'resumes' | 'compactedBefore'>[] = []
+  readonly creating: Pick<WatchLog, 'params' | 'resumes' | 'compactedBefore'>[] = []
   readonly errors: string[] = []
   #read = 0
 
   /** Processes new messages from the socket, and adds the log of each new watch to `logs`. */
-  read(logs: Log[]): void {
+  read(logs: WatchLog[]): void {
     for (; this.#read < this.socket.received.length; this.#read++) {
       const frame = JSON.parse(this.socket.received[this.#read] as string)
       if (frame.error !== undefined) {
@@ -89,14 +89,14 @@ export class Client {
           throw new Error(`watch ${id} is created, and nobody params for it`)
         if (result.canceled) throw new Error(`watch rejected: ${result.cancel_reason}`)
         const from = creating.params.start > 0 ? creating.params.start : header + 1
-        const log: Log = { ...creating, from, responses: [], left: false, compacted: null }
+        const log: WatchLog = { ...creating, from, responses: [], ended: false, compacted: null }
         this.open.set(id, log)
         logs.push(log)
       } else if (result.canceled) {
         const log = this.open.get(id)
         if (log === undefined) throw new Error(`watch ${id} was canceled but is not open`)
         if (result.compact_revision !== undefined) log.compacted = Number(result.compact_revision)
-        else log.left = true
+        else log.ended = true
         this.open.delete(id)
       } else {
         const events = (result.events ?? []).map(
@@ -107,8 +107,8 @@ export class Client {
           },
         )
         const response = { header, events, fragment: result.fragment === true }
-        const told = id === '-1' ? [...this.open.values()] : [this.open.get(id)]
-        for (const log of told) {
+        const recipients = id === '-1' ? [...this.open.values()] : [this.open.get(id)]
+        for (const log of recipients) {
           if (log === undefined) throw new Error(`watch ${id} received a response but is not open`)
           log.responses.push(response)
         }
@@ -117,32 +117,32 @@ export class Client {
   }
 }
 
-export class Watched {
+export class WatchRig {
   readonly sockets = new FakeSockets()
   readonly truth = new Replica()
   readonly source = new Replica()
-  readonly clients: Client[] = []
-  readonly logs: Log[] = []
+  readonly clients: RecordingClient[] = []
+  readonly logs: WatchLog[] = []
   readonly budget = new MemoryBudget(MEMORY_BUDGET_BYTES, {
     now: () => this.now,
     setTimer: () => 0,
   })
-  readonly #neighbour = this.budget.open({ cluster: 'other', principal: '' })
+  readonly #otherTenant = this.budget.open({ cluster: 'other', principal: '' })
   main = new Replica()
   watches: Watches
   now = NOW
   hasLeader = true
   /** Compact revisions that were applied while a watch was behind, and so may have overtaken it. */
-  readonly overtook = new Set<number>()
+  readonly overtakingCompactions = new Set<number>()
   #more = false
   #random = 1
   #id = 0
 
   constructor() {
-    this.watches = this.#live()
+    this.watches = this.#createWatches()
   }
 
-  #live(): Watches {
+  #createWatches(): Watches {
     const { store } = this.main
     const hasLeader = (): boolean => this.hasLeader
     return new Watches({
@@ -196,7 +196,12 @@ export class Watched {
    * Commits entries. With `applyLocally`, the main store applies them now in batches of `size`.
    * Otherwise it only gets them from a later snapshot.
    */
-  commit(requests: readonly WriteRequest[], here: boolean, size: number, rowBudget: number): void {
+  commit(
+    requests: readonly WriteRequest[],
+    applyLocally: boolean,
+    size: number,
+    rowBudget: number,
+  ): void {
     const entries = requests.map((request) => ({ request, id: null }))
     this.source.applyAll(entries, size)
     // The reference store skips compactions.
@@ -207,7 +212,7 @@ export class Watched {
       })),
       size,
     )
-    if (!here) return
+    if (!applyLocally) return
     for (let done = 0; done < requests.length; ) {
       const behind = this.watches.hub.behind || this.watches.holdsMessages
       const before = this.main.store.compactRevision
@@ -221,7 +226,7 @@ export class Watched {
         batch.finish()
       })
       const { compactRevision } = this.main.store
-      if (compactRevision !== before && behind) this.overtook.add(compactRevision)
+      if (compactRevision !== before && behind) this.overtakingCompactions.add(compactRevision)
     }
   }
 
@@ -232,16 +237,16 @@ export class Watched {
     return batch.write(logIndex(store.appliedIndex + 1), null, request, rowBudget).done
   }
 
-  compact(share: number, here: boolean): void {
+  compact(share: number, applyLocally: boolean): void {
     const { revision: current, compactRevision } = this.source.store
     const at = Math.floor(
       Math.max(compactRevision, 0) + (current - Math.max(compactRevision, 0)) * share,
     )
-    if (at > compactRevision && at > 0) this.commit([compaction(at)], here, 1, 1000)
+    if (at > compactRevision && at > 0) this.commit([compaction(at)], applyLocally, 1, 1000)
   }
 
   /** Installs a snapshot of the source in the main store, over as many turns as it takes. */
-  jump(full: boolean, loseMemoryAt: number, next: readonly WriteRequest[] = []): void {
+  installSnapshot(full: boolean, evictAt: number, next: readonly WriteRequest[] = []): void {
     const { main, source } = this
     if (main.store.appliedIndex === source.store.appliedIndex && !full) return
     this.#finishRequests()
@@ -263,10 +268,10 @@ export class Watched {
           batch.finish()
         })
       }
-      if (n === loseMemoryAt) this.evict()
+      if (n === evictAt) this.evict()
     }
     state.close()
-    this.overtook.add(main.store.compactRevision)
+    this.overtakingCompactions.add(main.store.compactRevision)
   }
 
   /**
@@ -274,7 +279,7 @@ export class Watched {
    * them.
    */
   #finishRequests(): void {
-    this.relieve()
+    this.releaseMemory()
     while (this.watches.holdsMessages) {
       for (const { socket } of this.clients) socket.read()
       this.turn(() => {})
@@ -282,32 +287,32 @@ export class Watched {
   }
 
   /** Another tenant takes all free memory, so watchers cannot reserve any for their events. */
-  squeeze(): void {
+  exhaustMemory(): void {
     this.#finishRequests()
-    this.#neighbour.resize(MEMORY_BUDGET_BYTES)
+    this.#otherTenant.resize(MEMORY_BUDGET_BYTES)
   }
 
-  relieve(): void {
-    this.#neighbour.release()
+  releaseMemory(): void {
+    this.#otherTenant.release()
   }
 
   /** Whether the main store has all committed entries. If not, it needs a snapshot. */
-  get level(): boolean {
+  get caughtUp(): boolean {
     return this.main.store.appliedIndex === this.source.store.appliedIndex
   }
 
   evict(): void {
     // The platform does not evict an object that has a pending timer.
     if (this.watches.holdsMessages) return
-    this.relieve()
+    this.releaseMemory()
     this.main.crash()
-    this.watches = this.#live()
+    this.watches = this.#createWatches()
     this.turn(() => this.watches.wake())
   }
 
-  open(): Client {
-    this.relieve()
-    const client = new Client()
+  open(): RecordingClient {
+    this.releaseMemory()
+    const client = new RecordingClient()
     this.clients.push(client)
     this.sockets.all.add(client.socket)
     this.turn(() =>
@@ -316,42 +321,43 @@ export class Watched {
     return client
   }
 
-  say(client: Client, request: object): void {
-    this.relieve()
+  sendRequest(client: RecordingClient, request: object): void {
+    this.releaseMemory()
     this.turn(() => this.watches.onMessage(client.socket, JSON.stringify(request)))
   }
 
-  create(client: Client, params: Asked, before: Log | null = null): void {
+  create(client: RecordingClient, params: WatchParams, before: WatchLog | null = null): void {
     client.creating.push({ params, before, compactedBefore: this.main.store.compactRevision })
     const filters = [...(params.noPut ? ['NOPUT'] : []), ...(params.noDelete ? ['NODELETE'] : [])]
     const { prevKv: prev_kv, fragment } = params
-    const where = {
+    const range = {
       key: b64(latin1Bytes(params.key)),
       range_end: b64(latin1Bytes(params.rangeEnd)),
       start_revision: String(params.start),
     }
-    this.say(client, { create_request: { ...where, filters, prev_kv, fragment } })
+    this.sendRequest(client, { create_request: { ...range, filters, prev_kv, fragment } })
   }
 
-  cancel(client: Client, id: string): void {
-    this.say(client, { cancel_request: { watch_id: id } })
+  cancel(client: RecordingClient, id: string): void {
+    this.sendRequest(client, { cancel_request: { watch_id: id } })
   }
 
   /**
    * Disconnects the client and resumes its watches on a new stream after their last complete
    * revision.
    */
-  reconnect(client: Client): Client {
+  reconnect(client: RecordingClient): RecordingClient {
     const open = [...client.open.values()]
     this.#close(client)
     const next = this.open()
-    for (const log of open) this.create(next, { ...log.params, start: lastWhole(log) + 1 }, log)
+    for (const log of open)
+      this.create(next, { ...log.params, start: lastCompleteRevision(log) + 1 }, log)
     return next
   }
 
-  #close(client: Client): void {
+  #close(client: RecordingClient): void {
     client.socket.close(1000, 'gone')
-    for (const log of client.open.values()) log.left = true
+    for (const log of client.open.values()) log.ended = true
     client.open.clear()
     this.turn(() => this.watches.onClose(client.socket))
     this.clients.splice(this.clients.indexOf(client), 1)
@@ -364,8 +370,8 @@ export class Watched {
 
   /** Runs until every client has received all its events. */
   quiesce(): void {
-    this.relieve()
-    if (!this.level) this.jump(false, -1)
+    this.releaseMemory()
+    if (!this.caughtUp) this.installSnapshot(false, -1)
     for (const { socket } of this.clients) {
       socket.autoRead = true
       socket.read()
@@ -382,7 +388,7 @@ export class Watched {
   #events: readonly Event[] | null = null
 
   /** What a watch that params so is to hear of the revisions [from, to]. */
-  expected(params: Asked, from: number, to: number): Expected[] {
+  expected(params: WatchParams, from: number, to: number): ExpectedEvent[] {
     this.#events ??= historyOf(this.truth)
     const inRange = (key: string): boolean => {
       if (params.rangeEnd === '') return key === params.key
@@ -404,7 +410,7 @@ export class Watched {
   }
 }
 
-export interface Expected {
+export interface ExpectedEvent {
   readonly revision: number
   readonly json: string
   readonly previous: string | null
@@ -414,22 +420,22 @@ function historyOf(replica: Replica): Event[] {
   const job = replica.store.history(1 as Revision)
   const events: Event[] = []
   for (let next = 0; next <= replica.store.revision; ) {
-    const some = job.step(1000, 1_000_000)
-    events.push(...some.events)
-    next = some.next
+    const slice = job.step(1000, 1_000_000)
+    events.push(...slice.events)
+    next = slice.next
   }
   return events
 }
 
 function kvJson(kv: Event['kv']): string {
-  const shown: Record<string, string> = {}
-  if (kv.key.length > 0) shown.key = Buffer.from(kv.key).toString('base64')
-  if (kv.createRevision > 0) shown.create_revision = String(kv.createRevision)
-  if (kv.modRevision > 0) shown.mod_revision = String(kv.modRevision)
-  if (kv.version > 0) shown.version = String(kv.version)
-  if (kv.value.length > 0) shown.value = Buffer.from(kv.value).toString('base64')
-  if (kv.lease !== 0n) shown.lease = String(kv.lease)
-  return JSON.stringify(shown)
+  const fields: Record<string, string> = {}
+  if (kv.key.length > 0) fields.key = Buffer.from(kv.key).toString('base64')
+  if (kv.createRevision > 0) fields.create_revision = String(kv.createRevision)
+  if (kv.modRevision > 0) fields.mod_revision = String(kv.modRevision)
+  if (kv.version > 0) fields.version = String(kv.version)
+  if (kv.value.length > 0) fields.value = Buffer.from(kv.value).toString('base64')
+  if (kv.lease !== 0n) fields.lease = String(kv.lease)
+  return JSON.stringify(fields)
 }
 
 function jsonOf(e: Event): string {

@@ -13,12 +13,12 @@ import { b64 } from '../../harness/encoding.ts'
 import { encodeRequests } from '../../harness/watch-messages.ts'
 import { put } from '../../mvcc/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { Watched } from './watched.ts'
+import { WatchRig } from './watched.ts'
 
 const VALUE = Buffer.alloc(500_000)
 
 /** Creates one member and a protobuf stream for watching the key `a`. */
-function watching(acks: boolean) {
+function setUp(acks: boolean) {
   const cluster = Cluster.single()
   const { m1 } = cluster
   const socket = m1.watchWith({ encoding: 'protobuf', acks })
@@ -48,7 +48,7 @@ function watching(acks: boolean) {
 }
 
 it.each([true, false])('a reader 200 ms away keeps up with 20 MB/s (acks: %s)', (acks) => {
-  const { cluster, m1, socket, create, received, read } = watching(acks)
+  const { cluster, m1, socket, create, received, read } = setUp(acks)
   socket.autoRead = false
   create()
   let written = 0
@@ -65,24 +65,24 @@ it.each([true, false])('a reader 200 ms away keeps up with 20 MB/s (acks: %s)', 
 })
 
 it('a lagging watcher catches up even if every turn writes more than a normal scan reads', () => {
-  const world = new Watched()
+  const rig = new WatchRig()
   const writes = Array.from({ length: 4 }, () => put('b', 'x'.repeat(SLICE_BYTES)))
   const writeTurn = (): void => {
-    world.now += 10
-    world.commit(writes, true, writes.length, 1000)
+    rig.now += 10
+    rig.commit(writes, true, writes.length, 1000)
   }
   writeTurn()
   writeTurn()
   const params = { noPut: false, noDelete: false, prevKv: false, fragment: false }
-  world.create(world.open(), { ...params, key: 'a', rangeEnd: '', start: 1 })
+  rig.create(rig.open(), { ...params, key: 'a', rangeEnd: '', start: 1 })
   writeTurn()
-  expect(world.watches.hub.behind).toBe(true)
+  expect(rig.watches.hub.behind).toBe(true)
   writeTurn()
-  expect(world.watches.hub.behind).toBe(false)
+  expect(rig.watches.hub.behind).toBe(false)
 })
 
 it('a reader that stopped while idle pins only the initial window, whatever it read before', () => {
-  const { cluster, m1, socket, create } = watching(false)
+  const { cluster, m1, socket, create } = setUp(false)
   create()
   socket.autoRead = false
   for (let i = 0; i < 10; i++) {
@@ -98,7 +98,7 @@ it('a reader that stopped while idle pins only the initial window, whatever it r
 })
 
 it('a stalled reader is evicted early if another caller needs its memory', () => {
-  const { cluster, m1, socket, create } = watching(false)
+  const { cluster, m1, socket, create } = setUp(false)
   create()
   socket.autoRead = false
   m1.put('a', VALUE)
@@ -110,7 +110,7 @@ it('a stalled reader is evicted early if another caller needs its memory', () =>
 })
 
 it('a watcher waits for memory, and gets a retryable error if none is freed', () => {
-  const { cluster, m1, socket, create, received, read, exhaustMemory } = watching(false)
+  const { cluster, m1, socket, create, received, read, exhaustMemory } = setUp(false)
   m1.put('a', VALUE)
   const starve = () => {
     const other = exhaustMemory()
@@ -130,7 +130,7 @@ it('a watcher waits for memory, and gets a retryable error if none is freed', ()
 })
 
 it('a stream stops waiting for memory when the starved watch is canceled', () => {
-  const { cluster, m1, socket, create, exhaustMemory } = watching(false)
+  const { cluster, m1, socket, create, exhaustMemory } = setUp(false)
   m1.put('a', VALUE)
   exhaustMemory()
   create(1)
