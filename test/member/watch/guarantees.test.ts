@@ -8,7 +8,7 @@ import type { RequestOp, WriteRequest } from '../../../src/mvcc/model/types.ts'
 import fc from '../../harness/fast-check.ts'
 import { rounds } from '../../harness/seed.ts'
 import { del, put, txn } from '../../mvcc/requests.ts'
-import { lastCompleteRevision, type WatchLog, type WatchParams, WatchRig } from './watched.ts'
+import { lastCompleteRevision, type WatchLog, type WatchParams, WatchRig } from './watch-rig.ts'
 
 // Small, so that slices, batches, stalls and overflows happen within a short history.
 vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({

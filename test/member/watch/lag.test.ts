@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { WATCH_BUFFER_BYTES } from '../../../src/limits.ts'
 import { put } from '../../mvcc/requests.ts'
-import { WatchRig } from './watched.ts'
+import { WatchRig } from './watch-rig.ts'
 
 const all = {
   key: '\0',

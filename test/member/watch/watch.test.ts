@@ -4,7 +4,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { del, deleteOp, put, putOp } from '../../harness/requests.ts'
 import { FakeSocket } from '../../harness/sockets.ts'
-import { WatchRig } from './watched.ts'
+import { WatchRig } from './watch-rig.ts'
 
 const create = (key: string, more: object = {}) => ({ create_request: { key: b64(key), ...more } })
 const cancel = (id: string | number) => ({ cancel_request: { watch_id: id } })

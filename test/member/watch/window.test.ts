@@ -13,7 +13,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { encodeRequests } from '../../harness/watch-messages.ts'
 import { put } from '../../mvcc/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { WatchRig } from './watched.ts'
+import { WatchRig } from './watch-rig.ts'
 
 const VALUE = Buffer.alloc(500_000)
 
