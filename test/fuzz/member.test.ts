@@ -23,7 +23,7 @@ useJumpingClock()
 const { ResponseBatch, CallBatch, Method, PeerBatch } = quorate.member
 type Call = quorate.member.ICall
 
-const NO_BATCH = 'bytes that are no batch'
+const NO_BATCH = 'malformed batch'
 /** What the edge would send for the recorded requests. */
 const CALLS: readonly Call[] = SEEDS.flatMap(([path, body]) => {
   const rpc = Object.values<Rpc>(RPCS).find(({ paths }) => paths.includes(path))

@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
-import { limitsOf, limitsSource, pageOf } from '../../scripts/limits.ts'
+import { limitsSource, parseLimits, renderPage } from '../../scripts/limits.ts'
 import * as convert from '../../src/etcd/convert.ts'
 import * as limits from '../../src/limits.ts'
 import { rangeRequest } from '../../src/mvcc/index.ts'
@@ -20,23 +20,23 @@ const MiB = 1024 * KiB
 const known: Record<string, number> = { ...limits }
 const doc = readFileSync('docs/reference/limits.md', 'utf8')
 const source = limitsSource()
-const all = limitsOf(source)
+const all = parseLimits(source)
 
 describe('docs/reference/limits.md', () => {
   it('says of every limit what its comment says, and its value', () => {
     const names = [...source.matchAll(/^export const (\w+)/gm)].map((m) => m[1])
     expect(all.map(({ name }) => name)).toEqual(names)
     expect(new Set(names).size).toBe(names.length)
-    expect(doc, 'node scripts/limits.ts writes it').toBe(pageOf(doc, all))
+    expect(doc, 'node scripts/limits.ts writes it').toBe(renderPage(doc))
     for (const name of names)
       expect(doc.split('\n').filter((line) => line.startsWith(`| \`${name}\` `))).toHaveLength(1)
   })
 
   it('does not take a limit without words', () => {
     expect(() =>
-      limitsOf('/** Bytes: a request. */\nexport const A = 1\nexport const B = 2'),
+      parseLimits('/** The maximum size of a request. */\nexport const A = 1\nexport const B = 2'),
     ).toThrow('B needs')
-    expect(() => limitsOf('/** Of a request. */\nexport const A = 1')).toThrow('A needs')
+    expect(() => parseLimits('/** of a request */\nexport const A = 1')).toThrow('A needs')
   })
 
   it.each(

@@ -61,7 +61,7 @@ export function testCases(
     (_, statuses, i) => {
       expect(received[i]?.statuses).toBe(statuses)
       // An internal route would respond with a protobuf message that names the leader.
-      for (const internal of ['\n\u0002m1', '\u0012\u0002m1', 'bytes that are no batch'])
+      for (const internal of ['\n\u0002m1', '\u0012\u0002m1', 'malformed batch'])
         expect(received[i]?.text).not.toContain(internal)
     },
   )

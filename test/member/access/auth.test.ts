@@ -417,7 +417,7 @@ describe('a deployment that requires authentication', () => {
     const cluster = new Cluster({ seed: 5 })
     expect(
       rejectionMessage(() => cluster.m1.as({ authRequired: true }).get('a', localRead)),
-    ).toMatch('closed, and the cluster')
+    ).toMatch('requires authentication, but the cluster has auth disabled')
     const bootstrap = (hash: string) =>
       cluster.m2
         .as({ authRequired: true })

@@ -172,7 +172,7 @@ describe('the cluster format', () => {
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     const { rejection } = old.incarnation?.member ?? {}
     expect(rejection?.message).toBe(
-      "quorate: this member's data is of format 2, this code knows 1: deploy newer code",
+      "quorate: this member's data has format 2, but this version supports only up to 1: deploy a newer version",
     )
     expect(rejection?.code).toBe(14)
     deploy(old, maxFormats, 2)
@@ -196,7 +196,7 @@ describe('the cluster format', () => {
     other.put('b')
     cluster.until(() => old.incarnation !== null && old.incarnation.member.rejection !== null)
     expect(socket.closed?.code, 'its watches must reconnect elsewhere').toBe(1013)
-    expect(old.incarnation?.member.rejection?.message).toContain('deploy newer code')
+    expect(old.incarnation?.member.rejection?.message).toContain('deploy a newer version')
     const { incarnationCount } = old.node
     other.put('c')
     cluster.run(10_000)

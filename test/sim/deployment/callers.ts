@@ -194,7 +194,7 @@ export class Callers {
    * Checks a line of the edge's log, the only place where scheduled backups report their results.
    */
   onLog(line: Readonly<Record<string, unknown>>): void {
-    if (line.event === 'mistake') violated(`internal error at the edge: ${line.error}`)
+    if (line.event === 'internal error') violated(`internal error at the edge: ${line.error}`)
     if (line.event !== 'backup') return
     this.world.faults.hit('backed up')
     this.world.ledger.checkBackup(String(line.cluster), this.scheduledAt, String(line.key))

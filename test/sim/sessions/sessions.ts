@@ -88,7 +88,7 @@ export class Sessions {
       object: (name) => net.nodes.get(name),
       log: ({ event, error }) =>
         time.verify(() => {
-          if (event === 'mistake') violated(`an internal error at the edge: ${error}`)
+          if (event === 'internal error') violated(`an internal error at the edge: ${error}`)
         }),
     }
   }

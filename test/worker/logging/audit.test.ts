@@ -268,7 +268,7 @@ it('a mistake of ours is told to the log with the name that the caller sees, and
   const [line] = lines.map((text) => JSON.parse(text) as Line)
   expect(line).toMatchObject({
     level: 'error',
-    event: 'mistake',
+    event: 'internal error',
     trace: response.headers.get('quorate-trace-id'),
   })
   expect(line?.error).toContain('not as it was meant')

@@ -172,7 +172,7 @@ describe('a snapshot', () => {
       cluster.run(11_000)
       cluster.m2.evict()
     })
-    await expect(fileOf(late)).rejects.toThrow('begin again')
+    await expect(fileOf(late)).rejects.toThrow('the snapshot has expired')
   })
 
   test('is charged to the memory budget while it is read', async () => {

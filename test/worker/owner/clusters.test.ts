@@ -595,7 +595,7 @@ describe('in a deployment that is closed to strangers', () => {
     )
     const home = await login('')
     await d.ok('/v3/auth/disable', {}, home)
-    expect(await d.refused('/v3/kv/put', key('k'), home)).toContain('is closed')
+    expect(await d.refused('/v3/kv/put', key('k'), home)).toContain('requires authentication')
     await d.ok(`/clusters/${a}`, {}, OWNER)
     await d.ok(`/clusters/${a}/v3/kv/put`, key('k'), await login(`/clusters/${a}`))
     expect((await d.json('POST', `/clusters/${a}`, {}, OWNER))[0]).toBe(409)
