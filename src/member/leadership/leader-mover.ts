@@ -23,7 +23,7 @@ export interface LeaderMoverHost {
   readonly raft: Pick<Raft, 'status' | 'transferLeadership'>
   readonly store: Pick<Store, 'pendingJob' | 'appliedIndex'>
   readonly log: Pick<SqlLog, 'lastIndex'>
-  readonly writes: { readonly asked: number }
+  readonly writes: { readonly received: number }
   readonly transfers: { readonly busy: boolean }
   readonly catchUp: { readonly sends: boolean }
   readonly liveness: Pick<Liveness, 'isAlive'>
@@ -56,7 +56,7 @@ export class LeaderMover {
 
   /** Restarts the measurement after a change of leader or term. */
   reset(): void {
-    this.#lastWriteCount = this.#host.writes.asked
+    this.#lastWriteCount = this.#host.writes.received
     this.#policy.reset(this.#host.ticks)
   }
 
@@ -74,7 +74,7 @@ export class LeaderMover {
       this.#wakes = host.sleeper.meter.wakes
       this.reset()
     }
-    const { asked } = host.writes
+    const { received: asked } = host.writes
     this.#policy.onWrites(host.identity.id, asked - this.#lastWriteCount)
     this.#lastWriteCount = asked
     const to = this.#policy.tick(host.ticks, () => this.#view())

@@ -27,7 +27,7 @@ export interface RemovalNoticesHost {
   readonly boot: BootId
   readonly role: Role
   /** Returns the removal notice for a member of this cluster or of a former one. */
-  removalOf(cluster: ClusterId): quorate.member.IRemoval
+  removalProof(cluster: ClusterId): quorate.member.IRemoval
   turn(fn: () => void): void
 }
 
@@ -117,7 +117,7 @@ export class RemovalNotices {
       from: idToWire(identity.id),
       to: idToWire(member.id),
       boot: idToWire(boot),
-      removal: this.#host.removalOf(cluster),
+      removal: this.#host.removalProof(cluster),
     }).finish()
     this.#ports.transport.request(member, body, PIPELINE_TIMEOUT_MS, (result) =>
       this.#host.turn(() => {
