@@ -1,28 +1,29 @@
 /**
- * What a follower asks for in one round trip to its leader, where two are usual: a write, and a
- * linearizable read. etcd-io/raft does neither.
+ * Optimizations that let a follower complete a write or a linearizable read in one round trip to
+ * the leader instead of two. etcd-io/raft has neither.
  *
- * **Writes.** An entry of the present term is committed once a quorum has it durably (paper
- * §5.4.2), whether or not the leader has heard so. An append leaves its leader after the leader's
- * own copy is durable. So the leader can say ahead what the receiver's copy will commit: all that a
- * quorum would have if the receiver had everything. In a group of three that is all that the append
- * brings. The leader counts, in the configuration that is in force at its side, just as it would
- * count the receiver's acknowledgement: a follower needs to know nothing of the others, and a
- * learner's copy adds nothing to any quorum.
+ * **Writes.** An entry of the current term is committed once it is durable on a quorum (paper
+ * §5.4.2), whether or not the leader knows yet. The leader sends an append only after its own copy
+ * is durable, so it can compute in advance which index the receiver's copy will commit. In a group
+ * of three, that covers the whole append. The leader does the counting with its own configuration,
+ * exactly as it would for the receiver's acknowledgment. A follower therefore needs no knowledge of
+ * the other nodes, and a learner's copy never counts toward a quorum.
  *
- * A change of membership, and what follows it, is committed in the usual way: its leader is the
- * first to know, since it judges the next change by the one before, and may itself be the member
- * that goes. One that is applied while the append is on its way does no harm. Before a second
- * change can be appended, the first is committed, and with it all that lies before it.
+ * A configuration change and the entries after it are committed the usual way. The leader must be
+ * the first to know, because it validates each change against the previous one and may itself be
+ * the member being removed. A change that is applied while the append is in flight is harmless: a
+ * second change cannot be appended until the first is committed, along with every entry before it.
  *
- * **Reads.** Then somebody may have been answered for an entry that the leader does not yet know to
- * be committed. So a read index is the last entry of the leader's log, not its commit index.
+ * **Reads.** As a result, a client may get a response for an entry that the leader does not yet
+ * know is committed. The read index is therefore the leader's last index rather than its commit
+ * index.
  *
- * A follower's question names the follower's term, and leaves after the read began. If leader and
- * asker are a quorum (two of three voters), nobody was elected to a later term before the read
- * began: one of the two would have voted for him, and be in that term. So no further round is
- * needed. In a group of five they are none: the other three may have elected a leader, and have
- * written since. In a joint configuration both of its halves must say so.
+ * A follower's ReadIndex request carries its term and is sent after the read started. If the leader
+ * and that follower form a quorum (two of three voters), no leader of a later term was elected
+ * before the read started, because one of the two would have voted for it and moved to that term.
+ * No heartbeat round is needed. In a group of five, the two are not a quorum, and the other three
+ * may have elected a leader and committed writes. In a joint configuration, they must be a quorum
+ * of both halves.
  */
 
 import { type LogIndex, logIndex, type MemberId, type Term } from '../types.ts'
@@ -31,8 +32,8 @@ import { jointCommitted, jointVote } from './quorum.ts'
 import type { Committable } from './types.ts'
 
 /**
- * What is committed once `to` has everything up to `last`, which this leader has; null: nothing
- * that it could count.
+ * Returns the index that will be committed once `to` has persisted this leader's log up to `last`.
+ * Returns null if that commits no entry of the current term.
  */
 export function committableBy(r: Core, to: MemberId, last: LogIndex): LogIndex | null {
   if (!r.config.oneRound) return null
@@ -42,21 +43,25 @@ export function committableBy(r: Core, to: MemberId, last: LogIndex): LogIndex |
   )
   const ordinary = r.pendingConfIndex > r.log.applied ? r.pendingConfIndex - 1 : last
   const committable = logIndex(Math.min(index, last, ordinary))
-  // Entries of earlier terms are committed by one of this term alone (paper, figure 8).
+  // Entries from earlier terms are only committed indirectly, by an entry of the current term
+  // (paper, figure 8).
   return r.log.term(committable) === r.term ? committable : null
 }
 
-/** The leader's append says that this follower's copy up to `index` completes a quorum. */
+/**
+ * Records the leader's promise that this follower's copy of the log up to `index` completes a
+ * quorum.
+ */
 export function noteCommittable(r: Core, index: LogIndex): void {
   if (index > (r.committable?.index ?? r.log.committed)) r.committable = { index, term: r.term }
 }
 
-/** Takes for committed what this follower's copy, durable by now, completes a quorum for. */
+/** Advances the commit index once this follower's copy, which completes a quorum, is durable. */
 export function commitOwnCopy(r: Core, { index, term }: Committable): void {
   if (r.term === term) r.log.maybeCommit(index, term)
 }
 
-/** Whether a leader and a follower that was in `term` when it asked are a quorum. */
+/** Reports whether the leader and a follower that sent its request in `term` form a quorum. */
 export function isConfirmedBy(r: Core, asker: MemberId, term: Term): boolean {
   if (!r.config.oneRound || term !== r.term) return false
   const { conf } = r.tracker

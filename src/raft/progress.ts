@@ -4,28 +4,32 @@ import type { Inflights } from './inflights.ts'
 import type { ProgressState, ProgressStatus } from './types.ts'
 
 /**
- * Guards what a leader knows of one peer's log, and how fast it may send to it.
+ * The leader's view of one peer's log, which controls how it replicates to that peer. The states
+ * are:
  *
- * probe: one append at a time until the peer's log is found; replicate: appends are sent ahead of
- * their acknowledgements; snapshot: nothing is sent until the peer's log is connected to the
- * leader's again.
+ * - probe: one append at a time, until the leader finds where the logs match.
+ * - replicate: appends are pipelined without waiting for acknowledgments.
+ * - snapshot: nothing is sent until the peer's log connects to the leader's again.
  */
 export class Progress {
-  /** The peer's log equals the leader's up to here. Invariant: match < next. */
-  match: LogIndex = logIndex(0)
-  /** The next entry to send; those in (match, next) are under way. */
-  next: LogIndex
   /**
-   * The highest commit index on its way to the peer. It falls back where messages are taken for
-   * lost.
+   * The highest index at which the peer's log is known to match the leader's. Invariant: match <
+   * next.
    */
+  match: LogIndex = logIndex(0)
+  /** The index of the next entry to send. Entries in (match, next) are in flight. */
+  next: LogIndex
+  /** The highest commit index sent to the peer. It decreases when messages are presumed lost. */
   sentCommit: LogIndex = logIndex(0)
   state: ProgressState = 'probe'
-  /** In 'snapshot': the index of the snapshot the peer was told to fetch. */
+  /** In the snapshot state, the index of the snapshot being sent to the peer. */
   pendingSnapshot: LogIndex = logIndex(0)
-  /** The peer was heard from since the last CheckQuorum. */
+  /** True if the peer has sent a message since the last CheckQuorum. */
   recentActive = false
-  /** No further append is sent until the peer answers: one probe a heartbeat, or a full window. */
+  /**
+   * True if appends are paused until the peer responds, because a probe is outstanding (one per
+   * heartbeat) or the window is full.
+   */
   paused = false
   isLearner: boolean
   readonly inflights: Inflights
@@ -37,8 +41,8 @@ export class Progress {
   }
 
   /**
-   * A copy for a configuration that may still be refused. The window is shared, since no change of
-   * membership touches it.
+   * Returns a copy for a configuration that may still be rejected. The inflights are shared, since
+   * configuration changes do not modify them.
    */
   copy(): Progress {
     const p = new Progress(this.next, this.inflights, this.isLearner)
@@ -59,8 +63,8 @@ export class Progress {
   }
 
   becomeProbe(): void {
-    // After a snapshot the peer is assumed to have it: probing from match+1 would ask for entries
-    // that may be compacted.
+    // After a snapshot, assume that the peer has it. Probing from match+1 would need entries that
+    // may be compacted.
     const base = this.state === 'snapshot' ? Math.max(this.match, this.pendingSnapshot) : this.match
     this.#enter('probe')
     this.next = logIndex(base + 1)
@@ -78,18 +82,18 @@ export class Progress {
     this.pendingSnapshot = index
     this.next = logIndex(index + 1)
     this.sentCommit = index
-    // A snapshot below what the peer already holds would move next to match or below it.
+    // A snapshot older than the peer's log would move next to or below match.
     this.#check()
   }
 
-  /** An append of `count` entries, `bytes` in all, was sent. */
+  /** Records that an append with `count` entries and a total of `bytes` was sent. */
   sentEntries(count: number, bytes: number): void {
     if (this.state === 'replicate') {
       if (count > 0) {
         this.next = logIndex(this.next + count)
         this.inflights.add(logIndex(this.next - 1), bytes)
       }
-      // The message that fills the window is like a probe: after it, wait.
+      // Treat the message that fills the window like a probe, and pause after it.
       this.paused = this.inflights.full()
     } else if (this.state === 'probe') {
       if (count > 0) this.paused = true
@@ -99,14 +103,14 @@ export class Progress {
   }
 
   /**
-   * Whether an empty append could raise the peer's commit index. The peer cuts a commit beyond
-   * next-1 there, so once next-1 was sent there is nothing to gain.
+   * Reports whether an empty append could raise the peer's commit index. The peer caps the commit
+   * index at next-1, so there is nothing to gain once that value has been sent.
    */
   canBumpCommit(commit: LogIndex): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1
   }
 
-  /** The peer acknowledged everything up to `index`. False if that was known. */
+  /** Records the peer's acknowledgment of the log up to `index`. Returns false if it is stale. */
   maybeUpdate(index: LogIndex): boolean {
     if (index <= this.match) return false
     this.match = index
@@ -116,8 +120,8 @@ export class Progress {
   }
 
   /**
-   * The peer refused an append after `rejected` and guesses that the logs agree at `hint`.
-   * False where the refusal answers an older message and must not move anything.
+   * Handles the rejection of an append that followed the index `rejected`. `hint` is where the peer
+   * guesses that the logs match. Returns false, and changes nothing, if the rejection is stale.
    */
   maybeDecrease(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state === 'replicate') {
@@ -126,7 +130,7 @@ export class Progress {
       this.sentCommit = lower(this.sentCommit, this.next - 1)
       return true
     }
-    // One probe is out at a time, and it was sent for next-1: any other refusal is late.
+    // Only one probe is in flight, and it was sent for next-1. Any other rejection is stale.
     if (this.next - 1 !== rejected) return false
     this.next = logIndex(Math.max(Math.min(rejected, hint + 1), this.match + 1))
     this.sentCommit = lower(this.sentCommit, this.next - 1)

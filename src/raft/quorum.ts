@@ -1,25 +1,24 @@
 /**
- * Majority and joint quorums (thesis §3.3 and §4.3), as pure functions over a list of voters. A
- * joint configuration decides only what both of its halves decide. An empty half agrees with the
- * other.
+ * Majority and joint quorums (thesis §3.3 and §4.3), as pure functions over lists of voters. A
+ * joint configuration requires a majority of both halves. An empty half defers to the other.
  */
 import type { MemberId } from '../types.ts'
 
 export type VoteResult = 'pending' | 'lost' | 'won'
 
-/** The index that a voter has acknowledged; undefined: the voter was not heard from. */
+/** Returns the index that a voter has acknowledged, or undefined if it is unknown. */
 export type Acked = (voter: MemberId) => number | undefined
-/** How a voter voted; undefined: it has not voted. */
+/** Returns a voter's vote, or undefined if it has not voted. */
 export type Voted = (voter: MemberId) => boolean | undefined
 
 /**
- * The highest index that a majority of `voters` has acknowledged. No voters: Infinity, so that
- * min() over the halves of a joint configuration leaves the other half's answer.
+ * Returns the highest index that a majority of `voters` has acknowledged. Returns Infinity if there
+ * are no voters, so that the minimum over a joint configuration is the other half's result.
  */
 export function majorityCommitted(voters: readonly MemberId[], acked: Acked): number {
   const n = voters.length
   if (n === 0) return Number.POSITIVE_INFINITY
-  // Insertion sort, ascending: n is a handful, and this runs for every acknowledgement.
+  // Insertion sort, ascending. n is small, and this runs for every acknowledgment.
   const sorted: number[] = []
   for (const id of voters) {
     const index = acked(id) ?? 0
@@ -28,12 +27,13 @@ export function majorityCommitted(voters: readonly MemberId[], acked: Acked): nu
     if (at === sorted.length) sorted.push(index)
     else sorted.splice(at, 0, index)
   }
-  // A majority holds everything at or below the place that is floor(n/2)+1 from the top.
+  // The (floor(n/2)+1)th highest index has been acknowledged by a majority.
   return sorted[n - (Math.floor(n / 2) + 1)] ?? 0
 }
 
 /**
- * The outcome of an election among `voters`. An empty half is won, for the same reason as above.
+ * Returns the result of an election among `voters`. An empty set wins, so that a joint election is
+ * decided by the other half.
  */
 export function majorityVote(voters: readonly MemberId[], voted: Voted): VoteResult {
   if (voters.length === 0) return 'won'
@@ -49,7 +49,7 @@ export function majorityVote(voters: readonly MemberId[], voted: Voted): VoteRes
   return yes + missing >= quorum ? 'pending' : 'lost'
 }
 
-/** The highest index committed under both halves. */
+/** Returns the highest index that is committed in both halves. */
 export function jointCommitted(
   incoming: readonly MemberId[],
   outgoing: readonly MemberId[],
@@ -59,7 +59,10 @@ export function jointCommitted(
   return outgoing.length === 0 ? first : Math.min(first, majorityCommitted(outgoing, acked))
 }
 
-/** Won if both halves are won; lost as soon as one half is lost. */
+/**
+ * Returns the result of a joint election. It is won if both halves are won, and lost if either is
+ * lost.
+ */
 export function jointVote(
   incoming: readonly MemberId[],
   outgoing: readonly MemberId[],

@@ -34,14 +34,14 @@ export interface Status {
   readonly leader: MemberId
   readonly role: Role
   readonly leadTransferee: MemberId
-  /** On a leader: a change of membership may be on its way. */
+  /** On a leader, true if a configuration change may be pending. */
   readonly changing: boolean
   readonly conf: ConfState
-  /** By id, ascending; empty unless leader. */
+  /** In ascending order of ID. Empty unless this node is the leader. */
   readonly progress: Map<MemberId, ProgressStatus>
 }
 
-/** The tasks of the last Ready, until advance() says that they are done. */
+/** The work from the last Ready that advance() must complete. */
 interface Pending {
   readonly toSelf: readonly Message[]
   readonly snapshot: SnapshotMeta | null
@@ -50,15 +50,16 @@ interface Pending {
 }
 
 /**
- * Guards one node's consensus state. Messages, ticks and calls go in; a Ready comes out. Pure: what
- * it does follows from its configuration and from the calls made, in their order.
+ * A Raft node as a deterministic state machine, like RawNode in etcd-io/raft. Its inputs are
+ * messages, ticks and method calls, and its output is a Ready. Its behavior depends only on its
+ * configuration and the sequence of calls.
  *
- * The host calls `ready()` while `hasReady()`, does what it says, and then calls `advance()`.
- * Between the two it may call anything but ready(), above all applyConfChange for the entries that
- * it applies.
+ * While `hasReady()` is true, the host calls `ready()`, processes the result, and calls
+ * `advance()`. Between the two it may call any method except ready(), in particular applyConfChange
+ * for the entries that it applies.
  */
 export class Raft {
-  /** @internal For the tests of this folder. */
+  /** @internal Exposed for tests. */
   readonly core: Core
   #leader: MemberId
   #role: Role
@@ -73,10 +74,10 @@ export class Raft {
     this.#hardState = { term: core.term, vote: core.vote, commit: core.log.committed }
   }
 
-  /** A peer's message. */
+  /** Processes a message from a peer. */
   step(m: Message): StepError | null {
     if (isLocal(m.type)) return 'step local message'
-    // An answer from a member that was removed, or that is not known yet.
+    // Ignore responses from members that were removed or are not known yet.
     if (isResponse(m.type) && !this.core.tracker.progress.has(m.from)) return 'step peer not found'
     return step(this.core, m)
   }
@@ -85,24 +86,21 @@ export class Raft {
     tick(this.core)
   }
 
-  /** The role as of now: a Ready tells of it later. */
+  /** The current role, which may not have been reported in a Ready yet. */
   get role(): Role {
     return this.core.role
   }
 
   /**
-   * Starts an election, unless this node leads, is no voter, or has a change of membership to apply
-   * first. `force`: without PreVote, and peers answer even if they have just heard from a leader,
-   * as in a transfer of leadership.
+   * Starts an election, unless this node is the leader, is not a voter, or must apply configuration
+   * changes first. `force` skips PreVote and overrides the peers' leader lease, as in a leadership
+   * transfer.
    */
   campaign(opts?: { force?: boolean }): void {
     hup(this.core, opts?.force ? 'forced' : this.core.config.preVote ? 'pre-election' : 'election')
   }
 
-  /**
-   * Proposes all of `data` as entries of one message: they are appended together, or dropped
-   * together.
-   */
+  /** Proposes `data` as a batch of entries, which are either all appended or all dropped. */
   propose(data: readonly Uint8Array[]): StepError | null {
     const entries = data.map((d) => ({
       term: ZERO_TERM,
@@ -114,8 +112,8 @@ export class Raft {
   }
 
   /**
-   * A change that does not fit (for example, another is pending) is replaced by a no-op in the log:
-   * null does not mean "made".
+   * Proposes a configuration change. A null result does not mean that the change was accepted: an
+   * invalid one, for example while another is pending, is replaced by a no-op.
    */
   proposeConfChange(cc: ConfChange): StepError | null {
     const data = encodeConfChange(cc)
@@ -129,29 +127,29 @@ export class Raft {
   }
 
   /**
-   * Applies a committed change of membership. Call it for every ConfChange entry, in order. Returns
-   * the configuration that is now in force.
+   * Applies a committed configuration change and returns the new configuration. Must be called for
+   * every ConfChange entry, in order.
    */
   applyConfChange(cc: ConfChange): ConfState {
     return applyConfChange(this.core, cc)
   }
 
-  /** Takes over the configuration of a snapshot whose entries this log already holds. */
+  /** Switches to the configuration of a snapshot whose entries are already in this log. */
   restoreConf(conf: ConfState): void {
     restoreConf(this.core, conf)
   }
 
   /**
-   * A change that may have been appended is not applied yet, so another would be replaced by a
-   * no-op.
+   * Whether the log may contain an unapplied configuration change, in which case another would be
+   * replaced by a no-op.
    */
   get confChangePending(): boolean {
     return this.core.pendingConfIndex > this.core.log.applied
   }
 
   /**
-   * A removed member says that the entry which removed it is committed. If this log holds that
-   * entry, all entries up to it are committed.
+   * Handles a removed member's report that the entry that removed it is committed. If this log
+   * contains that entry, advances the commit index to it.
    */
   learnCommit(index: LogIndex, term: Term): void {
     const { log } = this.core
@@ -159,8 +157,8 @@ export class Raft {
   }
 
   /**
-   * Asks for an index to read at. It comes in a Ready with `context`, or never (a lost message, a
-   * new leader): then ask again.
+   * Requests a read index. It is returned in a Ready along with `context`. The request may be lost,
+   * for example after a leader change, so the caller must retry.
    */
   readIndex(context: Uint8Array): StepError | null {
     return step(
@@ -170,10 +168,11 @@ export class Raft {
   }
 
   /**
-   * Whether this leader may promise what an entry of an earlier term could break. It may not hold
-   * that entry, and a member that does may lead next, until an entry of this term is committed.
-   * False: that is not so yet, and the first entry is written now if it was put off. If all voters
-   * gave their votes no entry is needed: no log is ahead of this one.
+   * Reports whether this leader can rule out entries from earlier terms that are missing from its
+   * log. Until an entry of the current term is committed, a node that has such an entry could
+   * become the next leader and commit it. No entry is needed if every voter voted for this leader,
+   * since then no log is ahead of its own. If this returns false, it also appends the term's first
+   * entry if that was deferred.
    */
   settleTerm(): boolean {
     const { log, tracker, term } = this.core
@@ -182,7 +181,7 @@ export class Raft {
     return false
   }
 
-  /** Writes the first entry of this leader's term, if it was put off. */
+  /** Appends the first entry of this leader's term, if it was deferred. */
   writeFirstEntry(): void {
     const { core } = this
     if (!core.firstEntryDeferred) return
@@ -190,7 +189,7 @@ export class Raft {
     broadcastAppend(core)
   }
 
-  /** A follower passes the request on to its leader. */
+  /** Starts a leadership transfer to `to`. A follower forwards the request to its leader. */
   transferLeadership(to: MemberId): void {
     this.#local(MessageType.TransferLeader, to)
   }
@@ -200,15 +199,18 @@ export class Raft {
   }
 
   /**
-   * No ticks come from here on, for an unknown time: having heard from a leader just before is no
-   * longer a reason to refuse a candidate. (etcd-io/raft has no such state; CockroachDB's
-   * quiescence had a bug from it.)
+   * Signals that ticks are about to stop for an unknown time. This expires the leader lease, so
+   * that earlier contact with a leader no longer makes this node ignore vote requests. etcd-io/raft
+   * has no such state, and its absence caused a bug in CockroachDB's quiescence.
    */
   sleep(): void {
     this.core.leaseExpired = true
   }
 
-  /** Ticks go on, with a whole election timeout ahead. A leader tells everybody at once. */
+  /**
+   * Signals that ticks have resumed, and restarts the election timeout. A leader sends heartbeats
+   * immediately.
+   */
   wake(): void {
     wake(this.core)
   }
@@ -218,8 +220,8 @@ export class Raft {
   }
 
   /**
-   * A learner has lost everything that it acknowledged. A voter's acknowledgements are not taken
-   * back, because others rely on them.
+   * Resets the progress of a learner that has lost its log. A voter's progress is never reset,
+   * because commits depend on its acknowledgments.
    */
   reportUninitialized(id: MemberId): void {
     const { tracker, log } = this.core
@@ -229,7 +231,7 @@ export class Raft {
     tracker.use(tracker.conf, progress)
   }
 
-  /** Reports how the transfer of the snapshot that `id` was sent has ended. */
+  /** Reports the result of sending a snapshot to `id`. */
   reportSnapshot(id: MemberId, ok: boolean): void {
     step(this.core, message(MessageType.SnapStatus, NO_MEMBER, { from: id, reject: !ok }))
   }
@@ -296,13 +298,16 @@ export class Raft {
     }
   }
 
-  /** The host has taken over the last Ready. It may apply the entries later: see changesHeld. */
+  /**
+   * Signals that the host has processed the last Ready. It may apply the committed entries later
+   * (see `Config.unappliedConfChanges`).
+   */
   advance(): void {
     const pending = this.#pending
     const { core } = this
     invariant(pending !== null, 'advance() follows ready()')
     this.#pending = null
-    // Its own votes and acknowledgements are durable now, and count.
+    // This node's own votes and acknowledgments are now durable and can be counted.
     for (const m of pending.toSelf) step(core, m)
     core.log.tail.stabilize()
     if (pending.snapshot !== null) {

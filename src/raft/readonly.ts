@@ -9,17 +9,18 @@ interface Waiting {
 }
 
 /**
- * Guards the reads that wait for a leader to prove that it still leads (thesis §6.4).
+ * The ReadIndex requests that are waiting for the leader to confirm its leadership (thesis §6.4).
  *
- * Requests are numbered in the order in which they came. A heartbeat carries the newest number. An
- * answer to it proves to all requests up to that number that the leader led after they came. So one
- * round confirms all that wait.
+ * Requests are numbered in order of arrival, and each heartbeat carries the latest number. A quorum
+ * of responses proves that this node was still the leader after every request up to that number
+ * arrived, so one round confirms all pending reads.
  *
- * The nonce is the boot's own bytes and that number, and the number never goes back in this life.
- * If the askers' own contexts were the nonces, a late answer to a first try would confirm a retry
- * that came after the leader was deposed (etcd #20418, etcd-io/raft#397). If numbers restarted with
- * each term or boot, the term of the answer would catch that, as nobody leads one term in two
- * lives. That they do not restart is a second defence.
+ * The heartbeat's nonce is the boot nonce followed by that number, which never decreases within an
+ * incarnation. If the callers' contexts were used instead, a delayed response to a first attempt
+ * could confirm a retry that arrived after the leader was deposed (etcd #20418, etcd-io/raft#397).
+ * Restarting the numbers in each term or incarnation would be safe, because responses carry a term
+ * and no node leads the same term in two incarnations. Not restarting them is a second line of
+ * defense.
  */
 export class ReadOnly {
   readonly #boot: Uint8Array
@@ -32,22 +33,19 @@ export class ReadOnly {
     this.#boot = bootNonce
   }
 
-  /**
-   * Forgets all reads that wait, because the term or role changes. Their numbers are not used
-   * again.
-   */
+  /** Drops all pending reads on a change of term or role. Their numbers are not reused. */
   reset(): void {
     this.#confirmed += this.#waiting.length
     this.#waiting = []
     this.#acks.clear()
   }
 
-  /** `index` is the commit index when the request came. */
+  /** Queues a request. `index` is the read index at the time it arrived. */
   add(request: Message, index: LogIndex): void {
     this.#waiting.push({ request, index })
   }
 
-  /** The nonce with which a heartbeat confirms all reads that wait; null: none waits. */
+  /** Returns the heartbeat nonce that covers all pending reads, or null if there are none. */
   nonce(): Uint8Array | null {
     if (this.#waiting.length === 0) return null
     const out = new Uint8Array(this.#boot.length + 8)
@@ -60,7 +58,10 @@ export class ReadOnly {
     return out
   }
 
-  /** Notes the nonce that `from` answered with. Anything but a nonce of this boot is ignored. */
+  /**
+   * Records the nonce in a heartbeat response. Nonces from other incarnations and malformed ones
+   * are ignored.
+   */
   ack(from: MemberId, nonce: Uint8Array): void {
     const n = this.#boot.length
     if (nonce.length !== n + 8) return
@@ -71,18 +72,18 @@ export class ReadOnly {
     )
     invariant(
       number <= this.#confirmed + this.#waiting.length,
-      'no read is confirmed before it was asked',
+      'no read is confirmed before it is requested',
       number,
     )
     if (number > (this.#acks.get(from) ?? 0)) this.#acks.set(from, number)
   }
 
-  /** The leader's own answer, for all reads that wait. */
+  /** Records the leader's own acknowledgment of all pending reads. */
   ackSelf(id: MemberId): void {
     this.#acks.set(id, this.#confirmed + this.#waiting.length)
   }
 
-  /** Takes out the reads that a quorum of `conf` has confirmed. */
+  /** Removes and returns the reads that a quorum of `conf` has confirmed. */
   advance(conf: ConfState): Waiting[] {
     const upTo = jointCommitted(conf.voters, conf.votersOutgoing, this.#acked)
     if (!Number.isFinite(upTo) || upTo <= this.#confirmed) return []

@@ -1,15 +1,16 @@
-/** Linearizable reads without a log entry: thesis §6.4. */
+/** Linearizable reads that bypass the log (ReadIndex, thesis §6.4). */
 import { type LogIndex, NO_MEMBER } from '../types.ts'
 import { type Core, send } from './core.ts'
 import { isConfirmedBy } from './one-round.ts'
 import { broadcastHeartbeat } from './replicate.ts'
 import { type Message, MessageType, ReadOnlyOption } from './types.ts'
 
-/** A leader got a ReadIndex, from its own host or from a follower. */
+/** Handles a ReadIndex request on the leader, from its own host or from a follower. */
 export function leaderReadIndex(r: Core, m: Message): void {
-  // Until an entry of the leader's own term is committed, its commit index may be below what an
-  // earlier leader acknowledged: for example, it restarted alone before the commit of its last
-  // write was persisted. The last entry of its log is not.
+  // Until the leader has committed an entry in its own term, its commit index may be behind a write
+  // that was already acknowledged. For example, a single node may restart before it persists the
+  // commit index of its last write. The last index, which oneRound uses, does not have this
+  // problem.
   if (!r.config.oneRound && !committedInTerm(r)) {
     r.pendingReads.push(m)
     return
@@ -17,10 +18,7 @@ export function leaderReadIndex(r: Core, m: Message): void {
   serve(r, [m])
 }
 
-/**
- * The first entry of the term is committed, so the reads that waited for it are answered or sent
- * on.
- */
+/** Processes the reads that were waiting for the first commit of the term. */
 export function releasePendingReads(r: Core): void {
   if (r.pendingReads.length === 0 || !committedInTerm(r)) return
   const waiting = r.pendingReads
@@ -29,8 +27,8 @@ export function releasePendingReads(r: Core): void {
 }
 
 function serve(r: Core, requests: readonly Message[]): void {
-  // Being alone is not the same as "one voter": a removed leader may lead the one voter for a
-  // while, and that voter can depose it.
+  // It is not enough that there is one voter: it must be this node. A removed leader may keep
+  // leading the only voter for a while, and that voter can depose it.
   if (r.config.readOnly === ReadOnlyOption.LeaseBased || r.tracker.isOnlyVoter(r.id)) {
     for (const m of requests) response(r, m, readIndexOf(r))
     return
@@ -49,7 +47,7 @@ function serve(r: Core, requests: readonly Message[]): void {
   broadcastHeartbeat(r)
 }
 
-/** A follower answered a heartbeat that carried a nonce. */
+/** Handles a heartbeat response that carries a nonce. */
 export function readAcknowledged(r: Core, m: Message): void {
   if (r.config.readOnly !== ReadOnlyOption.Safe || m.context.length === 0) return
   r.readOnly.ack(m.from, m.context)
@@ -57,8 +55,8 @@ export function readAcknowledged(r: Core, m: Message): void {
 }
 
 /**
- * Answers the reads that are confirmed by now. Called after an acknowledgement, and when the quorum
- * itself has changed.
+ * Responds to the reads that are now confirmed. Called after an acknowledgment and after a
+ * configuration change.
  */
 export function answerConfirmed(r: Core): void {
   for (const { request, index } of r.readOnly.advance(r.tracker.conf)) response(r, request, index)
@@ -69,7 +67,7 @@ function response(r: Core, m: Message, index: LogIndex): void {
   else send(r, MessageType.ReadIndexResp, m.from, { index, context: m.context })
 }
 
-/** Nobody was answered for an entry after this one. */
+/** Returns an index at or after every entry that has been acknowledged to a client. */
 function readIndexOf(r: Core): LogIndex {
   return r.config.oneRound ? r.log.lastIndex : r.log.committed
 }

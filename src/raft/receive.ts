@@ -1,4 +1,4 @@
-/** A follower's reactions to its leader's appends, heartbeats and snapshots. */
+/** How a follower handles appends, heartbeats and snapshots from the leader. */
 
 import { invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex, lower } from '../types.ts'
@@ -10,7 +10,7 @@ import { type Message, MessageType, Role, type SnapshotMeta } from './types.ts'
 export function handleAppend(r: Core, m: Message): void {
   checkAppend(m)
   if (m.index < r.log.committed) {
-    // The append is late, or its leader does not know this log. Both logs share what is committed.
+    // The append is stale, or the leader is still probing. The logs match up to the commit index.
     send(r, MessageType.AppResp, m.from, { index: r.log.committed })
     return
   }
@@ -20,9 +20,9 @@ export function handleAppend(r: Core, m: Message): void {
     send(r, MessageType.AppResp, m.from, { index: matched })
     return
   }
-  // The best guess at where the logs agree: not above this log's end, and not at a term larger than
-  // the leader's there. So a long tail of a dead leader's entries is skipped in one step, instead
-  // of one append for each entry.
+  // Hint at the last index where the logs could match: within this log, and with a term no greater
+  // than the leader's at that point. This skips a long tail of a deposed leader's entries in one
+  // round trip instead of one per entry.
   const end = logIndex(Math.min(m.index, r.log.lastIndex))
   const hint = r.log.findConflictByTerm(end, m.logTerm)
   send(r, MessageType.AppResp, m.from, {
@@ -34,15 +34,15 @@ export function handleAppend(r: Core, m: Message): void {
 }
 
 /**
- * A leader's append is a piece of its log: entries in a row, terms that never fall and never pass
- * the leader's own.
+ * Asserts that an append has consecutive indexes, and terms that never decrease or exceed the
+ * leader's.
  */
 function checkAppend(m: Message): void {
   let index: number = m.index
   let term: number = m.logTerm
   for (const e of m.entries) {
     invariant(e.index === index + 1, 'an append is contiguous', e.index, index)
-    invariant(e.term >= term, 'terms never fall along a log', e.term, term)
+    invariant(e.term >= term, 'terms never decrease along a log', e.term, term)
     index = e.index
     term = e.term
   }
@@ -60,16 +60,16 @@ export function handleSnapshot(r: Core, m: Message): void {
   send(r, MessageType.AppResp, m.from, { index })
 }
 
-/** True if the log now starts after the snapshot; false where it was not needed. */
+/** Restarts the log after a snapshot. Returns false if the snapshot was ignored or not needed. */
 function restoreSnapshot(r: Core, s: SnapshotMeta): boolean {
   if (s.index <= r.log.committed) return false
-  invariant(r.role === Role.Follower, 'only a follower takes a snapshot')
-  // This node would be a member that is not in its own configuration, and every path here assumes
-  // the opposite. A voter that becomes a learner is among the outgoing voters.
+  invariant(r.role === Role.Follower, 'only a follower restores a snapshot')
+  // Ignore a snapshot whose configuration does not include this node, since the rest of the code
+  // assumes that it does. A voter that is being demoted is among the outgoing voters.
   const { voters, learners, votersOutgoing } = s.conf
   if (![voters, learners, votersOutgoing].some((ids) => ids.includes(r.id))) return false
   if (r.log.matches({ term: s.term, index: s.index })) {
-    // The log already holds all of it, and only lacked the news that it is committed.
+    // The log already contains the snapshot's entries, so only the commit index has to advance.
     r.log.commitTo(s.index)
     return false
   }

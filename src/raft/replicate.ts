@@ -1,4 +1,4 @@
-/** How a leader sends its log: paper §5.3, thesis §10.2.1 (pipelining). */
+/** Log replication on the leader (paper §5.3), with pipelining (thesis §10.2.1). */
 
 import { invariant } from '../base/invariant.ts'
 import { higher, logIndex, type MemberId, NO_MEMBER } from '../types.ts'
@@ -8,26 +8,26 @@ import { committableBy } from './one-round.ts'
 import type { Progress } from './progress.ts'
 import { type Entry, EntryType, MessageType } from './types.ts'
 
-/** An entry before it has a place in the log. */
+/** An entry that has not been assigned a term and index yet. */
 export type Draft = Pick<Entry, 'type' | 'data'>
 
 /**
- * Writes the first entry of a leader's term, an empty one, unless that is done. No other entry of
- * the term comes before it.
+ * Appends the empty entry that starts a leader's term, unless that has been done. It precedes all
+ * other entries of the term.
  */
 export function writeFirstEntry(r: Core): void {
   if (!r.firstEntryDeferred) return
   r.firstEntryDeferred = false
   invariant(
     appendEntries(r, [{ type: EntryType.Normal, data: NO_CONTEXT }]),
-    'the first entry of a term is never refused',
+    'the first entry of a term is never dropped',
   )
 }
 
 /**
- * Puts a leader's entries into its own log. The leader's acknowledgement of them is a message to
- * itself: they count towards a commit only once they are durable here. False: too much is
- * uncommitted.
+ * Appends entries to the leader's log. The leader acknowledges them with a message to itself, so
+ * they count toward a quorum only once they are durable. Returns false if the uncommitted size
+ * limit would be exceeded.
  */
 export function appendEntries(r: Core, drafts: readonly Draft[]): boolean {
   if (!reserveUncommitted(r, dataBytesOf(drafts))) return false
@@ -45,9 +45,9 @@ function dataBytesOf(drafts: readonly Draft[]): number {
 }
 
 /**
- * Bounds the bytes that are proposed and not yet applied. Two kinds are never refused: the first
- * proposal (else one larger than the limit could never be made), and entries of no size (a new
- * leader's no-op, and the change that leaves a joint configuration).
+ * Enforces the limit on bytes that are proposed and not yet applied. The first proposal is always
+ * accepted, or one that exceeds the limit could never succeed. So are empty entries, such as a new
+ * leader's no-op and the change that leaves a joint configuration.
  */
 function reserveUncommitted(r: Core, bytes: number): boolean {
   const limit = r.config.maxUncommittedBytes
@@ -58,15 +58,16 @@ function reserveUncommitted(r: Core, bytes: number): boolean {
 }
 
 /**
- * Entries were applied. Entries of earlier terms were never counted, so the count stops at zero.
+ * Subtracts the size of applied entries. The total is clamped at zero, because entries from earlier
+ * terms were never counted.
  */
 export function releaseUncommitted(r: Core, bytes: number): void {
   r.uncommittedBytes = Math.max(0, r.uncommittedBytes - bytes)
 }
 
 /**
- * Commits what a quorum holds. True: the commit index moved, and the caller then tells everybody at
- * once.
+ * Advances the commit index to the highest index on a quorum. Returns true if it changed, in which
+ * case the caller should broadcast it.
  */
 export function maybeCommit(r: Core): boolean {
   return r.log.maybeCommit(r.tracker.committed(), r.term)
@@ -76,7 +77,7 @@ export function broadcastAppend(r: Core): void {
   for (const id of r.tracker.ids) if (id !== r.id) sendAppend(r, id)
 }
 
-/** The commit index has moved: tells all who can't know it. */
+/** Sends the new commit index to the peers that cannot infer it. */
 export function broadcastCommit(r: Core): void {
   for (const id of r.tracker.ids) {
     if (id === r.id) continue
@@ -91,9 +92,9 @@ export function sendAppend(r: Core, to: MemberId): void {
 }
 
 /**
- * Sends what `to` needs next, if it may be sent anything: entries, or a snapshot where those are
- * compacted. It sends an append without entries (for the commit index, or as a probe) only if
- * `evenEmpty`. True: something was sent.
+ * Sends `to` its next entries, or a snapshot if they are compacted, unless the peer is paused. An
+ * empty append, which carries the commit index or serves as a probe, is sent only if `sendIfEmpty`
+ * is set. Returns true if a message was sent.
  */
 export function maybeSendAppend(r: Core, to: MemberId, evenEmpty: boolean): boolean {
   const pr = r.tracker.progress.get(to)
@@ -103,8 +104,8 @@ export function maybeSendAppend(r: Core, to: MemberId, evenEmpty: boolean): bool
   const prevTerm = r.log.term(prev)
   if (typeof prevTerm === 'string') return maybeSendSnapshot(r, to, pr)
 
-  // With a full window only an empty append is sent. If all that fills the window was lost, nothing
-  // else would ever be answered, and the window would never be freed.
+  // If the window is full, send only an empty append. Without it, losing every in-flight append
+  // would leave the window full forever.
   let entries: readonly Entry[] | 'compacted' = []
   if (pr.state !== 'replicate' || !pr.inflights.full())
     entries = r.log.entriesFrom(pr.next, r.config.maxAppendBytes)
@@ -120,10 +121,10 @@ export function maybeSendAppend(r: Core, to: MemberId, evenEmpty: boolean): bool
 }
 
 function maybeSendSnapshot(r: Core, to: MemberId, pr: Progress): boolean {
-  // A snapshot for a peer that is away would only grow old.
+  // A snapshot for an inactive peer would be stale by the time it returns.
   if (!pr.recentActive) return false
   const snapshot = r.log.snapshot()
-  // A snapshot that ends before the log begins would not help the peer.
+  // A snapshot that ends before the start of the log would not let the peer catch up.
   if (snapshot === 'unavailable' || snapshot.index + 1 < r.log.firstIndex) return false
   invariant(snapshot.index > 0, 'a snapshot is not empty')
   pr.becomeSnapshot(snapshot.index)
@@ -139,8 +140,8 @@ export function broadcastHeartbeat(r: Core): void {
 function sendHeartbeat(r: Core, to: MemberId, context: Uint8Array): void {
   const pr = r.tracker.progress.get(to)
   if (pr === undefined) return
-  // The commit is never beyond what the peer is known to hold: after that its log may differ from
-  // the leader's.
+  // Cap the commit index at the peer's match index, because its log may differ from the leader's
+  // after that.
   const commit = logIndex(Math.min(pr.match, r.log.committed))
   send(r, MessageType.Heartbeat, to, { commit, context })
   pr.sentCommit = commit

@@ -1,4 +1,4 @@
-/** The reactions of candidates and followers to messages. */
+/** Message handling on candidates and followers. */
 import { type MemberId, NO_MEMBER } from '../types.ts'
 import { becomeFollower, type Core, send, ZERO_TERM } from './core.ts'
 import { becomeLeader, campaign, hup, poll } from './election.ts'
@@ -14,8 +14,8 @@ import {
 } from './types.ts'
 
 /**
- * The same for candidates and pre-candidates, except that each counts only the answers to its own
- * question.
+ * Shared by candidates and pre-candidates. Each counts only the responses to its own type of
+ * request.
  */
 export function stepCandidate(r: Core, m: Message): StepError | null {
   switch (m.type) {
@@ -25,7 +25,7 @@ export function stepCandidate(r: Core, m: Message): StepError | null {
     case MessageType.App:
     case MessageType.Heartbeat:
     case MessageType.Snap:
-      // The message is of this term, so another node was elected.
+      // The message is from the current term, so another node won the election.
       becomeFollower(r, m.term, m.from)
       return stepFollower(r, m)
     case MessageType.VoteResp:
@@ -41,7 +41,7 @@ export function stepCandidate(r: Core, m: Message): StepError | null {
 function voteAnswered(r: Core, m: Message): void {
   const result = poll(r, m.from, !m.reject)
   if (result === 'lost') {
-    // The follower keeps its own term: a pre-vote's answer may be of a term that this node never
+    // Keep the current term. A pre-vote response may carry a future term that this node never
     // entered.
     becomeFollower(r, r.term, NO_MEMBER)
   } else if (result === 'won') {
@@ -49,8 +49,8 @@ function voteAnswered(r: Core, m: Message): void {
       campaign(r, 'election')
     } else {
       becomeLeader(r)
-      // A peer is sent one append until its log is known. Entries that wait must be in that append,
-      // or wait for another round.
+      // Each peer gets a single append until its probe succeeds. Include the pending proposals in
+      // it to save them a round trip.
       const waiting = r.config.onElected?.() ?? []
       if (waiting.length > 0) {
         writeFirstEntry(r)
@@ -96,7 +96,7 @@ export function stepFollower(r: Core, m: Message): StepError | null {
       handleSnapshot(r, m)
       return null
     case MessageType.TimeoutNow:
-      // The leader wants this, so there is no pre-vote, and nobody's lease prevents it.
+      // A leadership transfer skips PreVote and overrides the leader lease.
       hup(r, 'forced')
       return null
     case MessageType.ReadIndexResp:
@@ -107,8 +107,8 @@ export function stepFollower(r: Core, m: Message): StepError | null {
 }
 
 /**
- * The member that this one voted for in this term, while it is not known who leads: a question that
- * follows the vote finds a leader, if the vote has made one.
+ * Returns the candidate that this node voted for in the current term, for use while no leader is
+ * known. A request sent after the vote reaches the new leader if that candidate wins.
  */
 function candidateOf(r: Core): MemberId {
   return r.vote === r.id ? NO_MEMBER : r.vote
@@ -121,8 +121,8 @@ function onLeaderMessage(r: Core, m: Message): void {
 }
 
 /**
- * Frees this node to vote and campaign, when it has reason to believe that its leader is gone. It
- * does nothing where the lease answers reads.
+ * Forgets the leader so that this node can vote and campaign immediately. Call it if the leader is
+ * believed to be down. It has no effect with lease-based reads.
  */
 export function forgetLeader(r: Core): void {
   if (r.role === Role.Follower && r.config.readOnly !== ReadOnlyOption.LeaseBased)

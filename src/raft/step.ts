@@ -7,11 +7,11 @@ import { abortTransfer, broadcastHeartbeat } from './replicate.ts'
 import { stepCandidate, stepFollower } from './roles.ts'
 import { EntryType, type Message, MessageType, Role, type StepError } from './types.ts'
 
-/** Takes in a message. Its term is 0 if it is local, or a proposal or read that was passed on. */
+/** Processes a message. The term is 0 for local messages and for forwarded proposals and reads. */
 export function step(r: Core, m: Message): StepError | null {
   const vote = m.type === MessageType.Vote || m.type === MessageType.PreVote
-  // The vote asks another incarnation of this member: this one may have forgotten what that one
-  // promised.
+  // Ignore a vote request for another incarnation of this member, whose votes and acknowledgments
+  // this one may have lost.
   if (vote && (m.incarnation ?? 0n) !== (r.config.incarnation ?? 0n)) return null
   if (m.term > r.term) {
     if (vote && !isForced(m) && inLease(r)) return null
@@ -35,8 +35,8 @@ export function step(r: Core, m: Message): StepError | null {
 }
 
 function newerTerm(r: Core, m: Message): void {
-  // A pre-vote and its grant are about a term that nobody has entered. Only a refusal tells of a
-  // term that somebody is in.
+  // A pre-vote request and a granted pre-vote carry a future term, so do not adopt it. Only a
+  // rejection carries the sender's actual term.
   if (m.type === MessageType.PreVote || (m.type === MessageType.PreVoteResp && !m.reject)) return
   const leader =
     m.type === MessageType.App || m.type === MessageType.Heartbeat || m.type === MessageType.Snap
@@ -49,14 +49,14 @@ function olderTerm(r: Core, m: Message): void {
     (checkQuorum || preVote) &&
     (m.type === MessageType.Heartbeat || m.type === MessageType.App)
   ) {
-    // The message is late, or this node went ahead alone while it was cut off. In the second case
-    // it can't be elected, since the lease makes others ignore its requests. It can't follow
-    // either, since the leader's term is old to it. It must tell the leader its term, or it is
-    // stuck for good.
+    // Either the message was delayed, or this node advanced its term while it was partitioned. In
+    // the second case it cannot win an election, because the leader lease makes the others ignore
+    // it, and it cannot follow a leader with an older term. It must send the leader its term, or it
+    // would be stuck forever.
     send(r, MessageType.AppResp, m.from, {})
   } else if (m.type === MessageType.PreVote) {
-    // A candidate of an older term with the longer log would ask forever if nobody told it the
-    // newer term.
+    // Without this rejection, a candidate with an older term but a longer log would never learn the
+    // newer term and would retry forever.
     send(r, MessageType.PreVoteResp, m.from, { term: r.term, reject: true })
   }
 }
@@ -70,8 +70,8 @@ function tickElection(r: Core): void {
   r.electionElapsed++
   if (!promotable(r) || r.electionElapsed < r.electionTimeout) return
   r.electionElapsed = 0
-  // Set even if this node may not campaign (it may have a change to apply): the leader is no longer
-  // a reason to refuse another candidate.
+  // Expire the lease even if this node cannot campaign, for example because of unapplied
+  // configuration changes, so that it can vote for another candidate.
   r.leaseExpired = true
   hup(r, r.config.preVote ? 'pre-election' : 'election')
 }
@@ -90,8 +90,8 @@ function tickLeader(r: Core): void {
 }
 
 /**
- * Goes on after a sleep. A leader that lost its quorum meanwhile notices within an election
- * timeout, like any other.
+ * Resumes after a sleep. A leader that has lost its quorum in the meantime steps down within an
+ * election timeout, as usual.
  */
 export function wake(r: Core): void {
   r.electionElapsed = 0
@@ -101,12 +101,13 @@ export function wake(r: Core): void {
   broadcastHeartbeat(r)
 }
 
-/** Everything up to `index` is applied. */
+/** Records that all entries up to `index` have been applied. */
 export function appliedTo(r: Core, index: Core['log']['applied']): void {
   r.log.appliedTo(index > r.log.applied ? index : r.log.applied)
   if (r.role === Role.Leader && r.tracker.conf.autoLeave && r.log.applied >= r.pendingConfIndex) {
-    // The entry has no size, so it is never refused for the uncommitted limit. During a transfer it
-    // is refused; this leader or the next then tries again with the next applied entry.
+    // The entry is empty, so the uncommitted size limit never drops it. It is dropped during a
+    // leadership transfer, in which case this leader or the next retries after the next applied
+    // entry.
     proposeToLeader(r, [{ type: EntryType.ConfChange, data: new Uint8Array(0) }])
   }
 }

@@ -2,32 +2,33 @@ import { invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex, type Term } from '../types.ts'
 import type { Entry, SnapshotMeta } from './types.ts'
 
-/**
- * How many stable entries stay in memory, and their bytes: most reads are of the newest entries.
- */
+/** Limits on the stable entries cached in memory. Most reads are for the newest entries. */
 const KEEP_ENTRIES = 1024
 const KEEP_BYTES = 1024 * 1024
 
 /**
- * Guards the end of the log in memory: the entries (and snapshot) that are not durable yet, and
- * before them some that are, so that entries just written need not be read back for followers and
- * for applying.
+ * The in-memory end of the log. It holds the unstable entries and snapshot, like `unstable` in
+ * etcd-io/raft. It also caches the latest stable entries, so that they can be replicated and
+ * applied without being read back.
  *
- * first ≤ offset ≤ handed ≤ end: [first, offset) is stable and kept, [offset, handed) was handed
- * out in the Ready that is being written, [handed, end) is still to be handed out.
+ * Invariant: first ≤ offset ≤ offsetInProgress ≤ end.
+ *
+ * - [first, offset) is stable and cached.
+ * - [offset, offsetInProgress) is in the Ready that is being written.
+ * - [offsetInProgress, end) has not been included in a Ready yet.
  */
 export class Tail {
   #entries: (Entry | undefined)[] = []
   /**
-   * entries[head] has index `first`. The places before `head` are empty, and are cut off in larger
-   * pieces.
+   * entries[head] has the index `first`. The slots before `head` are empty and are removed in
+   * batches.
    */
   #head = 0
   #first: LogIndex
   #keptBytes = 0
   offset: LogIndex
   #handed: LogIndex
-  /** A leader's snapshot after which the log starts, until the snapshot is durable. */
+  /** A snapshot from the leader that is not durable yet. The log starts after it. */
   snapshot: SnapshotMeta | null = null
   #snapshotHanded = false
 
@@ -37,12 +38,12 @@ export class Tail {
     this.#handed = next
   }
 
-  /** Index after the last entry. */
+  /** The index after the last entry. */
   get end(): LogIndex {
     return logIndex(this.#first + this.#entries.length - this.#head)
   }
 
-  /** The first index that is held in memory. */
+  /** The first index in memory. */
   get start(): LogIndex {
     return this.#first
   }
@@ -71,7 +72,7 @@ export class Tail {
     return this.#handed < this.end
   }
 
-  /** Entries to be made durable that were not handed out yet. */
+  /** Returns the unstable entries that have not been included in a Ready yet. */
   next(): Entry[] {
     return this.slice(this.#handed, this.end)
   }
@@ -80,16 +81,17 @@ export class Tail {
     return this.#snapshotHanded ? null : this.snapshot
   }
 
-  /** The entries of next() and the snapshot of nextSnapshot() are being written. */
+  /** Marks the results of next() and nextSnapshot() as being written. */
   accept(): void {
     this.#handed = this.end
     if (this.snapshot !== null) this.#snapshotHanded = true
   }
 
   /**
-   * The entries that were handed out are durable, except those that were replaced meanwhile:
-   * append() moved `handed` below them. With one Ready out at a time there is no ABA (the end of an
-   * old write taken for that of a newer one), so no term needs to be compared.
+   * Marks the in-progress entries as stable. Entries that were replaced in the meantime are
+   * excluded, because append() moved `offsetInProgress` below them. Only one Ready is outstanding
+   * at a time, so an old write cannot be mistaken for a newer one (the ABA problem) and terms need
+   * not be compared.
    */
   stabilize(): void {
     for (let i = this.offset; i < this.#handed; i = logIndex(i + 1))
@@ -99,7 +101,7 @@ export class Tail {
   }
 
   stabilizeSnapshot(index: LogIndex): void {
-    // A newer snapshot may have come while this one was written: the newer one still waits.
+    // A newer snapshot may have arrived during the write. It remains unstable.
     if (this.snapshot?.index !== index) return
     this.snapshot = null
     this.#snapshotHanded = false
@@ -111,7 +113,7 @@ export class Tail {
     this.#snapshotHanded = false
   }
 
-  /** Replaces everything from the first index of `entries` on. */
+  /** Appends `entries`, truncating any existing entries from their first index on. */
   append(entries: readonly Entry[]): void {
     const from = entries[0]?.index ?? this.end
     invariant(from <= this.end, 'contiguous appends', from, this.end)
@@ -148,7 +150,7 @@ export class Tail {
       this.#entries[this.#head++] = undefined
       this.#first = logIndex(this.#first + 1)
     }
-    // Cut off when as many places are empty as full: that is constant work per entry.
+    // Shrink the array once half of it is empty, which takes amortized constant time per entry.
     if (this.#head > 64 && this.#head * 2 > this.#entries.length) {
       this.#entries.splice(0, this.#head)
       this.#head = 0

@@ -15,16 +15,16 @@ export const NO_CONF: ConfState = {
 export type ProgressMap = ReadonlyMap<MemberId, Progress>
 
 /**
- * Guards the active configuration, the progress of its members and the votes of the running
+ * Tracks the active configuration, the progress of each member, and the votes in the current
  * election.
  */
 export class Tracker {
-  /** Lists are in ascending order. */
+  /** All lists are sorted in ascending order. */
   conf: ConfState = NO_CONF
   progress: ProgressMap = new Map()
   /**
-   * The ids of `progress` in ascending order: every loop over peers has this order, on every
-   * member.
+   * The keys of `progress` in ascending order, so that iteration over peers is deterministic on
+   * every node.
    */
   ids: readonly MemberId[] = []
   votes = new Map<MemberId, boolean>()
@@ -47,7 +47,10 @@ export class Tracker {
     this.ids = sortedIds(progress.keys())
   }
 
-  /** The log index that a quorum of the voters holds. 0 where there are no voters. */
+  /**
+   * Returns the highest index that a quorum of voters has acknowledged, or 0 if there are no
+   * voters.
+   */
   committed(): LogIndex {
     const index = jointCommitted(this.conf.voters, this.conf.votersOutgoing, this.#matchOf)
     return logIndex(Number.isFinite(index) ? index : 0)
@@ -57,7 +60,7 @@ export class Tracker {
     return this.conf.voters.includes(id) || this.conf.votersOutgoing.includes(id)
   }
 
-  /** Whether `id` alone is the quorum. */
+  /** Reports whether `id` is a quorum by itself. */
   isOnlyVoter(id: MemberId): boolean {
     return (
       this.conf.voters.length === 1 &&
@@ -66,7 +69,7 @@ export class Tracker {
     )
   }
 
-  /** All voters of both halves, ascending. */
+  /** Returns the voters of both halves in ascending order. */
   voterIds(): MemberId[] {
     return this.ids.filter((id) => this.isVoter(id))
   }
@@ -80,12 +83,12 @@ export class Tracker {
     this.votes.clear()
   }
 
-  /** Only a member's first vote counts: a second one would be a late or repeated message. */
+  /** Records a member's first vote. Any later one is a delayed or duplicate message. */
   recordVote(id: MemberId, granted: boolean): void {
     if (!this.votes.has(id)) this.votes.set(id, granted)
   }
 
-  /** Whether every voter has given its vote. */
+  /** Whether every voter has granted its vote. */
   get isUnanimous(): boolean {
     return this.voterIds().every((id) => this.votes.get(id) === true)
   }

@@ -1,13 +1,13 @@
 /**
- * The input and output of the Raft core: messages, entries, durable state and `Ready`. Names follow
- * the Raft thesis and etcd-io/raft, so that what is known of those holds here.
+ * The inputs and outputs of the Raft core: messages, entries, durable state and `Ready`. Names and
+ * their meanings follow the Raft thesis and etcd-io/raft.
  */
 import type { LogIndex, MemberId, Term } from '../types.ts'
 
 export const EntryType = { Normal: 0, ConfChange: 1 } as const
 export type EntryType = (typeof EntryType)[keyof typeof EntryType]
 
-/** One log entry. An empty `data` of type Normal is the no-op that a new leader commits. */
+/** A log entry. A Normal entry with empty `data` is the no-op that a new leader commits. */
 export interface Entry {
   readonly term: Term
   readonly index: LogIndex
@@ -15,7 +15,7 @@ export interface Entry {
   readonly data: Uint8Array
 }
 
-/** Numbers as on the wire (member.proto); never renumbered. */
+/** The values are used on the wire (member.proto) and must never change. */
 export const MessageType = {
   Hup: 0, // local: campaign
   Beat: 1, // local: heartbeat tick of a leader
@@ -27,10 +27,10 @@ export const MessageType = {
   Snap: 7,
   Heartbeat: 8,
   HeartbeatResp: 9,
-  Unreachable: 10, // local: a peer could not be reached
-  SnapStatus: 11, // local: how sending a snapshot ended
+  Unreachable: 10, // local: a peer is unreachable
+  SnapStatus: 11, // local: the result of sending a snapshot
   CheckQuorum: 12, // local
-  TransferLeader: 13, // `from` is the member that is to lead, even if a follower passes it on
+  TransferLeader: 13, // `from` is the transferee, even if a follower forwards the message
   TimeoutNow: 14,
   ReadIndex: 15,
   ReadIndexResp: 16,
@@ -40,19 +40,19 @@ export const MessageType = {
 } as const
 export type MessageType = (typeof MessageType)[keyof typeof MessageType]
 
-/** Members by role. `votersOutgoing` is not empty while a joint configuration is in force. */
+/** The members by role. `votersOutgoing` is non-empty only in a joint configuration. */
 export interface ConfState {
   readonly voters: readonly MemberId[]
   readonly votersOutgoing: readonly MemberId[]
   readonly learners: readonly MemberId[]
-  /** Voters of the outgoing half that become learners when the joint configuration is left. */
+  /** Outgoing voters that become learners when the joint configuration is left. */
   readonly learnersNext: readonly MemberId[]
   readonly autoLeave: boolean
 }
 
 /**
- * A point of the log that replaces everything up to it. The state itself travels beside Raft, in
- * chunks of its own.
+ * The log position and configuration of a snapshot, which replaces the log up to that point. The
+ * data is transferred in chunks outside of Raft.
  */
 export interface SnapshotMeta {
   readonly index: LogIndex
@@ -64,34 +64,40 @@ export interface Message {
   readonly type: MessageType
   readonly to: MemberId
   readonly from: MemberId
-  /** 0 on local messages and on proposals and ReadIndex that are forwarded. */
+  /** 0 for local messages and for forwarded Prop and ReadIndex messages. */
   readonly term: Term
   /**
-   * App: the entry before `entries`. Vote: the candidate's last entry. AppResp reject: see
-   * rejectHint. ReadIndex: the term of the follower that asks (one-round.ts); 0: not told.
+   * Depends on the type:
+   *
+   * - App: the term of the entry before `entries`.
+   * - Vote: the term of the candidate's last entry.
+   * - Rejected AppResp: the term at `rejectHint`.
+   * - ReadIndex: the requesting follower's term (see one-round.ts), or 0 if it is not provided.
    */
   readonly logTerm: Term
   readonly index: LogIndex
   readonly entries: readonly Entry[]
   readonly commit: LogIndex
   /**
-   * App: the entries up to here are committed as soon as the receiver has them durably
-   * (one-round.ts). Absent: it can't tell.
+   * For App, the index that is committed as soon as the receiver has persisted the entries (see
+   * one-round.ts). Absent if the receiver cannot infer a commit.
    */
   readonly committable?: LogIndex
   readonly snapshot: SnapshotMeta | null
   readonly reject: boolean
   readonly rejectHint: LogIndex
   /**
-   * Heartbeat: the ReadIndex nonce. ReadIndex: the asker's own context. Vote: campaign transfer
-   * mark. Empty where unused.
+   * The ReadIndex nonce for Heartbeat, the caller's context for ReadIndex, and the forced-election
+   * marker for Vote. Empty if unused.
    */
   readonly context: Uint8Array
-  /** Vote, PreVote: which incarnation of the receiver is asked; absent: 0. */
+  /**
+   * For Vote and PreVote, the incarnation of the receiver that the request is for. Defaults to 0.
+   */
   readonly incarnation?: bigint
 }
 
-/** The state that must be durable before any message of the same Ready leaves. */
+/** The state that must be durable before any message of the same Ready is sent. */
 export interface HardState {
   readonly term: Term
   readonly vote: MemberId
@@ -106,83 +112,84 @@ export interface SoftState {
   readonly role: Role
 }
 
-/** A ReadIndex that was confirmed: reads may be served once `index` is applied. */
+/** A confirmed ReadIndex request. The reads may be served once `index` is applied. */
 export interface ReadState {
   readonly index: LogIndex
   readonly context: Uint8Array
 }
 
 /**
- * What one step of the core asks of its host, in this order: write `hardState`, `snapshot` and
- * `entries`; send `messages`; apply `committedEntries`; then call `advance()`. State that must be
- * durable before other state may share a transaction with it, if nothing leaves the node before
- * that is durable.
+ * The work that the host must do, in this order: persist `hardState`, `snapshot` and `entries`;
+ * send `messages`; apply `committedEntries`; call `advance()`. Writes that must be ordered may
+ * share one transaction, provided that the node sends nothing until it is durable.
  */
 export interface Ready {
   /**
-   * The leader, and this node's role; null: as before. It is not written: the host may use it at
-   * once, and it is lost with the memory.
+   * The leader and this node's role, or null if unchanged. It is volatile, so the host may use it
+   * immediately and need not persist it.
    */
   readonly softState: SoftState | null
   /**
-   * Term, vote and commit index; null: as before. They must be durable BEFORE any of `messages`
-   * leaves.
+   * The term, vote and commit index, or null if unchanged. It must be durable BEFORE `messages` are
+   * sent.
    */
   readonly hardState: HardState | null
   /**
-   * Confirmed rounds of reads. The reads of each may be served AFTER the entry at its index is
-   * applied here.
+   * Confirmed ReadIndex requests. Each may be served AFTER the entry at its index is applied
+   * locally.
    */
   readonly readStates: readonly ReadState[]
   /**
-   * They must be durable BEFORE any of `messages` leaves, and AFTER the switch to `snapshot`.
-   * entries[0].index may be ≤ the last stored index: then the stored entries from there on are
-   * replaced.
+   * Entries to persist BEFORE `messages` are sent and AFTER `snapshot` is installed. If
+   * entries[0].index ≤ the last stored index, they replace the stored entries from that index on.
    */
   readonly entries: readonly Entry[]
   /**
-   * What is committed once `entries` are durable (one-round.ts); null: this node can't tell. It may
-   * be written with them, so that a restart does not forget it.
+   * The index that is committed once `entries` are durable (see one-round.ts), or null if it is
+   * unknown. It may be persisted along with them so that it survives a restart.
    */
   readonly committable: LogIndex | null
   /**
-   * A leader's snapshot, which replaces the log. The host must switch to it BEFORE `entries` are
-   * appended.
+   * A snapshot from the leader that replaces the log. The host must install it BEFORE it appends
+   * `entries`.
    */
   readonly snapshot: SnapshotMeta | null
   /**
-   * To be applied AFTER those of earlier Readys, in order. They are durable here, or are among the
-   * `entries` of this or an earlier Ready.
+   * Entries to apply in order, AFTER those of earlier Readys. Each is either durable locally or
+   * among the `entries` of this or an earlier Ready.
    */
   readonly committedEntries: readonly Entry[]
   /**
-   * To be sent AFTER `hardState`, `snapshot` and `entries` are durable, because a vote or an
-   * acknowledgement says that they are. The core's acknowledgements to itself are not among them:
-   * it counts them in `advance()`.
+   * Messages to send AFTER `hardState`, `snapshot` and `entries` are durable, since votes and
+   * acknowledgments promise that they are. Self-addressed acknowledgments are not included. The
+   * core counts them in `advance()`.
    */
   readonly messages: readonly Message[]
   /**
-   * Term, vote or entries changed, so `messages` have something to wait for. A commit index alone
-   * may be lost.
+   * True if the term, vote or entries changed, so that `messages` must wait for a durable write. A
+   * change to the commit index alone is safe to lose.
    */
   readonly mustSync: boolean
 }
 
-/** Read side of the stable log; the host writes it itself. All calls are synchronous. */
+/** Read access to the stable log, which the host writes. All methods are synchronous. */
 export interface LogStorage {
-  /** The state to start from. */
+  /** Returns the persisted HardState and ConfState. */
   initialState(): { readonly hardState: HardState; readonly conf: ConfState }
-  /** Entries in [lo, hi), at least one, then as many as fit in maxBytes (of `data`). */
+  /** Returns the entries in [lo, hi), limited to `maxBytes` of `data` but at least one. */
   entries(
     lo: LogIndex,
     hi: LogIndex,
     maxBytes: number,
   ): readonly Entry[] | 'compacted' | 'unavailable'
-  /** Term of entry i, for firstIndex-1 ≤ i ≤ lastIndex. */
+  /** Returns the term of entry i, for firstIndex-1 ≤ i ≤ lastIndex. */
   term(i: LogIndex): Term | 'compacted' | 'unavailable'
   firstIndex(): LogIndex
   lastIndex(): LogIndex
-  /** The newest snapshot that can be sent to a peer, or 'unavailable' for now. */
+  /**
+   * Returns the latest snapshot that can be sent to a peer, or 'unavailable' if there is none at
+   * the moment.
+   */
   snapshot(): SnapshotMeta | 'unavailable'
 }
 
@@ -195,15 +202,16 @@ export interface Config {
   readonly heartbeatTicks: number
   readonly storage: LogStorage
   /**
-   * Last index the state machine has applied; committed entries up to it are not handed out again.
+   * The last index that the state machine has applied. Committed entries up to it are not returned
+   * again.
    */
   readonly applied: LogIndex
   /**
-   * Unique per boot, so that the ReadIndex nonces of one life differ from those of every other. 8
-   * bytes or more.
+   * At least 8 bytes that are unique to each boot, so that ReadIndex nonces never repeat across
+   * incarnations.
    */
   readonly bootNonce: Uint8Array
-  /** An integer in [0, n), for election timeouts. */
+  /** Returns a random integer in [0, n), for election timeouts. */
   readonly random: (n: number) => number
   readonly preVote: boolean
   readonly checkQuorum: boolean
@@ -217,53 +225,53 @@ export interface Config {
   readonly disableConfChangeValidation: boolean
   readonly stepDownOnRemoval: boolean
   /**
-   * As a leader: followers may find out for themselves what is committed, and a question about
-   * reads can confirm itself (one-round.ts). etcd-io/raft has nothing of the kind.
+   * Lets followers infer commits, and lets a follower's ReadIndex request count toward its own
+   * quorum. See one-round.ts. etcd-io/raft has no equivalent.
    */
   readonly oneRound: boolean
   /**
-   * Which incarnation of its member this node is, since a member may begin anew without its former
-   * state; absent: 0.
+   * This node's incarnation, which distinguishes it from an earlier one whose state was lost.
+   * Defaults to 0.
    */
   readonly incarnation?: bigint
   /**
-   * The incarnation of a voter that counts in this node's configuration: only that one is asked;
-   * absent: 0.
+   * Returns the incarnation of a voter in this node's configuration. Vote requests are addressed
+   * only to that incarnation. Defaults to 0.
    */
   readonly incarnationOf?: (id: MemberId) => bigint
-  /** Whether this node may ask for votes now; absent: it may. */
+  /** Reports whether this node may campaign now. Defaults to true. */
   readonly mayCampaign?: () => boolean
   /**
-   * How many changes of membership were handed out and are not in force yet; absent: none, because
-   * the host applies each change at once.
+   * Returns the number of configuration changes that were returned in a Ready and are not applied
+   * yet. Omit it if the host applies each change immediately.
    */
   readonly changesHeld?: () => number
   /**
-   * Called when an election begins: returns the context of the reads that wait here. They are
-   * confirmed if the election is won. Null: none waits.
+   * Called when an election starts. Returns the context of the pending reads, which are confirmed
+   * if this node wins, or null if there are none.
    */
   readonly onCampaign?: () => Uint8Array | null
   /**
-   * Called when an election is won: returns entries to append after the first entry of the term,
-   * and to send with it.
+   * Called when this node wins an election. Returns entries to append after the first entry of the
+   * term and to send along with it.
    */
   readonly onElected?: () => readonly Uint8Array[]
   /**
-   * Whether a leader that has just been elected may put off the first entry of its term, if it
-   * knows that its whole log is committed; absent: it never may. See Raft.settleTerm.
+   * Reports whether a new leader that knows its whole log is committed may defer the first entry of
+   * its term. Defaults to false. See Raft.settleTerm.
    */
   readonly mayPutOffFirstEntry?: () => boolean
 }
 
-/** Why a proposal or a step was refused. */
+/** The reason that a proposal or message was rejected. */
 export type StepError =
-  | 'proposal dropped' // no leader, transfer under way, or too many uncommitted bytes
+  | 'proposal dropped' // no leader, a transfer in progress, or too many uncommitted bytes
   | 'step local message'
   | 'step peer not found'
 
 export type ProgressState = 'probe' | 'replicate' | 'snapshot'
 
-/** A leader's view of one peer, for status and for the host's flow control. */
+/** The leader's view of one peer, for status reporting and the host's flow control. */
 export interface ProgressStatus {
   readonly match: LogIndex
   readonly next: LogIndex
@@ -276,9 +284,9 @@ export interface ProgressStatus {
   readonly inflightBytes: number
 }
 
-/** What a follower's own copy commits, once it is durable. */
+/** An index that is committed once a follower's own copy is durable. */
 export interface Committable {
   readonly index: LogIndex
-  /** The term in which the leader said so. */
+  /** The term of the leader that sent it. */
   readonly term: Term
 }
