@@ -47,7 +47,7 @@ export function hup(r: Core, kind: Campaign): void {
  * changes, the first is therefore committed, even if this node has lost its commit index.
  */
 function hasMultipleUnappliedChanges(r: Core): boolean {
-  const unapplied = r.config.changesHeld?.() ?? 0
+  const unapplied = r.config.unappliedConfChanges?.() ?? 0
   const { applied, lastIndex } = r.log
   if (applied >= lastIndex) return unapplied > 1
   let previous = 0
@@ -161,5 +161,5 @@ export function becomeLeader(r: Core): void {
   // first write.
   r.firstEntryDeferred = true
   const allCommitted = r.log.committed === r.log.lastIndex
-  if (!allCommitted || r.config.mayPutOffFirstEntry?.() !== true) writeFirstEntry(r)
+  if (!allCommitted || r.config.mayDeferFirstEntry?.() !== true) writeFirstEntry(r)
 }

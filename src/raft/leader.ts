@@ -5,15 +5,15 @@ import { logIndex, type MemberId, NO_MEMBER } from '../types.ts'
 import { decodeConfChange, leavesJoint } from './confchange.ts'
 import { becomeFollower, type Core, NO_CONTEXT } from './core.ts'
 import type { Progress } from './progress.ts'
-import { leaderReadIndex, readAcknowledged, releasePendingReads } from './reads.ts'
+import { handleReadAck, leaderReadIndex, releasePendingReads } from './reads.ts'
 import {
   abortTransfer,
   appendEntries,
   broadcastAppend,
   broadcastCommit,
-  type Draft,
   maybeCommit,
   maybeSendAppend,
+  type ProposedEntry,
   sendAppend,
   sendTimeoutNow,
   writeFirstEntry,
@@ -47,7 +47,7 @@ export function stepLeader(r: Core, m: Message): StepError | null {
       // A probed peer that is up to date also gets one, so that it can return to the replicate
       // state. A peer that is waiting for a snapshot is paused and gets nothing.
       if (pr.match < r.log.lastIndex || pr.state === 'probe') sendAppend(r, m.from)
-      readAcknowledged(r, m)
+      handleReadAck(r, m)
       break
     case MessageType.VoteResp:
       r.tracker.recordVote(m.from, !m.reject)
@@ -67,7 +67,7 @@ export function stepLeader(r: Core, m: Message): StepError | null {
 }
 
 /** Appends proposals to the log and replicates them. */
-export function proposeToLeader(r: Core, entries: readonly Draft[]): StepError | null {
+export function proposeToLeader(r: Core, entries: readonly ProposedEntry[]): StepError | null {
   invariant(entries.length > 0, 'a proposal has entries')
   // A leader that has been removed may finish replicating but must not accept new proposals.
   if (!r.tracker.progress.has(r.id)) return 'proposal dropped'
@@ -87,7 +87,7 @@ export function proposeToLeader(r: Core, entries: readonly Draft[]): StepError |
  * joint state. The check is approximate, because it uses the applied configuration and the log may
  * contain later changes.
  */
-function checkConfChanges(r: Core, entries: readonly Draft[]): Draft[] {
+function checkConfChanges(r: Core, entries: readonly ProposedEntry[]): ProposedEntry[] {
   return entries.map((entry, i) => {
     if (entry.type !== EntryType.ConfChange) return entry
     const leave = leavesJoint(decodeConfChange(entry.data))

@@ -3,7 +3,7 @@ import { NO_MEMBER } from '../types.ts'
 import { applyChange, restore, type TrackedConfig } from './changer.ts'
 import type { ConfChange } from './confchange.ts'
 import { becomeFollower, type Core } from './core.ts'
-import { answerConfirmed, releasePendingReads } from './reads.ts'
+import { releasePendingReads, respondToConfirmedReads } from './reads.ts'
 import { abortTransfer, broadcastAppend, maybeCommit, maybeSendAppend } from './replicate.ts'
 import { type ConfState, Role } from './types.ts'
 
@@ -41,7 +41,7 @@ function switchToConfig(r: Core, { conf, progress }: TrackedConfig): ConfState {
     // Probe new members now instead of at the next heartbeat.
     for (const id of r.tracker.ids) if (id !== r.id) maybeSendAppend(r, id, false)
   }
-  answerConfirmed(r) // a leader that is now the only voter gets no more acknowledgments
+  respondToConfirmedReads(r) // a leader that is now the only voter gets no more acknowledgments
   if (r.leadTransferee !== NO_MEMBER && !r.tracker.isVoter(r.leadTransferee)) abortTransfer(r)
   return conf
 }

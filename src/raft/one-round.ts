@@ -41,8 +41,8 @@ export function committableBy(r: Core, to: MemberId, last: LogIndex): LogIndex |
   const index = jointCommitted(conf.voters, conf.votersOutgoing, (id) =>
     id === to || id === r.id ? last : progress.get(id)?.match,
   )
-  const ordinary = r.pendingConfIndex > r.log.applied ? r.pendingConfIndex - 1 : last
-  const committable = logIndex(Math.min(index, last, ordinary))
+  const beforeConfChange = r.pendingConfIndex > r.log.applied ? r.pendingConfIndex - 1 : last
+  const committable = logIndex(Math.min(index, last, beforeConfChange))
   // Entries from earlier terms are only committed indirectly, by an entry of the current term
   // (paper, figure 8).
   return r.log.term(committable) === r.term ? committable : null
@@ -52,7 +52,7 @@ export function committableBy(r: Core, to: MemberId, last: LogIndex): LogIndex |
  * Records the leader's promise that this follower's copy of the log up to `index` completes a
  * quorum.
  */
-export function noteCommittable(r: Core, index: LogIndex): void {
+export function recordCommittable(r: Core, index: LogIndex): void {
   if (index > (r.committable?.index ?? r.log.committed)) r.committable = { index, term: r.term }
 }
 
@@ -62,9 +62,9 @@ export function commitOwnCopy(r: Core, { index, term }: Committable): void {
 }
 
 /** Reports whether the leader and a follower that sent its request in `term` form a quorum. */
-export function isConfirmedBy(r: Core, asker: MemberId, term: Term): boolean {
+export function isConfirmedBy(r: Core, follower: MemberId, term: Term): boolean {
   if (!r.config.oneRound || term !== r.term) return false
   const { conf } = r.tracker
-  const there = (id: MemberId) => (id === asker || id === r.id ? true : undefined)
-  return jointVote(conf.voters, conf.votersOutgoing, there) === 'won'
+  const vote = (id: MemberId) => (id === follower || id === r.id ? true : undefined)
+  return jointVote(conf.voters, conf.votersOutgoing, vote) === 'won'
 }

@@ -35,14 +35,14 @@ export interface Status {
   readonly role: Role
   readonly leadTransferee: MemberId
   /** On a leader, true if a configuration change may be pending. */
-  readonly changing: boolean
+  readonly confChangePending: boolean
   readonly conf: ConfState
   /** In ascending order of ID. Empty unless this node is the leader. */
   readonly progress: Map<MemberId, ProgressStatus>
 }
 
 /** The work from the last Ready that advance() must complete. */
-interface Pending {
+interface PendingReady {
   readonly toSelf: readonly Message[]
   readonly snapshot: SnapshotMeta | null
   readonly committed: readonly Entry[]
@@ -64,7 +64,7 @@ export class Raft {
   #leader: MemberId
   #role: Role
   #hardState: HardState
-  #pending: Pending | null = null
+  #pending: PendingReady | null = null
 
   constructor(config: Config) {
     const core = new Core(config)
@@ -340,7 +340,7 @@ export class Raft {
       leader: core.leader,
       role: core.role,
       leadTransferee: core.leadTransferee,
-      changing: core.role === Role.Leader && core.pendingConfIndex > core.log.applied,
+      confChangePending: core.role === Role.Leader && core.pendingConfIndex > core.log.applied,
       conf: core.tracker.conf,
       progress,
     }

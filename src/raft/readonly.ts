@@ -3,7 +3,7 @@ import type { LogIndex, MemberId } from '../types.ts'
 import { jointCommitted } from './quorum.ts'
 import type { ConfState, Message } from './types.ts'
 
-interface Waiting {
+interface PendingReadIndex {
   readonly request: Message
   readonly index: LogIndex
 }
@@ -25,7 +25,7 @@ interface Waiting {
 export class ReadOnly {
   readonly #boot: Uint8Array
   readonly #acks = new Map<MemberId, number>()
-  #waiting: Waiting[] = []
+  #pending: PendingReadIndex[] = []
   #confirmed = 0
   readonly #acked = (id: MemberId): number | undefined => this.#acks.get(id)
 
@@ -35,24 +35,24 @@ export class ReadOnly {
 
   /** Drops all pending reads on a change of term or role. Their numbers are not reused. */
   reset(): void {
-    this.#confirmed += this.#waiting.length
-    this.#waiting = []
+    this.#confirmed += this.#pending.length
+    this.#pending = []
     this.#acks.clear()
   }
 
   /** Queues a request. `index` is the read index at the time it arrived. */
   add(request: Message, index: LogIndex): void {
-    this.#waiting.push({ request, index })
+    this.#pending.push({ request, index })
   }
 
   /** Returns the heartbeat nonce that covers all pending reads, or null if there are none. */
   nonce(): Uint8Array | null {
-    if (this.#waiting.length === 0) return null
+    if (this.#pending.length === 0) return null
     const out = new Uint8Array(this.#boot.length + 8)
     out.set(this.#boot)
     new DataView(out.buffer).setFloat64(
       this.#boot.length,
-      this.#confirmed + this.#waiting.length,
+      this.#confirmed + this.#pending.length,
       true,
     )
     return out
@@ -71,7 +71,7 @@ export class ReadOnly {
       true,
     )
     invariant(
-      number <= this.#confirmed + this.#waiting.length,
+      number <= this.#confirmed + this.#pending.length,
       'no read is confirmed before it is requested',
       number,
     )
@@ -80,14 +80,14 @@ export class ReadOnly {
 
   /** Records the leader's own acknowledgment of all pending reads. */
   ackSelf(id: MemberId): void {
-    this.#acks.set(id, this.#confirmed + this.#waiting.length)
+    this.#acks.set(id, this.#confirmed + this.#pending.length)
   }
 
   /** Removes and returns the reads that a quorum of `conf` has confirmed. */
-  advance(conf: ConfState): Waiting[] {
+  advance(conf: ConfState): PendingReadIndex[] {
     const upTo = jointCommitted(conf.voters, conf.votersOutgoing, this.#acked)
     if (!Number.isFinite(upTo) || upTo <= this.#confirmed) return []
-    const done = this.#waiting.splice(0, upTo - this.#confirmed)
+    const done = this.#pending.splice(0, upTo - this.#confirmed)
     this.#confirmed = upTo
     return done
   }

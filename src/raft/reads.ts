@@ -30,39 +30,39 @@ function serve(r: Core, requests: readonly Message[]): void {
   // It is not enough that there is one voter: it must be this node. A removed leader may keep
   // leading the only voter for a while, and that voter can depose it.
   if (r.config.readOnly === ReadOnlyOption.LeaseBased || r.tracker.isOnlyVoter(r.id)) {
-    for (const m of requests) response(r, m, readIndexOf(r))
+    for (const m of requests) respond(r, m, readIndexOf(r))
     return
   }
-  let open = false
+  let needsRound = false
   for (const m of requests) {
     if (isConfirmedBy(r, m.from, m.logTerm)) {
-      response(r, m, readIndexOf(r))
+      respond(r, m, readIndexOf(r))
       continue
     }
     r.readOnly.add(m, readIndexOf(r))
-    open = true
+    needsRound = true
   }
-  if (!open) return
+  if (!needsRound) return
   r.readOnly.ackSelf(r.id)
   broadcastHeartbeat(r)
 }
 
 /** Handles a heartbeat response that carries a nonce. */
-export function readAcknowledged(r: Core, m: Message): void {
+export function handleReadAck(r: Core, m: Message): void {
   if (r.config.readOnly !== ReadOnlyOption.Safe || m.context.length === 0) return
   r.readOnly.ack(m.from, m.context)
-  answerConfirmed(r)
+  respondToConfirmedReads(r)
 }
 
 /**
  * Responds to the reads that are now confirmed. Called after an acknowledgment and after a
  * configuration change.
  */
-export function answerConfirmed(r: Core): void {
-  for (const { request, index } of r.readOnly.advance(r.tracker.conf)) response(r, request, index)
+export function respondToConfirmedReads(r: Core): void {
+  for (const { request, index } of r.readOnly.advance(r.tracker.conf)) respond(r, request, index)
 }
 
-function response(r: Core, m: Message, index: LogIndex): void {
+function respond(r: Core, m: Message, index: LogIndex): void {
   if (m.from === NO_MEMBER || m.from === r.id) r.readStates.push({ index, context: m.context })
   else send(r, MessageType.ReadIndexResp, m.from, { index, context: m.context })
 }

@@ -4,7 +4,7 @@ import { invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex, lower } from '../types.ts'
 import { restore } from './changer.ts'
 import { type Core, send } from './core.ts'
-import { noteCommittable } from './one-round.ts'
+import { recordCommittable } from './one-round.ts'
 import { type Message, MessageType, Role, type SnapshotMeta } from './types.ts'
 
 export function handleAppend(r: Core, m: Message): void {
@@ -16,7 +16,7 @@ export function handleAppend(r: Core, m: Message): void {
   }
   const matched = r.log.maybeAppend({ term: m.logTerm, index: m.index }, m.entries, m.commit)
   if (matched !== null) {
-    if (m.committable !== undefined) noteCommittable(r, lower(m.committable, matched))
+    if (m.committable !== undefined) recordCommittable(r, lower(m.committable, matched))
     send(r, MessageType.AppResp, m.from, { index: matched })
     return
   }

@@ -9,7 +9,7 @@ import type { Progress } from './progress.ts'
 import { type Entry, EntryType, MessageType } from './types.ts'
 
 /** An entry that has not been assigned a term and index yet. */
-export type Draft = Pick<Entry, 'type' | 'data'>
+export type ProposedEntry = Pick<Entry, 'type' | 'data'>
 
 /**
  * Appends the empty entry that starts a leader's term, unless that has been done. It precedes all
@@ -29,7 +29,7 @@ export function writeFirstEntry(r: Core): void {
  * they count toward a quorum only once they are durable. Returns false if the uncommitted size
  * limit would be exceeded.
  */
-export function appendEntries(r: Core, drafts: readonly Draft[]): boolean {
+export function appendEntries(r: Core, drafts: readonly ProposedEntry[]): boolean {
   if (!reserveUncommitted(r, dataBytesOf(drafts))) return false
   const { term } = r
   const next = r.log.lastIndex + 1
@@ -38,7 +38,7 @@ export function appendEntries(r: Core, drafts: readonly Draft[]): boolean {
   return true
 }
 
-function dataBytesOf(drafts: readonly Draft[]): number {
+function dataBytesOf(drafts: readonly ProposedEntry[]): number {
   let bytes = 0
   for (const d of drafts) bytes += d.data.length
   return bytes
@@ -81,9 +81,9 @@ export function broadcastAppend(r: Core): void {
 export function broadcastCommit(r: Core): void {
   for (const id of r.tracker.ids) {
     if (id === r.id) continue
-    const knows =
+    const canInfer =
       r.config.oneRound && r.tracker.progress.get(id)?.canBumpCommit(r.log.committed) === false
-    maybeSendAppend(r, id, !knows)
+    maybeSendAppend(r, id, !canInfer)
   }
 }
 
@@ -96,7 +96,7 @@ export function sendAppend(r: Core, to: MemberId): void {
  * empty append, which carries the commit index or serves as a probe, is sent only if `sendIfEmpty`
  * is set. Returns true if a message was sent.
  */
-export function maybeSendAppend(r: Core, to: MemberId, evenEmpty: boolean): boolean {
+export function maybeSendAppend(r: Core, to: MemberId, sendIfEmpty: boolean): boolean {
   const pr = r.tracker.progress.get(to)
   if (pr === undefined || pr.isPaused()) return false
 
@@ -109,7 +109,7 @@ export function maybeSendAppend(r: Core, to: MemberId, evenEmpty: boolean): bool
   let entries: readonly Entry[] | 'compacted' = []
   if (pr.state !== 'replicate' || !pr.inflights.full())
     entries = r.log.entriesFrom(pr.next, r.config.maxAppendBytes)
-  if (entries.length === 0 && !evenEmpty) return false
+  if (entries.length === 0 && !sendIfEmpty) return false
   if (entries === 'compacted') return maybeSendSnapshot(r, to, pr)
 
   const append = { index: prev, logTerm: prevTerm, entries, commit: r.log.committed }

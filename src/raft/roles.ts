@@ -29,16 +29,16 @@ export function stepCandidate(r: Core, m: Message): StepError | null {
       becomeFollower(r, m.term, m.from)
       return stepFollower(r, m)
     case MessageType.VoteResp:
-      if (r.role === Role.Candidate) voteAnswered(r, m)
+      if (r.role === Role.Candidate) handleVoteResponse(r, m)
       return null
     case MessageType.PreVoteResp:
-      if (r.role === Role.PreCandidate) voteAnswered(r, m)
+      if (r.role === Role.PreCandidate) handleVoteResponse(r, m)
       return null
   }
   return null
 }
 
-function voteAnswered(r: Core, m: Message): void {
+function handleVoteResponse(r: Core, m: Message): void {
   const result = poll(r, m.from, !m.reject)
   if (result === 'lost') {
     // Keep the current term. A pre-vote response may carry a future term that this node never
@@ -71,9 +71,9 @@ export function stepFollower(r: Core, m: Message): StepError | null {
       send(r, m.type, r.leader, { from: m.from, entries: m.entries })
       return null
     case MessageType.ReadIndex: {
-      const asked = r.leader !== NO_MEMBER ? r.leader : candidateOf(r)
-      if (asked === NO_MEMBER) return 'proposal dropped'
-      send(r, m.type, asked, {
+      const target = r.leader !== NO_MEMBER ? r.leader : votedFor(r)
+      if (target === NO_MEMBER) return 'proposal dropped'
+      send(r, m.type, target, {
         from: m.from,
         context: m.context,
         logTerm: r.config.oneRound ? r.term : ZERO_TERM,
@@ -110,7 +110,7 @@ export function stepFollower(r: Core, m: Message): StepError | null {
  * Returns the candidate that this node voted for in the current term, for use while no leader is
  * known. A request sent after the vote reaches the new leader if that candidate wins.
  */
-function candidateOf(r: Core): MemberId {
+function votedFor(r: Core): MemberId {
   return r.vote === r.id ? NO_MEMBER : r.vote
 }
 

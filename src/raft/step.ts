@@ -15,9 +15,9 @@ export function step(r: Core, m: Message): StepError | null {
   if (vote && (m.incarnation ?? 0n) !== (r.config.incarnation ?? 0n)) return null
   if (m.term > r.term) {
     if (vote && !isForced(m) && inLease(r)) return null
-    newerTerm(r, m)
+    handleHigherTerm(r, m)
   } else if (m.term < r.term && m.term !== 0) {
-    olderTerm(r, m)
+    handleLowerTerm(r, m)
     return null
   }
   if (vote) {
@@ -34,7 +34,7 @@ export function step(r: Core, m: Message): StepError | null {
   }
 }
 
-function newerTerm(r: Core, m: Message): void {
+function handleHigherTerm(r: Core, m: Message): void {
   // A pre-vote request and a granted pre-vote carry a future term, so do not adopt it. Only a
   // rejection carries the sender's actual term.
   if (m.type === MessageType.PreVote || (m.type === MessageType.PreVoteResp && !m.reject)) return
@@ -43,7 +43,7 @@ function newerTerm(r: Core, m: Message): void {
   becomeFollower(r, m.term, leader ? m.from : NO_MEMBER)
 }
 
-function olderTerm(r: Core, m: Message): void {
+function handleLowerTerm(r: Core, m: Message): void {
   const { checkQuorum, preVote } = r.config
   if (
     (checkQuorum || preVote) &&

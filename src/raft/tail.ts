@@ -3,8 +3,8 @@ import { type LogIndex, logIndex, type Term } from '../types.ts'
 import type { Entry, SnapshotMeta } from './types.ts'
 
 /** Limits on the stable entries cached in memory. Most reads are for the newest entries. */
-const KEEP_ENTRIES = 1024
-const KEEP_BYTES = 1024 * 1024
+const MAX_CACHED_ENTRIES = 1024
+const MAX_CACHED_BYTES = 1024 * 1024
 
 /**
  * The in-memory end of the log. It holds the unstable entries and snapshot, like `unstable` in
@@ -25,17 +25,17 @@ export class Tail {
    */
   #head = 0
   #first: LogIndex
-  #keptBytes = 0
+  #cachedBytes = 0
   offset: LogIndex
-  #handed: LogIndex
+  #offsetInProgress: LogIndex
   /** A snapshot from the leader that is not durable yet. The log starts after it. */
   snapshot: SnapshotMeta | null = null
-  #snapshotHanded = false
+  #snapshotInProgress = false
 
   constructor(next: LogIndex) {
     this.#first = next
     this.offset = next
-    this.#handed = next
+    this.#offsetInProgress = next
   }
 
   /** The index after the last entry. */
@@ -69,22 +69,22 @@ export class Tail {
   }
 
   hasNext(): boolean {
-    return this.#handed < this.end
+    return this.#offsetInProgress < this.end
   }
 
   /** Returns the unstable entries that have not been included in a Ready yet. */
   next(): Entry[] {
-    return this.slice(this.#handed, this.end)
+    return this.slice(this.#offsetInProgress, this.end)
   }
 
   nextSnapshot(): SnapshotMeta | null {
-    return this.#snapshotHanded ? null : this.snapshot
+    return this.#snapshotInProgress ? null : this.snapshot
   }
 
   /** Marks the results of next() and nextSnapshot() as being written. */
   accept(): void {
-    this.#handed = this.end
-    if (this.snapshot !== null) this.#snapshotHanded = true
+    this.#offsetInProgress = this.end
+    if (this.snapshot !== null) this.#snapshotInProgress = true
   }
 
   /**
@@ -94,23 +94,23 @@ export class Tail {
    * not be compared.
    */
   stabilize(): void {
-    for (let i = this.offset; i < this.#handed; i = logIndex(i + 1))
-      this.#keptBytes += this.at(i)?.data.length ?? 0
-    this.offset = this.#handed
-    this.#forget()
+    for (let i = this.offset; i < this.#offsetInProgress; i = logIndex(i + 1))
+      this.#cachedBytes += this.at(i)?.data.length ?? 0
+    this.offset = this.#offsetInProgress
+    this.#evict()
   }
 
   stabilizeSnapshot(index: LogIndex): void {
     // A newer snapshot may have arrived during the write. It remains unstable.
     if (this.snapshot?.index !== index) return
     this.snapshot = null
-    this.#snapshotHanded = false
+    this.#snapshotInProgress = false
   }
 
   restore(snapshot: SnapshotMeta): void {
     this.#clear(logIndex(snapshot.index + 1))
     this.snapshot = snapshot
-    this.#snapshotHanded = false
+    this.#snapshotInProgress = false
   }
 
   /** Appends `entries`, truncating any existing entries from their first index on. */
@@ -121,10 +121,10 @@ export class Tail {
       this.#clear(from)
     } else if (from < this.end) {
       for (let i = from; i < this.offset; i = logIndex(i + 1))
-        this.#keptBytes -= this.at(i)?.data.length ?? 0
+        this.#cachedBytes -= this.at(i)?.data.length ?? 0
       this.#entries.length = this.#head + from - this.#first
       if (this.offset > from) this.offset = from
-      if (this.#handed > from) this.#handed = from
+      if (this.#offsetInProgress > from) this.#offsetInProgress = from
     }
     for (const entry of entries) {
       invariant(entry.index === this.end, 'contiguous appends', entry.index, this.end)
@@ -135,18 +135,18 @@ export class Tail {
   #clear(next: LogIndex): void {
     this.#entries = []
     this.#head = 0
-    this.#keptBytes = 0
+    this.#cachedBytes = 0
     this.#first = next
     this.offset = next
-    this.#handed = next
+    this.#offsetInProgress = next
   }
 
-  #forget(): void {
+  #evict(): void {
     while (
       this.#first < this.offset &&
-      (this.offset - this.#first > KEEP_ENTRIES || this.#keptBytes > KEEP_BYTES)
+      (this.offset - this.#first > MAX_CACHED_ENTRIES || this.#cachedBytes > MAX_CACHED_BYTES)
     ) {
-      this.#keptBytes -= this.#entries[this.#head]?.data.length ?? 0
+      this.#cachedBytes -= this.#entries[this.#head]?.data.length ?? 0
       this.#entries[this.#head++] = undefined
       this.#first = logIndex(this.#first + 1)
     }

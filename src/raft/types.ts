@@ -245,7 +245,7 @@ export interface Config {
    * Returns the number of configuration changes that were returned in a Ready and are not applied
    * yet. Omit it if the host applies each change immediately.
    */
-  readonly changesHeld?: () => number
+  readonly unappliedConfChanges?: () => number
   /**
    * Called when an election starts. Returns the context of the pending reads, which are confirmed
    * if this node wins, or null if there are none.
@@ -260,7 +260,7 @@ export interface Config {
    * Reports whether a new leader that knows its whole log is committed may defer the first entry of
    * its term. Defaults to false. See Raft.settleTerm.
    */
-  readonly mayPutOffFirstEntry?: () => boolean
+  readonly mayDeferFirstEntry?: () => boolean
 }
 
 /** The reason that a proposal or message was rejected. */

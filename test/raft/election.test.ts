@@ -592,7 +592,7 @@ test('a node with two changes of membership to apply does not campaign, and know
 
 test('changes of membership that its host holds count too', () => {
   let held = 2
-  const n = new LoneNode({}, { changesHeld: () => held })
+  const n = new LoneNode({}, { unappliedConfChanges: () => held })
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Follower)
   held = 1

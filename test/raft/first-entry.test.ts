@@ -8,7 +8,7 @@ import { NOTHING, Woken } from './woken.ts'
 
 /** All is committed, and everybody knows it. */
 const ASLEEP: Start = { log: [1], term: 1, commit: 1 }
-const MAY = { oneRound: true, mayPutOffFirstEntry: () => true }
+const MAY = { oneRound: true, mayDeferFirstEntry: () => true }
 
 describe('the first entry of a term', () => {
   test('waits for the first proposal, and leaves with it in one append', () => {

@@ -61,7 +61,7 @@ export class Woken {
       voters,
       {
         oneRound: this.#random.chance(0.5),
-        mayPutOffFirstEntry: () => true,
+        mayDeferFirstEntry: () => true,
         onCampaign: () => this.#ask('e'),
       },
       starts,

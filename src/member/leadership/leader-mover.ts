@@ -96,7 +96,7 @@ export class LeaderMover {
 
   #view(): PlacementView {
     const { raft, membership, identity, conf, liveness, store, log, commit } = this.#host
-    const { progress, leadTransferee, changing } = raft.status()
+    const { progress, leadTransferee, confChangePending: changing } = raft.status()
     const mayLead = (id: MemberId): boolean => {
       if (id === identity.id) return true
       const peer = progress.get(id)

@@ -252,7 +252,7 @@ function openCore(
     disableConfChangeValidation: false,
     onCampaign: () => host.onCampaign(),
     onElected: () => host.onElected(),
-    mayPutOffFirstEntry: () => host.mayDeferFirstEntry,
+    mayDeferFirstEntry: () => host.mayDeferFirstEntry,
     stepDownOnRemoval: true,
     oneRound,
     incarnation: host.identity.incarnation,
@@ -260,7 +260,7 @@ function openCore(
     // A member without a state machine cannot lead. It can still vote, because its log is intact,
     // and its vote may be needed to elect the leader that will send it a snapshot.
     mayCampaign: () => host.joining.started && !host.store.restoring,
-    changesHeld: () => host.changesHeld,
+    unappliedConfChanges: () => host.changesHeld,
   })
 }
 
