@@ -145,7 +145,7 @@ export class Restoring {
       prng: new Prng(seed, object),
       faults,
       trace,
-      createMember: (ports, object) => make(ports, object, limits, node.lives),
+      createMember: (ports, object) => make(ports, object, limits, node.incarnationCount),
       afterEvent: (n) => {
         checker.afterEvent(n)
         this.afterEvent(n)

@@ -163,7 +163,7 @@ class World {
         prng: new Prng(seed, `node ${this.nodes.length + 1}`),
         faults,
         trace,
-        createMember: (ports, object) => options.make(ports, object, limits, node.lives),
+        createMember: (ports, object) => options.make(ports, object, limits, node.incarnationCount),
         afterEvent: (n) => {
           checker.afterEvent(n)
           this.watchClock(n)

@@ -40,7 +40,7 @@ export class SimSocket {
    * Every watch of its member was level when memory was lost: none can be overtaken by a compaction
    * in its sleep.
    */
-  levelWhenEvicted = false
+  syncedWhenEvicted = false
   private readonly client: SocketClient
   private state: State = 'opening'
   private attached: Uint8Array | null = null
@@ -144,7 +144,7 @@ export class SimSocket {
       send(data) {
         if (!usable()) return
         const compacted = asJSON(data).find((json) => json.includes('"compact_revision"'))
-        if (sim.levelWhenEvicted && compacted !== undefined)
+        if (sim.syncedWhenEvicted && compacted !== undefined)
           violated(
             `${sim.node.object}: a watch that was level when memory was lost is cancelled as compacted: ${compacted}`,
           )
@@ -206,7 +206,7 @@ export class SimSocket {
   }
 
   /** The network cuts it: the client hears of it at once, the member in a while. */
-  tear(): void {
+  breakConnection(): void {
     if (this.torn) return
     this.torn = true
     this.breakDown()

@@ -19,9 +19,9 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
   let seen: Inspection
   const node = {
     object: `m${id}`,
-    lives: 1,
+    incarnationCount: 1,
     wiped: false,
-    gone: false,
+    removed: false,
     disk,
     incarnation: { member: { inspect: () => seen } },
   }
