@@ -535,11 +535,11 @@ describe('a snapshot that does not come as it should', () => {
     const two = state.chunk(one.next, 10, 1000)
     const take = (data: Uint8Array) =>
       receiver.sql.transaction(() => receiver.store.importChunk(data))
-    expect(() => take(two.data)).toThrow('not the chunk')
+    expect(() => take(two.data)).toThrow('does not match the requested cursor')
     take(one.data)
-    expect(() => take(one.data)).toThrow('not the chunk')
+    expect(() => take(one.data)).toThrow('does not match the requested cursor')
     receiver.crash()
-    expect(() => take(one.data)).toThrow('not the chunk')
+    expect(() => take(one.data)).toThrow('does not match the requested cursor')
     take(two.data)
   })
 

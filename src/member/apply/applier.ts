@@ -220,7 +220,7 @@ export class Applier {
     batch.note(
       index,
       before === null ? id : null,
-      reason === 0 ? Result.Ok : Result.Foreign + reason,
+      reason === 0 ? Result.Ok : Result.CallerDefined + reason,
     )
   }
 

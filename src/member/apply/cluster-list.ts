@@ -18,7 +18,7 @@ import type { ListRequest } from '../storage/log-entry.ts'
 import { loadClusters, STORAGE_FORMAT, saveClusters } from '../storage/member-table.ts'
 
 /** The offset added to a rejection reason when it is stored under a request ID. */
-const FIRST_RESULT = Result.Foreign + 200
+const FIRST_RESULT = Result.CallerDefined + 200
 
 /** Converts a stored result to an error, or returns null if the change succeeded. */
 export function clusterListError(result: number, { change }: ListRequest): EtcdError | null {

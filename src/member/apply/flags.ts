@@ -25,9 +25,9 @@ import { estimateCost } from './cost.ts'
 /** The results of a flag change. They are stored under request IDs, so never reuse a number. */
 export const FlagsResult = {
   /** The request matched no flag, so the response lists none. */
-  Nothing: Result.Foreign + 100,
+  Nothing: Result.CallerDefined + 100,
   /** The flag has the requested state, whether or not this request changed it. */
-  Done: Result.Foreign + 101,
+  Done: Result.CallerDefined + 101,
 } as const
 
 type AlarmResult = typeof Result.Corrupt | typeof Result.NoSpace

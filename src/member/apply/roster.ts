@@ -107,7 +107,9 @@ export class Roster {
       raft.applyConfChange(toNoOp(entry))
       return {
         reason:
-          before === null ? changeErrorCode(error) : Math.max(0, before.result - Result.Foreign),
+          before === null
+            ? changeErrorCode(error)
+            : Math.max(0, before.result - Result.CallerDefined),
         removed: null,
       }
     }

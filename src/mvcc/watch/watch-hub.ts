@@ -308,7 +308,7 @@ export class WatchHub {
     const before = watcher.response
     if (before !== null && modRevision !== before.last && isLarge(before))
       this.#send(watcher, this.#store.revision)
-    // The send failed, or the stream has ended.
+    // The watcher stalled instead of sending, or its stream has ended.
     if (watcher.state === 'stalled' || watcher.state === 'gone') return
     let { response } = watcher
     if (response === null && outlet.full) {

@@ -1,21 +1,21 @@
-/** A watcher, and the events that it is told. */
+/** Watchers and the events that they receive. */
 import { type Revision, revision } from '../../types.ts'
 import { byteString, spanOf } from '../model/keys.ts'
 import type { EncodedEvent, Event, KeyValue, WatchSpec } from '../model/types.ts'
 import type { Store } from '../store/store.ts'
 import type { WatchSpan } from './watch-index.ts'
 
-/**
- * A response to one watcher, while its events are gathered. It holds what is to be sent of them,
- * and not the events.
- */
+/** A response being built for one watcher. It holds the encoded events, not the originals. */
 export interface WatchResponse {
-  /** The revisions of its first and of its last event, and how many revisions it has. */
+  /**
+   * The revision of the first event. `last` is that of the last event, and `revisions` is the
+   * number of revisions.
+   */
   readonly from: Revision
   readonly last: Revision
   readonly revisions: number
   readonly events: number
-  /** Bytes that it holds. */
+  /** The size of the buffered data. */
   readonly bytes: number
   /** Adds the next event, unless its revision exceeds the size limit or memory is short. */
   add(event: WatchEvent): 'added' | 'tooLarge' | 'noMemory'
@@ -30,30 +30,32 @@ export interface WatchResponse {
  * these functions may throw.
  */
 export interface WatchOutlet {
-  /** It takes no more for now. What a watcher is not told now it is told later, from history. */
+  /** Whether the outlet is applying backpressure. Watchers catch up later from the history. */
   readonly full: boolean
-  /** A response to the watcher, without events yet. */
+  /** Creates an empty response for the watcher. */
   respond(watcher: Watcher): WatchResponse
-  /** Queues a response: whole revisions, in order. `revision` is the header's. */
+  /**
+   * Queues a response, which contains complete revisions in order. `revision` goes into the header.
+   */
   tell(watcher: Watcher, response: WatchResponse, revision: Revision): void
-  /** One revision has more for the watcher than a response may hold: the stream must end. */
+  /** Called if one revision's events exceed the response size limit. The stream must end. */
   overflowed(watcher: Watcher): void
-  /** The watcher wanted revisions that are compacted, and is no longer a watcher. */
+  /** Called after the watcher was removed because its next revision has been compacted. */
   compacted(watcher: Watcher, compactRevision: Revision): void
-  /** The watcher's state or place has changed: see WatchHub.nextOf. */
+  /** Called when the watcher's state or position changes. See `WatchHub.nextOf`. */
   moved(watcher: Watcher): void
 }
 
-/** An event's encoded forms, by the name of the encoding. */
+/** An event's encoded forms, keyed by encoding. */
 type EncodedForms = Partial<Record<string, EncodedEvent>>
 
-/** One change on its way to its watchers, which share its encoded forms. */
+/** An event being delivered. Its watchers share its encoded forms. */
 export class WatchEvent {
   readonly event: Event
   readonly #store: Store
-  /** Of the revisions below this, what was before them is not told. */
+  /** Previous values are not read from revisions below this. */
   readonly #compacted: Revision
-  /** Filled in by the first watcher that needs a form: without and with prev_kv. */
+  /** The encodings without and with prev_kv, filled in by the first watcher that needs each. */
   readonly encoded: EncodedForms = {}
   readonly encodedWithPrevious: EncodedForms = {}
 
@@ -63,15 +65,15 @@ export class WatchEvent {
     this.event = event
   }
 
-  /** The put creates its key, so there is no value before it. */
+  /** Whether this is a put that creates its key, and so has no previous value. */
   get creates(): boolean {
     const { kv } = this.event
     return !this.event.deleted && kv.createRevision === kv.modRevision
   }
 
   /**
-   * The value before; null: there was none, or it is compacted away (etcd reads it at the revision
-   * before).
+   * Returns the previous value, or null if there was none or it has been compacted. Like etcd, it
+   * reads at the preceding revision.
    */
   previous(): KeyValue | null {
     const { key, modRevision } = this.event.kv
@@ -81,29 +83,31 @@ export class WatchEvent {
 }
 
 /**
- * synced: it has heard all that the store shows. unsynced: it has not. stalled: nor that, and its
- * client takes nothing.
- * gone: not a watcher, or no longer one.
+ * The state of a watcher:
+ * - `synced`: has received every event up to the store's revision.
+ * - `unsynced`: is catching up from the history.
+ * - `stalled`: is behind, and its client is not reading.
+ * - `gone`: has not been added yet, or has been removed.
  */
 export type WatcherState = 'synced' | 'unsynced' | 'stalled' | 'gone'
 
-/** Guards one watcher's place in history. Only the hub changes it. */
+/** A watcher and its position in the history. Only the hub modifies it. */
 export class Watcher {
   readonly spec: WatchSpec
   readonly outlet: WatchOutlet
   readonly span: WatchSpan
   /**
-   * The watcher is not told of revisions below this. A synced watcher has also seen all up to the
-   * hub's synced revision.
+   * The watcher receives no revisions below this. A synced watcher has also received everything up
+   * to the hub's synced revision.
    */
   next = revision(0)
   state: WatcherState = 'gone'
   /**
-   * It was synced, and is behind only since there was too much to tell at once. A compaction does
-   * not end it, as it would not in etcd.
+   * Whether the watcher was synced and fell behind only because too many events arrived at once. As
+   * in etcd, a compaction does not cancel it.
    */
   isHeld = false
-  /** Its next response, if there are events for it already. */
+  /** The pending response, if it has any events yet. */
   response: WatchResponse | null = null
 
   constructor(spec: WatchSpec, outlet: WatchOutlet) {

@@ -33,29 +33,33 @@ import { type Executed, execute, type KeyRequest } from './execute.ts'
 import { checkPut } from './plan.ts'
 
 /**
- * How a write ended. If it is not done, finish the batch, and give the same entry to a later batch
- * before any other entry.
+ * The result of `Batch.write`. If the write is not done, finish the batch and pass the same entry
+ * to a later batch before any other entry.
  */
 export type WriteStep =
-  /** `held`: every slice of a long write is written, and it waits for a call that may show it. */
+  /**
+   * `held` means that a long write is fully written and is waiting for a call with `mayPublish`.
+   */
   | { readonly done: false; readonly held: boolean }
-  /** `rows`: about how many it has visited in this batch. */
+  /** `rows` is roughly the number of rows visited in this batch. */
   | { readonly done: true; readonly outcome: ApplyOutcome; readonly rows: number }
 
 /**
- * Guards the entries applied in one transaction of the caller. Everything up to `finish` belongs in
- * that transaction; if it throws, the store in memory is worthless: drop it and open it again.
+ * Applies entries within one of the caller's transactions. All calls up to `finish` must be in that
+ * transaction. If it throws, the in-memory store is inconsistent and must be reopened.
  *
- * What entries did to keys may stay in memory for a while (Store.writtenIndex): the log has it, and
- * a new life applies the entries again.
+ * Key changes may stay buffered in memory (see `Store.writtenIndex`). They are still in the log,
+ * and are reapplied after a restart.
  */
 export interface Batch {
   /**
-   * Applies one entry. `index` must be appliedIndex + 1. etcd's refusals are outcomes with an
-   * error, not throws. Visits about `rowBudget` rows; long deletes and range compares go on in the
-   * next batch. So does whatever has to read once the entries of this one have read SLICE_BYTES. A
-   * write that changed more than LONG_CHANGES keys shows only when `mayShow`, so it shows at the
-   * same point on every member, whatever the members' budgets.
+   * Applies one entry. `index` must be `appliedIndex` + 1. etcd errors are returned in the outcome,
+   * not thrown.
+   *
+   * A call visits about `rowBudget` rows. Long deletes and range compares continue in the next
+   * batch, as does any write that needs to read after this batch has read SLICE_BYTES. A write that
+   * changes more than LONG_CHANGES keys becomes visible only if `mayPublish` is true, so that it
+   * appears at the same point on every member regardless of their budgets.
    */
   write(
     index: LogIndex,
@@ -64,18 +68,15 @@ export interface Batch {
     rowBudget: number,
     mayShow?: boolean,
   ): WriteStep
-  /** Applies an entry by refusing it, because its caller may not make it. */
+  /** Applies an entry as rejected, because its caller is not authorized. */
   refuse(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep
   /**
-   * Applies an entry that leaves the store as it is (a leader's empty entry, a membership change, a
-   * second try). A second try has no request id here: the first try's stays. `result` is the
-   * caller's own, from Result.Foreign on.
+   * Applies an entry that does not change the store, such as a leader's empty entry, a membership
+   * change or a duplicate. Pass no request ID for a duplicate, so that the original record is kept.
+   * `result` is a caller-defined code, starting at `Result.CallerDefined`.
    */
   note(index: LogIndex, requestId: RequestId | null, result?: number): void
-  /**
-   * Writes what was applied if it has to be written now, and tells the subscribers. Call it last,
-   * in the same transaction.
-   */
+  /** Flushes if necessary and notifies subscribers. Call it last, in the same transaction. */
   finish(): void
 }
 
@@ -85,30 +86,30 @@ const ONE_PUT: readonly OpOutcome[] = [{ sub: 0, changed: 1 }]
 
 type Collect = (version: Version) => void
 
-/** A write under way, from its first slice to its last. */
+/** A write in progress, from its first slice to its last. */
 interface Running {
   readonly index: LogIndex
   readonly job: JobState
   readonly work: Work<Executed>
-  /** Keys that appeared or went; null once they did so in more than one slice. */
+  /** The keys created or deleted so far, or null once the changes span more than one slice. */
   live: { readonly key: Uint8Array; readonly by: 1 | -1 }[] | null
-  /** By how many keys there are more; null: an earlier life began the write. */
+  /** The net change in the number of keys, or null if the write was resumed after a restart. */
   more: number | null
   /** The result, once all slices are written. */
   executed: Executed | null
 }
 
-/** Guards the entry that is applied in slices, across batches. */
+/** Applies an entry in slices, across batches. */
 export class SlicedWrite {
   readonly #store: StoreState
   #running: Running | null = null
-  /** Its bytes are what the open batch may still read. */
+  /** `bytes` is how much the open batch may still read. */
   readonly #budget: Budget = { rows: 0, bytes: 0 }
-  /** About how many rows the last step has visited. */
+  /** Roughly how many rows the last step visited. */
   rows = 0
-  /** Where the open batch collects the changes that it shows. */
+  /** Passes changes to the open batch. */
   #collect: Collect = () => {}
-  /** How many batches ended since rows without a revision were trimmed. */
+  /** The number of batches since entry-only rows were last trimmed. */
   #untrimmed = 0
   #open = false
 
@@ -117,17 +118,17 @@ export class SlicedWrite {
   }
 
   begin(): Batch {
-    if (this.#open) failInvariant('a batch is open already')
+    if (this.#open) failInvariant('a batch is already open')
     if (this.#store.importing !== null)
-      failInvariant('entries can not be applied while a snapshot is received')
+      failInvariant('cannot apply entries while importing a snapshot')
     this.#open = true
     this.#budget.bytes = SLICE_BYTES
     return new ApplyBatch(this.#store, this)
   }
 
   /**
-   * Starts a write of keys, or goes on with it. 'slice': its slice is used up. 'held': it is long
-   * and done, but may not show yet.
+   * Starts or continues a write. Returns 'slice' if the budget ran out, or 'held' if a long write
+   * is complete but may not be published yet.
    */
   step(
     index: LogIndex,
@@ -138,7 +139,8 @@ export class SlicedWrite {
   ): Executed | 'slice' | 'held' {
     this.#collect = collect
     const running = this.#running ?? this.#start(index, request)
-    if (running.index !== index) failInvariant(`entry ${running.index} is under way, not ${index}`)
+    if (running.index !== index)
+      failInvariant(`entry ${running.index} is in progress, cannot apply ${index}`)
     this.#running = running
     this.rows = 0
     if (running.executed === null) {
@@ -164,7 +166,7 @@ export class SlicedWrite {
     return running.executed
   }
 
-  /** The state of an unfinished write that has changed keys already; null: there is none. */
+  /** The state of an unfinished write that has already changed keys, or null. */
   get unfinished(): JobState | null {
     return this.#running !== null && this.#running.job.sub > 0 ? this.#running.job : null
   }
@@ -172,7 +174,7 @@ export class SlicedWrite {
   #start(index: LogIndex, request: KeyRequest): Running {
     const store = this.#store
     if (store.job !== null && store.job.index !== index)
-      failInvariant(`entry ${store.job.index} is under way, not ${index}`)
+      failInvariant(`entry ${store.job.index} is in progress, cannot apply ${index}`)
     const resumed = store.job !== null
     const job = store.job ?? newJob(index, following(store.revision))
     const sink = {
@@ -203,12 +205,12 @@ export class SlicedWrite {
     this.#open = false
   }
 
-  /** Now and then removes rows without a revision that no second try can ask for. */
+  /** Periodically deletes entry-only rows that have left the deduplication window. */
   trim(): void {
     if (++this.#untrimmed < TRIM_EVERY) return
     this.#untrimmed = 0
     const { revision, appliedIndex, window, sql, exports } = this.#store
-    // The receiver of a snapshot asks for entries as of the snapshot's index.
+    // A snapshot's receiver needs the deduplication window as of the snapshot's index.
     if (exports.size > 0) return
     trimEntries(sql, revision, appliedIndex - window.size)
   }
@@ -245,7 +247,8 @@ class ApplyBatch implements Batch {
     const store = this.#store
     switch (request.kind) {
       case 'put':
-        // The value that stays may be large, and is written once more.
+        // With ignore_value, the existing value is rewritten and may be large, so it needs a
+        // budget.
         return store.job === null && !request.ignoreValue
           ? this.#put(requestId, request)
           : this.#keys(index, requestId, request, rowBudget, mayShow)
@@ -263,30 +266,31 @@ class ApplyBatch implements Batch {
   refuse(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep {
     this.#beginEntry(index)
     if (this.#store.job !== null)
-      failInvariant(`entry ${index} is under way: it is not refused any more`)
+      failInvariant(`entry ${index} is in progress and can no longer be rejected`)
     return this.#plain(requestId, result)
   }
 
   note(index: LogIndex, requestId: RequestId | null, result: number = Result.Ok): void {
     this.#beginEntry(index)
-    if (this.#store.job !== null) failInvariant(`entry ${index} is under way: it is no note`)
-    // The caller's own rows belong to an entry that it names.
+    if (this.#store.job !== null)
+      failInvariant(`entry ${index} is in progress and cannot be skipped`)
+    // The caller may have written its own rows for an entry with a request ID or a result.
     if (requestId !== null || result !== Result.Ok) this.#store.wroteRows = true
     this.#endEntry(requestId, result, false)
   }
 
   finish(): void {
-    if (this.#state === 'finished') failInvariant('the batch is finished')
+    if (this.#state === 'finished') failInvariant('the batch is already finished')
     const store = this.#store
     const sliced = this.#sliced
     const { sql } = store
     const stalled = this.#state === 'stalled'
     const job = stalled ? sliced.unfinished : null
-    // An unfinished write does not show, whatever of it is written.
+    // An unfinished write is invisible, even if parts of it have been written.
     if (stalled && this.#events !== null)
       this.#events = this.#events.filter((e) => e.kv.modRevision <= store.revision)
     const changed = store.versions.unwritten
-    // What an entry wrote into other tables is durable together with the applied index.
+    // Rows written to other tables must become durable together with the applied index.
     if (job !== null || this.#jobDone || this.#compacted) store.wroteRows = true
     const flushes = store.wroteRows || store.shouldFlush
     if (flushes) store.flush()
@@ -295,7 +299,7 @@ class ApplyBatch implements Batch {
       writeJob(sql, job)
       store.job = job
     } else if (flushes && !changed) sliced.trim()
-    // Unless another long write began in the same batch: then the row is that write's.
+    // If another long write started in this batch, the row now belongs to that write.
     if (this.#jobDone && job === null) removeJob(sql)
     if (this.#compacted) writeCompact(sql, store.compact)
     this.#state = 'finished'
@@ -307,7 +311,7 @@ class ApplyBatch implements Batch {
       last: store.revision,
       events: this.#events,
     }
-    // Watches listen here: `WatchHub.#applied` in watch/watch-hub.ts.
+    // The watch hub subscribes here: see `WatchHub.#applied` in watch/watch-hub.ts.
     for (const listener of store.listeners) listener(applied)
   }
 
@@ -365,7 +369,7 @@ class ApplyBatch implements Batch {
     return token === null || !step.done ? step : { ...step, outcome: { ...step.outcome, token } }
   }
 
-  /** The most frequent write, done without slices. */
+  /** The fast path for a plain put, which needs no slicing. */
   #put(requestId: RequestId | null, request: PutRequest): WriteStep {
     const store = this.#store
     if (request.lease !== NO_LEASE || request.ignoreLease) {
@@ -377,12 +381,12 @@ class ApplyBatch implements Batch {
     return this.#done(Result.Ok, true, NO_BRANCHES, ONE_PUT)
   }
 
-  /** ChangeSink of put. */
+  /** Implements `ChangeSink` for `#put`. */
   change(version: Version): void {
     this.#collect(version)
   }
 
-  live(key: Uint8Array, by: 1 | -1): void {
+  countChanged(key: Uint8Array, by: 1 | -1): void {
     this.#store.counts.adjust(key, by)
     this.#store.addKeys(by)
   }
@@ -395,7 +399,7 @@ class ApplyBatch implements Batch {
     mayShow: boolean,
   ): WriteStep {
     const store = this.#store
-    // Of a write that takes more than one batch subscribers read the history.
+    // If a write spans several batches, subscribers read its events from the history.
     if (store.job !== null) this.#events = null
     const executed = this.#sliced.step(index, request, rowBudget, mayShow, (version) =>
       this.#collect(version),
@@ -417,7 +421,7 @@ class ApplyBatch implements Batch {
   #revoked(id: LeaseId): void {
     const { sql, exports } = this.#store
     const lease = findLease(sql, id)
-    if (lease === null) failInvariant('a revoked lease is not there')
+    if (lease === null) failInvariant('the revoked lease does not exist')
     this.#store.wroteRows = true
     removeLease(sql, id)
     for (const hold of exports) hold.leaseRevoked(lease)

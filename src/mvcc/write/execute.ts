@@ -1,4 +1,4 @@
-/** Executes the writes that change keys, in slices, as changes of one revision. */
+/** Executes writes that change keys. Each write runs in slices and creates one revision. */
 
 import { successor } from '../../base/bytes.ts'
 import { failInvariant } from '../../base/invariant.ts'
@@ -28,7 +28,7 @@ export type KeyRequest = PutRequest | DeleteRangeRequest | TxnRequest | LeaseRev
 export interface Execution {
   readonly store: StoreState
   readonly sink: ChangeSink
-  /** How far the write has come, including what an earlier life wrote (`resumed`). */
+  /** The write's progress, including any from before a restart (`resumed`). */
   readonly job: JobState
   readonly resumed: boolean
 }
@@ -39,11 +39,11 @@ export interface Executed {
   readonly ops: readonly OpOutcome[]
 }
 
-/** How many keys are deleted between two looks at the budget, at most. */
+/** The maximum number of keys deleted between budget checks. */
 const DELETE_PAGE = 1024
 /**
- * How many of these cost as much as a row that is written by itself: tombstones written together,
- * and rows read in sequence without their values.
+ * How many bulk-written tombstones, or rows scanned without values, cost as much as writing one
+ * row.
  */
 const TOMBSTONES_PER_ROW = 4
 const SCANNED_PER_ROW = 8
@@ -65,8 +65,8 @@ function done(branches: readonly boolean[], changed: readonly number[]): Execute
 }
 
 /**
- * Yields when its budget is used up; `job` then says where it goes on. The entries of one batch
- * share their bytes: each may be small, and ask for a large value.
+ * Executes a write. It yields when the budget is exhausted, and `job` then records where to resume.
+ * The entries of a batch share one byte budget, because a small request can read a large value.
  */
 export function* execute(x: Execution, request: KeyRequest, budget: Budget): Work<Executed> {
   if (budget.bytes <= 0) yield
@@ -106,19 +106,19 @@ function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Ex
       yield* removeSpan(x, spanOf(op.key, op.rangeEnd), i, budget)
     else {
       begin(job, i)
-      end(job)
+      endOp(job)
     }
   }
   return done(branches, job.changed)
 }
 
-/** Makes room to count the changes of `op`. */
+/** Ensures that `job.changed` has a counter for `op`. */
 function begin(job: JobState, op: number): void {
   while (job.changed.length <= op) job.changed.push(0)
 }
 
-/** Goes on to the next op. After a crash, what is done must not be done again. */
-function end(job: JobState): void {
+/** Advances to the next operation, so that this one is not repeated after a crash. */
+function endOp(job: JobState): void {
   job.op++
   job.lastKey = NO_KEY
 }
@@ -129,7 +129,7 @@ function put(x: Execution, op: PutRequest, i: number, budget: Budget): void {
   budget.rows--
   if (op.ignoreValue) budget.bytes -= value.length
   x.job.changed[i] = 1
-  end(x.job)
+  endOp(x.job)
 }
 
 function remove(x: Execution, keys: readonly KeyState[], i: number): void {
@@ -147,7 +147,7 @@ function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<
     const newest = store.versions.newest(span.start)
     budget.rows--
     if (newest !== null && isLive(newest)) remove(x, [{ ...newest, key: span.start }], i)
-    end(job)
+    endOp(job)
     return
   }
   const { lastKey } = job
@@ -163,7 +163,7 @@ function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<
     if (scan.ended) break
     if (isExhausted(budget)) yield
   }
-  end(job)
+  endOp(job)
 }
 
 function isLive({ version }: KeyState): boolean {
@@ -187,7 +187,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     const held = keys.map((key) => {
       const newest = store.versions.newest(key)
       if (newest === null || newest.version === 0)
-        failInvariant('a lease holds a key that is not there')
+        failInvariant('a key attached to a lease does not exist')
       return { ...newest, key, lease: NO_LEASE }
     })
     detachAll(sql, request.id, last, end)
@@ -197,6 +197,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     for (const key of keys) budget.bytes -= key.length
     if (isExhausted(budget)) yield
   }
-  // The lease itself goes when the entry shows: until then a snapshot that still has it may begin.
+  // The lease itself is removed only when the entry becomes visible. Until then, a snapshot that
+  // includes it can still start.
   return done(NO_BRANCH, job.changed)
 }

@@ -1,7 +1,7 @@
 /**
- * Decides what a transaction will do, before any of it is done. Compares (nested ones too) look at
- * the state before it, then etcd's checks go along the branches taken. After that nothing can fail
- * (etcd server/etcdserver/txn/txn.go).
+ * Plans a transaction before executing any of it. All compares, including nested ones, are
+ * evaluated against the state before the transaction. etcd's checks then run on the chosen
+ * branches, after which nothing can fail (etcd server/etcdserver/txn/txn.go).
  */
 
 import { compareBytes } from '../../base/bytes.ts'
@@ -23,11 +23,11 @@ import { isExhausted, type Work } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import type { ReadPoint } from '../tables/versions.ts'
 
-/** An op that is executed itself: neither a transaction nor empty. */
+/** An operation other than a nested transaction or an empty one. */
 export type LeafOp = RangeRequest | PutRequest | DeleteRangeRequest
 
 /**
- * The branches that a transaction takes in the state `at`, the outermost first, depth first (etcd's
+ * Returns the branches that a transaction takes at `at`, in depth-first pre-order (etcd's
  * compareToPath).
  */
 export function* branchesOf(
@@ -44,7 +44,7 @@ export function* branchesOf(
   return branches
 }
 
-/** The ops of the branches taken, in the order in which they run. */
+/** Returns the operations of the chosen branches, in execution order. */
 export function leavesOf(txn: TxnRequest, branches: readonly boolean[]): LeafOp[] {
   const leaves: LeafOp[] = []
   let next = 0
@@ -96,7 +96,7 @@ function* compareHolds(
     if (isExhausted(budget)) yield
   }
   if (found) return true
-  // Without the key, numbers are zero, and no compare of its value holds.
+  // For a missing key, numeric targets are zero and every value compare fails.
   return c.target !== CompareTarget.Value && versionHolds(c, null)
 }
 
@@ -144,8 +144,8 @@ function compareNumbers(a: bigint, b: bigint | Uint8Array): number {
 }
 
 /**
- * etcd's checkTxn: the first reason why an op on the branches taken can't be done, or Ok.
- * `current`: the revision before the transaction.
+ * etcd's checkTxn. Returns the first error among the operations, or `Ok`. `current` is the revision
+ * before the transaction.
  */
 export function checkLeaves(
   store: StoreState,
@@ -172,7 +172,10 @@ function checkRange(op: RangeRequest, current: Revision, compacted: Revision): R
   return Result.Ok
 }
 
-/** etcd's checkPut: the lease first, then the key that ignore_value or ignore_lease needs. */
+/**
+ * etcd's checkPut. Checks the lease first, then that the key exists if ignore_value or ignore_lease
+ * is set.
+ */
 export function checkPut(store: StoreState, op: PutRequest, at: ReadPoint): Result {
   if (op.lease !== NO_LEASE && findLease(store.sql, op.lease) === null) return Result.LeaseNotFound
   if (!op.ignoreValue && !op.ignoreLease) return Result.Ok

@@ -1,6 +1,7 @@
 /**
- * Builds answers apart from applying, only on the member that was asked. What an op saw is read
- * again, at the exact point of the history at which the op saw it.
+ * Builds responses separately from applying entries, and only on the member that received the
+ * request. The data that an operation saw is read back from the exact point in the history at which
+ * it ran.
  */
 import { Errors, EtcdError } from '../../errors.ts'
 import { lower, preceding, type Revision, revision } from '../../types.ts'
@@ -30,7 +31,7 @@ import { type Budget, Scan } from '../tables/scan.ts'
 import { afterRevision, beforeChange, type ReadPoint } from '../tables/versions.ts'
 import { branchesOf, checkLeaves, type LeafOp, leavesOf } from './plan.ts'
 
-/** An answer and the revision of its header. */
+/** A response and the revision for its header. */
 export interface Answered<A> {
   readonly revision: Revision
   readonly response: A
@@ -38,7 +39,7 @@ export interface Answered<A> {
 
 const NO_OP: OpOutcome = { sub: 0, changed: 0 }
 
-/** The parts from which one answer is built. */
+/** The inputs for building one response. */
 interface Source {
   readonly store: StoreState
   readonly outcome: ApplyOutcome
@@ -46,14 +47,14 @@ interface Source {
   readonly gathered: ResponseSize
 }
 
-/** The state that an op saw. */
+/** Returns the read point at which an operation ran. */
 function seenBy(outcome: ApplyOutcome, op: OpOutcome): ReadPoint {
   return outcome.wrote ? beforeChange(outcome.revision, op.sub) : afterRevision(outcome.revision)
 }
 
 /**
- * The revision in the nested header of an op: the transaction's once it has changed something, else
- * the one before.
+ * Returns the revision for an operation's nested header. It is the transaction's revision after the
+ * first change, and the previous revision before that.
  */
 function nestedRevision(outcome: ApplyOutcome, changes: number): Revision {
   return outcome.wrote && changes === 0 ? preceding(outcome.revision) : outcome.revision
@@ -140,7 +141,7 @@ function* answerOf(s: Source, request: WriteRequest): Work<WriteResponse> {
   }
 }
 
-/** The lowest revision that the answer reads; null: it reads none. */
+/** Returns the lowest revision that building the response reads, or null if it reads nothing. */
 function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | null {
   const before = outcome.wrote ? preceding(outcome.revision) : outcome.revision
   if (request.kind === 'txn') {
@@ -154,7 +155,7 @@ function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | nu
   return request.kind === 'put' || request.kind === 'deleteRange' ? readBy(request, before) : null
 }
 
-/** The revision that the answer to an op reads; null: it reads none. */
+/** Returns the revision that an operation's response reads, or null if it reads nothing. */
 function readBy(op: LeafOp, before: Revision): Revision | null {
   if (op.kind === 'range') return op.revision > 0 ? revision(op.revision) : before
   return op.prevKv ? before : null
@@ -180,7 +181,7 @@ export function answerJob(
   return orElse(work, gone)
 }
 
-/** A transaction of ranges only, at the current revision. */
+/** Executes a read-only transaction at the current revision. */
 export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered<WriteResponse>> {
   const current = store.readRevision(0)
   const lowest = lowestAsked(request, current, store.compact.compacted)
@@ -209,8 +210,8 @@ export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered
 }
 
 /**
- * The lowest revision that a range of the transaction asks for; ranges below `compacted` are
- * refused.
+ * Returns the lowest revision requested by any range in the transaction. Ranges below `compacted`
+ * are ignored, because they are rejected.
  */
 function lowestAsked(request: TxnRequest, current: Revision, compacted: Revision): Revision {
   let lowest = current
@@ -222,7 +223,7 @@ function lowestAsked(request: TxnRequest, current: Revision, compacted: Revision
   return lowest
 }
 
-/** The outcome of an entry that was applied before, from the history. */
+/** Recovers the outcome of an already applied entry from the history. */
 export function recoverJob(
   store: StoreState,
   request: WriteRequest,
@@ -266,7 +267,10 @@ export function recoverJob(
   return orElse(work, { outcome: null })
 }
 
-/** What each op changed; for a delete, the keys that existed before it. */
+/**
+ * Recomputes how many keys each operation changed. For a delete, it counts the keys that existed
+ * just before.
+ */
 function* replay(
   store: StoreState,
   leaves: readonly LeafOp[],
@@ -302,7 +306,7 @@ function compactedAway(): never {
   throw Errors.compacted()
 }
 
-/** A job that answers `gone` where its history is compacted away while it runs. */
+/** Wraps a job so that it returns `fallback` if its history is purged while it runs. */
 function orElse<T>(job: WorkJob<T>, gone: T): Job<T> {
   return {
     pinRevision: job.pinRevision,

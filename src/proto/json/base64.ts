@@ -1,8 +1,8 @@
-/** Base64 of either alphabet, padded or not, from JSON's bytes straight into a message. */
+/** Decodes standard or URL-safe base64, padded or not, directly from JSON bytes into a message. */
 import type { Scratch } from '../scratch.ts'
 import { type Cursor, EQUALS, QUOTE } from './cursor.ts'
 
-/** The value of each character of a base64 alphabet; 0x80: it is not in the alphabet. */
+/** Builds the decoding table for a base64 alphabet. Invalid characters map to 0x80. */
 function alphabet(last: string): Uint8Array {
   const table = new Uint8Array(256).fill(0x80)
   const all = `ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789${last}`
@@ -13,8 +13,8 @@ export const STANDARD = alphabet('+/')
 export const URL_SAFE = alphabet('-_')
 
 /**
- * Decodes base64 from `from` up to the closing quote into `out`, after what was opened there, and
- * consumes both. False: the bytes are not base64, and nothing was done.
+ * Decodes the base64 from `from` to the closing quote into the field opened in `out`, and advances
+ * both `cursor` and `out`. Returns false without advancing either if the input is not valid base64.
  */
 export function decodeBase64(
   cursor: Cursor,
@@ -41,7 +41,7 @@ export function decodeBase64(
     w += 3
   }
   if (json[p] !== QUOTE) {
-    // Two or three characters are left, padded to four or without padding.
+    // Two or three characters remain, with or without padding.
     const a = table[json[p] as number] as number
     const b = table[json[p + 1] as number] as number
     if (!((a | b) < 0x80)) return false

@@ -1,6 +1,6 @@
 /**
- * A position in JSON bytes. Tokens are read or skipped from there on, without making objects of
- * them. Anything that is not JSON is thrown as a Fault.
+ * A cursor over JSON bytes that reads or skips tokens without allocating objects for them. Invalid
+ * JSON throws a `Fault`.
  */
 import { MAX_JSON_DEPTH } from '../../limits.ts'
 
@@ -14,19 +14,21 @@ export const OPEN_BRACE = 0x7b
 export const CLOSE_BRACE = 0x7d
 export const OPEN_BRACKET = 0x5b
 export const CLOSE_BRACKET = 0x5d
-/** What `space` returns at the end of the bytes. */
+/** Returned by `skipSpace` at the end of the input. */
 export const END = -1
-/** The text of a string that is not valid Unicode; `stringFault` finds the words. */
+/**
+ * Marks a fault in a string that is not valid Unicode. `stringFault` produces the actual message.
+ */
 export const ILL_FORMED = 'ill-formed string'
-/** A refusal repeats at most so many characters of a token. */
+/** The maximum number of characters of a token that an error message quotes. */
 const MAX_ECHO = 256
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 export const lossy = new TextDecoder('utf-8', { fatal: false, ignoreBOM: true })
 
 /**
- * Why reading stopped, and where. `text` is empty where the JSON itself is broken: then syntax.ts
- * finds the words.
+ * The cause and position of a parse failure. `text` is empty for malformed JSON, in which case
+ * syntax.ts produces the message.
  */
 export class Fault {
   readonly pos: number
@@ -39,7 +41,7 @@ export class Fault {
   }
 }
 
-/** Guards how far and how deep a JSON text is read: `pos` is the next byte. */
+/** Tracks the position and nesting depth in a JSON text. `pos` is the offset of the next byte. */
 export class Cursor {
   readonly json: Uint8Array
   pos: number
@@ -50,7 +52,7 @@ export class Cursor {
     this.pos = from
   }
 
-  /** Skips white space; the byte after it, which is not consumed, or END. */
+  /** Skips whitespace and returns the next byte without consuming it, or END. */
   space(): number {
     const json = this.json
     for (; this.pos < json.length; this.pos++) {
@@ -65,8 +67,8 @@ export class Cursor {
   }
 
   /**
-   * The end of the string that begins at `from`. Checks that it is UTF-8 and that its escapes are
-   * valid.
+   * Returns the end of the string that starts at `from`, after validating its UTF-8 and its
+   * escapes.
    */
   #stringEnd(from: number): number {
     const json = this.json
@@ -85,7 +87,7 @@ export class Cursor {
     return p
   }
 
-  /** The text of the string in these bytes, which include its quotes. */
+  /** Decodes the string in this byte range, which includes the quotes. */
   text(from: number, to: number): string {
     let raw: string
     try {
@@ -110,7 +112,7 @@ export class Cursor {
     return this.text(from, this.pos)
   }
 
-  /** The token at `pos` as written, for a refusal. */
+  /** Returns the source text of the token at `pos`, for an error message. */
   token(pos: number): string {
     const c = this.json[pos]
     let end = pos + 1
@@ -121,8 +123,8 @@ export class Cursor {
   }
 
   /**
-   * The length of a token that is neither text nor a bracket: a number or a word ends where it
-   * can't go on.
+   * Returns the length of a number or literal token, which ends at the first byte that cannot
+   * continue it.
    */
   #plainToken(pos: number): number {
     const text = lossy.decode(this.json.subarray(pos, pos + 2 * MAX_ECHO))
@@ -151,7 +153,7 @@ export class Cursor {
       if (this.json[this.pos++] !== word.charCodeAt(i)) throw this.broken()
   }
 
-  /** The end of the number that begins here. */
+  /** Returns the end of the number at the current position. */
   numberEnd(): number {
     const json = this.json
     let p = this.pos

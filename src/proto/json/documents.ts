@@ -1,5 +1,6 @@
 /**
- * Cuts JSON documents out of pieces that may never end: of a body, or the messages of a WebSocket.
+ * Splits an unbounded stream of chunks, such as a request body or WebSocket messages, into JSON
+ * documents.
  */
 import type { EtcdError } from '../../errors.ts'
 
@@ -15,7 +16,7 @@ function isSpace(c: number): boolean {
   return c === 0x20 || c === 0x0a || c === 0x0d || c === 0x09
 }
 
-/** Guards the bytes of the next document, and how far they have been looked at. */
+/** Buffers the incomplete document and tracks how much of it has been scanned. */
 export class Documents {
   #bytes = new Uint8Array(256)
   #end = 0
@@ -26,13 +27,13 @@ export class Documents {
   readonly #most: number
   readonly #tooLarge: (bytes: number) => EtcdError
 
-  /** `most`: how many bytes an incomplete document may have. */
+  /** `maxBytes` is the size limit for an incomplete document. */
   constructor(most: number, tooLarge: (bytes: number) => EtcdError) {
     this.#most = most
     this.#tooLarge = tooLarge
   }
 
-  /** Bytes of the incomplete document. */
+  /** The size of the incomplete document. */
   get waiting(): number {
     return this.#end
   }
@@ -43,8 +44,8 @@ export class Documents {
   }
 
   /**
-   * The documents that these bytes complete. Bytes that can't begin an object are returned as they
-   * are, so that their reader can say what is wrong. Throws an EtcdError for a document that is too
+   * Returns the documents that this chunk completes. Bytes that cannot start an object are returned
+   * unchanged, so that the parser can report the error. Throws an EtcdError if a document is too
    * large.
    */
   push(chunk: Uint8Array): Uint8Array[] {
@@ -89,7 +90,7 @@ export class Documents {
     return rest
   }
 
-  /** Whether `c` ends the document that it is in. */
+  /** Consumes `c` and reports whether it ends the current document. */
   #ends(c: number): boolean {
     if (this.#quoted) {
       if (this.#escaped) this.#escaped = false

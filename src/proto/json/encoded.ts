@@ -1,6 +1,7 @@
 /**
- * Messages that a client has encoded itself. Those that come as JSON are encoded here, so members
- * need not ask whether they are well formed. This gives what the client sends the same standing.
+ * Validates protobuf messages encoded by clients. Messages that arrive as JSON are encoded by the
+ * edge, so members assume that they are well formed. This check gives client-encoded messages the
+ * same guarantee.
  */
 import { Code, EtcdError } from '../../errors.ts'
 import { MAX_JSON_DEPTH } from '../../limits.ts'
@@ -10,8 +11,8 @@ import { Kind, type Message, type MessageName, message } from './schema.ts'
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
 /**
- * Throws an EtcdError for bytes that are not a message of this name: torn, deeper than JSON may be,
- * or with a text that is no UTF-8. Unknown fields are skipped, as everywhere.
+ * Throws an EtcdError unless `wire` is a valid message of type `name`. It rejects truncation,
+ * nesting beyond the JSON depth limit, and invalid UTF-8 in strings. Unknown fields are skipped.
  */
 export function checkEncoded(name: MessageName, wire: Uint8Array): void {
   check(new WireReader(wire), message(name), 1)

@@ -1,4 +1,4 @@
-/** Text as Go's %q writes it in an error (strconv.Quote). */
+/** Quotes text for error messages like Go's %q (strconv.Quote). */
 
 const SHORT: Readonly<Record<number, string>> = {
   7: 'a',
@@ -11,13 +11,13 @@ const SHORT: Readonly<Record<number, string>> = {
   92: '\\',
 }
 
-/** A byte as a character of its own. */
+/** Quotes a byte as a character literal. */
 export function quotedByte(byte: number): string {
   if (byte === 0x27) return "'\\''"
   return `'${escaped(byte)}'`
 }
 
-/** Bytes that should be UTF-8; bytes that are not are written one by one. */
+/** Quotes UTF-8 bytes as a string. Invalid bytes are escaped individually. */
 export function quotedBytes(bytes: Uint8Array): string {
   let text = ''
   for (let at = 0; at < bytes.length; ) {
@@ -40,12 +40,12 @@ function escaped(code: number): string {
   return code < 0x1_0000 ? `\\u${hex(code, 4)}` : `\\U${hex(code, 8)}`
 }
 
-/** The least character that needs so many bytes. */
+/** The smallest code point for each UTF-8 sequence length. */
 const LEAST = [0, 0, 0x80, 0x800, 0x1_0000] as const
 
 /**
- * The character that begins there, and its bytes; null: there is none. By hand, because a
- * TextDecoder takes hundreds of times as long to say that a character is not complete.
+ * Decodes the UTF-8 character at `at`, or returns null if it is invalid. This is handwritten
+ * because TextDecoder is hundreds of times slower at rejecting an incomplete character.
  */
 export function runeAt(
   bytes: Uint8Array,

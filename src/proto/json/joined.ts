@@ -1,7 +1,7 @@
 /**
- * The messages of a WebSocket as one stream of requests, as etcd's gateway reads them. A request
- * may begin in one message and end in another, and there is a line break between two messages. So a
- * request that is cut within a string is not valid.
+ * Reads WebSocket messages as one stream of requests, as etcd's gateway does. A request may span
+ * messages. A newline is inserted between messages, so a request that is split inside a string is
+ * invalid.
  */
 import { concat } from '../../base/bytes.ts'
 import { EtcdError } from '../../errors.ts'
@@ -10,62 +10,65 @@ import { type MessageName, readJSON } from './protojson.ts'
 
 const NEWLINE = new Uint8Array([0x0a])
 
-/** Guards a request that has begun and is incomplete. */
+/** Parses requests from WebSocket messages, and buffers any incomplete request. */
 export class Joined {
   readonly #name: MessageName
   readonly #most: number
   readonly #tooLarge: (bytes: number) => EtcdError
   #begun: Documents | null = null
 
-  /** `most`: how many bytes an incomplete request may have. */
+  /** `maxBytes` is the size limit for an incomplete request. */
   constructor(name: MessageName, most: number, tooLarge: (bytes: number) => EtcdError) {
     this.#name = name
     this.#most = most
     this.#tooLarge = tooLarge
   }
 
-  /** Bytes of the incomplete request. */
+  /** The size of the incomplete request. */
   get waiting(): number {
     return this.#begun?.waiting ?? 0
   }
 
-  /** The memory that it holds for the incomplete request. */
+  /** The size of the buffer for the incomplete request. */
   get capacity(): number {
     return this.#begun?.capacity ?? 0
   }
 
-  /** The requests that a message completes, encoded. Throws an EtcdError at an invalid request. */
+  /**
+   * Yields the requests that a message completes, encoded as protobuf. Throws an EtcdError on
+   * reaching an invalid request.
+   */
   *take(message: Uint8Array): Generator<Uint8Array> {
     if (this.#begun !== null) {
       yield* this.#goOn(this.#begun, message)
       return
     }
-    // Nearly always each message is a complete request.
+    // Fast path: almost every message is a complete request.
     for (let at = 0; ; ) {
       const read = this.#read(message, at)
-      if (read === 'cut') yield* this.#begin(message.subarray(at))
-      if (read === 'cut' || read === null) return
+      if (read === 'incomplete') yield* this.#begin(message.subarray(at))
+      if (read === 'incomplete' || read === null) return
       at = read.next
       yield read.message
     }
   }
 
-  /** Nobody wants the rest. */
+  /** Discards the incomplete request. */
   clear(): void {
     this.#begun = null
   }
 
-  #read(message: Uint8Array, at: number): ReturnType<typeof readJSON> | 'cut' {
+  #read(message: Uint8Array, at: number): ReturnType<typeof readJSON> | 'incomplete' {
     try {
       return readJSON(this.#name, message, at)
     } catch (e) {
-      if (e instanceof EtcdError && e.reason === 'unexpectedEOF') return 'cut'
+      if (e instanceof EtcdError && e.reason === 'unexpectedEOF') return 'incomplete'
       throw e
     }
   }
 
   *#begin(rest: Uint8Array): Generator<Uint8Array> {
-    // The line break may be the error in it.
+    // The inserted newline may itself make the request invalid.
     readWhatCanBe(() => readJSON(this.#name, concat([rest, NEWLINE])))
     yield* this.#goOn(new Documents(this.#most, this.#tooLarge), rest)
   }
@@ -82,7 +85,7 @@ export class Joined {
   }
 }
 
-/** Throws the error in a request, unless the request is only incomplete. */
+/** Runs `read` and rethrows any error other than an unexpected end of input. */
 function readWhatCanBe(read: () => unknown): void {
   try {
     read()

@@ -234,7 +234,7 @@ test('a snapshot in another format is rejected without restarting the receiver',
   const { SnapshotChunk, SnapshotHeader } = storage.storage
   const format = SNAPSHOT_FORMAT + 1
   const expectedError =
-    'quorate: the snapshot is of another version: it can be taken after the deployment'
+    'quorate: the snapshot is from a different version; retry after the deployment finishes'
   const header = SnapshotHeader.encode({ format, index: 99, revision: 99 }).finish()
   expect(offer(cluster, { header }).rejection).toBe(expectedError)
 
