@@ -44,4 +44,4 @@ export {
   type WatchResponse,
 } from './watch/watcher.ts'
 export type { Batch } from './write/batch.ts'
-export { leavesOf } from './write/plan.ts'
+export { leafOps } from './write/plan.ts'

@@ -85,7 +85,7 @@ export class Replica {
   #applyOne(batch: Batch, { id, request }: Entry, rowBudget: number): WriteStep {
     const index = logIndex(this.store.appliedIndex + 1)
     if (request !== null) return batch.write(index, id, request, rowBudget)
-    batch.note(index, id)
+    batch.skip(index, id)
     const { revision } = this.store
     const outcome = { revision, wrote: false, error: null, branches: [], ops: [] }
     return { done: true, outcome, rows: 1 }

@@ -85,7 +85,7 @@ describe('the request window', () => {
     replica.applyAll([{ request: put('a', '2'), id: ids[2] ?? null }], 1)
     replica.sql.transaction(() => {
       const batch = replica.store.beginBatch()
-      batch.note(4 as LogIndex, ids[3] ?? null, Result.CallerDefined + 5)
+      batch.skip(4 as LogIndex, ids[3] ?? null, Result.CallerDefined + 5)
       // The open batch is seen too.
       expect(replica.store.recent(ids[3] as never)).toEqual({
         index: 4,

@@ -159,7 +159,7 @@ it.each(['1', null])('prev_kv is of before the revision, live and from the past:
         {
           full: false,
           respond: () => response,
-          tell: () => {},
+          send: () => {},
           overflowed: () => {},
           compacted: () => {},
           moved: () => {},

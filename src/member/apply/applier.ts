@@ -190,7 +190,7 @@ export class Applier {
         'entries must be applied in order, exactly once',
       )
       if (entry.type === EntryType.ConfChange) this.#applyConfChange(batch, entry)
-      else if (!isRequest(entry)) batch.note(entry.index, null)
+      else if (!isRequest(entry)) batch.skip(entry.index, null)
       else {
         const result = this.#applyRequest(batch, entry)
         if (result === null) break
@@ -217,7 +217,7 @@ export class Applier {
     const { id } = changeFromEntry(change)
     const before = this.#store.recent(id)
     const reason = this.#confChange(change, id, index, before)
-    batch.note(
+    batch.skip(
       index,
       before === null ? id : null,
       reason === 0 ? Result.Ok : Result.CallerDefined + reason,
@@ -233,24 +233,24 @@ export class Applier {
     const isContinuation = current !== null || this.#store.pendingJob?.index === index
     const recent = isContinuation ? null : this.#store.recent(id)
     if (recent !== null) {
-      batch.note(index, null)
+      batch.skip(index, null)
       const permission = isStateRequest(request)
         ? AuthResult.Ok
         : permitsWrite(this.#store, principal, request)
       return { kind: 'duplicate', index, id, request, recent, permission }
     }
     if (!isContinuation && since > 0 && !this.#store.canDeduplicate(since)) {
-      batch.note(index, null)
+      batch.skip(index, null)
       return { kind: 'tooLate', index, id }
     }
     if (isStateRequest(request)) {
       const result = request.kind === 'clusters' ? clusters.apply(request) : flags.apply(request)
-      batch.note(index, id, result)
+      batch.skip(index, id, result)
       return { kind: 'state', index, id, request, result }
     }
     const rejection = isContinuation ? null : flags.checkAlarms(request)
     if (rejection !== null) {
-      batch.note(index, id, rejection)
+      batch.skip(index, id, rejection)
       const { revision } = this.#store
       const outcome = {
         revision,
@@ -270,7 +270,7 @@ export class Applier {
     const step =
       permission === AuthResult.Ok
         ? batch.write(index, id, request, rows, this.#finishes.has(index))
-        : batch.refuse(index, permission === AuthResult.OldRevision ? null : id, permission)
+        : batch.reject(index, permission === AuthResult.OldRevision ? null : id, permission)
     this.#isAwaitingFinish = !step.done && step.held
     this.#current = step.done ? null : { ...logged, index }
     if (!step.done) return null

@@ -2,7 +2,7 @@
 import { exponential, Histogram } from '../../base/exposition.ts'
 import {
   type ApplyOutcome,
-  leavesOf,
+  leafOps,
   type OpResponse,
   type WriteRequest,
   type WriteResponse,
@@ -142,7 +142,7 @@ export class Counters {
         return
       }
       case 'txn': {
-        const leaves = leavesOf(request, outcome.branches)
+        const leaves = leafOps(request, outcome.branches)
         for (const op of leaves) {
           if (op.kind === 'put') this.#put(op)
           else if (op.kind === 'range') this.ranges++

@@ -5,7 +5,7 @@ import type { Encoded, WatchEncoding } from '../../etcd/watch.ts'
 import { BODY_TIMEOUT_MS, MAX_BODY_BYTES, WATCH_BACKLOG_BYTES } from '../../limits.ts'
 import { framedMessages } from '../../proto/frames.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
-import { Joined } from '../../proto/json/joined.ts'
+import { JsonRequestStream } from '../../proto/json/joined.ts'
 import { malformed } from '../../proto/wire.ts'
 
 /** The memory that a queued message uses in addition to its bytes. */
@@ -21,7 +21,7 @@ interface Message {
 /** Parses requests one at a time, so that a large message can be processed over several turns. */
 export class Inbox {
   /** Joins JSON requests that span messages. Null for protobuf, whose requests never do. */
-  readonly #json: Joined | null
+  readonly #json: JsonRequestStream | null
   readonly #messages: Message[] = []
   #messageBytes = 0
   /** The remaining requests of the first message; null until it is opened. */
@@ -32,7 +32,7 @@ export class Inbox {
   constructor(encoding: WatchEncoding) {
     this.#json =
       encoding === 'json'
-        ? new Joined('WatchRequest', MAX_BODY_BYTES, Errors.requestTooLarge)
+        ? new JsonRequestStream('WatchRequest', MAX_BODY_BYTES, Errors.requestTooLarge)
         : null
   }
 

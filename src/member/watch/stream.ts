@@ -345,7 +345,7 @@ export class WatchStream implements WatchOutlet {
     return new GatheredResponse(spec, this.record.identity.encoding, limit, this.outbound)
   }
 
-  tell({ spec }: Watcher, response: WatchResponse, revision: Revision): void {
+  send({ spec }: Watcher, response: WatchResponse, revision: Revision): void {
     const fragments = response.finish()
     for (const events of fragments)
       this.#queueResponse(revision, { id: spec.id, fragment: events !== fragments.at(-1) }, events)

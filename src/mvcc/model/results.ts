@@ -14,7 +14,7 @@ export const Result = {
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
   /** Codes from here on are defined by the caller and passed to `Batch.skip`. */
-  Foreign: 1000,
+  CallerDefined: 1000,
 } as const
 export type Result = (typeof Result)[keyof typeof Result]
 

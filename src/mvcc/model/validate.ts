@@ -56,12 +56,12 @@ function checkPut(r: PutRequest): void {
 }
 
 /** The longest list counts toward the limit, and nested transactions get the remainder. */
-function checkTxn(txn: TxnRequest, maxVersions: number): void {
+function checkTxn(txn: TxnRequest, maxOps: number): void {
   const ops = Math.max(txn.compare.length, txn.success.length, txn.failure.length)
-  if (ops > maxVersions) throw Errors.tooManyOps()
+  if (ops > maxOps) throw Errors.tooManyOps()
   for (const compare of txn.compare) checkKey(compare.key)
-  for (const op of txn.success) checkOp(op, maxVersions - ops)
-  for (const op of txn.failure) checkOp(op, maxVersions - ops)
+  for (const op of txn.success) checkOp(op, maxOps - ops)
+  for (const op of txn.failure) checkOp(op, maxOps - ops)
 }
 
 /**

@@ -42,7 +42,7 @@ import type { Pin, StoreState } from '../state/store-state.ts'
 import { WorkJob } from '../state/work.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { type Batch, SlicedWrite } from '../write/batch.ts'
-import { type Answered, answerJob, readTxnJob, recoverJob } from '../write/response.ts'
+import { readTxnJob, recoverJob, responseJob, type WithRevision } from '../write/response.ts'
 import { StateManager } from './active-state.ts'
 
 export interface StoreOptions {
@@ -211,7 +211,7 @@ export class Store {
    * Executes a read-only transaction at the current revision. `step` throws if one of etcd's checks
    * fails.
    */
-  readTxn(request: TxnRequest): Job<Answered<WriteResponse>> {
+  readTxn(request: TxnRequest): Job<WithRevision<WriteResponse>> {
     return readTxnJob(this.#state, request)
   }
 
@@ -220,8 +220,8 @@ export class Store {
    * history has been compacted, `response` is null and only the header revision is available.
    * Throws the outcome's error, if it has one.
    */
-  response(request: WriteRequest, outcome: ApplyOutcome): Job<Answered<WriteResponse | null>> {
-    return answerJob(this.#state, request, outcome)
+  response(request: WriteRequest, outcome: ApplyOutcome): Job<WithRevision<WriteResponse | null>> {
+    return responseJob(this.#state, request, outcome)
   }
 
   /**

@@ -289,7 +289,7 @@ export class WatchHub {
     // allowed during `visit`.
     const matching: Watcher[] = []
     group.visit(byteString(event.kv.key), (watcher) => {
-      if (revision >= watcher.next && watcher.wants(event)) matching.push(watcher)
+      if (revision >= watcher.next && watcher.accepts(event)) matching.push(watcher)
     })
     if (matching.length === 0) return false
     const shared = new WatchEvent(this.#store, event, this.#hold.from)
@@ -340,7 +340,7 @@ export class WatchHub {
     else {
       this.#drop(watcher)
       this.eventsSent += response.events
-      outlet.tell(watcher, response, revision)
+      outlet.send(watcher, response, revision)
     }
   }
 

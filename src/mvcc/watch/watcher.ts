@@ -37,7 +37,7 @@ export interface WatchOutlet {
   /**
    * Queues a response, which contains complete revisions in order. `revision` goes into the header.
    */
-  tell(watcher: Watcher, response: WatchResponse, revision: Revision): void
+  send(watcher: Watcher, response: WatchResponse, revision: Revision): void
   /** Called if one revision's events exceed the response size limit. The stream must end. */
   overflowed(watcher: Watcher): void
   /** Called after the watcher was removed because its next revision has been compacted. */
@@ -117,7 +117,7 @@ export class Watcher {
     this.span = { start: byteString(start), end: end === null ? null : byteString(end), single }
   }
 
-  wants(event: Event): boolean {
+  accepts(event: Event): boolean {
     return event.deleted ? !this.spec.noDelete : !this.spec.noPut
   }
 }

@@ -29,7 +29,7 @@ import { trimEntries } from '../tables/history-table.ts'
 import { type JobState, removeJob, writeCompact, writeJob } from '../tables/meta.ts'
 import type { Budget } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
-import { type Executed, execute, type KeyRequest } from './execute.ts'
+import { type ExecutionResult, execute, type KeyRequest } from './execute.ts'
 import { checkPut } from './plan.ts'
 
 /**
@@ -66,16 +66,16 @@ export interface Batch {
     requestId: RequestId | null,
     request: WriteRequest,
     rowBudget: number,
-    mayShow?: boolean,
+    mayPublish?: boolean,
   ): WriteStep
   /** Applies an entry as rejected, because its caller is not authorized. */
-  refuse(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep
+  reject(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep
   /**
    * Applies an entry that does not change the store, such as a leader's empty entry, a membership
    * change or a duplicate. Pass no request ID for a duplicate, so that the original record is kept.
    * `result` is a caller-defined code, starting at `Result.CallerDefined`.
    */
-  note(index: LogIndex, requestId: RequestId | null, result?: number): void
+  skip(index: LogIndex, requestId: RequestId | null, result?: number): void
   /** Flushes if necessary and notifies subscribers. Call it last, in the same transaction. */
   finish(): void
 }
@@ -87,22 +87,22 @@ const ONE_PUT: readonly OpOutcome[] = [{ sub: 0, changed: 1 }]
 type Collect = (version: Version) => void
 
 /** A write in progress, from its first slice to its last. */
-interface Running {
+interface RunningWrite {
   readonly index: LogIndex
   readonly job: JobState
-  readonly work: Work<Executed>
+  readonly work: Work<ExecutionResult>
   /** The keys created or deleted so far, or null once the changes span more than one slice. */
-  live: { readonly key: Uint8Array; readonly by: 1 | -1 }[] | null
+  countChanges: { readonly key: Uint8Array; readonly by: 1 | -1 }[] | null
   /** The net change in the number of keys, or null if the write was resumed after a restart. */
-  more: number | null
+  keyDelta: number | null
   /** The result, once all slices are written. */
-  executed: Executed | null
+  executed: ExecutionResult | null
 }
 
 /** Applies an entry in slices, across batches. */
 export class SlicedWrite {
   readonly #store: StoreState
-  #running: Running | null = null
+  #running: RunningWrite | null = null
   /** `bytes` is how much the open batch may still read. */
   readonly #budget: Budget = { rows: 0, bytes: 0 }
   /** Roughly how many rows the last step visited. */
@@ -134,9 +134,9 @@ export class SlicedWrite {
     index: LogIndex,
     request: KeyRequest,
     rowBudget: number,
-    mayShow: boolean,
+    mayPublish: boolean,
     collect: Collect,
-  ): Executed | 'slice' | 'held' {
+  ): ExecutionResult | 'slice' | 'held' {
     this.#collect = collect
     const running = this.#running ?? this.#start(index, request)
     if (running.index !== index)
@@ -150,19 +150,20 @@ export class SlicedWrite {
       this.rows = rows - this.#budget.rows
       this.#store.unwrittenRows += this.rows
       if (next.done !== true) {
-        if (running.job.sub > 0) running.live = null
+        if (running.job.sub > 0) running.countChanges = null
         return 'slice'
       }
       running.executed = next.value
     }
-    if (!mayShow && running.job.sub > LONG_CHANGES) {
-      running.live = null
+    if (!mayPublish && running.job.sub > LONG_CHANGES) {
+      running.countChanges = null
       return 'held'
     }
     this.#running = null
-    if (running.live === null) this.#store.counts.clearCurrent()
-    else for (const { key, by } of running.live) this.#store.counts.adjust(key, by)
-    this.#store.addKeys(running.more)
+    if (running.countChanges === null) this.#store.counts.clearCurrent()
+    else
+      for (const { key, by: delta } of running.countChanges) this.#store.counts.adjust(key, delta)
+    this.#store.addKeys(running.keyDelta)
     return running.executed
   }
 
@@ -171,7 +172,7 @@ export class SlicedWrite {
     return this.#running !== null && this.#running.job.sub > 0 ? this.#running.job : null
   }
 
-  #start(index: LogIndex, request: KeyRequest): Running {
+  #start(index: LogIndex, request: KeyRequest): RunningWrite {
     const store = this.#store
     if (store.job !== null && store.job.index !== index)
       failInvariant(`entry ${store.job.index} is in progress, cannot apply ${index}`)
@@ -179,9 +180,9 @@ export class SlicedWrite {
     const job = store.job ?? newJob(index, following(store.revision))
     const sink = {
       change: (version: Version) => this.#collect(version),
-      countChanged: (key: Uint8Array, by: 1 | -1) => {
-        running.live?.push({ key, by })
-        if (running.more !== null) running.more += by
+      countChanged: (key: Uint8Array, delta: 1 | -1) => {
+        running.countChanges?.push({ key, by: delta })
+        if (running.keyDelta !== null) running.keyDelta += delta
       },
     }
     const execution = {
@@ -190,18 +191,18 @@ export class SlicedWrite {
       job,
       resumed,
     }
-    const running: Running = {
+    const running: RunningWrite = {
       index,
       job,
       work: execute(execution, request, this.#budget),
-      live: resumed ? null : [],
-      more: resumed ? null : 0,
+      countChanges: resumed ? null : [],
+      keyDelta: resumed ? null : 0,
       executed: null,
     }
     return running
   }
 
-  closed(): void {
+  endBatch(): void {
     this.#open = false
   }
 
@@ -241,7 +242,7 @@ class ApplyBatch implements Batch {
     requestId: RequestId | null,
     request: WriteRequest,
     rowBudget: number,
-    mayShow = true,
+    mayPublish = true,
   ): WriteStep {
     this.#beginEntry(index)
     const store = this.#store
@@ -251,26 +252,26 @@ class ApplyBatch implements Batch {
         // budget.
         return store.job === null && !request.ignoreValue
           ? this.#put(requestId, request)
-          : this.#keys(index, requestId, request, rowBudget, mayShow)
+          : this.#writeKeys(index, requestId, request, rowBudget, mayPublish)
       case 'compaction':
-        return this.#plain(requestId, this.#compaction(request))
+        return this.#applyResult(requestId, this.#compaction(request))
       case 'leaseGrant':
-        return this.#plain(requestId, this.#leaseGrant(index, request))
+        return this.#applyResult(requestId, this.#leaseGrant(index, request))
       case 'auth':
         return this.#auth(index, requestId, request.op)
       default:
-        return this.#keys(index, requestId, request, rowBudget, mayShow)
+        return this.#writeKeys(index, requestId, request, rowBudget, mayPublish)
     }
   }
 
-  refuse(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep {
+  reject(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep {
     this.#beginEntry(index)
     if (this.#store.job !== null)
       failInvariant(`entry ${index} is in progress and can no longer be rejected`)
-    return this.#plain(requestId, result)
+    return this.#applyResult(requestId, result)
   }
 
-  note(index: LogIndex, requestId: RequestId | null, result: number = Result.Ok): void {
+  skip(index: LogIndex, requestId: RequestId | null, result: number = Result.Ok): void {
     this.#beginEntry(index)
     if (this.#store.job !== null)
       failInvariant(`entry ${index} is in progress and cannot be skipped`)
@@ -284,10 +285,10 @@ class ApplyBatch implements Batch {
     const store = this.#store
     const sliced = this.#sliced
     const { sql } = store
-    const stalled = this.#state === 'stalled'
-    const job = stalled ? sliced.unfinished : null
+    const isStalled = this.#state === 'stalled'
+    const job = isStalled ? sliced.unfinished : null
     // An unfinished write is invisible, even if parts of it have been written.
-    if (stalled && this.#events !== null)
+    if (isStalled && this.#events !== null)
       this.#events = this.#events.filter((e) => e.kv.modRevision <= store.revision)
     const changed = store.versions.unwritten
     // Rows written to other tables must become durable together with the applied index.
@@ -303,7 +304,7 @@ class ApplyBatch implements Batch {
     if (this.#jobDone && job === null) removeJob(sql)
     if (this.#compacted) writeCompact(sql, store.compact)
     this.#state = 'finished'
-    sliced.closed()
+    sliced.endBatch()
     if (store.revision < this.#first) return
     const applied = {
       index: store.appliedIndex,
@@ -352,7 +353,7 @@ class ApplyBatch implements Batch {
     }
   }
 
-  #plain(requestId: RequestId | null, result: Result | AuthResult): WriteStep {
+  #applyResult(requestId: RequestId | null, result: Result | AuthResult): WriteStep {
     this.#endEntry(requestId, result, false)
     return this.#done(result, false, NO_BRANCHES, NO_OPS)
   }
@@ -361,7 +362,7 @@ class ApplyBatch implements Batch {
     const { auth } = this.#store
     this.#store.wroteRows = true
     const result = auth.apply(op, index)
-    const step = this.#plain(requestId, result)
+    const step = this.#applyResult(requestId, result)
     const token =
       op.kind === 'authenticate' && result === AuthResult.Ok
         ? auth.tokenIssuedAt(index, op.name)
@@ -374,7 +375,7 @@ class ApplyBatch implements Batch {
     const store = this.#store
     if (request.lease !== NO_LEASE || request.ignoreLease) {
       const result = checkPut(store, request, afterRevision(store.revision))
-      if (result !== Result.Ok) return this.#plain(requestId, result)
+      if (result !== Result.Ok) return this.#applyResult(requestId, result)
     }
     store.writer.put(request, following(store.revision), 0, this)
     this.#endEntry(requestId, Result.Ok, true)
@@ -386,22 +387,22 @@ class ApplyBatch implements Batch {
     this.#collect(version)
   }
 
-  countChanged(key: Uint8Array, by: 1 | -1): void {
-    this.#store.counts.adjust(key, by)
-    this.#store.addKeys(by)
+  countChanged(key: Uint8Array, delta: 1 | -1): void {
+    this.#store.counts.adjust(key, delta)
+    this.#store.addKeys(delta)
   }
 
-  #keys(
+  #writeKeys(
     index: LogIndex,
     requestId: RequestId | null,
     request: KeyRequest,
     rowBudget: number,
-    mayShow: boolean,
+    mayPublish: boolean,
   ): WriteStep {
     const store = this.#store
     // If a write spans several batches, subscribers read its events from the history.
     if (store.job !== null) this.#events = null
-    const executed = this.#sliced.step(index, request, rowBudget, mayShow, (version) =>
+    const executed = this.#sliced.step(index, request, rowBudget, mayPublish, (version) =>
       this.#collect(version),
     )
     if (executed === 'slice' || executed === 'held') {
@@ -412,13 +413,14 @@ class ApplyBatch implements Batch {
       store.job = null
       this.#jobDone = true
     }
-    if (request.kind === 'leaseRevoke' && executed.result === Result.Ok) this.#revoked(request.id)
+    if (request.kind === 'leaseRevoke' && executed.result === Result.Ok)
+      this.#removeLease(request.id)
     const wrote = executed.ops.some((op) => op.changed > 0)
     this.#endEntry(requestId, executed.result, wrote)
     return this.#done(executed.result, wrote, executed.branches, executed.ops, this.#sliced.rows)
   }
 
-  #revoked(id: LeaseId): void {
+  #removeLease(id: LeaseId): void {
     const { sql, exports } = this.#store
     const lease = findLease(sql, id)
     if (lease === null) failInvariant('the revoked lease does not exist')

@@ -20,7 +20,7 @@ import type { KeyState } from '../tables/key-pages.ts'
 import type { JobState } from '../tables/meta.ts'
 import { type Budget, NewestScan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
-import { branchesOf, checkLeaves, checkPut, leavesOf } from './plan.ts'
+import { checkLeaves, checkPut, chooseBranches, leafOps } from './plan.ts'
 
 /** A write that changes keys. */
 export type KeyRequest = PutRequest | DeleteRangeRequest | TxnRequest | LeaseRevokeRequest
@@ -33,7 +33,7 @@ export interface Execution {
   readonly resumed: boolean
 }
 
-export interface Executed {
+export interface ExecutionResult {
   readonly result: Result
   readonly branches: readonly boolean[]
   readonly ops: readonly OpOutcome[]
@@ -50,11 +50,11 @@ const SCANNED_PER_ROW = 8
 const NO_BRANCH: readonly boolean[] = []
 const NO_KEY = new Uint8Array(0)
 
-function refused(result: Result): Executed {
+function rejected(result: Result): ExecutionResult {
   return { result, branches: NO_BRANCH, ops: [] }
 }
 
-function done(branches: readonly boolean[], changed: readonly number[]): Executed {
+function done(branches: readonly boolean[], changed: readonly number[]): ExecutionResult {
   let sub = 0
   const ops = changed.map((n) => {
     const op = { sub, changed: n }
@@ -68,12 +68,12 @@ function done(branches: readonly boolean[], changed: readonly number[]): Execute
  * Executes a write. It yields when the budget is exhausted, and `job` then records where to resume.
  * The entries of a batch share one byte budget, because a small request can read a large value.
  */
-export function* execute(x: Execution, request: KeyRequest, budget: Budget): Work<Executed> {
+export function* execute(x: Execution, request: KeyRequest, budget: Budget): Work<ExecutionResult> {
   if (budget.bytes <= 0) yield
   switch (request.kind) {
     case 'put': {
       const result = checkPut(x.store, request, afterRevision(preceding(x.job.revision)))
-      if (result !== Result.Ok) return refused(result)
+      if (result !== Result.Ok) return rejected(result)
       put(x, request, 0, budget)
       return done(NO_BRANCH, x.job.changed)
     }
@@ -87,15 +87,15 @@ export function* execute(x: Execution, request: KeyRequest, budget: Budget): Wor
   }
 }
 
-function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Executed> {
+function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<ExecutionResult> {
   const { store, job } = x
   const current = preceding(job.revision)
   const before = afterRevision(current)
-  const branches = yield* branchesOf(store, request, before, budget)
-  const leaves = leavesOf(request, branches)
+  const branches = yield* chooseBranches(store, request, before, budget)
+  const leaves = leafOps(request, branches)
   if (!x.resumed) {
     const result = checkLeaves(store, leaves, before, current)
-    if (result !== Result.Ok) return refused(result)
+    if (result !== Result.Ok) return rejected(result)
   }
   store.versions.prefetch(leaves.flatMap((op) => (op.kind === 'put' ? [op.key] : [])))
   for (let i = job.op; i < leaves.length; i++) {
@@ -105,7 +105,7 @@ function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Ex
     else if (op?.kind === 'deleteRange')
       yield* removeSpan(x, spanOf(op.key, op.rangeEnd), i, budget)
     else {
-      begin(job, i)
+      beginOp(job, i)
       endOp(job)
     }
   }
@@ -113,7 +113,7 @@ function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Ex
 }
 
 /** Ensures that `job.changed` has a counter for `op`. */
-function begin(job: JobState, op: number): void {
+function beginOp(job: JobState, op: number): void {
   while (job.changed.length <= op) job.changed.push(0)
 }
 
@@ -124,7 +124,7 @@ function endOp(job: JobState): void {
 }
 
 function put(x: Execution, op: PutRequest, i: number, budget: Budget): void {
-  begin(x.job, i)
+  beginOp(x.job, i)
   const { value } = x.store.writer.put(op, x.job.revision, x.job.sub++, x.sink)
   budget.rows--
   if (op.ignoreValue) budget.bytes -= value.length
@@ -142,7 +142,7 @@ function remove(x: Execution, keys: readonly KeyState[], i: number): void {
 
 function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<void> {
   const { store, job } = x
-  begin(job, i)
+  beginOp(job, i)
   if (span.single) {
     const newest = store.versions.newest(span.start)
     budget.rows--
@@ -170,13 +170,13 @@ function isLive({ version }: KeyState): boolean {
   return version > 0
 }
 
-function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Work<Executed> {
+function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Work<ExecutionResult> {
   const { store, job } = x
   const { sql } = store
   const lease = findLease(sql, request.id)
   if (lease === null || (request.granted ?? lease.index) !== lease.index)
-    return refused(Result.LeaseNotFound)
-  begin(job, 0)
+    return rejected(Result.LeaseNotFound)
+  beginOp(job, 0)
   for (;;) {
     const last = job.lastKey.length === 0 ? null : job.lastKey
     const limit = Math.min(DELETE_PAGE, Math.max(1, budget.rows))
@@ -184,7 +184,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     const end = keys.at(-1)
     if (end === undefined) break
     store.versions.prefetch(keys)
-    const held = keys.map((key) => {
+    const attached = keys.map((key) => {
       const newest = store.versions.newest(key)
       if (newest === null || newest.version === 0)
         failInvariant('a key attached to a lease does not exist')
@@ -192,7 +192,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     })
     detachAll(sql, request.id, last, end)
     store.wroteRows = true
-    remove(x, held, 0)
+    remove(x, attached, 0)
     budget.rows -= 3 * keys.length
     for (const key of keys) budget.bytes -= key.length
     if (isExhausted(budget)) yield

@@ -30,22 +30,22 @@ export type LeafOp = RangeRequest | PutRequest | DeleteRangeRequest
  * Returns the branches that a transaction takes at `at`, in depth-first pre-order (etcd's
  * compareToPath).
  */
-export function* branchesOf(
+export function* chooseBranches(
   store: StoreState,
   txn: TxnRequest,
   at: ReadPoint,
   budget: Budget,
   branches: boolean[] = [],
 ): Work<readonly boolean[]> {
-  const taken = yield* comparesHold(store, txn.compare, at, budget)
-  branches.push(taken)
-  for (const op of taken ? txn.success : txn.failure)
-    if (op.kind === 'txn') yield* branchesOf(store, op, at, budget, branches)
+  const succeeded = yield* comparesHold(store, txn.compare, at, budget)
+  branches.push(succeeded)
+  for (const op of succeeded ? txn.success : txn.failure)
+    if (op.kind === 'txn') yield* chooseBranches(store, op, at, budget, branches)
   return branches
 }
 
 /** Returns the operations of the chosen branches, in execution order. */
-export function leavesOf(txn: TxnRequest, branches: readonly boolean[]): LeafOp[] {
+export function leafOps(txn: TxnRequest, branches: readonly boolean[]): LeafOp[] {
   const leaves: LeafOp[] = []
   let next = 0
   const walk = (t: TxnRequest): void => {
@@ -105,8 +105,8 @@ function versionHolds(c: Compare, version: Version | null): boolean {
   switch (c.target) {
     case CompareTarget.Value:
       order = compareBytes(
-        version?.value ?? NOTHING,
-        c.operand instanceof Uint8Array ? c.operand : NOTHING,
+        version?.value ?? EMPTY,
+        c.operand instanceof Uint8Array ? c.operand : EMPTY,
       )
       break
     case CompareTarget.Version:
@@ -136,7 +136,7 @@ function versionHolds(c: Compare, version: Version | null): boolean {
   }
 }
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 function compareNumbers(a: bigint, b: bigint | Uint8Array): number {
   const operand = typeof b === 'bigint' ? b : 0n

@@ -29,10 +29,10 @@ import type { StoreState } from '../state/store-state.ts'
 import { type ResponseSize, type Work, WorkJob } from '../state/work.ts'
 import { type Budget, Scan } from '../tables/scan.ts'
 import { afterRevision, beforeChange, type ReadPoint } from '../tables/versions.ts'
-import { branchesOf, checkLeaves, type LeafOp, leavesOf } from './plan.ts'
+import { checkLeaves, chooseBranches, type LeafOp, leafOps } from './plan.ts'
 
 /** A response and the revision for its header. */
-export interface Answered<A> {
+export interface WithRevision<A> {
   readonly revision: Revision
   readonly response: A
 }
@@ -44,11 +44,11 @@ interface Source {
   readonly store: StoreState
   readonly outcome: ApplyOutcome
   readonly budget: Budget
-  readonly gathered: ResponseSize
+  readonly responseSize: ResponseSize
 }
 
 /** Returns the read point at which an operation ran. */
-function seenBy(outcome: ApplyOutcome, op: OpOutcome): ReadPoint {
+function readPointOf(outcome: ApplyOutcome, op: OpOutcome): ReadPoint {
   return outcome.wrote ? beforeChange(outcome.revision, op.sub) : afterRevision(outcome.revision)
 }
 
@@ -60,20 +60,20 @@ function nestedRevision(outcome: ApplyOutcome, changes: number): Revision {
   return outcome.wrote && changes === 0 ? preceding(outcome.revision) : outcome.revision
 }
 
-function* answerPut(
+function* buildPutResponse(
   s: Source,
   request: PutRequest,
   op: OpOutcome,
 ): Work<{ kind: 'put'; prevKv: KeyValue | null }> {
   if (!request.prevKv) return { kind: 'put', prevKv: null }
-  const version = s.store.versions.at(request.key, seenBy(s.outcome, op), true)
+  const version = s.store.versions.at(request.key, readPointOf(s.outcome, op), true)
   const prevKv = version === null || version.version === 0 ? null : keyValueOf(version)
-  if (prevKv !== null) chargeKeyValue(s.gathered, s.budget, prevKv)
+  if (prevKv !== null) chargeKeyValue(s.responseSize, s.budget, prevKv)
   yield* s.store.pause(s.budget)
   return { kind: 'put', prevKv }
 }
 
-function* answerDelete(
+function* buildDeleteResponse(
   s: Source,
   request: DeleteRangeRequest,
   op: OpOutcome,
@@ -83,53 +83,55 @@ function* answerDelete(
   const prev = yield* readWholeRange(
     s.store,
     rangeRequest({ key: request.key, rangeEnd: request.rangeEnd }),
-    seenBy(s.outcome, op),
+    readPointOf(s.outcome, op),
     s.budget,
-    s.gathered,
+    s.responseSize,
   )
   return { kind: 'deleteRange', deleted: op.changed, prevKvs: prev.kvs }
 }
 
-function* answerTxn(
+function* buildTxnResponse(
   s: Source,
   request: TxnRequest,
-  place: { branch: number; op: number },
+  position: { branch: number; op: number },
 ): Work<TxnResponse> {
-  const succeeded = s.outcome.branches[place.branch++] ?? false
+  const succeeded = s.outcome.branches[position.branch++] ?? false
   const responses: OpResponse[] = []
   for (const op of succeeded ? request.success : request.failure) {
     if (op.kind === 'empty') continue
     if (op.kind === 'txn') {
-      responses.push({ ...(yield* answerTxn(s, op, place)), headerRevision: null })
+      responses.push({ ...(yield* buildTxnResponse(s, op, position)), headerRevision: null })
       continue
     }
-    const did = s.outcome.ops[place.op++] ?? NO_OP
-    const headerRevision = nestedRevision(s.outcome, did.sub + did.changed)
-    if (op.kind === 'put') responses.push({ ...(yield* answerPut(s, op, did)), headerRevision })
+    const opOutcome = s.outcome.ops[position.op++] ?? NO_OP
+    const headerRevision = nestedRevision(s.outcome, opOutcome.sub + opOutcome.changed)
+    if (op.kind === 'put')
+      responses.push({ ...(yield* buildPutResponse(s, op, opOutcome)), headerRevision })
     else if (op.kind === 'deleteRange')
-      responses.push({ ...(yield* answerDelete(s, op, did)), headerRevision })
+      responses.push({ ...(yield* buildDeleteResponse(s, op, opOutcome)), headerRevision })
     else
       responses.push({
-        ...(yield* answerNestedRange(s, op, did)),
-        headerRevision: nestedRevision(s.outcome, did.sub),
+        ...(yield* buildRangeResponse(s, op, opOutcome)),
+        headerRevision: nestedRevision(s.outcome, opOutcome.sub),
       })
   }
   return { kind: 'txn', succeeded, responses }
 }
 
-function* answerNestedRange(s: Source, op: RangeRequest, did: OpOutcome) {
-  const at = op.revision > 0 ? afterRevision(revision(op.revision)) : seenBy(s.outcome, did)
-  return yield* readWholeRange(s.store, op, at, s.budget, s.gathered)
+function* buildRangeResponse(s: Source, op: RangeRequest, opOutcome: OpOutcome) {
+  const at =
+    op.revision > 0 ? afterRevision(revision(op.revision)) : readPointOf(s.outcome, opOutcome)
+  return yield* readWholeRange(s.store, op, at, s.budget, s.responseSize)
 }
 
-function* answerOf(s: Source, request: WriteRequest): Work<WriteResponse> {
+function* buildResponse(s: Source, request: WriteRequest): Work<WriteResponse> {
   switch (request.kind) {
     case 'put':
-      return yield* answerPut(s, request, s.outcome.ops[0] ?? NO_OP)
+      return yield* buildPutResponse(s, request, s.outcome.ops[0] ?? NO_OP)
     case 'deleteRange':
-      return yield* answerDelete(s, request, s.outcome.ops[0] ?? NO_OP)
+      return yield* buildDeleteResponse(s, request, s.outcome.ops[0] ?? NO_OP)
     case 'txn':
-      return yield* answerTxn(s, request, { branch: 0, op: 0 })
+      return yield* buildTxnResponse(s, request, { branch: 0, op: 0 })
     case 'compaction':
       return { kind: 'compaction' }
     case 'leaseGrant':
@@ -146,52 +148,57 @@ function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | nu
   const before = outcome.wrote ? preceding(outcome.revision) : outcome.revision
   if (request.kind === 'txn') {
     let lowest: Revision | null = null
-    for (const op of leavesOf(request, outcome.branches)) {
-      const read = readBy(op, before)
+    for (const op of leafOps(request, outcome.branches)) {
+      const read = revisionReadBy(op, before)
       if (read !== null) lowest = lowest === null ? read : lower(lowest, read)
     }
     return lowest
   }
-  return request.kind === 'put' || request.kind === 'deleteRange' ? readBy(request, before) : null
+  return request.kind === 'put' || request.kind === 'deleteRange'
+    ? revisionReadBy(request, before)
+    : null
 }
 
 /** Returns the revision that an operation's response reads, or null if it reads nothing. */
-function readBy(op: LeafOp, before: Revision): Revision | null {
+function revisionReadBy(op: LeafOp, before: Revision): Revision | null {
   if (op.kind === 'range') return op.revision > 0 ? revision(op.revision) : before
   return op.prevKv ? before : null
 }
 
-export function answerJob(
+export function responseJob(
   store: StoreState,
   request: WriteRequest,
   outcome: ApplyOutcome,
-): Job<Answered<WriteResponse | null>> {
+): Job<WithRevision<WriteResponse | null>> {
   if (outcome.error !== null) throw outcome.error
   const lowest = lowestRead(request, outcome)
   const pin = lowest ?? outcome.revision
-  const gone = { revision: outcome.revision, response: null }
+  const fallback = { revision: outcome.revision, response: null }
   const work = new WorkJob(
     pin,
-    () => lowest !== null && lowest < store.floor && compactedAway(),
-    function* (budget, gathered): Work<Answered<WriteResponse | null>> {
-      const source = { store, outcome, budget, gathered }
-      return { revision: outcome.revision, response: yield* answerOf(source, request) }
+    () => lowest !== null && lowest < store.floor && throwCompacted(),
+    function* (budget, responseSize): Work<WithRevision<WriteResponse | null>> {
+      const source = { store, outcome, budget, responseSize }
+      return { revision: outcome.revision, response: yield* buildResponse(source, request) }
     },
   )
-  return orElse(work, gone)
+  return withFallback(work, fallback)
 }
 
 /** Executes a read-only transaction at the current revision. */
-export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered<WriteResponse>> {
+export function readTxnJob(
+  store: StoreState,
+  request: TxnRequest,
+): Job<WithRevision<WriteResponse>> {
   const current = store.readRevision(0)
-  const lowest = lowestAsked(request, current, store.compact.compacted)
+  const lowest = lowestRequested(request, current, store.compact.compacted)
   return new WorkJob(
     lowest,
     () => store.checkReadable(lowest),
-    function* (budget, gathered): Work<Answered<WriteResponse>> {
+    function* (budget, responseSize): Work<WithRevision<WriteResponse>> {
       const at = afterRevision(current)
-      const branches = yield* branchesOf(store, request, at, budget)
-      const leaves = leavesOf(request, branches)
+      const branches = yield* chooseBranches(store, request, at, budget)
+      const leaves = leafOps(request, branches)
       const error = resultToError(checkLeaves(store, leaves, at, current))
       if (error !== null) throw error
       const outcome = {
@@ -203,7 +210,7 @@ export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered
       }
       return {
         revision: current,
-        response: yield* answerOf({ store, outcome, budget, gathered }, request),
+        response: yield* buildResponse({ store, outcome, budget, responseSize }, request),
       }
     },
   )
@@ -213,12 +220,12 @@ export function readTxnJob(store: StoreState, request: TxnRequest): Job<Answered
  * Returns the lowest revision requested by any range in the transaction. Ranges below `compacted`
  * are ignored, because they are rejected.
  */
-function lowestAsked(request: TxnRequest, current: Revision, compacted: Revision): Revision {
+function lowestRequested(request: TxnRequest, current: Revision, compacted: Revision): Revision {
   let lowest = current
   for (const op of [...request.success, ...request.failure]) {
     if (op.kind === 'range' && op.revision > 0 && op.revision >= compacted)
       lowest = lower(lowest, revision(op.revision))
-    else if (op.kind === 'txn') lowest = lower(lowest, lowestAsked(op, current, compacted))
+    else if (op.kind === 'txn') lowest = lower(lowest, lowestRequested(op, current, compacted))
   }
   return lowest
 }
@@ -234,7 +241,7 @@ export function recoverJob(
     recent.result === Result.Ok && (request.kind === 'txn' || request.kind === 'deleteRange')
   const work = new WorkJob(
     before,
-    () => reads && before < store.floor && compactedAway(),
+    () => reads && before < store.floor && throwCompacted(),
     function* (budget): Work<{ outcome: ApplyOutcome | null }> {
       const base = {
         revision: recent.revision,
@@ -250,8 +257,8 @@ export function recoverJob(
         case 'deleteRange':
           return { outcome: { ...base, ops: yield* replay(store, [request], recent, budget) } }
         case 'txn': {
-          const branches = yield* branchesOf(store, request, afterRevision(before), budget)
-          const ops = yield* replay(store, leavesOf(request, branches), recent, budget)
+          const branches = yield* chooseBranches(store, request, afterRevision(before), budget)
+          const ops = yield* replay(store, leafOps(request, branches), recent, budget)
           return { outcome: { ...base, branches, ops } }
         }
         case 'auth': {
@@ -264,7 +271,7 @@ export function recoverJob(
       }
     },
   )
-  return orElse(work, { outcome: null })
+  return withFallback(work, { outcome: null })
 }
 
 /**
@@ -302,12 +309,12 @@ function* countKeys(
   return keys
 }
 
-function compactedAway(): never {
+function throwCompacted(): never {
   throw Errors.compacted()
 }
 
 /** Wraps a job so that it returns `fallback` if its history is purged while it runs. */
-function orElse<T>(job: WorkJob<T>, gone: T): Job<T> {
+function withFallback<T>(job: WorkJob<T>, fallback: T): Job<T> {
   return {
     pinRevision: job.pinRevision,
     get bytes() {
@@ -317,7 +324,7 @@ function orElse<T>(job: WorkJob<T>, gone: T): Job<T> {
       try {
         return job.step(rowBudget, byteBudget)
       } catch (error) {
-        if (error instanceof EtcdError && error.reason === 'compacted') return gone
+        if (error instanceof EtcdError && error.reason === 'compacted') return fallback
         throw error
       }
     },

@@ -5,8 +5,8 @@ import { type Cursor, EQUALS, QUOTE } from './cursor.ts'
 /** Builds the decoding table for a base64 alphabet. Invalid characters map to 0x80. */
 function alphabet(last: string): Uint8Array {
   const table = new Uint8Array(256).fill(0x80)
-  const all = `ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789${last}`
-  for (let i = 0; i < all.length; i++) table[all.charCodeAt(i)] = i
+  const chars = `ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789${last}`
+  for (let i = 0; i < chars.length; i++) table[chars.charCodeAt(i)] = i
   return table
 }
 export const STANDARD = alphabet('+/')

@@ -53,7 +53,7 @@ export class Cursor {
   }
 
   /** Skips whitespace and returns the next byte without consuming it, or END. */
-  space(): number {
+  skipSpace(): number {
     const json = this.json
     for (; this.pos < json.length; this.pos++) {
       const c = json[this.pos] as number
@@ -62,7 +62,7 @@ export class Cursor {
     return END
   }
 
-  broken(): Fault {
+  malformed(): Fault {
     return new Fault(this.pos, '')
   }
 
@@ -77,7 +77,7 @@ export class Cursor {
     for (;;) {
       const c = json[p++]
       if (c === QUOTE) break
-      if (c === undefined || c < 0x20) throw this.broken()
+      if (c === undefined || c < 0x20) throw this.malformed()
       if (c === BACKSLASH) {
         p++
         plain = false
@@ -99,9 +99,9 @@ export class Cursor {
     try {
       text = JSON.parse(raw)
     } catch {
-      throw this.broken()
+      throw this.malformed()
     }
-    if (typeof text !== 'string') throw this.broken()
+    if (typeof text !== 'string') throw this.malformed()
     if (!text.isWellFormed()) throw new Fault(from, ILL_FORMED, true)
     return text
   }
@@ -140,7 +140,7 @@ export class Cursor {
 
   enter(): void {
     this.pos++
-    if (++this.#depth > MAX_JSON_DEPTH) throw this.broken()
+    if (++this.#depth > MAX_JSON_DEPTH) throw this.malformed()
   }
 
   leave(): void {
@@ -150,7 +150,7 @@ export class Cursor {
 
   literal(word: string): void {
     for (let i = 0; i < word.length; i++)
-      if (this.json[this.pos++] !== word.charCodeAt(i)) throw this.broken()
+      if (this.json[this.pos++] !== word.charCodeAt(i)) throw this.malformed()
   }
 
   /** Returns the end of the number at the current position. */
@@ -160,7 +160,7 @@ export class Cursor {
     const digits = (): void => {
       const from = p
       while (p < json.length && (json[p] as number) >= 0x30 && (json[p] as number) <= 0x39) p++
-      if (p === from) throw this.broken()
+      if (p === from) throw this.malformed()
     }
     if (json[p] === MINUS) p++
     if (json[p] === 0x30) p++
@@ -179,7 +179,7 @@ export class Cursor {
 
   /** Skips a value. */
   skip(): void {
-    const c = this.space()
+    const c = this.skipSpace()
     if (c === QUOTE) this.pos = this.#stringEnd(this.pos)
     else if (c === OPEN_BRACE || c === OPEN_BRACKET) this.#skipAll(c)
     else if (c === 0x74) this.literal('true')
@@ -191,21 +191,21 @@ export class Cursor {
   #skipAll(open: number): void {
     const close = open + 2
     this.enter()
-    if (this.space() === close) {
+    if (this.skipSpace() === close) {
       this.leave()
       return
     }
     for (;;) {
       if (open === OPEN_BRACE) {
-        if (this.space() !== QUOTE) throw this.broken()
+        if (this.skipSpace() !== QUOTE) throw this.malformed()
         this.pos = this.#stringEnd(this.pos)
-        if (this.space() !== COLON) throw this.broken()
+        if (this.skipSpace() !== COLON) throw this.malformed()
         this.pos++
       }
       this.skip()
-      const c = this.space()
+      const c = this.skipSpace()
       if (c === close) break
-      if (c !== COMMA) throw this.broken()
+      if (c !== COMMA) throw this.malformed()
       this.pos++
     }
     this.leave()

@@ -4,7 +4,7 @@
  */
 import type { EtcdError } from '../../errors.ts'
 
-const KEPT_BYTES = 1024
+const BUFFER_SLACK_BYTES = 1024
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
 const OPEN_BRACE = 0x7b
@@ -17,19 +17,19 @@ function isSpace(c: number): boolean {
 }
 
 /** Buffers the incomplete document and tracks how much of it has been scanned. */
-export class Documents {
+export class JsonSplitter {
   #bytes = new Uint8Array(256)
   #end = 0
   #at = 0
   #depth = 0
   #quoted = false
   #escaped = false
-  readonly #most: number
+  readonly #maxBytes: number
   readonly #tooLarge: (bytes: number) => EtcdError
 
   /** `maxBytes` is the size limit for an incomplete document. */
-  constructor(most: number, tooLarge: (bytes: number) => EtcdError) {
-    this.#most = most
+  constructor(maxBytes: number, tooLarge: (bytes: number) => EtcdError) {
+    this.#maxBytes = maxBytes
     this.#tooLarge = tooLarge
   }
 
@@ -78,9 +78,9 @@ export class Documents {
     this.#end -= from
     this.#at -= from
     // One large document must not leave a large buffer behind.
-    if (this.#bytes.length > 4 * this.#end + KEPT_BYTES)
+    if (this.#bytes.length > 4 * this.#end + BUFFER_SLACK_BYTES)
       this.#bytes = this.#bytes.slice(0, this.#end)
-    if (this.#end > this.#most) throw this.#tooLarge(this.#end)
+    if (this.#end > this.#maxBytes) throw this.#tooLarge(this.#end)
   }
 
   /** Removes and returns the incomplete document. Call this only at the end of the input. */

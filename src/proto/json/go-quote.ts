@@ -1,6 +1,6 @@
 /** Quotes text for error messages like Go's %q (strconv.Quote). */
 
-const SHORT: Readonly<Record<number, string>> = {
+const SHORT_ESCAPES: Readonly<Record<number, string>> = {
   7: 'a',
   8: 'b',
   9: 't',
@@ -32,7 +32,7 @@ export function quotedBytes(bytes: Uint8Array): string {
 }
 
 function escaped(code: number): string {
-  const short = SHORT[code]
+  const short = SHORT_ESCAPES[code]
   if (short !== undefined) return `\\${short}`
   if (code < 0x20 || code === 0x7f) return `\\x${hex(code, 2)}`
   const char = String.fromCodePoint(code)
@@ -41,7 +41,7 @@ function escaped(code: number): string {
 }
 
 /** The smallest code point for each UTF-8 sequence length. */
-const LEAST = [0, 0, 0x80, 0x800, 0x1_0000] as const
+const MIN_CODE_POINT = [0, 0, 0x80, 0x800, 0x1_0000] as const
 
 /**
  * Decodes the UTF-8 character at `at`, or returns null if it is invalid. This is handwritten
@@ -62,8 +62,10 @@ export function runeAt(
     if ((next & 0xc0) !== 0x80) return null
     code = (code << 6) | (next & 0x3f)
   }
-  const isHalf = code >= 0xd800 && code < 0xe000
-  return code < (LEAST[length] ?? 0) || code > 0x10_ffff || isHalf ? null : { code, length }
+  const isSurrogate = code >= 0xd800 && code < 0xe000
+  return code < (MIN_CODE_POINT[length] ?? 0) || code > 0x10_ffff || isSurrogate
+    ? null
+    : { code, length }
 }
 
 function hex(n: number, digits: number): string {

@@ -5,33 +5,33 @@
  */
 import { concat } from '../../base/bytes.ts'
 import { EtcdError } from '../../errors.ts'
-import { Documents } from './documents.ts'
+import { JsonSplitter } from './documents.ts'
 import { type MessageName, readJSON } from './protojson.ts'
 
 const NEWLINE = new Uint8Array([0x0a])
 
 /** Parses requests from WebSocket messages, and buffers any incomplete request. */
-export class Joined {
+export class JsonRequestStream {
   readonly #name: MessageName
-  readonly #most: number
+  readonly #maxBytes: number
   readonly #tooLarge: (bytes: number) => EtcdError
-  #begun: Documents | null = null
+  #partial: JsonSplitter | null = null
 
   /** `maxBytes` is the size limit for an incomplete request. */
-  constructor(name: MessageName, most: number, tooLarge: (bytes: number) => EtcdError) {
+  constructor(name: MessageName, maxBytes: number, tooLarge: (bytes: number) => EtcdError) {
     this.#name = name
-    this.#most = most
+    this.#maxBytes = maxBytes
     this.#tooLarge = tooLarge
   }
 
   /** The size of the incomplete request. */
   get waiting(): number {
-    return this.#begun?.waiting ?? 0
+    return this.#partial?.waiting ?? 0
   }
 
   /** The size of the buffer for the incomplete request. */
   get capacity(): number {
-    return this.#begun?.capacity ?? 0
+    return this.#partial?.capacity ?? 0
   }
 
   /**
@@ -39,8 +39,8 @@ export class Joined {
    * reaching an invalid request.
    */
   *take(message: Uint8Array): Generator<Uint8Array> {
-    if (this.#begun !== null) {
-      yield* this.#goOn(this.#begun, message)
+    if (this.#partial !== null) {
+      yield* this.#resume(this.#partial, message)
       return
     }
     // Fast path: almost every message is a complete request.
@@ -55,7 +55,7 @@ export class Joined {
 
   /** Discards the incomplete request. */
   clear(): void {
-    this.#begun = null
+    this.#partial = null
   }
 
   #read(message: Uint8Array, at: number): ReturnType<typeof readJSON> | 'incomplete' {
@@ -69,24 +69,24 @@ export class Joined {
 
   *#begin(rest: Uint8Array): Generator<Uint8Array> {
     // The inserted newline may itself make the request invalid.
-    readWhatCanBe(() => readJSON(this.#name, concat([rest, NEWLINE])))
-    yield* this.#goOn(new Documents(this.#most, this.#tooLarge), rest)
+    checkPartial(() => readJSON(this.#name, concat([rest, NEWLINE])))
+    yield* this.#resume(new JsonSplitter(this.#maxBytes, this.#tooLarge), rest)
   }
 
-  *#goOn(begun: Documents, message: Uint8Array): Generator<Uint8Array> {
-    this.#begun = begun
+  *#resume(splitter: JsonSplitter, message: Uint8Array): Generator<Uint8Array> {
+    this.#partial = splitter
     for (const chunk of [message, NEWLINE]) {
-      for (const json of begun.split(chunk)) {
+      for (const json of splitter.split(chunk)) {
         const read = readJSON(this.#name, json)
         if (read !== null) yield read.message
       }
     }
-    if (begun.waiting === 0) this.#begun = null
+    if (splitter.waiting === 0) this.#partial = null
   }
 }
 
 /** Runs `read` and rethrows any error other than an unexpected end of input. */
-function readWhatCanBe(read: () => unknown): void {
+function checkPartial(read: () => unknown): void {
   try {
     read()
   } catch (e) {

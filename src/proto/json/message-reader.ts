@@ -35,23 +35,23 @@ function invalid(cursor: Cursor, field: Field, pos: number): Fault {
 
 /** Consumes an object, and writes its fields. */
 export function readMessage(cursor: Cursor, type: Message): void {
-  if (cursor.space() !== OPEN_BRACE)
-    throw cursor.pos < cursor.json.length ? cursor.unexpected() : cursor.broken()
+  if (cursor.skipSpace() !== OPEN_BRACE)
+    throw cursor.pos < cursor.json.length ? cursor.unexpected() : cursor.malformed()
   cursor.enter()
   let seen = 0
   let set = 0
-  let c = cursor.space()
+  let c = cursor.skipSpace()
   if (c === CLOSE_BRACE) {
     cursor.leave()
     return
   }
   for (;;) {
-    if (c !== QUOTE) throw cursor.broken()
+    if (c !== QUOTE) throw cursor.malformed()
     const at = cursor.pos
     const field = readName(cursor, type)
-    if (cursor.space() !== COLON) throw cursor.broken()
+    if (cursor.skipSpace() !== COLON) throw cursor.malformed()
     cursor.pos++
-    c = cursor.space()
+    c = cursor.skipSpace()
     if (field === undefined) cursor.skip()
     else {
       if ((seen & field.bit) !== 0) throw new Fault(at, `duplicate field ${cursor.token(at)}`)
@@ -67,11 +67,11 @@ export function readMessage(cursor: Cursor, type: Message): void {
         readValue(cursor, field, c, field.oneofBits !== 0)
       }
     }
-    c = cursor.space()
+    c = cursor.skipSpace()
     if (c === CLOSE_BRACE) break
-    if (c !== COMMA) throw cursor.broken()
+    if (c !== COMMA) throw cursor.malformed()
     cursor.pos++
-    c = cursor.space()
+    c = cursor.skipSpace()
   }
   cursor.leave()
 }
@@ -106,21 +106,21 @@ function readName(cursor: Cursor, type: Message): Field | undefined {
 }
 
 function readList(cursor: Cursor, field: Field): void {
-  if (cursor.space() !== OPEN_BRACKET)
-    throw cursor.pos < cursor.json.length ? cursor.unexpected() : cursor.broken()
+  if (cursor.skipSpace() !== OPEN_BRACKET)
+    throw cursor.pos < cursor.json.length ? cursor.unexpected() : cursor.malformed()
   cursor.enter()
-  let c = cursor.space()
+  let c = cursor.skipSpace()
   if (c === CLOSE_BRACKET) {
     cursor.leave()
     return
   }
   for (;;) {
     readValue(cursor, field, c, true)
-    c = cursor.space()
+    c = cursor.skipSpace()
     if (c === CLOSE_BRACKET) break
-    if (c !== COMMA) throw cursor.broken()
+    if (c !== COMMA) throw cursor.malformed()
     cursor.pos++
-    c = cursor.space()
+    c = cursor.skipSpace()
   }
   cursor.leave()
 }

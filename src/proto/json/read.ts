@@ -44,7 +44,7 @@ export interface Read {
  */
 export function readJSON(name: MessageName, json: Uint8Array, from = 0): Read | null {
   const cursor = new Cursor(json, from)
-  if (cursor.space() === END) return null
+  if (cursor.skipSpace() === END) return null
   const start = cursor.pos
   try {
     readMessage(cursor, message(name))

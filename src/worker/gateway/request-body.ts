@@ -5,7 +5,7 @@ import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { MAX_JSON_BYTES } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
-import { Documents } from '../../proto/json/documents.ts'
+import { JsonSplitter } from '../../proto/json/documents.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
 import type { RequestScope } from '../context/context.ts'
 import { jsonTooLarge, withBodyTimeout } from '../http/body.ts'
@@ -24,7 +24,7 @@ export class RequestBody implements MessageStream {
   readonly #rpc: Rpc
   readonly #reader: ReadableStreamDefaultReader<Uint8Array> | null
   readonly #reservation: Reservation
-  readonly #documents = new Documents(MAX_JSON_BYTES, jsonTooLarge)
+  readonly #documents = new JsonSplitter(MAX_JSON_BYTES, jsonTooLarge)
   /** The part of the last chunk that has not been parsed, and that chunk's size. */
   #unparsed: Uint8Array = EMPTY
   #chunkBytes = 0

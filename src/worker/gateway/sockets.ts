@@ -7,7 +7,7 @@ import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { RPCS } from '../../etcd/generated/rpcs.ts'
 import { KEEPALIVE_SOCKET_BYTES, SOCKET_IDLE_BYTES, SOCKET_POLL_MS } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
-import { Joined } from '../../proto/json/joined.ts'
+import { JsonRequestStream } from '../../proto/json/joined.ts'
 import type { CallContext } from '../context/context.ts'
 import type { MemberSocket } from '../context/contract.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
@@ -60,7 +60,7 @@ export async function keepAliveSocket(http: RequestContext<GatewayEnv>): Promise
 export class SocketStream {
   readonly #rpc: Rpc
   /** As in etcd's gateway, a request may span several messages. */
-  readonly #parser: Joined
+  readonly #parser: JsonRequestStream
   readonly #incomplete: Reservation
   readonly #requests: MessageQueue
   readonly #responses: ResponseStream
@@ -68,7 +68,11 @@ export class SocketStream {
   /** Throws an EtcdError if the caller is over its memory budget. */
   constructor(rpc: Rpc, context: CallContext<GatewayEnv>) {
     this.#rpc = rpc
-    this.#parser = new Joined(rpc.request, KEEPALIVE_SOCKET_BYTES, Errors.tooManyRequests)
+    this.#parser = new JsonRequestStream(
+      rpc.request,
+      KEEPALIVE_SOCKET_BYTES,
+      Errors.tooManyRequests,
+    )
     this.#requests = new MessageQueue(context, (error) => this.#responses.call.abort(error))
     this.#incomplete = context.memory.open(context.owner, () => {
       this.#parser.clear()

@@ -54,7 +54,7 @@ class WatchFixture {
           grow: () => true,
           shrink: () => {},
         }),
-      tell: (to, response) => {
+      send: (to, response) => {
         this.samplePeak(response.bytes)
         this.eventCounts.set(to, [...(this.eventCounts.get(to) ?? []), response.events])
       },

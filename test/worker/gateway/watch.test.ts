@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { MAX_JSON_BYTES, MEMORY_BUDGET_BYTES, STREAM_BATCH_BYTES } from '../../../src/limits.ts'
-import { Documents } from '../../../src/proto/json/documents.ts'
+import { JsonSplitter } from '../../../src/proto/json/documents.ts'
 import { jsonTooLarge } from '../../../src/worker/http/body.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
@@ -317,7 +317,7 @@ describe('answers', () => {
 
 describe('documents', () => {
   test('a document that grows beyond what a request may be is refused', () => {
-    const documents = new Documents(MAX_JSON_BYTES, jsonTooLarge)
+    const documents = new JsonSplitter(MAX_JSON_BYTES, jsonTooLarge)
     expect(() => {
       for (let i = 0; i < 10; i++)
         documents.push(encoder.encode(i === 0 ? '{"a":"' : 'x'.repeat(1 << 20)))
@@ -325,7 +325,7 @@ describe('documents', () => {
   })
 
   test('braces within strings end nothing', () => {
-    const documents = new Documents(MAX_JSON_BYTES, jsonTooLarge)
+    const documents = new JsonSplitter(MAX_JSON_BYTES, jsonTooLarge)
     expect(documents.push(encoder.encode('{"a":"}\\"}"} '))).toHaveLength(1)
     expect(documents.waiting).toBe(0)
   })
