@@ -5,7 +5,7 @@ import type { Encoded, WatchEncoding } from '../../etcd/watch.ts'
 import { BODY_TIMEOUT_MS, MAX_BODY_BYTES, WATCH_BACKLOG_BYTES } from '../../limits.ts'
 import { framedMessages } from '../../proto/frames.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
-import { JsonRequestStream } from '../../proto/json/joined.ts'
+import { JsonRequestStream } from '../../proto/json/request-stream.ts'
 import { malformed } from '../../proto/wire.ts'
 
 /** The memory that a queued message uses in addition to its bytes. */
