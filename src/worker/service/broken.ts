@@ -1,22 +1,22 @@
 /**
- * Answers that break off. Their status has left, so the break itself must say that they are not
- * whole.
+ * Aborts streamed responses. The status has already been sent, so the abort itself must tell the
+ * client that the response is incomplete.
  */
 
 /**
- * The error that ends a stream which is to break off. With it workerd ends a chunked answer without
- * its last chunk, and an answer with a length before that length. So no client takes the answer for
- * whole. The platform marks lost connections as `retryable`; for any other error it logs "Uncaught
- * exception".
+ * Returns the error with which to abort a response stream. workerd then omits the final chunk, or
+ * closes the connection before the declared length, so no client can mistake the response for
+ * complete. It is marked `retryable`, like a lost connection, because the platform logs any other
+ * error as an uncaught exception.
  */
 export function brokenOff(why: unknown): Error {
   const message = why instanceof Error ? why.message : String(why)
-  return Object.assign(new Error(`the answer was broken off: ${message}`), { retryable: true })
+  return Object.assign(new Error(`the response was aborted: ${message}`), { retryable: true })
 }
 
 /**
- * The body with its length declared, so that a client of HTTP/1.0, which knows no chunks, sees a
- * break too. Node has no such stream, and does not need one.
+ * Declares a body's length, so that HTTP/1.0 clients, which have no chunked encoding, can also
+ * detect truncation. Node has no FixedLengthStream and does not need one.
  */
 export function withLength(
   body: ReadableStream<Uint8Array>,
@@ -24,7 +24,7 @@ export function withLength(
 ): ReadableStream<Uint8Array> {
   if (typeof FixedLengthStream === 'undefined') return body
   const { readable, writable } = new FixedLengthStream(bytes)
-  // The reader hears of a break from the stream itself.
+  // The reader gets the error from the stream itself.
   body.pipeTo(writable).catch(() => {})
   return readable
 }

@@ -20,7 +20,9 @@ const EVICTED = 'the client stopped reading, and other callers need the memory'
 
 /** The rest of a response. */
 export interface Source {
-  /** Returns the next bytes, or null at the end. Called once the client has read all before. */
+  /**
+   * Returns the next bytes, or null at the end. Called once the client has read all earlier ones.
+   */
   next(): Promise<Uint8Array | null>
   /** The size of the cursor for the next page, or 0 if `next` has no page to fetch. */
   readonly cursorBytes: number
@@ -37,8 +39,8 @@ export interface Account {
 /**
  * Returns the response as a stream, or null if it exceeds the owner's share. The stream holds one
  * page at a time, and none while it waits for memory for the next. It fails if the source fails,
- * after LONG_ANSWER_MS, or if the client stalls while other callers need the memory.
- * `admitted` is what the transport had reserved for `first`, which is not checked again.
+ * after LONG_RESPONSE_MS, or if the client stalls while other callers need the memory. `admitted`
+ * is the memory that the transport had reserved for `first`, which is not checked again.
  */
 export function longResponse(
   first: Uint8Array,
@@ -82,7 +84,7 @@ export function longResponse(
   const firstHold = setTimeout(hold, PAGE_FIRST_HOLD_MS)
   const laterHolds = setInterval(hold, PAGE_HOLD_MS)
 
-  /** Reserves memory for the next page before asking for it. */
+  /** Reserves memory for the next page before fetching it. */
   async function next(): Promise<Uint8Array | null> {
     if (source.cursorBytes === 0) return source.next()
     reservation.resize(overhead())

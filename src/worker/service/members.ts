@@ -81,7 +81,7 @@ export function callOf(
  * is an error, or names the user.
  */
 export function admission(
-  who: 'anybody' | 'root',
+  who: 'anyone' | 'root',
   client: MemberClient,
   options: CallOptions,
 ): Promise<CallResponse> {
@@ -93,5 +93,5 @@ export function admission(
 export async function checkCredentials(context: CallContext): Promise<void> {
   const { options } = context
   if (options.token === null && options.verified === null && !options.authRequired) return
-  bodyOf(await admission('anybody', context.ports.client(context.target, context), options))
+  bodyOf(await admission('anyone', context.ports.client(context.target, context), options))
 }

@@ -26,7 +26,8 @@ export class MessageQueue implements MessageStream {
     { memory, owner }: Pick<RequestScope, 'memory' | 'owner'>,
     onEvict: (error: EtcdError) => void,
   ) {
-    // Another request evicts. The promise moves the callback into this one, where it may do I/O.
+    // Eviction runs in another request. The promise moves the callback into this one, which may do
+    // I/O.
     const evicted = Promise.withResolvers<void>()
     void evicted.promise.then(() => onEvict(Errors.tooManyRequests()))
     this.#evict = () => {

@@ -63,7 +63,7 @@ function restOf(method: Method, body: Uint8Array, options: CallOptions): ClientC
 /** The encoding of a response for the client, whole or page by page. */
 export interface ResponseEncoding {
   whole(rpc: Rpc, message: Uint8Array): Uint8Array
-  /** `field`: the repeated field that comes in pages. */
+  /** `field` is the repeated field that is split into pages. */
   paged(rpc: Rpc, field: string): Pick<PagedJSON, 'first' | 'more' | 'last'>
 }
 
@@ -92,7 +92,7 @@ function pages(
     },
     async hold() {
       if (cursor.length === 0) return
-      // Any member may be asked for the next page. If this fails, that page reports the error.
+      // Any member may serve the next page. If this fails, fetching that page reports the error.
       await client.call({ ...restOf(Method.HOLD, cursor, options), forAll: true }).catch(() => {})
     },
   }
@@ -108,14 +108,14 @@ const NO_PAGES: Source = {
 export interface Paging extends Account {
   readonly client: MemberClient
   readonly options: CallOptions
-  /** Whether the caller still waits for the rest of the response. */
+  /** Reports whether the caller is still waiting for the rest of the response. */
   readonly wanted: () => boolean
 }
 
 /**
  * Encodes a member's response for the client, as a stream if it is large. Call it as soon as the
- * response arrives: it takes over the memory that the transport had reserved. Throws the
- * member's error, if it is one.
+ * response arrives, because it takes over the memory that the transport had reserved. Throws if the
+ * response is an error.
  */
 export function respond(
   rpc: Rpc,

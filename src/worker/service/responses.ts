@@ -29,10 +29,10 @@ export interface EncodedResponse extends Pick<UnaryResponse, 'onDelivery'> {
 export type MessageStream = AsyncIterable<Batch>
 export type Batch = readonly Uint8Array[]
 
-/** What a message costs in memory besides its bytes. */
+/** The memory that a message uses in addition to its bytes. */
 export const MESSAGE_OVERHEAD_BYTES = 160
 
-/** Returns the memory that a batch takes. */
+/** Returns the memory that a batch uses. */
 export function sizeOfBatch(batch: Batch): number {
   return batch.reduce((sum, { length }) => sum + length + MESSAGE_OVERHEAD_BYTES, 0)
 }

@@ -9,8 +9,8 @@ import type { CallContext } from '../context/context.ts'
 const COPIES = 4
 
 /**
- * Combines everything that can end a call early into one signal: the caller's departure, its
- * deadline, and eviction from the memory budget. It also holds the call's reservation.
+ * Combines everything that can end a call early into one signal: a disconnect, the deadline, and
+ * eviction from the memory budget. It also holds the call's reservation.
  */
 export class RunningCall<E = unknown> {
   /** The caller's context, with `signal` as its signal. */
@@ -79,7 +79,7 @@ export class RunningCall<E = unknown> {
     this.abort(reason instanceof EtcdError ? reason : Errors.canceled())
   }
 
-  /** One timer serves the deadline and shows the budget that the request is still alive. */
+  /** One timer both enforces the deadline and tells the budget that the request is still alive. */
   #startTimer(): void {
     const left = this.deadline - Date.now()
     const onTimer = (): void => {

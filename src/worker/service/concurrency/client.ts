@@ -1,7 +1,7 @@
 /**
- * The edge as a client of the cluster, for lock and election: etcd's server carries these calls out
- * by other calls. They wait on a watch at a member, over a socket for which the member need not
- * stay in memory.
+ * The client through which the edge implements locks and elections. As in etcd's server, they are
+ * built from key-value, lease and watch calls. A waiter uses a watch socket, which lets the member
+ * hibernate.
  */
 
 import { Code, Errors, EtcdError } from '../../../errors.ts'
@@ -28,18 +28,18 @@ import { deletion, giveUp } from './requests.ts'
 
 const NOTHING = new Uint8Array(0)
 /**
- * Seconds of the lease that is granted where the caller gives none (concurrency.defaultSessionTTL).
+ * The TTL in seconds of the lease granted if the caller has none (concurrency.defaultSessionTTL).
  */
 const SESSION_TTL = 60
-/** How often the edge tries to give a place up. */
+/** The maximum number of attempts to remove a key from the queue. */
 const GIVE_UP_TRIES = 3
 /**
- * Milliseconds between two tries to watch, at most, while no member knows a leader: the platform
- * lets a request make so many of its own, and an outage may be long.
+ * The maximum backoff between attempts to open a watch while there is no leader, in milliseconds.
+ * An outage may be long, and the platform limits the number of subrequests.
  */
 const LEADERLESS_PAUSE_MS = 5000
 
-/** etcd's server calls itself through a client, and the errors lose their code on that way. */
+/** Drops an error's code, as etcd's server does when it calls itself through an internal client. */
 function withoutCode(error: EtcdError): EtcdError {
   return error.hasEtcdPrefix ? new EtcdError(Code.Unknown, error.message, error.reason) : error
 }
@@ -75,7 +75,7 @@ export class Client {
     if (this.#overtakenTimer !== null) clearInterval(this.#overtakenTimer)
   }
 
-  /** Milliseconds until the caller's deadline, or `otherwise` if it set none. */
+  /** Milliseconds until the caller's deadline, or `fallbackMs` if it set none. */
   #timeLeft(otherwise: number): number {
     return this.#options.ownTimeout ? this.#running.deadline - Date.now() : otherwise
   }
@@ -108,13 +108,13 @@ export class Client {
     )
   }
 
-  /** Several reads of one state. */
+  /** Runs several reads at the same revision. */
   async ranges(requests: RangeRequest[]): Promise<wire.TxnResult> {
     const body = encodeChecked({ kind: 'txn', compare: [], success: requests, failure: [] })
     return wire.decodeTxnResponse(await this.#call(Method.TXN, body, false))
   }
 
-  /** Deletes a key; returns the answer's header. */
+  /** Deletes a key and returns the response header. */
   async delete(key: Uint8Array): Promise<Uint8Array> {
     const body = convert.encodeDeleteRangeRequest(deletion(key))
     try {
@@ -125,7 +125,7 @@ export class Client {
     return wire.decodeHeader(await this.#call(Method.DELETE_RANGE, body, true))
   }
 
-  /** The lease that the caller gives, or a new one, which nobody keeps alive. */
+  /** Returns the caller's lease, or else grants a new one, which is never renewed. */
   async lease(given: LeaseId): Promise<LeaseId> {
     this.#hasOwnLease = given !== NO_LEASE
     if (this.#hasOwnLease) return given
@@ -138,9 +138,9 @@ export class Client {
   }
 
   /**
-   * Yields the events of a key, or of the keys up to `rangeEnd`, from a revision on. It resumes on
-   * another member if its socket breaks, and ends only if the watch is cancelled, as by compaction.
-   * Throws the signal's reason once the call is aborted.
+   * Yields the events of a key, or of the keys up to `rangeEnd`, starting at revision `from`. It
+   * resumes on another member if its socket breaks, and ends only if the watch is canceled, for
+   * example by compaction. Throws the signal's reason once the call is aborted.
    */
   async *events(
     key: Uint8Array,
@@ -171,8 +171,8 @@ export class Client {
   }
 
   /**
-   * Opens a watch at a member that knows a leader. A partitioned member would report no changes,
-   * and its waiter would block everyone behind it.
+   * Opens a watch on a member that has a leader. A partitioned member would report no changes, and
+   * its waiter would block everyone behind it.
    */
   async #openWatch(): Promise<MemberWatchStream> {
     for (let ms = WATCH_RETRY_MS; ; ms = Math.min(2 * ms, LEADERLESS_PAUSE_MS)) {
@@ -187,15 +187,15 @@ export class Client {
   }
 
   /**
-   * Takes a place in a queue. The call is carried to its end even if the caller leaves: the edge
-   * can undo only what it knows was done.
+   * Joins a queue. The write runs to completion even if the caller disconnects, because the edge
+   * can only undo it if it knows the outcome.
    */
   async enter(key: Uint8Array, request: TxnRequest): Promise<wire.TxnResult> {
     this.#signal.throwIfAborted()
     const place = await Place.come(this.#context.target.cluster, key, this.#signal)
     this.#place = place
     this.#signal.throwIfAborted()
-    // A timer of this request's own, since another request can't end what belongs to this one.
+    // Poll with this request's own timer, because another request cannot abort this one's work.
     this.#overtakenTimer = setInterval(() => {
       if (place.isOvertaken) this.#running.abort(Errors.etcdTooManyRequests())
     }, LOCK_CALLS_CHECK_MS)
@@ -208,21 +208,21 @@ export class Client {
   }
 
   /**
-   * The caller's key was created at this revision. `owed`: the place is given up unless the caller
-   * is told of it.
+   * Records the create revision of the caller's key. If `needsRelease` is set, the key is deleted
+   * unless the response is delivered.
    */
   stand(revision: bigint, owed: boolean): void {
     this.#place?.stand(revision, owed)
   }
 
-  /** Whether there is something to undo if the caller does not hear the answer. */
+  /** Whether there is a key to delete if the response is not delivered. */
   get owes(): boolean {
     return this.#place?.owed ?? false
   }
 
   /**
-   * Ends the call's part in the queue. If the response was not `delivered`, the position is given
-   * up. It stays if the caller's session expired, because the caller then retries with its lease.
+   * Ends the call's part in the queue. If the response was not `delivered`, its key is deleted. The
+   * key stays if the caller's session expired, because the caller then retries with its lease.
    */
   async settle(delivered: boolean): Promise<void> {
     const reason: EtcdError | undefined = this.#signal.reason
@@ -242,7 +242,10 @@ export class Client {
     }
   }
 
-  /** Finds out whether the call took the place: a second try finds the first one, or takes it. */
+  /**
+   * Resolves an unknown outcome with a retry, which either finds the first attempt or joins the
+   * queue.
+   */
   async #findOut(call: ClientCall): Promise<void> {
     this.#unsure = null
     const response = await this.#insist({ ...call, retry: true })
@@ -251,7 +254,7 @@ export class Client {
     if (succeeded) this.stand(BigInt(revision), true)
   }
 
-  /** Asks until the outcome is known, at most GIVE_UP_TRIES times. */
+  /** Retries a call until it succeeds, up to MAX_RELEASE_ATTEMPTS attempts in total. */
   async #insist(call: ClientCall): Promise<CallResponse> {
     let response = await this.#askAlone(call)
     for (let tries = 1; tries < GIVE_UP_TRIES && errorOf(response) !== null; tries++)
@@ -269,8 +272,7 @@ export class Client {
   }
 
   /**
-   * Asks as a request of its own, with a time of its own: a call of the caller's request may be
-   * dropped when the caller is gone.
+   * Sends a call without the caller's signal, so that it is not dropped if the caller disconnects.
    */
   #askAlone(call: ClientCall): Promise<CallResponse> {
     const { ports, target } = this.#context

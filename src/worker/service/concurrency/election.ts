@@ -1,6 +1,6 @@
 /**
- * `/v3/election/*`, as etcd's server carries them out: the holder of the first key below an
- * election's name leads.
+ * `/v3/election/*`, implemented as in etcd. The owner of the oldest key under an election's prefix
+ * is the leader.
  */
 
 import { equalBytes } from '../../../base/bytes.ts'
@@ -36,7 +36,7 @@ function given(leader: LeaderKey | null): LeaderKey {
   return leader
 }
 
-/** Writes a leader's new value; returns the answer's header. */
+/** Writes a leader's new value and returns the response header. */
 async function say(
   client: Client,
   key: Uint8Array,
@@ -52,7 +52,7 @@ async function say(
 }
 
 /**
- * Answers when the caller leads. `withClient` releases it if the response is not delivered.
+ * Resolves when the caller is the leader. `withClient` resigns if the response is not delivered.
  */
 export async function campaign(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { name, lease: asked, value } = decodeCampaign(message)
@@ -65,7 +65,7 @@ export async function campaign(client: Client, message: Uint8Array): Promise<Uin
     stood,
     header,
   } = await enter(client, keys, putting(key, value, lease))
-  // The lease has the place already, maybe with another value.
+  // The lease is already in the queue, possibly with a different value.
   if (stood !== undefined && !equalBytes(stood.value, value))
     await say(client, key, rev, value, lease)
   if (!first) await untilFirst(client, keys, { key, revision: rev })

@@ -1,4 +1,4 @@
-/** The part that all unary lock and election RPCs share. */
+/** The logic that all unary lock and election RPCs share. */
 
 import { toEtcdError } from '../../logging/log.ts'
 import type { UnaryResponse } from '../responses.ts'
@@ -9,7 +9,7 @@ import { Client } from './client.ts'
 type Recipe = (client: Client, request: Uint8Array) => Promise<Uint8Array>
 
 /**
- * Makes a handler from a recipe. If the call fails, or its response is not delivered, the handler
+ * Creates a handler from a recipe. If the call fails, or its response is not delivered, the handler
  * removes the caller from the queue that the recipe has joined.
  */
 export function withClient(
@@ -20,7 +20,7 @@ export function withClient(
     const client = new Client(call)
     const running = recipe(client, request)
     const settle = (delivered: boolean): void => {
-      // The recipe may still be joining the queue, and only a known position can be given up.
+      // The recipe may still be joining the queue, and only a known position can be released.
       const settled = running.catch(() => {}).then(() => client.settle(delivered))
       waitUntil(settled.catch((e: unknown) => void toEtcdError(e, trace)))
     }

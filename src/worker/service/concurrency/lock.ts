@@ -1,6 +1,6 @@
 /**
- * `/v3/lock/*`, as etcd's server carries them out: the holder of the first key below a lock's name
- * has the lock.
+ * `/v3/lock/*`, implemented as in etcd. The owner of the oldest key under a lock's prefix holds the
+ * lock.
  */
 
 import { Code, EtcdError } from '../../../errors.ts'
@@ -17,7 +17,7 @@ import { enter, keysBelow, placeOfLease, untilFirst } from './waiters.ts'
 const EMPTY = new Uint8Array(0)
 
 /**
- * Answers when the lock is held. `withClient` releases it if the response is not delivered.
+ * Resolves when the lock is acquired. `withClient` releases it if the response is not delivered.
  */
 export async function lock(client: Client, message: Uint8Array): Promise<Uint8Array> {
   const { name, lease: given } = decodeLock(message)
@@ -27,7 +27,7 @@ export async function lock(client: Client, message: Uint8Array): Promise<Uint8Ar
   const { revision, first, header } = await enter(client, keys, putting(key, EMPTY, lease))
   if (first) return encodeLockResponse(header, key)
   const held = await untilFirst(client, keys, { key, revision })
-  // The lease ended while the call waited, or somebody deleted the key.
+  // The lease expired or the key was deleted while the call was waiting.
   if (held.own === undefined) throw new EtcdError(Code.Unknown, 'mutex: session is expired')
   return encodeLockResponse(held.header, key)
 }

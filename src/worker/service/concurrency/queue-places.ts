@@ -1,9 +1,10 @@
 /**
- * The calls of this isolate that stand at the same place in a queue. A caller may try a lock for a
- * second and then again, with the same lease. Its second call comes to the same key, maybe before
- * this isolate knows that the first call's caller has left. So a key is given up when the last of
- * its callers has gone, and never once any of them was told that it is theirs. No call comes to a
- * key that is being given up.
+ * Coordinates the calls in this isolate that share a position in a lock or election queue.
+ *
+ * A client may time out on a lock and retry with the same lease. The retry uses the same key,
+ * possibly before this isolate notices that the first call's client has disconnected. A key is
+ * therefore deleted only when its last call has ended, and only if none of its calls delivered it
+ * to a client. New calls wait while a key is being deleted.
  */
 import { hexOf } from '../../../base/hex.ts'
 import { LOCK_RELEASE_WAIT_MS, MAX_LOCK_CALLS_PER_LEASE, WATCH_RETRY_MS } from '../../../limits.ts'
@@ -11,17 +12,17 @@ import { pause } from '../../transport/pause.ts'
 
 interface Standing {
   calls: number
-  /** How many calls have stood at the key; refused calls do not count. */
+  /** The number of calls that have joined the queue with this key. Rejected calls do not count. */
   stood: number
-  /** Create revisions of the key: those that callers were told are theirs, and those they left. */
+  /** The key's create revisions that were delivered to a client, and those that were abandoned. */
   readonly told: Set<bigint>
   readonly left: Set<bigint>
-  /** How often the key is being given up, and until when at most; milliseconds since the epoch. */
+  /** The number of deletions in progress, and their deadline in milliseconds since the epoch. */
   clearing: number
   clearedBy: number
 }
 
-/** By cluster and key. An entry lives as long as a call at the key, or what the call left there. */
+/** By cluster and key. An entry exists while a call uses the key or its deletion is in progress. */
 const standings = new Map<string, Standing>()
 
 /**
@@ -32,12 +33,12 @@ export function standingCount(): number {
   return standings.size
 }
 
-/** Guards the relation of one call to its key. */
+/** One call's claim on its key. */
 export class Place {
   readonly key: Uint8Array
   readonly #name: string
   readonly #standing: Standing
-  /** The call's number among those that have stood at the key. */
+  /** This call's sequence number among those that have joined with the key. */
   #number: number
   #revision: bigint | null = null
   #owed = false
@@ -51,8 +52,8 @@ export class Place {
   }
 
   /**
-   * Comes to a place once nobody is giving it up. Rejects, and leaves nothing behind, when `signal`
-   * is aborted.
+   * Claims a key, after waiting for any deletion in progress. If `signal` is aborted, it rejects
+   * and drops the claim.
    */
   static async come(cluster: string, key: Uint8Array, signal: AbortSignal): Promise<Place> {
     const name = `${cluster}/${hexOf(key)}`
@@ -69,8 +70,7 @@ export class Place {
     standing.calls++
     const place = new Place(name, key, standing)
     try {
-      // A timer of its own and not the other call's promise, since the other call's request may end
-      // first.
+      // Poll instead of awaiting the other call's promise, because that request may end first.
       while (standing.clearing > 0 && Date.now() < standing.clearedBy)
         await pause(WATCH_RETRY_MS, signal)
     } catch (e) {
@@ -80,34 +80,37 @@ export class Place {
     return place
   }
 
-  /** The call has its key, created at this revision. `owed`: the key goes if the caller goes. */
+  /**
+   * Records the key's create revision. With `needsRelease`, it is deleted if the caller
+   * disconnects.
+   */
   stand(revision: bigint, owed: boolean): void {
     if (this.#revision === null) this.#number = ++this.#standing.stood
     this.#revision = revision
     this.#owed = owed
   }
 
-  /** The key stays although the caller is told nothing. */
+  /** Keeps the key even if the response is not delivered. */
   keep(): void {
     this.#owed = false
   }
 
-  /** Whether the key goes unless the caller is told that it is theirs. */
+  /** Whether the key must be deleted unless the response is delivered. */
   get owed(): boolean {
     return this.#owed && !this.#over
   }
 
   /**
-   * So many calls have come to the same key since that this call's caller must be gone, even though
-   * nobody has heard so.
+   * Whether so many later calls have used the same key that this call's client must have
+   * disconnected unnoticed.
    */
   get isOvertaken(): boolean {
     return this.#standing.stood - this.#number >= MAX_LOCK_CALLS_PER_LEASE
   }
 
   /**
-   * The call is over; only the first settling counts. Returns the revisions at which the key is to
-   * be given up now. After that, `cleared` must be called.
+   * Ends the call. Only the first invocation has an effect. Returns the create revisions at which
+   * the key must now be deleted. If there are any, call `onReleased` after deleting it.
    */
   settle(told: boolean): readonly bigint[] {
     if (this.#over) return []

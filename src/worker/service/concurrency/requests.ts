@@ -1,4 +1,4 @@
-/** The key-value requests that locks and elections are made of. */
+/** Builds the key-value requests that locks and elections use. */
 import {
   type Compare,
   CompareResult,
@@ -31,8 +31,8 @@ function createdAt(key: Uint8Array, revision: bigint): Compare {
 }
 
 /**
- * A transaction that does `success` if the key was created at `revision`, else `failure`. Revision
- * 0: the key does not exist.
+ * Returns a transaction that runs `success` if the key was created at `revision`, and `failure`
+ * otherwise. Revision 0 means that the key does not exist.
  */
 export function ifCreatedAt(
   key: Uint8Array,
@@ -43,7 +43,9 @@ export function ifCreatedAt(
   return { kind: 'txn', compare: [createdAt(key, revision)], success, failure }
 }
 
-/** A transaction that gives a place up, if its key is still the same one. */
+/**
+ * Returns a transaction that deletes a queue key, unless it has been recreated since `revision`.
+ */
 export function giveUp(key: Uint8Array, revision: bigint): TxnRequest {
   return ifCreatedAt(key, revision, [deletion(key)])
 }

@@ -1,7 +1,7 @@
 /**
- * The queue of a lock or an election: keys below a name, each with its waiter's lease, in the order
- * of their create revisions. Each waiter watches only the key before its own, so a key that goes
- * wakes one waiter.
+ * The queue of a lock or an election. Each waiter has a key under a common prefix, attached to its
+ * lease, and the keys are ordered by create revision. A waiter watches only the key before its own,
+ * so deleting a key wakes a single waiter.
  */
 
 import type { DecodedKeyValue } from '../../../etcd/concurrency.ts'
@@ -20,7 +20,7 @@ const encoder = new TextEncoder()
 const EMPTY = new Uint8Array(0)
 const SLASH = 0x2f
 
-/** All keys of a queue: they begin with its name and a slash. */
+/** The key range of a queue. Its prefix is the queue's name followed by a slash. */
 export interface Keys {
   readonly key: Uint8Array
   readonly rangeEnd: Uint8Array
@@ -35,7 +35,7 @@ export function keysBelow(name: Uint8Array): Keys {
   return { key, rangeEnd }
 }
 
-/** The key of a lease's place in the queue. */
+/** Returns a lease's key in the queue. */
 export function placeOfLease({ key }: Keys, lease: LeaseId): Uint8Array {
   const hex = encoder.encode(lease.toString(16))
   const place = new Uint8Array(key.length + hex.length)
@@ -44,7 +44,7 @@ export function placeOfLease({ key }: Keys, lease: LeaseId): Uint8Array {
   return place
 }
 
-/** The read of the first key in the queue. */
+/** Returns the request that reads the first key in the queue. */
 export function firstOf(keys: Keys): RangeRequest {
   return rangeRequest({
     ...keys,
@@ -55,18 +55,18 @@ export function firstOf(keys: Keys): RangeRequest {
 }
 
 interface Entered {
-  /** Create revision of the place's key. */
+  /** The create revision of the caller's key. */
   readonly revision: bigint
-  /** Nobody is before the place. */
+  /** Whether the caller is first in the queue. */
   readonly first: boolean
-  /** The key that the same lease had there already; undefined: this call has taken the place. */
+  /** The lease's key if it was already in the queue, or undefined if this call created it. */
   readonly stood: DecodedKeyValue | undefined
   readonly header: Uint8Array
 }
 
 /**
- * Takes a place, or finds that the lease has it already. From then on the place is given up if the
- * caller leaves, unless the lease was first before this call.
+ * Joins the queue, or finds the lease's existing key. From then on, the key is deleted if the
+ * caller disconnects, unless the lease was already first.
  */
 export async function enter(client: Client, keys: Keys, put: PutRequest): Promise<Entered> {
   const { key } = put
@@ -79,15 +79,15 @@ export async function enter(client: Client, keys: Keys, put: PutRequest): Promis
   const stood = own?.kvs[0]
   const revision = stood?.createRevision ?? BigInt(entered.revision)
   const first = (holder?.kvs[0]?.createRevision ?? revision) === revision
-  // A caller that had the first place before this call keeps it if it leaves now.
+  // A caller that was already first keeps its key if it disconnects now.
   client.stand(revision, stood === undefined || !first)
   return { revision, first, stood, header: entered.header }
 }
 
 /**
- * Resolves when every key of the queue that was created before `revision` is gone, with what there
- * was of the place's own `key` then. One call asks both: the round trip that it takes is what the
- * next in the queue waits for.
+ * Waits until all keys in the queue that were created before `revision` are deleted, and returns
+ * the caller's own key at that point. Both are read in one call, because its round trip delays the
+ * handover to the next waiter.
  */
 export async function untilFirst(
   client: Client,
@@ -110,7 +110,7 @@ export async function untilFirst(
   }
 }
 
-/** Resolves when the key is deleted, or when the watch ends without that. */
+/** Resolves when the key is deleted or the watch ends. */
 async function untilDeleted(client: Client, key: Uint8Array, from: number): Promise<void> {
   for await (const event of client.events(key, EMPTY, from)) if (event.isDelete) return
 }
