@@ -18,7 +18,7 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { type AuthMethod, authMethodOf } from '../logging/audit.ts'
 import { checkRootCredential, isAuthEnabled } from '../service/authenticate.ts'
-import { admission, errorOf } from '../service/members.ts'
+import { errorOf, requestAdmission } from '../service/members.ts'
 
 /** Which root user may make a call if the deployment has no root password. */
 type RequiredRoot =
@@ -136,7 +136,11 @@ async function checkRoot<E>(
   const scope = { ...context, autoCreate: false, target: { cluster, member: null } }
   try {
     if (!(await isAuthEnabled(scope))) return 'authDisabled'
-    const response = await admission('root', context.ports.client(scope.target, scope), options)
+    const response = await requestAdmission(
+      'root',
+      context.ports.client(scope.target, scope),
+      options,
+    )
     const key = textOf(response.body ?? new Uint8Array(0))
     return errorOf(response) ?? { cluster: key, user: response.user ?? '' }
   } catch (e) {

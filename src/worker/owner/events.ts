@@ -11,14 +11,14 @@ import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import { errorResponse, jsonResponse } from '../http/response.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
-import { callMember, callOf, errorOf } from '../service/members.ts'
+import { buildCall, callMember, errorOf } from '../service/members.ts'
 
 const { Events, LeaderEvent } = quorate.member
 const EMPTY = new Uint8Array(0)
 
 export async function events<E extends IdentityEnv>(context: RequestContext<E>): Promise<Response> {
   try {
-    const call = callOf(Method.EVENTS, EMPTY, false, await readCallOptions(context))
+    const call = buildCall(Method.EVENTS, EMPTY, false, await readCallOptions(context))
     const response = await callMember(context.ports.client(context.target, context), call, false)
     const error = errorOf(response)
     return error === null

@@ -2,7 +2,7 @@
 import { streamError } from '../../base/status.ts'
 import { EtcdError } from '../../errors.ts'
 import { streamResponse } from '../http/response.ts'
-import { brokenOff } from '../service/broken.ts'
+import { abortedResponseError } from '../service/broken.ts'
 
 /** Sends one progress report as a line of JSON. */
 export type ProgressReporter = (progress: Readonly<Record<string, string>>) => void
@@ -33,7 +33,7 @@ export function withProgress(
     } catch (e) {
       if (!isStreaming) response.reject(e)
       else if (e instanceof EtcdError) await write(streamError(e))
-      else await writer.abort(brokenOff(e))
+      else await writer.abort(abortedResponseError(e))
     }
     if (isStreaming) await writer.close().catch(() => {})
   }

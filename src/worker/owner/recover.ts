@@ -16,7 +16,7 @@ import { errorResponse, jsonResponse, pageNotFound } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import type { AuthEnv } from '../service/authenticate.ts'
-import { callMember, callOf, errorOf } from '../service/members.ts'
+import { buildCall, callMember, errorOf } from '../service/members.ts'
 import { authorizeAdmin } from './authorize.ts'
 
 /** How long a member has to respond before it is considered down, in milliseconds. */
@@ -43,7 +43,7 @@ export async function recover<E extends GateEnv & AuthEnv>(
       ? { ...callOptions(new Headers()), authRequired: true }
       : await readCallOptions(context)
   const change = { ...describeChange(Method.RECOVER, body), name }
-  const call = callOf(Method.RECOVER, body, false, options)
+  const call = buildCall(Method.RECOVER, body, false, options)
   const authMethod = proof === 'open' ? authMethodOf(options) : proof
   const response = await audit(context, change, authMethod, async (auditFields) => {
     // The admin may look up a member that this isolate does not know yet, such as a new one. Other
@@ -55,7 +55,7 @@ export async function recover<E extends GateEnv & AuthEnv>(
     if (proof === 'root password') return rejection.fields
     // Only a caller that may recover should learn how many members are alive. EVENTS checks for
     // root on the member alone, whereas AUTH_ADMIT would need a quorum.
-    const events = callOf(Method.EVENTS, new Uint8Array(0), false, options)
+    const events = buildCall(Method.EVENTS, new Uint8Array(0), false, options)
     const checked = await callMember(client, { ...events, audited: true }, false)
     return errorOf(checked) === null ? { ...rejection.fields, user: checked.user ?? '' } : checked
   })
@@ -86,7 +86,7 @@ async function checkMajorityLost<E>(
   context: RequestContext<E>,
 ): Promise<EtcdError | null> {
   const membersAsSeenBy = async (name: string): Promise<readonly string[]> => {
-    const call = callOf(Method.MEMBER_ADDRESSES, new Uint8Array(0), false, {
+    const call = buildCall(Method.MEMBER_ADDRESSES, new Uint8Array(0), false, {
       ...callOptions(new Headers()),
       timeoutMs: PROBE_TIMEOUT_MS,
     })

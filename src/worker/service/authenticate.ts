@@ -36,7 +36,7 @@ import {
 } from '../identity/password.ts'
 import { attemptDigest, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
 import { audit, describeChange } from '../logging/audit.ts'
-import { bodyOf, callMember, callOf, errorOf } from './members.ts'
+import { bodyOf, buildCall, callMember, errorOf } from './members.ts'
 import type { UnaryResponse } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
@@ -95,7 +95,7 @@ async function fetchAuthRecord({
   waitUntil,
 }: Omit<LoginAttempt, 'limiterKey' | 'password'>): Promise<quorate.member.AuthRecord> {
   const body = new TextEncoder().encode(name)
-  const call = callOf(Method.AUTH_RECORD, body, false, options)
+  const call = buildCall(Method.AUTH_RECORD, body, false, options)
   const response = await whenNotBusy(async () => {
     const result = await callMember(
       client,
@@ -175,7 +175,7 @@ async function attempt(
     }
     const body = quorate.member.AuthenticateRequest.encode({ name: a.name, revision }).finish()
     const call = {
-      ...callOf(Method.AUTHENTICATE, body, true, a.options),
+      ...buildCall(Method.AUTHENTICATE, body, true, a.options),
       ...(a.network === null ? {} : { network: a.network }),
     }
     const issued = await callMember(a.client, call, a.options.ownTimeout)
@@ -214,7 +214,7 @@ async function report(
   method: typeof Method.AUTH_RIGHT | typeof Method.AUTH_WRONG,
   { name, client, options, network }: Omit<LoginAttempt, 'limiterKey' | 'password'>,
 ): Promise<void> {
-  const call = callOf(method, new TextEncoder().encode(name), false, options)
+  const call = buildCall(method, new TextEncoder().encode(name), false, options)
   await client.call(network === null ? call : { ...call, network }).catch(() => {})
 }
 
@@ -309,7 +309,7 @@ export async function removeRootPasswordHash<E extends PasswordEnv>(
   await report(Method.AUTH_RIGHT, root)
   if (!(await checkPassword(password, record.password, context.env))) return
   const body = messages.encodeChangePassword(ROOT, base64(ROOT_PASSWORD_REFERENCE))
-  const call = callOf(Method.USER_CHANGE_PASSWORD, body, true, AS_ADMIN)
+  const call = buildCall(Method.USER_CHANGE_PASSWORD, body, true, AS_ADMIN)
   const error = errorOf(await callMember(client, call, false))
   if (error !== null) throw error
 }

@@ -20,8 +20,8 @@ import type { CallOptions } from '../context/context.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
 import { holdMemory } from './hold-memory.ts'
 import type { Account } from './long-answer.ts'
-import { callMember, callOf, errorOf } from './members.ts'
-import { askForRest } from './paging.ts'
+import { buildCall, callMember, errorOf } from './members.ts'
+import { fetchNextPart } from './paging.ts'
 import { Sha256 } from './sha256.ts'
 
 const EMPTY = new Uint8Array(0)
@@ -268,8 +268,8 @@ async function call(
   const body = quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT, ...request }).finish()
   const response =
     !request.cursor || request.hold
-      ? await callMember(client, callOf(Method.SNAPSHOT, body, false, options), false)
-      : await askForRest(client, Method.SNAPSHOT, body, options, () => true)
+      ? await callMember(client, buildCall(Method.SNAPSHOT, body, false, options), false)
+      : await fetchNextPart(client, Method.SNAPSHOT, body, options, () => true)
   const error = errorOf(response)
   if (error !== null) throw error
   return { body: response.body ?? EMPTY, next: response.next ?? EMPTY }

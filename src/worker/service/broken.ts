@@ -9,8 +9,8 @@
  * complete. It is marked `retryable`, like a lost connection, because the platform logs any other
  * error as an uncaught exception.
  */
-export function brokenOff(why: unknown): Error {
-  const message = why instanceof Error ? why.message : String(why)
+export function abortedResponseError(cause: unknown): Error {
+  const message = cause instanceof Error ? cause.message : String(cause)
   return Object.assign(new Error(`the response was aborted: ${message}`), { retryable: true })
 }
 

@@ -18,7 +18,7 @@ import {
 } from '../identity/hashing.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
-import { admission, callMember, callOf, errorOf } from './members.ts'
+import { buildCall, callMember, errorOf, requestAdmission } from './members.ts'
 import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
 import type { EncodedResponse } from './responses.ts'
@@ -58,8 +58,8 @@ export async function forward(
   const { options, memory, owner } = context
   const client = context.ports.client(context.target, context)
   const response = await auditAndCall(rpc, method, request, client, context)
-  const wanted = (): boolean => !context.signal?.aborted
-  return respond(rpc, response, { client, options, memory, owner, wanted }, encoding)
+  const isCallerWaiting = (): boolean => !context.signal?.aborted
+  return respond(rpc, response, { client, options, memory, owner, isCallerWaiting }, encoding)
 }
 
 function auditAndCall(
@@ -70,7 +70,7 @@ function auditAndCall(
   context: CallContext<PasswordEnv>,
 ): Promise<CallResponse> {
   const { options } = context
-  const call = callOf(method, request, rpc.write, options)
+  const call = buildCall(method, request, rpc.write, options)
   const change = describeChange(method, request)
   if (change === null) return callMember(client, call, options.ownTimeout)
   return audit(context, change, authMethodOf(options), async (auditFields) => {
@@ -78,7 +78,7 @@ function auditAndCall(
     if (hash === undefined)
       return callMember(client, { ...call, ...auditFields }, options.ownTimeout)
     // Hashing is expensive, so check the permission first.
-    const admitted = await admission('root', client, options)
+    const admitted = await requestAdmission('root', client, options)
     if (errorOf(admitted) !== null) return admitted
     const body = await hash(request, context.network, context.env, options.requestId)
     return callMember(client, { ...call, ...auditFields, body }, options.ownTimeout)

@@ -11,15 +11,15 @@ import {
   PAGE_HOLD_MS,
 } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
-import { brokenOff } from './broken.ts'
+import { abortedResponseError } from './broken.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The largest page as JSON. Base64 needs four bytes for three. */
 const PAGE_JSON_BYTES = Math.ceil((MAX_PAGE_BYTES * 4) / 3)
 const EVICTED = 'the client stopped reading, and other callers need the memory'
 
 /** The rest of a response. */
-export interface Source {
+export interface PageSource {
   /**
    * Returns the next bytes, or null at the end. Called once the client has read all earlier ones.
    */
@@ -45,7 +45,7 @@ export interface Account {
 export function longResponse(
   first: Uint8Array,
   admitted: number,
-  source: Source,
+  source: PageSource,
   { memory, owner }: Account,
 ): ReadableStream<Uint8Array> | null {
   const deadline = Date.now() + LONG_RESPONSE_MS
@@ -55,7 +55,7 @@ export function longResponse(
   let controller: ReadableStreamDefaultController<Uint8Array> | null = null
   const reservation = memory.open(owner, () => {
     isEvicted = true
-    rest = NOTHING
+    rest = EMPTY
   })
   const overhead = (): number => LONG_RESPONSE_OVERHEAD_BYTES + source.cursorBytes
   reservation.resize(admitted)
@@ -66,15 +66,15 @@ export function longResponse(
 
   const end = (): void => {
     ended.abort()
-    rest = NOTHING
+    rest = EMPTY
     clearTimeout(firstHold)
     clearInterval(laterHolds)
     reservation.release()
   }
-  const fail = (why: unknown): void => {
+  const fail = (cause: unknown): void => {
     if (ended.signal.aborted) return
     end()
-    controller?.error(brokenOff(why))
+    controller?.error(abortedResponseError(cause))
   }
   const hold = (): void => {
     if (isEvicted) fail(EVICTED)
@@ -118,7 +118,7 @@ export function longResponse(
     // A copy: while the client stalls, a view would keep the whole page from being freed.
     c.enqueue(new Uint8Array(rest.subarray(0, LONG_RESPONSE_CHUNK_BYTES)))
     rest =
-      rest.length > LONG_RESPONSE_CHUNK_BYTES ? rest.subarray(LONG_RESPONSE_CHUNK_BYTES) : NOTHING
+      rest.length > LONG_RESPONSE_CHUNK_BYTES ? rest.subarray(LONG_RESPONSE_CHUNK_BYTES) : EMPTY
   }
 
   return new ReadableStream<Uint8Array>(

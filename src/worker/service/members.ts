@@ -7,7 +7,7 @@ import { Method } from '../context/contract.ts'
 import { generateRequestId } from '../context/ids.ts'
 import { errorFromResponse } from '../context/reason.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const ROOT = new TextEncoder().encode('root')
 
 /** Returns the error in a member's response, or null if the call succeeded. */
@@ -23,7 +23,7 @@ export function errorOf(response: CallResponse): EtcdError | null {
 export function bodyOf(response: CallResponse): Uint8Array {
   const error = errorOf(response)
   if (error !== null) throw response.unknown ? unknownOutcome(error) : error
-  return response.body ?? NOTHING
+  return response.body ?? EMPTY
 }
 
 /**
@@ -53,13 +53,13 @@ export async function callMember(
 }
 
 /** Builds the call that a member receives. A write gets a request ID here if it has none. */
-export function callOf(
+export function buildCall(
   method: Method,
   body: Uint8Array,
   write: boolean,
   options: CallOptions,
 ): ClientCall {
-  const isNamed = options.requestId !== null
+  const hasClientKey = options.requestId !== null
   return {
     method,
     body,
@@ -67,8 +67,8 @@ export function callOf(
     minRevision: options.minRevision,
     ...(write ? { requestId: options.requestId ?? generateRequestId() } : {}),
     // A generated ID is new, however long the caller has been retrying.
-    ...(write ? { firstSentAt: Date.now() - (isNamed ? options.ageMs : 0) } : {}),
-    ...(write && isNamed ? { clientAssignedId: true, retry: options.ageMs > 0 } : {}),
+    ...(write ? { firstSentAt: Date.now() - (hasClientKey ? options.ageMs : 0) } : {}),
+    ...(write && hasClientKey ? { clientAssignedId: true, retry: options.ageMs > 0 } : {}),
     ...(options.token !== null ? { token: options.token } : {}),
     ...(options.verified !== null ? { verified: options.verified } : {}),
     ...(options.authRequired ? { authRequired: true } : {}),
@@ -80,12 +80,12 @@ export function callOf(
  * Checks with a member that the caller's credentials are valid, or that it is root. The response
  * is an error, or names the user.
  */
-export function admission(
-  who: 'anyone' | 'root',
+export function requestAdmission(
+  required: 'anyone' | 'root',
   client: MemberClient,
   options: CallOptions,
 ): Promise<CallResponse> {
-  const call = callOf(Method.AUTH_ADMIT, who === 'root' ? ROOT : NOTHING, false, options)
+  const call = buildCall(Method.AUTH_ADMIT, required === 'root' ? ROOT : EMPTY, false, options)
   return callMember(client, { ...call, audited: true }, options.ownTimeout)
 }
 
@@ -93,5 +93,5 @@ export function admission(
 export async function checkCredentials(context: CallContext): Promise<void> {
   const { options } = context
   if (options.token === null && options.verified === null && !options.authRequired) return
-  bodyOf(await admission('anyone', context.ports.client(context.target, context), options))
+  bodyOf(await requestAdmission('anyone', context.ports.client(context.target, context), options))
 }

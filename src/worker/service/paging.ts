@@ -14,11 +14,11 @@ import type { CallOptions } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { pause } from '../transport/pause.ts'
-import { type Account, longResponse, type Source } from './long-answer.ts'
-import { bodyOf, callOf, errorOf } from './members.ts'
+import { type Account, longResponse, type PageSource } from './long-answer.ts'
+import { bodyOf, buildCall, errorOf } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** Transient errors: a retry may succeed. */
 const TRANSIENT: readonly Code[] = [
   Code.Unavailable,
@@ -31,29 +31,31 @@ const TRANSIENT: readonly Code[] = [
  * Fetches the next part of a response. It retries transient errors, because all members may be
  * restarting, and throws the last error.
  */
-export async function askForRest(
+export async function fetchNextPart(
   client: MemberClient,
   method: Method,
   body: Uint8Array,
   options: CallOptions,
-  wanted: () => boolean,
+  isCallerWaiting: () => boolean,
 ): Promise<CallResponse> {
   const until = Date.now() + NEXT_PAGE_TIMEOUT_MS
   for (let wait = PAGE_RETRY_MS; ; wait *= 2) {
-    const response = await client.call(restOf(method, body, options)).catch((e: unknown) => {
-      throw e instanceof EtcdError ? e : Errors.timeoutConnectionLost()
-    })
+    const response = await client
+      .call(continuationCall(method, body, options))
+      .catch((e: unknown) => {
+        throw e instanceof EtcdError ? e : Errors.timeoutConnectionLost()
+      })
     const error = errorOf(response)
     if (error === null) return response
     const isTransient = TRANSIENT.includes(error.code) && error.reason !== 'snapshotExpired'
-    if (!isTransient || Date.now() + wait >= until || !wanted()) throw error
+    if (!isTransient || Date.now() + wait >= until || !isCallerWaiting()) throw error
     await pause(wait)
   }
 }
 
 /** The caller's timeout applies only to the first part, because etcd responds all at once. */
-function restOf(method: Method, body: Uint8Array, options: CallOptions): ClientCall {
-  return callOf(method, body, false, {
+function continuationCall(method: Method, body: Uint8Array, options: CallOptions): ClientCall {
+  return buildCall(method, body, false, {
     ...options,
     ownTimeout: false,
     timeoutMs: PROPOSAL_TIMEOUT_MS,
@@ -71,8 +73,8 @@ export interface ResponseEncoding {
 function pages(
   paged: Pick<PagedJSON, 'more' | 'last'>,
   next: Uint8Array,
-  { client, options, wanted }: Paging,
-): Source {
+  { client, options, isCallerWaiting }: Paging,
+): PageSource {
   // A copy, because a view would keep the whole page in memory.
   let cursor = new Uint8Array(next)
   let ended = false
@@ -86,19 +88,21 @@ function pages(
         ended = true
         return paged.last()
       }
-      const page = await askForRest(client, Method.NEXT, cursor, options, wanted)
-      cursor = new Uint8Array(page.next ?? NOTHING)
-      return paged.more(page.body ?? NOTHING)
+      const page = await fetchNextPart(client, Method.NEXT, cursor, options, isCallerWaiting)
+      cursor = new Uint8Array(page.next ?? EMPTY)
+      return paged.more(page.body ?? EMPTY)
     },
     async hold() {
       if (cursor.length === 0) return
       // Any member may serve the next page. If this fails, fetching that page reports the error.
-      await client.call({ ...restOf(Method.HOLD, cursor, options), forAll: true }).catch(() => {})
+      await client
+        .call({ ...continuationCall(Method.HOLD, cursor, options), forAll: true })
+        .catch(() => {})
     },
   }
 }
 
-const NO_PAGES: Source = {
+const NO_PAGES: PageSource = {
   cursorBytes: 0,
   next: () => Promise.resolve(null),
   hold: () => Promise.resolve(),
@@ -109,7 +113,7 @@ export interface Paging extends Account {
   readonly client: MemberClient
   readonly options: CallOptions
   /** Reports whether the caller is still waiting for the rest of the response. */
-  readonly wanted: () => boolean
+  readonly isCallerWaiting: () => boolean
 }
 
 /**
@@ -124,7 +128,7 @@ export function respond(
   encoding: ResponseEncoding,
 ): EncodedResponse {
   const body = bodyOf(response)
-  const next = response.next ?? NOTHING
+  const next = response.next ?? EMPTY
   const paged = rpc.pages === null || next.length === 0 ? null : encoding.paged(rpc, rpc.pages)
   const first = paged === null ? encoding.whole(rpc, body) : paged.first(body)
   if (paged === null && first.length < LONG_RESPONSE_FROM_BYTES)

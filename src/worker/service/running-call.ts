@@ -45,9 +45,9 @@ export class RunningCall<E = unknown> {
    * Charges the call for its request, or for the latest member response that it keeps. Throws an
    * EtcdError if the caller is over its memory budget.
    */
-  charge(what: 'request' | 'response', bytes: number): void {
+  charge(kind: 'request' | 'response', bytes: number): void {
     if (this.#isClosed) return
-    this.#charged[what] = bytes
+    this.#charged[kind] = bytes
     const { request, response } = this.#charged
     if (!this.#reservation.tryResize(RUNNING_CALL_BYTES + COPIES * (request + response)))
       throw Errors.tooManyRequests()

@@ -6,7 +6,7 @@ import {
   WATCH_RETRY_MS,
 } from '../../../src/limits.ts'
 import { type ClientCall, Method } from '../../../src/worker/context/contract.ts'
-import { standingCount } from '../../../src/worker/service/concurrency/queue-places.ts'
+import { trackedKeyCount } from '../../../src/worker/service/concurrency/queue-places.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
 import { b64, unb64 } from '../../harness/encoding.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
@@ -25,7 +25,7 @@ const callers: AbortController[] = []
 afterEach(async () => {
   for (const caller of callers.splice(0)) caller.abort()
   await settled()
-  expect(standingCount()).toBe(0)
+  expect(trackedKeyCount()).toBe(0)
 })
 
 /** The key and start revision of a socket's watch. */
@@ -378,7 +378,7 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
   })
 
   test('one that tries again with the same lease has it, whenever it is heard that the first try has left', async () => {
-    const before = standingCount()
+    const before = trackedKeyCount()
     for (const late of [false, true]) {
       const queue = new LockQueue()
       queue.put('l/1')
@@ -395,12 +395,12 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
       expect(JSON.parse(await second.text()), `${late}`).toMatchObject({ header: {} })
       await settled()
       expect(queue.order, `${late}`).toEqual(['l/2'])
-      expect(standingCount()).toBe(before)
+      expect(trackedKeyCount()).toBe(before)
     }
   })
 
   test('what others left at a key holds up nobody who comes to it later', async () => {
-    const before = standingCount()
+    const before = trackedKeyCount()
     const queue = new LockQueue()
     queue.put('l/1')
     const { begin, ask: call } = over(queue)
@@ -414,7 +414,7 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     queue.drop('l/1')
     expect(JSON.parse(await stays.text())).toMatchObject({ header: {} })
     await settled()
-    expect(standingCount()).toBe(before)
+    expect(trackedKeyCount()).toBe(before)
     const again = await Promise.race([call(path, ask(2)), pause(2 * WATCH_RETRY_MS)])
     expect(again).toMatchObject({ status: 200 })
     expect(queue.order).toEqual(['l/2'])

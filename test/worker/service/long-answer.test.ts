@@ -7,7 +7,7 @@ import {
   PAGE_FIRST_HOLD_MS,
   PAGE_HOLD_MS,
 } from '../../../src/limits.ts'
-import { longResponse, type Source } from '../../../src/worker/service/long-answer.ts'
+import { longResponse, type PageSource } from '../../../src/worker/service/long-answer.ts'
 
 const MiB = 1024 * 1024
 const opened: ReadableStream<Uint8Array>[] = []
@@ -23,7 +23,7 @@ afterEach(async () => {
 })
 
 /** A source of so many pages, which counts how often it was told to stay. */
-function source(pages: number, bytes = MiB): Source & { holds: number; asked: number } {
+function source(pages: number, bytes = MiB): PageSource & { holds: number; asked: number } {
   const of = {
     holds: 0,
     asked: 0,
@@ -38,7 +38,7 @@ function source(pages: number, bytes = MiB): Source & { holds: number; asked: nu
   return of
 }
 
-function response(from: Source, bytes = MiB, principal = 'ann'): ReadableStream<Uint8Array> {
+function response(from: PageSource, bytes = MiB, principal = 'ann'): ReadableStream<Uint8Array> {
   const stream = longResponse(new Uint8Array(bytes), 0, from, {
     memory,
     owner: { cluster: 'a', principal },

@@ -19,20 +19,20 @@ import {
   Method,
 } from '../../context/contract.ts'
 import { pause } from '../../transport/pause.ts'
-import { callMember, callOf, errorOf } from '../members.ts'
+import { buildCall, callMember, errorOf } from '../members.ts'
 import { sizeOfBatch } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
 import { MemberWatchStream } from '../watch.ts'
-import { Place } from './queue-places.ts'
-import { deletion, giveUp } from './requests.ts'
+import { QueuePosition } from './queue-places.ts'
+import { deleteRequest, releaseRequest } from './requests.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /**
  * The TTL in seconds of the lease granted if the caller has none (concurrency.defaultSessionTTL).
  */
 const SESSION_TTL = 60
 /** The maximum number of attempts to remove a key from the queue. */
-const GIVE_UP_TRIES = 3
+const MAX_RELEASE_ATTEMPTS = 3
 /**
  * The maximum backoff between attempts to open a watch while there is no leader, in milliseconds.
  * An outage may be long, and the platform limits the number of subrequests.
@@ -45,16 +45,16 @@ function withoutCode(error: EtcdError): EtcdError {
 }
 
 /** The calls that one lock or election RPC makes, and its position in a queue. */
-export class Client {
+export class ConcurrencyClient {
   readonly #running: RunningCall
   readonly #context: CallContext
   readonly #client: MemberClient
   readonly #options: CallOptions
   /** The caller's position in a queue, or null if it has none. */
-  #place: Place | null = null
-  #overtakenTimer: ReturnType<typeof setInterval> | null = null
+  #position: QueuePosition | null = null
+  #supersededTimer: ReturnType<typeof setInterval> | null = null
   /** The call that was to join the queue, if its outcome is unknown. */
-  #unsure: ClientCall | null = null
+  #unresolvedJoin: ClientCall | null = null
   /** Whether the position belongs to the caller's own lease, so that a retry can find it. */
   #hasOwnLease = false
 
@@ -72,12 +72,12 @@ export class Client {
 
   /** Stops the timer. Call this when the RPC has its result. */
   close(): void {
-    if (this.#overtakenTimer !== null) clearInterval(this.#overtakenTimer)
+    if (this.#supersededTimer !== null) clearInterval(this.#supersededTimer)
   }
 
   /** Milliseconds until the caller's deadline, or `fallbackMs` if it set none. */
-  #timeLeft(otherwise: number): number {
-    return this.#options.ownTimeout ? this.#running.deadline - Date.now() : otherwise
+  #timeLeft(fallbackMs: number): number {
+    return this.#options.ownTimeout ? this.#running.deadline - Date.now() : fallbackMs
   }
 
   async #call(method: Method, body: Uint8Array, write: boolean): Promise<Uint8Array> {
@@ -87,13 +87,13 @@ export class Client {
     // The caller's request ID belongs to its one write. Granting a lease is an extra one.
     const requestId =
       write && method !== Method.LEASE_GRANT ? this.#context.options.requestId : null
-    const call = callOf(method, body, write, { ...this.#options, timeoutMs, requestId })
-    const answer = await callMember(this.#client, call, this.#options.ownTimeout)
-    const error = errorOf(answer)
+    const call = buildCall(method, body, write, { ...this.#options, timeoutMs, requestId })
+    const result = await callMember(this.#client, call, this.#options.ownTimeout)
+    const error = errorOf(result)
     if (error !== null) throw withoutCode(error)
     // A copy, because a view would keep the whole batch of responses in memory while the call
     // waits.
-    const response = new Uint8Array(answer.body ?? NOTHING)
+    const response = new Uint8Array(result.body ?? EMPTY)
     if (!write) this.#running.charge('response', response.length)
     return response
   }
@@ -116,7 +116,7 @@ export class Client {
 
   /** Deletes a key and returns the response header. */
   async delete(key: Uint8Array): Promise<Uint8Array> {
-    const body = convert.encodeDeleteRangeRequest(deletion(key))
+    const body = convert.encodeDeleteRangeRequest(deleteRequest(key))
     try {
       checkDeleteRange(body)
     } catch (e) {
@@ -126,9 +126,9 @@ export class Client {
   }
 
   /** Returns the caller's lease, or else grants a new one, which is never renewed. */
-  async lease(given: LeaseId): Promise<LeaseId> {
-    this.#hasOwnLease = given !== NO_LEASE
-    if (this.#hasOwnLease) return given
+  async lease(requested: LeaseId): Promise<LeaseId> {
+    this.#hasOwnLease = requested !== NO_LEASE
+    if (this.#hasOwnLease) return requested
     const body = convert.encodeLeaseGrantRequest({
       kind: 'leaseGrant',
       id: NO_LEASE,
@@ -190,34 +190,34 @@ export class Client {
    * Joins a queue. The write runs to completion even if the caller disconnects, because the edge
    * can only undo it if it knows the outcome.
    */
-  async enter(key: Uint8Array, request: TxnRequest): Promise<wire.TxnResult> {
+  async join(key: Uint8Array, request: TxnRequest): Promise<wire.TxnResult> {
     this.#signal.throwIfAborted()
-    const place = await Place.come(this.#context.target.cluster, key, this.#signal)
-    this.#place = place
+    const position = await QueuePosition.claim(this.#context.target.cluster, key, this.#signal)
+    this.#position = position
     this.#signal.throwIfAborted()
     // Poll with this request's own timer, because another request cannot abort this one's work.
-    this.#overtakenTimer = setInterval(() => {
-      if (place.isOvertaken) this.#running.abort(Errors.etcdTooManyRequests())
+    this.#supersededTimer = setInterval(() => {
+      if (position.isSuperseded) this.#running.abort(Errors.etcdTooManyRequests())
     }, LOCK_CALLS_CHECK_MS)
-    const call = this.#aloneCall(request, this.#timeLeft(0))
-    const response = await this.#askAlone(call)
-    if (response.unknown) this.#unsure = call
+    const call = this.#detachedCall(request, this.#timeLeft(0))
+    const response = await this.#sendDetached(call)
+    if (response.unknown) this.#unresolvedJoin = call
     const error = errorOf(response)
     if (error !== null) throw withoutCode(error)
-    return wire.decodeTxnResponse(response.body ?? NOTHING)
+    return wire.decodeTxnResponse(response.body ?? EMPTY)
   }
 
   /**
    * Records the create revision of the caller's key. If `needsRelease` is set, the key is deleted
    * unless the response is delivered.
    */
-  stand(revision: bigint, owed: boolean): void {
-    this.#place?.stand(revision, owed)
+  onJoined(revision: bigint, needsRelease: boolean): void {
+    this.#position?.onJoined(revision, needsRelease)
   }
 
   /** Whether there is a key to delete if the response is not delivered. */
-  get owes(): boolean {
-    return this.#place?.owed ?? false
+  get needsRelease(): boolean {
+    return this.#position?.needsRelease ?? false
   }
 
   /**
@@ -226,19 +226,19 @@ export class Client {
    */
   async settle(delivered: boolean): Promise<void> {
     const reason: EtcdError | undefined = this.#signal.reason
-    if (reason?.reason === 'streamExpired' && this.#hasOwnLease) this.#place?.keep()
-    else if (this.#unsure !== null) await this.#findOut(this.#unsure)
-    if (this.#place !== null) await this.#settle(this.#place, delivered)
+    if (reason?.reason === 'streamExpired' && this.#hasOwnLease) this.#position?.keep()
+    else if (this.#unresolvedJoin !== null) await this.#resolveJoin(this.#unresolvedJoin)
+    if (this.#position !== null) await this.#settle(this.#position, delivered)
   }
 
-  async #settle(place: Place, told: boolean): Promise<void> {
-    const revisions = place.settle(told)
+  async #settle(position: QueuePosition, delivered: boolean): Promise<void> {
+    const revisions = position.settle(delivered)
     if (revisions.length === 0) return
     try {
       for (const revision of revisions)
-        await this.#insist(this.#aloneCall(giveUp(place.key, revision)))
+        await this.#callWithRetries(this.#detachedCall(releaseRequest(position.key, revision)))
     } finally {
-      place.cleared()
+      position.onReleased()
     }
   }
 
@@ -246,25 +246,29 @@ export class Client {
    * Resolves an unknown outcome with a retry, which either finds the first attempt or joins the
    * queue.
    */
-  async #findOut(call: ClientCall): Promise<void> {
-    this.#unsure = null
-    const response = await this.#insist({ ...call, retry: true })
+  async #resolveJoin(call: ClientCall): Promise<void> {
+    this.#unresolvedJoin = null
+    const response = await this.#callWithRetries({ ...call, retry: true })
     if (errorOf(response) !== null) return
-    const { succeeded, revision } = wire.decodeTxnResponse(response.body ?? NOTHING)
-    if (succeeded) this.stand(BigInt(revision), true)
+    const { succeeded, revision } = wire.decodeTxnResponse(response.body ?? EMPTY)
+    if (succeeded) this.onJoined(BigInt(revision), true)
   }
 
   /** Retries a call until it succeeds, up to MAX_RELEASE_ATTEMPTS attempts in total. */
-  async #insist(call: ClientCall): Promise<CallResponse> {
-    let response = await this.#askAlone(call)
-    for (let tries = 1; tries < GIVE_UP_TRIES && errorOf(response) !== null; tries++)
-      response = await this.#askAlone({ ...call, retry: true })
+  async #callWithRetries(call: ClientCall): Promise<CallResponse> {
+    let response = await this.#sendDetached(call)
+    for (
+      let attempts = 1;
+      attempts < MAX_RELEASE_ATTEMPTS && errorOf(response) !== null;
+      attempts++
+    )
+      response = await this.#sendDetached({ ...call, retry: true })
     return response
   }
 
-  #aloneCall(request: TxnRequest, atLeastMs = 0): ClientCall {
+  #detachedCall(request: TxnRequest, atLeastMs = 0): ClientCall {
     const timeoutMs = Math.max(PROPOSAL_TIMEOUT_MS, atLeastMs)
-    return callOf(Method.TXN, encodeChecked(request), true, {
+    return buildCall(Method.TXN, encodeChecked(request), true, {
       ...this.#options,
       ownTimeout: false,
       timeoutMs,
@@ -274,7 +278,7 @@ export class Client {
   /**
    * Sends a call without the caller's signal, so that it is not dropped if the caller disconnects.
    */
-  #askAlone(call: ClientCall): Promise<CallResponse> {
+  #sendDetached(call: ClientCall): Promise<CallResponse> {
     const { ports, target } = this.#context
     return callMember(ports.client(target, { ...this.#context, signal: undefined }), call, false)
   }

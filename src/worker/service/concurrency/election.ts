@@ -21,9 +21,16 @@ import type { LeaseId } from '../../../types.ts'
 import type { MessageStream } from '../responses.ts'
 import { onlyRequest } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
-import { Client } from './client.ts'
-import { deletion, ifCreatedAt, putting } from './requests.ts'
-import { enter, firstOf, type Keys, keysBelow, placeOfLease, untilFirst } from './waiters.ts'
+import { ConcurrencyClient } from './client.ts'
+import { deleteRequest, ifCreatedAt, putRequest } from './requests.ts'
+import {
+  firstKeyRequest,
+  joinQueue,
+  type QueueRange,
+  queueKey,
+  queueRange,
+  waitUntilFirst,
+} from './waiters.ts'
 
 const EMPTY = new Uint8Array(0)
 
@@ -31,21 +38,21 @@ function notLeader(): EtcdError {
   return new EtcdError(Code.Unknown, 'election: not leader')
 }
 
-function given(leader: LeaderKey | null): LeaderKey {
+function requireLeaderKey(leader: LeaderKey | null): LeaderKey {
   if (leader === null) throw new EtcdError(Code.Unknown, '"leader" field must be provided')
   return leader
 }
 
 /** Writes a leader's new value and returns the response header. */
-async function say(
-  client: Client,
+async function putLeaderValue(
+  client: ConcurrencyClient,
   key: Uint8Array,
   rev: bigint,
   value: Uint8Array,
   lease: LeaseId,
 ): Promise<Uint8Array> {
   const { succeeded, header } = await client.txn(
-    ifCreatedAt(key, rev, [putting(key, value, lease)]),
+    ifCreatedAt(key, rev, [putRequest(key, value, lease)]),
   )
   if (!succeeded) throw notLeader()
   return header
@@ -54,38 +61,46 @@ async function say(
 /**
  * Resolves when the caller is the leader. `withClient` resigns if the response is not delivered.
  */
-export async function campaign(client: Client, message: Uint8Array): Promise<Uint8Array> {
-  const { name, lease: asked, value } = decodeCampaign(message)
-  const lease = await client.lease(asked)
-  const keys = keysBelow(name)
-  const key = placeOfLease(keys, lease)
+export async function campaign(
+  client: ConcurrencyClient,
+  message: Uint8Array,
+): Promise<Uint8Array> {
+  const { name, lease: requestedLease, value } = decodeCampaign(message)
+  const lease = await client.lease(requestedLease)
+  const keys = queueRange(name)
+  const key = queueKey(keys, lease)
   const {
     revision: rev,
     first,
-    stood,
+    existing,
     header,
-  } = await enter(client, keys, putting(key, value, lease))
+  } = await joinQueue(client, keys, putRequest(key, value, lease))
   // The lease is already in the queue, possibly with a different value.
-  if (stood !== undefined && !equalBytes(stood.value, value))
-    await say(client, key, rev, value, lease)
-  if (!first) await untilFirst(client, keys, { key, revision: rev })
+  if (existing !== undefined && !equalBytes(existing.value, value))
+    await putLeaderValue(client, key, rev, value, lease)
+  if (!first) await waitUntilFirst(client, keys, { key, revision: rev })
   return encodeCampaignResponse(header, { name, key, rev, lease })
 }
 
-export async function proclaim(client: Client, message: Uint8Array): Promise<Uint8Array> {
+export async function proclaim(
+  client: ConcurrencyClient,
+  message: Uint8Array,
+): Promise<Uint8Array> {
   const { leader, value } = decodeProclaim(message)
-  const { key, rev, lease } = given(leader)
-  return encodeHeaderOnlyResponse(await say(client, key, rev, value, await client.lease(lease)))
+  const { key, rev, lease } = requireLeaderKey(leader)
+  return encodeHeaderOnlyResponse(
+    await putLeaderValue(client, key, rev, value, await client.lease(lease)),
+  )
 }
 
-export async function resign(client: Client, message: Uint8Array): Promise<Uint8Array> {
-  const { key, rev } = given(decodeProclaim(message).leader)
-  const { header } = await client.txn(ifCreatedAt(key, rev, [deletion(key)]))
+export async function resign(client: ConcurrencyClient, message: Uint8Array): Promise<Uint8Array> {
+  const { key, rev } = requireLeaderKey(decodeProclaim(message).leader)
+  const { header } = await client.txn(ifCreatedAt(key, rev, [deleteRequest(key)]))
   return encodeHeaderOnlyResponse(header)
 }
 
-export async function leader(client: Client, message: Uint8Array): Promise<Uint8Array> {
-  const { header, kvs } = await client.range(firstOf(keysBelow(decodeLeader(message))))
+export async function leader(client: ConcurrencyClient, message: Uint8Array): Promise<Uint8Array> {
+  const { header, kvs } = await client.range(firstKeyRequest(queueRange(decodeLeader(message))))
   const [first] = kvs
   if (first === undefined) throw new EtcdError(Code.Unknown, 'election: no leader')
   return encodeLeaderResponse(header, first)
@@ -96,8 +111,8 @@ export async function leader(client: Client, message: Uint8Array): Promise<Uint8
  * leader, or after `options.resumeAfter` unless that revision has been compacted.
  */
 export async function* observe(requests: MessageStream, call: RunningCall): MessageStream {
-  const client = new Client(call)
-  const keys = keysBelow(decodeLeader(await onlyRequest(requests, call)))
+  const client = new ConcurrencyClient(call)
+  const keys = queueRange(decodeLeader(await onlyRequest(requests, call)))
   const { resumeAfter = EMPTY } = call.context.options
   let sent = decodeKeyValue(resumeAfter)
   yield []
@@ -122,15 +137,15 @@ export async function* observe(requests: MessageStream, call: RunningCall): Mess
 
 /** Returns the leader's key as of `revision`. If the queue is empty, it waits for a candidate. */
 async function findLeader(
-  client: Client,
-  keys: Keys,
+  client: ConcurrencyClient,
+  keys: QueueRange,
 ): Promise<{
   readonly header: Uint8Array
   readonly kv: DecodedKeyValue
   readonly revision: number
 }> {
   for (;;) {
-    const { header, kvs, revision } = await client.range(firstOf(keys))
+    const { header, kvs, revision } = await client.range(firstKeyRequest(keys))
     if (kvs[0] !== undefined) return { header, kv: kvs[0], revision }
     for await (const { header, isDelete, kv } of client.events(keys.key, keys.rangeEnd, revision)) {
       if (isDelete) continue

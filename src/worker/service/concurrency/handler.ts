@@ -3,10 +3,10 @@
 import { toEtcdError } from '../../logging/log.ts'
 import type { UnaryResponse } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
-import { Client } from './client.ts'
+import { ConcurrencyClient } from './client.ts'
 
 /** Implements one RPC with calls to the cluster. Returns the response in protobuf. */
-type Recipe = (client: Client, request: Uint8Array) => Promise<Uint8Array>
+type Recipe = (client: ConcurrencyClient, request: Uint8Array) => Promise<Uint8Array>
 
 /**
  * Creates a handler from a recipe. If the call fails, or its response is not delivered, the handler
@@ -17,7 +17,7 @@ export function withClient(
 ): (request: Uint8Array, call: RunningCall) => Promise<UnaryResponse> {
   return async (request, call) => {
     const { waitUntil, trace } = call.context
-    const client = new Client(call)
+    const client = new ConcurrencyClient(call)
     const running = recipe(client, request)
     const settle = (delivered: boolean): void => {
       // The recipe may still be joining the queue, and only a known position can be released.
@@ -28,7 +28,7 @@ export function withClient(
       const aborted = new Promise<never>((_, reject) => call.onAbort(reject))
       const message = await Promise.race([running, aborted])
       call.signal.throwIfAborted()
-      if (client.owes) return { message, onDelivery: settle }
+      if (client.needsRelease) return { message, onDelivery: settle }
       settle(true)
       return { message }
     } catch (e) {

@@ -10,28 +10,28 @@ import {
   encodeHeaderOnlyResponse,
   encodeLockResponse,
 } from '../../../etcd/concurrency.ts'
-import type { Client } from './client.ts'
-import { putting } from './requests.ts'
-import { enter, keysBelow, placeOfLease, untilFirst } from './waiters.ts'
+import type { ConcurrencyClient } from './client.ts'
+import { putRequest } from './requests.ts'
+import { joinQueue, queueKey, queueRange, waitUntilFirst } from './waiters.ts'
 
 const EMPTY = new Uint8Array(0)
 
 /**
  * Resolves when the lock is acquired. `withClient` releases it if the response is not delivered.
  */
-export async function lock(client: Client, message: Uint8Array): Promise<Uint8Array> {
-  const { name, lease: given } = decodeLock(message)
-  const lease = await client.lease(given)
-  const keys = keysBelow(name)
-  const key = placeOfLease(keys, lease)
-  const { revision, first, header } = await enter(client, keys, putting(key, EMPTY, lease))
+export async function lock(client: ConcurrencyClient, message: Uint8Array): Promise<Uint8Array> {
+  const { name, lease: requestedLease } = decodeLock(message)
+  const lease = await client.lease(requestedLease)
+  const keys = queueRange(name)
+  const key = queueKey(keys, lease)
+  const { revision, first, header } = await joinQueue(client, keys, putRequest(key, EMPTY, lease))
   if (first) return encodeLockResponse(header, key)
-  const held = await untilFirst(client, keys, { key, revision })
+  const acquired = await waitUntilFirst(client, keys, { key, revision })
   // The lease expired or the key was deleted while the call was waiting.
-  if (held.own === undefined) throw new EtcdError(Code.Unknown, 'mutex: session is expired')
-  return encodeLockResponse(held.header, key)
+  if (acquired.own === undefined) throw new EtcdError(Code.Unknown, 'mutex: session is expired')
+  return encodeLockResponse(acquired.header, key)
 }
 
-export async function unlock(client: Client, message: Uint8Array): Promise<Uint8Array> {
+export async function unlock(client: ConcurrencyClient, message: Uint8Array): Promise<Uint8Array> {
   return encodeHeaderOnlyResponse(await client.delete(decodeUnlock(message)))
 }

@@ -10,133 +10,137 @@ import { hexOf } from '../../../base/hex.ts'
 import { LOCK_RELEASE_WAIT_MS, MAX_LOCK_CALLS_PER_LEASE, WATCH_RETRY_MS } from '../../../limits.ts'
 import { pause } from '../../transport/pause.ts'
 
-interface Standing {
+interface KeyState {
   calls: number
   /** The number of calls that have joined the queue with this key. Rejected calls do not count. */
-  stood: number
+  joined: number
   /** The key's create revisions that were delivered to a client, and those that were abandoned. */
-  readonly told: Set<bigint>
-  readonly left: Set<bigint>
+  readonly delivered: Set<bigint>
+  readonly abandoned: Set<bigint>
   /** The number of deletions in progress, and their deadline in milliseconds since the epoch. */
-  clearing: number
-  clearedBy: number
+  releasing: number
+  releaseDeadline: number
 }
 
 /** By cluster and key. An entry exists while a call uses the key or its deletion is in progress. */
-const standings = new Map<string, Standing>()
+const keyStates = new Map<string, KeyState>()
 
 /**
  * Returns how many keys have an entry. Tests use it to detect leaks.
  * @internal
  */
-export function standingCount(): number {
-  return standings.size
+export function trackedKeyCount(): number {
+  return keyStates.size
 }
 
 /** One call's claim on its key. */
-export class Place {
+export class QueuePosition {
   readonly key: Uint8Array
   readonly #name: string
-  readonly #standing: Standing
+  readonly #state: KeyState
   /** This call's sequence number among those that have joined with the key. */
   #number: number
   #revision: bigint | null = null
-  #owed = false
-  #over = false
+  #needsRelease = false
+  #isSettled = false
 
-  private constructor(name: string, key: Uint8Array, standing: Standing) {
+  private constructor(name: string, key: Uint8Array, state: KeyState) {
     this.#name = name
     this.key = key
-    this.#standing = standing
-    this.#number = standing.stood
+    this.#state = state
+    this.#number = state.joined
   }
 
   /**
    * Claims a key, after waiting for any deletion in progress. If `signal` is aborted, it rejects
    * and drops the claim.
    */
-  static async come(cluster: string, key: Uint8Array, signal: AbortSignal): Promise<Place> {
+  static async claim(
+    cluster: string,
+    key: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<QueuePosition> {
     const name = `${cluster}/${hexOf(key)}`
-    const known = standings.get(name)
-    const standing = known ?? {
+    const existing = keyStates.get(name)
+    const state = existing ?? {
       calls: 0,
-      stood: 0,
-      told: new Set(),
-      left: new Set(),
-      clearing: 0,
-      clearedBy: 0,
+      joined: 0,
+      delivered: new Set(),
+      abandoned: new Set(),
+      releasing: 0,
+      releaseDeadline: 0,
     }
-    if (known === undefined) standings.set(name, standing)
-    standing.calls++
-    const place = new Place(name, key, standing)
+    if (existing === undefined) keyStates.set(name, state)
+    state.calls++
+    const position = new QueuePosition(name, key, state)
     try {
       // Poll instead of awaiting the other call's promise, because that request may end first.
-      while (standing.clearing > 0 && Date.now() < standing.clearedBy)
+      while (state.releasing > 0 && Date.now() < state.releaseDeadline)
         await pause(WATCH_RETRY_MS, signal)
     } catch (e) {
-      place.settle(false)
+      position.settle(false)
       throw e
     }
-    return place
+    return position
   }
 
   /**
    * Records the key's create revision. With `needsRelease`, it is deleted if the caller
    * disconnects.
    */
-  stand(revision: bigint, owed: boolean): void {
-    if (this.#revision === null) this.#number = ++this.#standing.stood
+  onJoined(revision: bigint, needsRelease: boolean): void {
+    if (this.#revision === null) this.#number = ++this.#state.joined
     this.#revision = revision
-    this.#owed = owed
+    this.#needsRelease = needsRelease
   }
 
   /** Keeps the key even if the response is not delivered. */
   keep(): void {
-    this.#owed = false
+    this.#needsRelease = false
   }
 
   /** Whether the key must be deleted unless the response is delivered. */
-  get owed(): boolean {
-    return this.#owed && !this.#over
+  get needsRelease(): boolean {
+    return this.#needsRelease && !this.#isSettled
   }
 
   /**
    * Whether so many later calls have used the same key that this call's client must have
    * disconnected unnoticed.
    */
-  get isOvertaken(): boolean {
-    return this.#standing.stood - this.#number >= MAX_LOCK_CALLS_PER_LEASE
+  get isSuperseded(): boolean {
+    return this.#state.joined - this.#number >= MAX_LOCK_CALLS_PER_LEASE
   }
 
   /**
    * Ends the call. Only the first invocation has an effect. Returns the create revisions at which
    * the key must now be deleted. If there are any, call `onReleased` after deleting it.
    */
-  settle(told: boolean): readonly bigint[] {
-    if (this.#over) return []
-    this.#over = true
-    const standing = this.#standing
-    if (this.#revision !== null && told) standing.told.add(this.#revision)
-    else if (this.#revision !== null && this.#owed) standing.left.add(this.#revision)
-    standing.calls--
-    if (standing.calls > 0) return []
-    const gone = [...standing.left].filter((revision) => !standing.told.has(revision))
-    standing.told.clear()
-    standing.left.clear()
-    if (gone.length > 0) {
-      standing.clearing++
-      standing.clearedBy = Date.now() + LOCK_RELEASE_WAIT_MS
+  settle(delivered: boolean): readonly bigint[] {
+    if (this.#isSettled) return []
+    this.#isSettled = true
+    const state = this.#state
+    if (this.#revision !== null && delivered) state.delivered.add(this.#revision)
+    else if (this.#revision !== null && this.#needsRelease) state.abandoned.add(this.#revision)
+    state.calls--
+    if (state.calls > 0) return []
+    const toRelease = [...state.abandoned].filter((revision) => !state.delivered.has(revision))
+    state.delivered.clear()
+    state.abandoned.clear()
+    if (toRelease.length > 0) {
+      state.releasing++
+      state.releaseDeadline = Date.now() + LOCK_RELEASE_WAIT_MS
     }
     this.#forget()
-    return gone
+    return toRelease
   }
 
-  cleared(): void {
-    this.#standing.clearing--
+  onReleased(): void {
+    this.#state.releasing--
     this.#forget()
   }
 
   #forget(): void {
-    if (this.#standing.calls === 0 && this.#standing.clearing === 0) standings.delete(this.#name)
+    if (this.#state.calls === 0 && this.#state.releasing === 0) keyStates.delete(this.#name)
   }
 }

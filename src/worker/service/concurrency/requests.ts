@@ -10,14 +10,14 @@ import {
 } from '../../../mvcc/model/types.ts'
 import type { LeaseId } from '../../../types.ts'
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
-export function putting(key: Uint8Array, value: Uint8Array, lease: LeaseId): PutRequest {
+export function putRequest(key: Uint8Array, value: Uint8Array, lease: LeaseId): PutRequest {
   return { kind: 'put', key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false }
 }
 
-export function deletion(key: Uint8Array): DeleteRangeRequest {
-  return { kind: 'deleteRange', key, rangeEnd: NOTHING, prevKv: false }
+export function deleteRequest(key: Uint8Array): DeleteRangeRequest {
+  return { kind: 'deleteRange', key, rangeEnd: EMPTY, prevKv: false }
 }
 
 function createdAt(key: Uint8Array, revision: bigint): Compare {
@@ -25,7 +25,7 @@ function createdAt(key: Uint8Array, revision: bigint): Compare {
     result: CompareResult.Equal,
     target: CompareTarget.Create,
     key,
-    rangeEnd: NOTHING,
+    rangeEnd: EMPTY,
     operand: revision,
   }
 }
@@ -46,6 +46,6 @@ export function ifCreatedAt(
 /**
  * Returns a transaction that deletes a queue key, unless it has been recreated since `revision`.
  */
-export function giveUp(key: Uint8Array, revision: bigint): TxnRequest {
-  return ifCreatedAt(key, revision, [deletion(key)])
+export function releaseRequest(key: Uint8Array, revision: bigint): TxnRequest {
+  return ifCreatedAt(key, revision, [deleteRequest(key)])
 }

@@ -13,7 +13,7 @@ import {
   SortTarget,
 } from '../../../mvcc/model/types.ts'
 import type { LeaseId } from '../../../types.ts'
-import type { Client } from './client.ts'
+import type { ConcurrencyClient } from './client.ts'
 import { ifCreatedAt } from './requests.ts'
 
 const encoder = new TextEncoder()
@@ -21,12 +21,12 @@ const EMPTY = new Uint8Array(0)
 const SLASH = 0x2f
 
 /** The key range of a queue. Its prefix is the queue's name followed by a slash. */
-export interface Keys {
+export interface QueueRange {
   readonly key: Uint8Array
   readonly rangeEnd: Uint8Array
 }
 
-export function keysBelow(name: Uint8Array): Keys {
+export function queueRange(name: Uint8Array): QueueRange {
   const key = new Uint8Array(name.length + 1)
   key.set(name)
   key[name.length] = SLASH
@@ -36,16 +36,16 @@ export function keysBelow(name: Uint8Array): Keys {
 }
 
 /** Returns a lease's key in the queue. */
-export function placeOfLease({ key }: Keys, lease: LeaseId): Uint8Array {
+export function queueKey({ key }: QueueRange, lease: LeaseId): Uint8Array {
   const hex = encoder.encode(lease.toString(16))
-  const place = new Uint8Array(key.length + hex.length)
-  place.set(key)
-  place.set(hex, key.length)
-  return place
+  const result = new Uint8Array(key.length + hex.length)
+  result.set(key)
+  result.set(hex, key.length)
+  return result
 }
 
 /** Returns the request that reads the first key in the queue. */
-export function firstOf(keys: Keys): RangeRequest {
+export function firstKeyRequest(keys: QueueRange): RangeRequest {
   return rangeRequest({
     ...keys,
     limit: 1,
@@ -54,13 +54,13 @@ export function firstOf(keys: Keys): RangeRequest {
   })
 }
 
-interface Entered {
+interface JoinResult {
   /** The create revision of the caller's key. */
   readonly revision: bigint
   /** Whether the caller is first in the queue. */
   readonly first: boolean
   /** The lease's key if it was already in the queue, or undefined if this call created it. */
-  readonly stood: DecodedKeyValue | undefined
+  readonly existing: DecodedKeyValue | undefined
   readonly header: Uint8Array
 }
 
@@ -68,20 +68,24 @@ interface Entered {
  * Joins the queue, or finds the lease's existing key. From then on, the key is deleted if the
  * caller disconnects, unless the lease was already first.
  */
-export async function enter(client: Client, keys: Keys, put: PutRequest): Promise<Entered> {
+export async function joinQueue(
+  client: ConcurrencyClient,
+  keys: QueueRange,
+  put: PutRequest,
+): Promise<JoinResult> {
   const { key } = put
-  const head = firstOf(keys)
-  const entered = await client.enter(
+  const head = firstKeyRequest(keys)
+  const result = await client.join(
     key,
     ifCreatedAt(key, 0n, [put, head], [rangeRequest({ key }), head]),
   )
-  const [own, holder] = entered.succeeded ? [undefined, entered.ranges[0]] : entered.ranges
-  const stood = own?.kvs[0]
-  const revision = stood?.createRevision ?? BigInt(entered.revision)
+  const [own, holder] = result.succeeded ? [undefined, result.ranges[0]] : result.ranges
+  const existing = own?.kvs[0]
+  const revision = existing?.createRevision ?? BigInt(result.revision)
   const first = (holder?.kvs[0]?.createRevision ?? revision) === revision
   // A caller that was already first keeps its key if it disconnects now.
-  client.stand(revision, stood === undefined || !first)
-  return { revision, first, stood, header: entered.header }
+  client.onJoined(revision, existing === undefined || !first)
+  return { revision, first, existing, header: result.header }
 }
 
 /**
@@ -89,9 +93,9 @@ export async function enter(client: Client, keys: Keys, put: PutRequest): Promis
  * the caller's own key at that point. Both are read in one call, because its round trip delays the
  * handover to the next waiter.
  */
-export async function untilFirst(
-  client: Client,
-  keys: Keys,
+export async function waitUntilFirst(
+  client: ConcurrencyClient,
+  keys: QueueRange,
   { key, revision }: { readonly key: Uint8Array; readonly revision: bigint },
 ): Promise<{ readonly own: DecodedKeyValue | undefined; readonly header: Uint8Array }> {
   const before = rangeRequest({
@@ -106,11 +110,15 @@ export async function untilFirst(
     const { ranges, revision: now, header } = await client.ranges([before, rangeRequest({ key })])
     const [last] = ranges[0]?.kvs ?? []
     if (last === undefined) return { own: ranges[1]?.kvs[0], header }
-    await untilDeleted(client, last.key, now)
+    await waitUntilDeleted(client, last.key, now)
   }
 }
 
 /** Resolves when the key is deleted or the watch ends. */
-async function untilDeleted(client: Client, key: Uint8Array, from: number): Promise<void> {
+async function waitUntilDeleted(
+  client: ConcurrencyClient,
+  key: Uint8Array,
+  from: number,
+): Promise<void> {
   for await (const event of client.events(key, EMPTY, from)) if (event.isDelete) return
 }
