@@ -2,7 +2,7 @@
 import { streamError } from '../../base/status.ts'
 import { EtcdError } from '../../errors.ts'
 import { streamResponse } from '../http/response.ts'
-import { abortedResponseError } from '../service/broken.ts'
+import { abortedResponseError } from '../service/truncation.ts'
 
 /** Sends one progress report as a line of JSON. */
 export type ProgressReporter = (progress: Readonly<Record<string, string>>) => void

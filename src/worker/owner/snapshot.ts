@@ -7,7 +7,7 @@ import { readCallOptions } from '../http/request-context.ts'
 import { errorResponse, fileResponse } from '../http/response.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { FILE_CHUNK_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
-import { abortedResponseError, withLength } from '../service/broken.ts'
+import { abortedResponseError, withLength } from '../service/truncation.ts'
 
 /** Returns the snapshot file: the database followed by its SHA-256. */
 export async function snapshotFile<E extends JwtEnv>(

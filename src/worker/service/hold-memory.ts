@@ -1,6 +1,6 @@
 import { Errors } from '../../errors.ts'
 import { RESERVATION_TOUCH_MS, RESPONSE_WAIT_MS } from '../../limits.ts'
-import type { Account } from './long-answer.ts'
+import type { Account } from './long-response.ts'
 
 /**
  * Reserves a fixed amount for a long operation, such as a backup, and returns the function that

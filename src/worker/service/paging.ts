@@ -14,7 +14,7 @@ import type { CallOptions } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
 import { pause } from '../transport/pause.ts'
-import { type Account, longResponse, type PageSource } from './long-answer.ts'
+import { type Account, longResponse, type PageSource } from './long-response.ts'
 import { bodyOf, buildCall, errorOf } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
 

@@ -6,7 +6,7 @@ import {
   WATCH_RETRY_MS,
 } from '../../../src/limits.ts'
 import { type ClientCall, Method } from '../../../src/worker/context/contract.ts'
-import { trackedKeyCount } from '../../../src/worker/service/concurrency/queue-places.ts'
+import { trackedKeyCount } from '../../../src/worker/service/concurrency/queue-positions.ts'
 import { pause } from '../../../src/worker/transport/pause.ts'
 import { b64, unb64 } from '../../harness/encoding.ts'
 import { useJumpingClock } from '../../harness/timers.ts'

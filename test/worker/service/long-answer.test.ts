@@ -7,7 +7,7 @@ import {
   PAGE_FIRST_HOLD_MS,
   PAGE_HOLD_MS,
 } from '../../../src/limits.ts'
-import { longResponse, type PageSource } from '../../../src/worker/service/long-answer.ts'
+import { longResponse, type PageSource } from '../../../src/worker/service/long-response.ts'
 
 const MiB = 1024 * 1024
 const opened: ReadableStream<Uint8Array>[] = []

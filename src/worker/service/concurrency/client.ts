@@ -23,7 +23,7 @@ import { buildCall, callMember, errorOf } from '../members.ts'
 import { sizeOfBatch } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
 import { MemberWatchStream } from '../watch.ts'
-import { QueuePosition } from './queue-places.ts'
+import { QueuePosition } from './queue-positions.ts'
 import { deleteRequest, releaseRequest } from './requests.ts'
 
 const EMPTY = new Uint8Array(0)

@@ -11,7 +11,7 @@ import {
   PAGE_HOLD_MS,
 } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
-import { abortedResponseError } from './broken.ts'
+import { abortedResponseError } from './truncation.ts'
 
 const EMPTY = new Uint8Array(0)
 /** The largest page as JSON. Base64 needs four bytes for three. */
