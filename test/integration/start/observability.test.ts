@@ -133,10 +133,11 @@ test.concurrent('an answer says which part took the time, under a name that the 
       term: expect.any(Number),
       index: expect.any(Number),
     }
-    if (line.event !== 'audit' && line.event !== 'birth') expect(line).toMatchObject(stands)
+    if (line.event !== 'audit' && line.event !== 'member bootstrapped')
+      expect(line).toMatchObject(stands)
   }
   expect(lines.map(({ event }) => event)).toEqual(
-    expect.arrayContaining(['birth', 'wake', 'leader', 'audit']),
+    expect.arrayContaining(['member bootstrapped', 'wake', 'leader', 'audit']),
   )
 })
 
