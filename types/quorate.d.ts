@@ -1,13 +1,17 @@
 /**
- * What `quorate` gives to an app that has Quorate in its own Worker. The sources need a compiler
- * that is set as theirs is; this needs none. `npm run types` compares the two.
+ * The public API of `quorate`, for applications that embed Quorate in their own Worker. The sources
+ * require specific compiler options, but these declarations do not. `npm run types` checks that the
+ * two match.
  */
 import { DurableObject, WorkerEntrypoint } from 'cloudflare:workers'
 
-/** A member of a cluster. Export it, and bind it as `MEMBERS`. */
+/**
+ * The Durable Object class of a cluster member. Export it from your Worker and bind it as
+ * `MEMBERS`.
+ */
 export class QuorateMember extends DurableObject {}
 
-/** For bindings of other Workers. Export it if there are any. */
+/** The entrypoint for service bindings. Export it if other Workers bind to this one. */
 export class QuorateBinding extends WorkerEntrypoint {}
 
 export interface QuorateEnv {
@@ -15,20 +19,23 @@ export interface QuorateEnv {
 }
 
 export interface QuorateOptions {
-  /** Where the app's router has `fetch`: `/quorate`. Without it at the root. */
+  /** The path at which your router mounts `fetch`, such as `/quorate`. Defaults to the root. */
   readonly path?: string | undefined
-  /** A user of the cluster, as whom the app calls. Where there is a password it needs one. */
+  /** The cluster user that `binding` acts as. Required if the deployment has a password. */
   readonly user?: string | undefined
-  /** One of the clusters: `default`. */
+  /** The name of the cluster. Defaults to `default`. */
   readonly cluster?: string | undefined
-  /** The app reaches only keys that begin with it. If present, it must not be empty. */
+  /** Restricts the application to keys with this prefix. If set, it must not be empty. */
   readonly prefix?: string
 }
 
 export interface Quorate {
-  /** `connect` of @quorate/client takes it: no request leaves the Worker but for the members. */
+  /**
+   * Pass this to `connect` from `@quorate/client`. Requests go directly from your Worker to the
+   * members.
+   */
   readonly binding: EmbeddedBinding
-  /** Serves etcd's API to others. Who gets in is said as for a deployment of Quorate alone. */
+  /** Serves etcd's API to external clients. Access is configured as for a standalone deployment. */
   readonly fetch: (request: Request) => Promise<Response>
 }
 
@@ -39,7 +46,9 @@ export interface EmbeddedBinding {
 }
 
 /**
- * The cluster of this Worker. Nothing is sent, so it may stand at the top of a module. Throws a
- * TypeError if `env` has no `MEMBERS` or an option is invalid.
+ * Returns a handle to the cluster embedded in this Worker. It sends no requests, so it is safe to
+ * call at module scope.
+ *
+ * @throws TypeError if `env` has no `MEMBERS` binding or an option is invalid.
  */
 export function createQuorate(env: QuorateEnv, options?: QuorateOptions): Quorate

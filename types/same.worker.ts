@@ -1,4 +1,4 @@
-/** Compiles only if the declarations of `quorate` are true of its sources. */
+/** Compiles only if the declarations of `quorate` match its sources. */
 import type * as declared from 'quorate'
 import type * as sources from '../src/worker/embedded.ts'
 

@@ -1,7 +1,7 @@
 /**
- * protobufjs without Node's Buffer. Where there is one it prefers it, and that of Workers' Node
- * compatibility writes strings of forty characters and more wrongly (`utf8Write` without a length
- * throws). Generated code imports this.
+ * Configures protobufjs not to use Node's Buffer, which it prefers if available. The Buffer of
+ * Workers' Node.js compatibility mishandles strings of 40 or more characters (`utf8Write` throws
+ * without a length). Generated code imports this module.
  */
 import protobuf from 'protobufjs/minimal.js'
 

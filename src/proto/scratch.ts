@@ -1,6 +1,5 @@
 /**
- * A buffer that grows at its end and is used again by the next message, so that small messages cost
- * one allocation.
+ * A growable buffer that is reused between messages, so that a small message costs one allocation.
  */
 const KEEP = 256 * 1024
 
@@ -8,7 +7,7 @@ export class Scratch {
   buf = new Uint8Array(4096)
   pos = 0
 
-  /** Makes sure that n more bytes fit. */
+  /** Ensures capacity for `n` more bytes. */
   room(n: number): void {
     if (this.pos + n <= this.buf.length) return
     const grown = new Uint8Array(Math.max(this.buf.length * 2, this.pos + n))
@@ -16,7 +15,7 @@ export class Scratch {
     this.buf = grown
   }
 
-  /** What was written since `start`, in a buffer of its own; the scratch is empty afterwards. */
+  /** Returns the written bytes in a buffer that the caller owns, and resets the scratch buffer. */
   take(): Uint8Array<ArrayBuffer> {
     // `reset` drops a large buffer anyway, so one that is nearly full is handed over, not copied.
     const isFull = this.buf.length > KEEP && this.pos > 0.9 * this.buf.length
@@ -43,7 +42,7 @@ export class Scratch {
     this.pos = pos
   }
 
-  /** A varint below 2^53. */
+  /** Writes a varint below 2^53. */
   varint(n: number): void {
     this.room(10)
     const { buf } = this
@@ -60,20 +59,23 @@ export class Scratch {
     this.pos = pos
   }
 
-  /** A varint of up to 64 bits, unsigned. */
+  /** Writes an unsigned varint of up to 64 bits. */
   varint64(u: bigint): void {
     this.room(10)
     for (; u > 127n; u >>= 7n) this.buf[this.pos++] = Number(u & 0x7fn) | 0x80
     this.buf[this.pos++] = Number(u)
   }
 
-  /** Leaves a byte for the length of what follows; give the result to `close`. */
+  /** Reserves one byte for a length prefix. Pass the result to `close`. */
   open(): number {
     this.room(1)
     return this.pos++
   }
 
-  /** Writes the length of all since `open`, and makes room where one byte is not enough for it. */
+  /**
+   * Writes the length of everything since `open`, shifting the contents if it needs more than one
+   * byte.
+   */
   close(opened: number): void {
     const length = this.pos - opened - 1
     if (length < 128) {

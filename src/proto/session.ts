@@ -1,17 +1,15 @@
 /**
- * The messages of a session (session.proto). A client's message is handed over part by part as it
- * is read, so that one which is made of nothing but calls costs no more memory than its bytes.
+ * Codecs for session messages (session.proto). A client message is dispatched part by part as it is
+ * parsed, so even one packed with calls uses no more memory than its own size.
  */
 import { BYTES, malformed, ReverseWriter, VARINT, WireReader } from './wire.ts'
 
-/** The version of the protocol that this code speaks. */
+/** The protocol version that this code implements. */
 export const VERSION = 1
 
 const NOTHING: Uint8Array = new Uint8Array(0)
 
-/**
- * One call, as session.proto describes it. Its bytes are copies, because it outlives the message.
- */
+/** A call, as described in session.proto. Its bytes are copied, because it outlives the message. */
 export interface Call {
   id: number
   method: number
@@ -21,13 +19,13 @@ export interface Call {
   minRevision: number
   requireLeader: boolean
   login: number
-  /** A KeyValue; empty: none. */
+  /** An encoded KeyValue, or empty if there is none. */
   resumeAfter: Uint8Array
   json: boolean
   ageMs: number
 }
 
-/** Takes the parts of a client's message, in the order in which they lie there. */
+/** Receives the parts of a client message, in wire order. */
 export interface ClientMessageReader {
   hello(version: number, window: number): void
   login(login: number, token: string, client: string): void
@@ -35,11 +33,11 @@ export interface ClientMessageReader {
   request(call: number, request: Uint8Array, last: boolean): void
   acks(call: number, bytes: number): void
   cancel(call: number): void
-  /** Whether the rest of the message is of no use. */
+  /** Whether to stop reading the rest of the message. */
   readonly isOver: boolean
 }
 
-/** Reads a ClientMessage. Throws an EtcdError for bytes that are none. */
+/** Reads a ClientMessage. Throws an EtcdError if it is malformed. */
 export function readClientMessage(bytes: Uint8Array, parts: ClientMessageReader): void {
   const r = new WireReader(bytes)
   while (!r.done && !parts.isOver) {
@@ -60,12 +58,12 @@ export function readClientMessage(bytes: Uint8Array, parts: ClientMessageReader)
   }
 }
 
-/** The end of the submessage that begins here. */
+/** Returns the end of the submessage at the current position. */
 function within(r: WireReader): number {
   return r.submessage()
 }
 
-/** A submessage torn at its end would otherwise be read on into the next part. */
+/** Throws if a truncated field ran past the end of its submessage and into the next part. */
 function close(r: WireReader, end: number): void {
   if (r.pos !== end) throw malformed()
 }
@@ -129,7 +127,7 @@ function readCall(r: WireReader): Call {
   return call
 }
 
-/** The uint32 fields from 1 to `most` of a submessage. */
+/** Reads the uint32 fields 1 to `maxField` of a submessage. */
 function readNumbers(r: WireReader, most: number): number[] {
   const found: number[] = new Array(most).fill(0)
   const end = within(r)
@@ -174,7 +172,7 @@ function readRequest(r: WireReader, parts: ClientMessageReader): void {
   parts.request(call, request, last)
 }
 
-/** A part of the answer to a call, as session.proto describes it. */
+/** A part of a call's response, as described in session.proto. */
 export interface CallResponse {
   readonly call: number
   readonly message?: Uint8Array
@@ -187,10 +185,10 @@ export interface CallResponse {
   readonly timing?: string
 }
 
-/** About what an answer takes beside its message. */
+/** The approximate overhead of a response, excluding its message. */
 const RESPONSE_BYTES = 16
 
-/** A ServerMessage of answers; `bytes`: of their messages. */
+/** Encodes a ServerMessage of responses. `bytes` is the total size of their messages. */
 export function encodeResponses(responses: readonly CallResponse[], bytes: number): Uint8Array {
   const w = new ReverseWriter(bytes + responses.length * RESPONSE_BYTES + RESPONSE_BYTES)
   for (let i = responses.length - 1; i >= 0; i--) {

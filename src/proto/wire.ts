@@ -1,8 +1,8 @@
 /**
- * Protobuf's wire format on bytes, without an object in between. etcd's messages are few and flat,
- * so the code that turns them into the store's words (etcd/convert.ts) or into JSON
- * (proto/json/protojson.ts) reads and writes fields itself: a put costs well under a microsecond,
- * and 64-bit integers never pass through a double unasked.
+ * Reads and writes protobuf's wire format without intermediate objects. etcd's messages are few and
+ * flat, so the converters to the store's types (etcd/convert.ts) and to JSON
+ * (proto/json/protojson.ts) handle fields directly. A put takes well under a microsecond, and
+ * 64-bit integers are never implicitly converted to doubles.
  */
 import { textOf } from '../base/bytes.ts'
 import { Code, EtcdError } from '../errors.ts'
@@ -17,14 +17,14 @@ const EMPTY = new Uint8Array(0)
 const TWO28 = 0x10000000
 const encoder = new TextEncoder()
 
-/** Bytes that are not a protobuf message; Go's text. */
+/** Returns the error for an invalid protobuf message, with Go's text. */
 export function malformed(): EtcdError {
   return new EtcdError(Code.Internal, 'proto: cannot parse invalid wire-format data')
 }
 
 /**
- * One of our own messages. Throws `malformed()` for bytes that are none: another version's, or
- * torn.
+ * Decodes one of Quorate's own messages. Throws `malformed()` if the bytes are truncated or come
+ * from an incompatible version.
  */
 export function decodeMessage<T>(
   type: { readonly decode: (bytes: Uint8Array) => T },
@@ -38,14 +38,14 @@ export function decodeMessage<T>(
 }
 
 /**
- * A position in bytes. What it returns as bytes are views of its buffer, not copies: whoever keeps
- * one keeps them all. Throws `malformed()` where the bytes end early or a varint does not end.
+ * Reads protobuf fields from a buffer. Returned bytes are views, so retaining one keeps the whole
+ * buffer alive. Throws `malformed()` on truncated input or an overlong varint.
  */
 export class WireReader {
   readonly buf: Uint8Array
   pos: number
   end: number
-  // The last varint, in pieces of 28, 28 and 8 bits.
+  // The last varint read, split into 28, 28 and 8 bits.
   #low = 0
   #mid = 0
   #high = 0
@@ -103,7 +103,7 @@ export class WireReader {
     this.#high = part
   }
 
-  /** Field number and wire type: `number << 3 | type`. */
+  /** Reads a tag: `fieldNumber << 3 | wireType`. */
   tag(): number {
     this.#varint()
     if (this.#mid !== 0 || this.#high !== 0 || this.#low < 8) throw malformed()
@@ -115,18 +115,18 @@ export class WireReader {
     return this.#low !== 0 || this.#mid !== 0 || this.#high !== 0
   }
 
-  /** An int32 or an enum: the low 32 bits, signed. */
+  /** Reads an int32 or an enum from the low 32 bits. */
   int32(): number {
     this.#varint()
     return this.#low | ((this.#mid & 0xf) << 28)
   }
 
-  /** A uint32: the low 32 bits. */
+  /** Reads a uint32 from the low 32 bits. */
   uint32(): number {
     return this.int32() >>> 0
   }
 
-  /** An int64 as a number, clamped to ±Number.MAX_SAFE_INTEGER. */
+  /** Reads an int64 as a number, clamped to ±Number.MAX_SAFE_INTEGER. */
   int64Clamped(): number {
     this.#varint()
     if (this.#high === 0 && this.#mid < 0x2000000) return this.#mid * TWO28 + this.#low
@@ -147,7 +147,7 @@ export class WireReader {
     return (BigInt(this.#high * TWO28 + this.#mid) << 28n) | BigInt(this.#low)
   }
 
-  /** Length of what follows, checked against what is there. */
+  /** Reads a length prefix and checks it against the remaining bytes. */
   #length(): number {
     this.#varint()
     const n = this.#mid * TWO28 + this.#low
@@ -167,7 +167,10 @@ export class WireReader {
     return textOf(this.bytes())
   }
 
-  /** The end of the submessage that begins here; to be set as `end` while reading it. */
+  /**
+   * Reads a length prefix and returns the end of the submessage. Assign it to `end` while reading
+   * the submessage.
+   */
   submessage(): number {
     return this.#length() + this.pos
   }
@@ -183,9 +186,9 @@ export class WireReader {
 }
 
 /**
- * Writes a message from its last byte to its first, so that a length is known when its turn comes
- * and nothing is measured or moved. Fields must therefore be written in descending order. Zero
- * values are left out, as proto3 does.
+ * Writes a message back to front, so that each length is known by the time it is written and
+ * nothing has to be measured or moved. Fields must therefore be written in descending order. As in
+ * proto3, zero values are omitted.
  */
 export class ReverseWriter {
   #buf: Uint8Array
@@ -196,17 +199,17 @@ export class ReverseWriter {
     this.#pos = capacity
   }
 
-  /** What has been written, in a buffer of its own size. */
+  /** Returns the message in a buffer of exactly its size. */
   finish(): Uint8Array {
     return this.#pos === 0 ? this.#buf : this.#buf.slice(this.#pos)
   }
 
-  /** The same, where little of the buffer was left: without a copy. */
+  /** Like `finish`, but avoids the copy if the buffer is nearly full. */
   view(): Uint8Array {
     return this.#pos * 8 < this.#buf.length ? this.#buf.subarray(this.#pos) : this.finish()
   }
 
-  /** Bytes written so far; take it before writing a submessage. */
+  /** The number of bytes written so far. Read it before writing a submessage. */
   get mark(): number {
     return this.#buf.length - this.#pos
   }
@@ -220,7 +223,7 @@ export class ReverseWriter {
     this.#buf = grown
   }
 
-  /** A varint below 2^53. */
+  /** Writes a varint below 2^53. */
   #varint(n: number): void {
     let size = 1
     for (let m = n; m >= 128; m = Math.floor(m / 128)) size++
@@ -257,7 +260,7 @@ export class ReverseWriter {
     this.#tag(field, VARINT)
   }
 
-  /** Any integer field whose value is a safe integer, negative or not. */
+  /** Writes an integer field whose value is a safe integer, which may be negative. */
   number(field: number, v: number): void {
     if (v === 0) return
     if (v > 0) this.#varint(v)
@@ -265,13 +268,13 @@ export class ReverseWriter {
     this.#tag(field, VARINT)
   }
 
-  /** An int64 or uint64 of full width. */
+  /** Writes a full-width int64 or uint64. */
   bigint(field: number, v: bigint): void {
     if (v === 0n) return
     this.bigintPresent(field, v)
   }
 
-  /** As `bigint`, but a zero is written too: a set member of a oneof. */
+  /** Like `bigint`, but also writes zero, as needed for a set member of a oneof. */
   bigintPresent(field: number, v: bigint): void {
     if (v >= 0n && v <= 0x1fffffffffffffn) this.#varint(Number(v))
     else this.#varint64(BigInt.asUintN(64, v))
@@ -282,7 +285,7 @@ export class ReverseWriter {
     if (v.length !== 0) this.bytesPresent(field, v)
   }
 
-  /** As `bytes`, but an empty one is written too: an element of a list. */
+  /** Like `bytes`, but also writes an empty value, as needed for a list element. */
   bytesPresent(field: number, v: Uint8Array): void {
     this.#room(v.length)
     this.#pos -= v.length
@@ -300,8 +303,7 @@ export class ReverseWriter {
   }
 
   /**
-   * Closes the submessage that was written since `mark`; an empty one is written too, for it is
-   * set.
+   * Closes the submessage written since `mark`. An empty one is also written, because it is set.
    */
   submessage(field: number, mark: number): void {
     this.#varint(this.#buf.length - this.#pos - mark)

@@ -1,42 +1,42 @@
-/** What a test may ask for, beside etcd's API. */
+/** The commands available to tests in addition to etcd's API. */
 import { type Env, edge } from '../worker/edge.ts'
 import { type Faults, faultsOf, reaching } from './faults.ts'
 import type { QuorateMember } from './member.ts'
 
 export type Command =
-  /** Makes a cluster of so many members, under a name of its own. */
+  /** Creates a cluster with this many members and a unique name. */
   | { readonly do: 'make'; readonly members: number }
   | { readonly do: 'delete' }
-  /** Tells who leads, once somebody does. */
+  /** Waits for a leader and returns its name. */
   | { readonly do: 'leader' }
-  /** Nobody reaches these members any more. */
+  /** Makes these members unreachable. */
   | { readonly do: 'cutOff'; readonly members: readonly string[] }
-  /** All members are reached again. */
+  /** Makes all members reachable again. */
   | { readonly do: 'heal' }
-  /** Ends the leader's life, and tells its name once another leads. */
+  /** Kills the leader, waits for a new one, and returns the old leader's name. */
   | { readonly do: 'killLeader' }
-  /** So many milliseconds pass at once; done when the leases that ended by it are gone. */
+  /** Advances the clock by `ms` milliseconds, and waits until expired leases have been revoked. */
   | { readonly do: 'advance'; readonly ms: number }
 
 export interface CallResponse {
-  /** Why it was not done. */
+  /** The reason why the command failed. */
   readonly error?: string
   readonly cluster?: string
   readonly members?: readonly string[]
   readonly leader?: string
 }
 
-/** How long a leader may take to be found, milliseconds. */
+/** How long to wait for a leader, in milliseconds. */
 const LEADER_MS = 15_000
 const LOOK_MS = 20
 const LOOKS_A_CALL = 50
 
-/** What a test has done wrong. */
+/** An error caused by the test, which is returned to it in the response. */
 class Mistake extends Error {}
 
 let made = 0
 
-/** Carries out commands for one request. */
+/** Runs commands for one request. */
 export class Commands {
   readonly #env: Env
   readonly #ctx: ExecutionContext
@@ -60,7 +60,7 @@ export class Commands {
       case 'make':
         return this.#make(command.members)
       case 'delete':
-        // A deleted cluster counts until all its members have heard of it.
+        // A deleted cluster still counts until all of its members have been notified.
         faultsOf(cluster)?.lost.clear()
         await this.#call('DELETE', `/clusters/${cluster}`)
         return {}
@@ -91,7 +91,9 @@ export class Commands {
     const { lost, objects } = await this.#faults(cluster)
     for (const member of members)
       if (!objects.has(member))
-        throw new Mistake(`there is no member ${member}, but ${[...objects.keys()].join(', ')}`)
+        throw new Mistake(
+          `unknown member ${member}. Valid members: ${[...objects.keys()].join(', ')}`,
+        )
     for (const member of members) lost.add(member)
     await Promise.all(members.map((member) => this.#kill(cluster, member)))
     return {}
@@ -103,7 +105,7 @@ export class Commands {
     const leader = await this.#leader(cluster)
     lost.add(leader)
     await this.#kill(cluster, leader)
-    // Where the others are too few to choose one, the platform brings back the same.
+    // If the others lack a quorum to elect a new leader, let the old one restart.
     if (!hasMajority(faults)) lost.delete(leader)
     await this.#leader(cluster)
     lost.delete(leader)
@@ -119,23 +121,24 @@ export class Commands {
 
   async #leader(cluster: string): Promise<string> {
     const faults = await this.#faults(cluster)
-    // At once: a test that waits ends before it hears why. And who led may not know yet.
-    if (!hasMajority(faults)) throw new Mistake('no member leads: too many of them are cut off')
+    // Fail immediately, or the test would time out without seeing the cause. Also, the old leader
+    // may not have noticed yet that it lost its quorum.
+    if (!hasMajority(faults)) throw new Mistake('no leader: too many members are cut off')
     const { lost, objects } = faults
     for (let look = 0; look < LEADER_MS / LOOK_MS; look++) {
-      // Members that sleep have no leader until somebody asks.
+      // A sleeping cluster has no leader until a request wakes it.
       if (look % LOOKS_A_CALL === 0) this.#ctx.waitUntil(this.#wake(cluster))
       for (const member of objects.keys())
-        if (!lost.has(member) && (await this.#stub(cluster, member).leads)) return member
+        if (!lost.has(member) && (await this.#stub(cluster, member).isLeader)) return member
       await scheduler.wait(LOOK_MS)
     }
-    throw new Mistake(`no member leads after ${LEADER_MS / 1000} s`)
+    throw new Mistake(`no leader after ${LEADER_MS / 1000} s`)
   }
 
   async #faults(cluster: string): Promise<Faults> {
     if (faultsOf(cluster) === undefined) await this.#wake(cluster)
     const faults = faultsOf(cluster)
-    if (faults === undefined) throw new Mistake(`there is no cluster ${cluster}`)
+    if (faults === undefined) throw new Mistake(`cluster ${cluster} does not exist`)
     return faults
   }
 
@@ -146,9 +149,9 @@ export class Commands {
   }
 
   async #kill(cluster: string, member: string): Promise<void> {
-    // Nobody is left to answer.
+    // The call always fails, because the object aborts before it can respond.
     await this.#stub(cluster, member)
-      .die()
+      .kill()
       .catch(() => {})
   }
 
@@ -157,7 +160,7 @@ export class Commands {
     await response.body?.cancel()
   }
 
-  /** A call as the deployment's owner. */
+  /** Calls the edge with admin access. */
   async #call(method: string, path: string, body: string | null = null): Promise<Response> {
     const request = new Request(`http://localhost${path}`, { method, body })
     type Incoming = Parameters<typeof edge.fetch>[0]

@@ -1,24 +1,26 @@
 /**
- * What is wrong with the clusters, on purpose. All members of this Worker run in one isolate (it is
- * only ever run by workerd on one machine), so a variable of this module reaches them all.
+ * Injected faults. This Worker only runs in a local workerd, where all members share one isolate,
+ * so module state is visible to all of them.
  */
 import type { Alarm, Clock, Ports } from '../ports.ts'
 
-/** Of one cluster. */
+/** The faults of one cluster. */
 export interface Faults {
-  /** The names of the members that nobody reaches. */
+  /** The names of the unreachable members. */
   readonly lost: Set<string>
-  /** Milliseconds by which the clocks of its members are ahead of the machine's. */
+  /** How far the members' clocks are ahead of the system clock, in milliseconds. */
   ahead: number
-  /** The names of the members' objects, by the names of the members. */
+  /** Maps member names to Durable Object names. */
   readonly objects: Map<string, string>
 }
 
 const OBJECT = /^([^./]+)(?:\.(\d+))?\/([^./]+)/
-/** By the names of clusters: only the newest of a name, since the others are deleted. */
+/**
+ * Keyed by cluster name. Only the newest generation is kept, because older ones have been deleted.
+ */
 const clusters = new Map<string, Faults & { readonly generation: number }>()
 
-/** The cluster and the name of the member that an object is. */
+/** Returns the cluster faults and the member name for a Durable Object name. */
 export function standingOf(object: string): { readonly faults: Faults; readonly member: string } {
   const [, name = '', digits = '0', member = ''] = OBJECT.exec(object) ?? []
   const generation = Number(digits)
@@ -30,7 +32,7 @@ export function standingOf(object: string): { readonly faults: Faults; readonly 
   return { faults, member }
 }
 
-/** Undefined: no member of such a cluster has been called yet. */
+/** Returns undefined if no member of the cluster has been called yet. */
 export function faultsOf(cluster: string): Faults | undefined {
   return clusters.get(cluster)
 }
@@ -39,7 +41,7 @@ function well(): Faults {
   return { lost: new Set(), ahead: 0, objects: new Map() }
 }
 
-/** The platform, as far as it is later than on this machine. */
+/** Wraps the clock and the alarm to apply the cluster's clock offset. */
 export function laterPorts(ports: Ports, faults: Faults): Ports {
   const clock: Clock = { ...ports.clock, now: () => ports.clock.now() + faults.ahead }
   const alarm: Alarm = {
@@ -53,7 +55,7 @@ export function laterPorts(ports: Ports, faults: Faults): Ports {
   return { ...ports, clock, alarm }
 }
 
-/** The same environment, where the way to a member that is lost leads nowhere. */
+/** Wraps `env` so that requests to unreachable members fail. */
 export function reaching<E extends { readonly MEMBERS: DurableObjectNamespace }>(env: E): E {
   const { MEMBERS } = env
   const get = (

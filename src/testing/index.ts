@@ -1,6 +1,6 @@
 /**
- * Quorate for the tests of apps: the Worker as it is, and commands that make and harm its clusters.
- * `@quorate/client/testing` runs it, and gives the commands.
+ * Quorate for application tests: the regular Worker, plus commands that create clusters and inject
+ * faults. `@quorate/client/testing` runs it and sends the commands.
  */
 import { WorkerEntrypoint } from 'cloudflare:workers'
 import {
@@ -20,13 +20,13 @@ import { reaching } from './faults.ts'
 
 export { QuorateMember } from './member.ts'
 
-// What members tell of themselves would drown what an app's tests say. Warnings and errors stay.
+// Member logs would drown out the application's test output. Keep only warnings and errors.
 console.debug = console.info = console.log = () => {}
 
-/** The clusters that bindings reach, by the names in their props: each test has a new one. */
+/** Maps the cluster name in a binding's props to the current test's cluster. */
 const current = new Map<string, string>()
 
-/** As in a deployment, but one binding reaches one cluster after the other. */
+/** Like the production binding, but it switches to each newly created cluster. */
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   call(
     method: number,
@@ -44,7 +44,7 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
     return sessionByBinding(this.#binding, cf)
   }
 
-  /** Carries out a command for the cluster that this binding reaches. */
+  /** Runs a command on this binding's current cluster. */
   async testing(command: Command): Promise<CallResponse> {
     const response = await new Commands(this.env, this.ctx).run(this.#cluster, command)
     if (command.do === 'make' && response.cluster !== undefined) {
@@ -72,7 +72,8 @@ export default {
     const { host, pathname, searchParams } = new URL(request.url)
     if (pathname !== '/testing' || request.method === 'OPTIONS')
       return edge.fetch(request, reaching(env), ctx)
-    // Commands act as the owner, so only this machine may send them, whatever the variables allow.
+    // Commands have admin access, so accept them only from this machine, regardless of
+    // configuration.
     const rejection = checkHostAccess(
       { method: request.method, headers: request.headers, request },
       host,
@@ -82,7 +83,7 @@ export default {
     const command = (await request.json()) as Command
     const cluster = searchParams.get('cluster') ?? ''
     const response = await new Commands(env, ctx).run(cluster, command)
-    // A test may run in what behaves as a page does, happy-dom say.
+    // Tests may run in a browser-like environment that enforces CORS, such as happy-dom.
     return Response.json(response, { headers: { 'access-control-allow-origin': '*' } })
   },
 } satisfies ExportedHandler<Env>

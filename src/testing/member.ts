@@ -1,11 +1,11 @@
-/** A member that can be lost, and whose time can pass at once. */
+/** A member that can be made unreachable and whose clock can be advanced. */
 import { QuorateMember as Member, type MemberEnv } from '../durable/index.ts'
 import { LEASE_CLOCK_STEP_MS } from '../limits.ts'
 import type { Ports } from '../ports.ts'
 import { Role } from '../raft/index.ts'
 import { laterPorts, reaching, standingOf } from './faults.ts'
 
-/** When a lost member looks whether its alarm may ring, milliseconds. */
+/** How long an unreachable member postpones its alarm, in milliseconds. */
 const RETRY_MS = 1000
 
 export class QuorateMember extends Member {
@@ -23,27 +23,28 @@ export class QuorateMember extends Member {
     return laterPorts(super.ports(object), standingOf(object).faults)
   }
 
-  /** Ends this life, with its connections. */
-  die(): void {
+  /** Aborts the Durable Object and closes its connections. */
+  kill(): void {
     this.ctx.abort('killed by a test')
   }
 
-  get leads(): boolean {
+  get isLeader(): boolean {
     const replica = this.member?.replica ?? null
     return replica !== null && replica.role === Role.Leader && !replica.asleep
   }
 
-  /** Leases are over, and their keys are not deleted yet. */
+  /** Whether any expired leases still have to be revoked. */
   get isExpiring(): boolean {
     return this.member?.replica?.leases.busy ?? false
   }
 
-  /** Lets time pass for the whole cluster. This member has to lead: it reckons when leases end. */
+  /** Advances the whole cluster's clock. Call it on the leader, which tracks lease expiry. */
   advance(ms: number): void {
     const { faults } = standingOf(this.ctx.id.name ?? '')
     for (let left = ms; left > 0; left -= LEASE_CLOCK_STEP_MS) {
       faults.ahead += Math.min(left, LEASE_CLOCK_STEP_MS)
-      // The clock of leases follows by a step a look (src/lease/clock.ts), lest a jump end them.
+      // The lease clock advances by at most one step per reading, so that a clock jump does not
+      // expire leases (src/lease/clock.ts).
       this.member?.replica?.leases.nextDue()
     }
   }

@@ -1,4 +1,4 @@
-/** Reads a message from JSON, field by field, and writes it as protobuf meanwhile. */
+/** Parses a JSON message field by field and writes it as protobuf in the same pass. */
 import { Scratch } from '../scratch.ts'
 import { BYTES, VARINT } from '../wire.ts'
 import { decodeBase64, STANDARD, URL_SAFE } from './base64.ts'
@@ -23,7 +23,7 @@ import { type Field, hashStep, Kind, type Message, type MessageName, message } f
 const SPACE_AROUND = /^[\t-\r \u0085\p{Z}]|[\t-\r \u0085\p{Z}]$/u
 const encoder = new TextEncoder()
 
-/** Messages are written here. Whoever reads a message takes it, or resets this. */
+/** The output buffer. After reading a message, the caller must call `take` or `reset`. */
 export const out = new Scratch()
 
 function invalid(cursor: Cursor, field: Field, pos: number): Fault {
@@ -33,7 +33,7 @@ function invalid(cursor: Cursor, field: Field, pos: number): Fault {
   )
 }
 
-/** Consumes an object, and writes its fields. */
+/** Consumes a JSON object and writes its fields. */
 export function readMessage(cursor: Cursor, type: Message): void {
   if (cursor.skipSpace() !== OPEN_BRACE)
     throw cursor.pos < cursor.json.length ? cursor.unexpected() : cursor.malformed()
@@ -76,7 +76,7 @@ export function readMessage(cursor: Cursor, type: Message): void {
   cursor.leave()
 }
 
-/** Consumes the name of a field. Undefined: the message has no such field. */
+/** Consumes a field name. Returns undefined if the message has no such field. */
 function readName(cursor: Cursor, type: Message): Field | undefined {
   const { json } = cursor
   const from = cursor.pos + 1
@@ -85,8 +85,7 @@ function readName(cursor: Cursor, type: Message): Field | undefined {
   for (;;) {
     const c = json[p] as number
     if (c === QUOTE) break
-    // The slow way: the name has escapes or non-ASCII characters, ends too early, or has a control
-    // character.
+    // Slow path: the name is truncated, or has escapes, control characters or non-ASCII characters.
     if (c === BACKSLASH || !(c >= 0x20 && c < 0x80)) {
       const name = cursor.string()
       return type.fields.find((f) => f.name === name || f.jsonName === name)
@@ -126,8 +125,8 @@ function readList(cursor: Cursor, field: Field): void {
 }
 
 /**
- * Reads one value of a field; it begins with `c` at `pos`. A zero is left out unless it is to be
- * kept.
+ * Reads one value of a field. `c` is its first byte. Zero values are omitted unless `keepZero` is
+ * set.
  */
 function readValue(cursor: Cursor, field: Field, c: number, keepZero: boolean): void {
   if (field.kind === Kind.bytes) readBytes(cursor, field, c, keepZero)
@@ -140,7 +139,7 @@ function readValue(cursor: Cursor, field: Field, c: number, keepZero: boolean): 
   else if (field.kind === Kind.string) readString(cursor, field, c, keepZero)
   else if (field.kind === Kind.enum && c === QUOTE) {
     const number = field.enumNames.indexOf(cursor.string())
-    // A name that the enum doesn't have counts as an absent field.
+    // An unknown enum name is treated as an absent field.
     if (number > 0 || (number === 0 && keepZero)) writeInteger(field, number)
   } else readInteger(cursor, field, c, keepZero)
 }
@@ -171,7 +170,7 @@ function writeInteger(field: Field, n: number): void {
 function readInteger(cursor: Cursor, field: Field, c: number, keepZero: boolean): void {
   const { json } = cursor
   const at = cursor.pos
-  // The fast way: up to 15 digits, in quotes or not, and nothing else.
+  // Fast path: up to 15 plain digits, quoted or not.
   let p = c === QUOTE ? at + 1 : at
   const negative = json[p] === MINUS
   if (negative) p++
@@ -225,7 +224,7 @@ function readBytes(cursor: Cursor, field: Field, c: number, keepZero: boolean): 
     !decodeBase64(cursor, out, from + 1, STANDARD, opened) &&
     !decodeBase64(cursor, out, from + 1, URL_SAFE, opened)
   ) {
-    // The text has escapes, or is not base64.
+    // The string contains escapes or is not valid base64.
     let text = cursor.string()
     const padded = text.length % 4 === 0
     const table = /[-_]/.test(text) ? URL_SAFE : STANDARD

@@ -1,7 +1,7 @@
-/** Integers as protojson reads them: the range of each kind, and the meaning of a JSON number. */
+/** Parses integers as protojson does. */
 import { Kind } from './schema.ts'
 
-/** The least and the largest value of each kind of integer. */
+/** The minimum and maximum of each integer kind. */
 export const INT_RANGE: Readonly<Partial<Record<Kind, readonly [bigint, bigint]>>> = {
   [Kind.int64]: [-(2n ** 63n), 2n ** 63n - 1n],
   [Kind.uint64]: [0n, 2n ** 64n - 1n],
@@ -10,9 +10,9 @@ export const INT_RANGE: Readonly<Partial<Record<Kind, readonly [bigint, bigint]>
 }
 
 /**
- * The integer that a JSON number at the start of `text` means; null: it is none. `1.0`, `1e3` and
- * `10e-1` are integers. As in Go's parser, what follows the number is not looked at unless it could
- * belong to it.
+ * Parses the JSON number at the start of `text`, and returns null if it is not an integer. `1.0`,
+ * `1e3` and `10e-1` are integers. As in Go's parser, trailing text is ignored unless it could be
+ * part of the number.
  */
 export function integer(text: string): bigint | null {
   const m = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?\d+))?(?![-+._0-9A-Za-z])/.exec(text)
@@ -35,7 +35,7 @@ export function integer(text: string): bigint | null {
   return m[1] === '-' ? -value : value
 }
 
-/** Without those at its end. A regular expression would try each of very many zeros anew. */
+/** Removes trailing zeros. A regular expression would backtrack on a long run of zeros. */
 function withoutZeros(digits: string): string {
   let end = digits.length
   while (digits[end - 1] === '0') end--

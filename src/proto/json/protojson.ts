@@ -1,4 +1,4 @@
-/** ProtoJSON, as etcd's gateway speaks it: requests in, answers out. */
+/** The ProtoJSON encoding of etcd's gateway. Decodes requests and encodes responses. */
 
 import { readJSON } from './read.ts'
 import type { MessageName } from './schema.ts'
@@ -9,7 +9,7 @@ export { PagedJSON, writeJSON } from './write.ts'
 
 const EMPTY = new Uint8Array(0)
 
-/** The first JSON value of a unary request's body; an empty body means `{}`. */
+/** Decodes the first JSON value of a unary request's body. An empty body means `{}`. */
 export function requestFromJSON(name: MessageName, body: Uint8Array): Uint8Array<ArrayBuffer> {
   return readJSON(name, body)?.message ?? EMPTY
 }

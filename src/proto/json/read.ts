@@ -1,9 +1,10 @@
 /**
- * JSON in, protobuf out: a request's body becomes its message in one pass over its bytes, with no
- * object in between. It accepts and refuses what etcd 3.7's gateway does (Go's protojson with
- * unknown fields discarded): names in snake_case or lowerCamelCase, 64-bit integers exact as
- * numbers or strings, base64 of either alphabet, `null` as unset. It refuses a duplicate field, a
- * second member of a oneof, and bad UTF-8.
+ * Converts a JSON request to protobuf in one pass, without intermediate objects.
+ *
+ * It accepts the same input as etcd 3.7's gateway (Go's protojson, discarding unknown fields):
+ * names in snake_case or lowerCamelCase, exact 64-bit integers as numbers or strings, standard or
+ * URL-safe base64, and `null` for an unset field. It rejects duplicate fields, a second member of a
+ * oneof, and invalid UTF-8.
  */
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { Cursor, END, Fault, ILL_FORMED, lossy } from './cursor.ts'
@@ -12,7 +13,7 @@ import { type MessageName, message } from './schema.ts'
 import { stringFault } from './string.ts'
 import { scan } from './syntax.ts'
 
-/** Line and column of a position, in characters from 1, counted from the beginning of the value. */
+/** Formats a position as a 1-based line and column, in characters from the start of the value. */
 function lineAndColumn(json: Uint8Array, from: number, pos: number): string {
   const lines = lossy.decode(json.subarray(from, pos)).split('\n')
   return `(line ${lines.length}:${[...(lines.at(-1) ?? '')].length + 1})`
@@ -21,8 +22,8 @@ function lineAndColumn(json: Uint8Array, from: number, pos: number): string {
 function rejection(fault: Fault, json: Uint8Array, from: number): EtcdError {
   const scanned = scan(json, from)
   const refused = (text: string) => new EtcdError(Code.InvalidArgument, text)
-  if (scanned.kind === 'cut short') return Errors.unexpectedEOF()
-  if (scanned.kind === 'no JSON') return refused(scanned.why)
+  if (scanned.kind === 'truncated') return Errors.unexpectedEOF()
+  if (scanned.kind === 'invalid') return refused(scanned.why)
   const why =
     fault.text === ILL_FORMED ? stringFault(json.subarray(0, scanned.end), fault.pos) : fault.text
   if (why === null) return refused('proto: unexpected EOF')
@@ -32,15 +33,15 @@ function rejection(fault: Fault, json: Uint8Array, from: number): EtcdError {
 }
 
 export interface Read {
-  /** The message in protobuf. */
+  /** The message, encoded as protobuf. */
   readonly message: Uint8Array<ArrayBuffer>
-  /** Where the JSON value ends. */
+  /** The offset just past the JSON value. */
   readonly next: number
 }
 
 /**
- * The first JSON value from `from` on, as a message; null: only white space is left. Throws an
- * EtcdError (code 3).
+ * Converts the first JSON value at or after `from` to a message. Returns null if only whitespace
+ * remains. Throws an EtcdError (code 3) for invalid input.
  */
 export function readJSON(name: MessageName, json: Uint8Array, from = 0): Read | null {
   const cursor = new Cursor(json, from)

@@ -19,22 +19,22 @@ export const Kind = {
 export type Kind = (typeof Kind)[keyof typeof Kind]
 
 export interface Field {
-  /** The name as in etcd.proto, which answers use. */
+  /** The name in etcd.proto, which responses use. */
   readonly name: string
-  /** The name in lowerCamelCase, which requests may use as well. */
+  /** The lowerCamelCase name, which requests may also use. */
   readonly jsonName: string
   readonly number: number
   readonly kind: Kind
-  /** The name of its type in a refusal. */
+  /** The type name used in error messages. */
   readonly kindName: string
   readonly repeated: boolean
   readonly oneof: string | null
-  /** The field's own bit within the message. */
+  /** A bit that is unique to this field within its message. */
   readonly bit: number
-  /** The bits of all members of its oneof; 0 without one. */
+  /** The bits of all members of the field's oneof, or 0 if it is not in one. */
   readonly oneofBits: number
   readonly enumNames: readonly string[]
-  /** Its type, if that is a message. */
+  /** The field's type, if it is a message. */
   readonly messageName: MessageName | null
   /** `,"name":` */
   readonly jsonKey: Uint8Array
@@ -45,15 +45,15 @@ export interface Field {
 export interface Message {
   readonly name: MessageName
   readonly fields: readonly Field[]
-  /** By field number; holes where a number is not used. */
+  /** Indexed by field number, with holes for unused numbers. */
   readonly byNumber: readonly (Field | undefined)[]
-  /** By `hashName` of either name. */
+  /** Keyed by the `hashName` of both names. */
   readonly byHash: ReadonlyMap<number, Field>
 }
 
 const ascii = new TextEncoder()
 
-/** One step of the hash of a field's name. */
+/** Adds one byte to the hash of a field name. */
 export function hashStep(hash: number, byte: number): number {
   return (Math.imul(hash, 31) + byte) | 0
 }
@@ -64,9 +64,7 @@ function hashName(name: Uint8Array): number {
   return h
 }
 
-/**
- * protoc's form of a field's name: each underscore goes, and the letter after it becomes a capital.
- */
+/** Converts a field name as protoc does: drops each underscore and capitalizes the next letter. */
 function lowerCamel(name: string): string {
   return name.replace(/_(.?)/g, (_, c: string) => c.toUpperCase())
 }
@@ -110,7 +108,7 @@ function build(name: MessageName): Message {
     for (const n of [f.asciiName, f.asciiJsonName]) {
       const other = byHash.get(hashName(n))
       if (other !== undefined && other !== f)
-        throw new Error(`schema: two names of ${name} have one hash`)
+        throw new Error(`schema: hash collision between field names of ${name}`)
       byHash.set(hashName(n), f)
     }
   }

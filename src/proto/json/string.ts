@@ -1,18 +1,18 @@
 /**
- * Why protojson refuses a string that Go's encoding/json accepted: protojson reads the string next,
- * byte by byte (internal/encoding/json, parseString). Only refused strings are read here;
- * proto/json/read.ts reads accepted ones once.
+ * Explains why protojson rejects a string that Go's encoding/json accepted. protojson rereads the
+ * string byte by byte (internal/encoding/json, parseString). This runs only for rejected strings.
+ * Valid ones are read once, by proto/json/read.ts.
  */
 import { quotedBytes, runeAt } from './go-quote.ts'
 
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
-/** `\uXXXX`. */
+/** The length of `\uXXXX`. */
 const ESCAPE_BYTES = 6
 
 /**
- * `json` ends with the value that contains the string; `from` is the string's opening quote. Null:
- * the value ends where an escape should be.
+ * Returns protojson's error text for the string whose opening quote is at `from`. `json` ends with
+ * the enclosing value. Returns null if the value ends before an expected escape.
  */
 export function stringFault(json: Uint8Array, from: number): string | null {
   for (let p = from + 1; json[p] !== QUOTE; ) {
@@ -32,10 +32,10 @@ export function stringFault(json: Uint8Array, from: number): string | null {
     }
     p += ESCAPE_BYTES
   }
-  throw new Error('this string has no fault')
+  throw new Error('the string is valid')
 }
 
-/** The UTF-16 unit of the \u escape that begins there; null: there is none. */
+/** Returns the UTF-16 code unit of the \u escape at `at`, or null if there is none. */
 function escapedUnit(json: Uint8Array, at: number): number | null {
   const written = /^\\u([0-9a-fA-F]{4})$/.exec(
     String.fromCharCode(...json.subarray(at, at + ESCAPE_BYTES)),

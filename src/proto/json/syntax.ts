@@ -1,7 +1,7 @@
 /**
- * Why bytes are not JSON, in the words of Go's encoding/json, which reads a request before etcd's
- * gateway looks at its fields. Only refused bytes are read here; proto/json/read.ts reads accepted
- * ones once.
+ * Reproduces the syntax errors of Go's encoding/json, which scans a request before etcd's gateway
+ * parses its fields. This runs only for rejected input. Valid input is read once, by
+ * proto/json/read.ts.
  */
 import { MAX_JSON_DEPTH } from '../../limits.ts'
 import { quotedByte } from './go-quote.ts'
@@ -20,7 +20,7 @@ function isHex(byte: number): boolean {
   return isDigit(byte) || (byte >= 0x41 && byte <= 0x46) || (byte >= 0x61 && byte <= 0x66)
 }
 
-/** Ends the scan: the text is its result; null: the value does not end. */
+/** Thrown to end the scan. `text` is the error message, or null if the value is truncated. */
 class Refused {
   readonly text: string | null
   constructor(text: string | null) {
@@ -28,10 +28,10 @@ class Refused {
   }
 }
 
-/** Reads one value, of any depth, without recursion. */
+/** Scans one value of any depth, without recursion. */
 class Scanner {
   readonly #json: Uint8Array
-  /** The next byte. */
+  /** The offset of the next byte. */
   pos: number
 
   constructor(json: Uint8Array, from: number) {
@@ -45,7 +45,7 @@ class Scanner {
     )
   }
 
-  /** The next byte that is not white space, not yet consumed. */
+  /** Skips whitespace and returns the next byte without consuming it. */
   #peek(): number | undefined {
     while (this.pos < this.#json.length && isSpace(this.#json[this.pos] as number)) this.pos++
     return this.#json[this.pos]
@@ -98,7 +98,7 @@ class Scanner {
     }
   }
 
-  /** The key of an object and its colon. */
+  /** Consumes an object key and its colon. */
   #key(): void {
     if (this.#peek() !== 0x22)
       this.#refuse(this.#peek(), 'looking for beginning of object key string')
@@ -108,7 +108,7 @@ class Scanner {
   }
 
   value(): void {
-    // For each open bracket, the byte that closes it.
+    // The expected closing byte of each open bracket.
     const open: number[] = []
     for (;;) {
       const c = this.#peek()
@@ -128,7 +128,7 @@ class Scanner {
       else if (word !== undefined) this.#literal(word)
       else if (c === 0x2d || isDigit(c)) this.#number()
       else this.#refuse(c, 'looking for beginning of value')
-      // After a value: closes what it ends, or goes on to the next.
+      // After a value, close any finished containers, then continue with the next element.
       for (;;) {
         const close = open.at(-1)
         if (close === undefined) return
@@ -148,18 +148,18 @@ class Scanner {
 }
 
 export type Scanned =
-  | { readonly kind: 'whole'; readonly end: number }
-  | { readonly kind: 'cut short' }
-  | { readonly kind: 'no JSON'; readonly why: string }
+  | { readonly kind: 'complete'; readonly end: number }
+  | { readonly kind: 'truncated' }
+  | { readonly kind: 'invalid'; readonly why: string }
 
-/** Where the value that begins at `from` ends, or why it is not JSON. */
+/** Scans the value at `from`, and returns its end or the reason why it is not valid JSON. */
 export function scan(json: Uint8Array, from: number): Scanned {
   const scanner = new Scanner(json, from)
   try {
     scanner.value()
-    return { kind: 'whole', end: scanner.pos }
+    return { kind: 'complete', end: scanner.pos }
   } catch (e) {
     if (!(e instanceof Refused)) throw e
-    return e.text === null ? { kind: 'cut short' } : { kind: 'no JSON', why: e.text }
+    return e.text === null ? { kind: 'truncated' } : { kind: 'invalid', why: e.text }
   }
 }

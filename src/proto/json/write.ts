@@ -1,8 +1,9 @@
 /**
- * Protobuf in, JSON out: a member's answer becomes etcd's JSON in one pass over its bytes. It is
- * written as by etcd's gateway: names as in etcd.proto, zeros left out, set messages kept
- * (`"header":{}`), 64-bit integers as strings, bytes in padded base64, enums by name. Fields come
- * in the order in which they were written; the elements of a repeated one come together.
+ * Converts a protobuf response to JSON in one pass.
+ *
+ * The output matches etcd's gateway: names as in etcd.proto, zero values omitted, set messages kept
+ * (`"header":{}`), 64-bit integers as strings, bytes as padded base64, and enums by name. Fields
+ * appear in wire order, and the elements of a repeated field must be adjacent.
  */
 
 import { Scratch } from '../scratch.ts'
@@ -33,7 +34,7 @@ function byte(b: number): void {
   out.buf[out.pos++] = b
 }
 
-/** Writes a safe integer that is not negative, in decimal digits. */
+/** Writes a non-negative safe integer in decimal. */
 function digits(n: number): void {
   out.room(17)
   let size = 1
@@ -54,8 +55,8 @@ function digits(n: number): void {
 }
 
 /**
- * Digits of the few ids that do not fit a double: those of a cluster and its members, the same in
- * every answer.
+ * Caches the digits of IDs too large for a double. The same few cluster and member IDs occur in
+ * every response.
  */
 const idDigits = new Map<bigint, Uint8Array>()
 const MAX_IDS = 64
@@ -105,7 +106,7 @@ function base64(bytes: Uint8Array, from: number, to: number): void {
   out.pos = w
 }
 
-/** Writes UTF-8 text in quotes. */
+/** Writes UTF-8 text as a JSON string. */
 function string(bytes: Uint8Array): void {
   out.room(bytes.length * 6 + 2)
   const { buf } = out
@@ -131,7 +132,8 @@ function string(bytes: Uint8Array): void {
 }
 
 /**
- * Writes the value of a field. False: it is a zero, which is not written unless it is to be kept.
+ * Writes a field's value. Returns false if it was omitted because it is zero and `keepZero` is not
+ * set.
  */
 function value(r: WireReader, field: Field, keepZero: boolean): boolean {
   switch (field.kind) {
@@ -200,10 +202,10 @@ function value(r: WireReader, field: Field, keepZero: boolean): boolean {
   }
 }
 
-/** Whether the object's next field is its first, which has no comma before it. */
+/** Whether the next field is the object's first, and so needs no comma. */
 let first = true
 
-/** Writes a field's name and colon; nothing for the elements of a list. */
+/** Writes a field's name and colon, except for the elements of a list. */
 function key(field: Field): void {
   if (field.repeated) return
   name(field)
@@ -214,7 +216,7 @@ function name(field: Field): void {
   first = false
 }
 
-/** Writes the object of a message that follows its length. */
+/** Writes a length-prefixed message as an object. */
 function submessage(r: WireReader, type: Message): void {
   const outer = r.end
   const outerFirst = first
@@ -246,7 +248,7 @@ function object(r: WireReader, type: Message): void {
       value(r, field, field.oneofBits !== 0)
       continue
     }
-    // Numbers may be packed into one field: then read all within its length.
+    // Repeated numbers may be packed into one length-delimited field.
     const end = packed ? r.submessage() : r.pos + 1
     while (r.pos < end) {
       if (list === undefined) {
@@ -273,22 +275,22 @@ function write(type: Message, wire: Uint8Array, from: number, to: number): Uint8
   }
 }
 
-/** A message as etcd's gateway would write it. */
+/** Converts a message to JSON, exactly as etcd's gateway does. */
 export function writeJSON(messageName: MessageName, wire: Uint8Array): Uint8Array<ArrayBuffer> {
   return write(message(messageName), wire, 0, wire.length)
 }
 
 /**
- * A long answer, page by page. The first page has everything but the rest of one repeated field;
- * later pages have only that. The pieces together are the JSON of the whole, in its order; what
- * follows the field is kept until the end.
+ * Converts a paginated response to JSON. The first page has all fields and the start of one
+ * repeated field, and later pages have only more elements. The concatenated output equals the JSON
+ * of the full response. Fields that follow the repeated one are held back until the end.
  */
 export class PagedJSON {
   readonly #type: Message
   readonly #field: Field
   #tail: Uint8Array = new Uint8Array(0)
   /**
-   * Whether an element was written, and whether anything was: the next piece begins accordingly.
+   * Whether any element has been written. With `#empty`, it determines how the next chunk starts.
    */
   #any = false
   #empty = true
@@ -301,7 +303,7 @@ export class PagedJSON {
     this.#field = field
   }
 
-  /** The beginning: everything up to the last element of the first page. */
+  /** Returns the JSON up to the last element of the first page. */
   first(wire: Uint8Array): Uint8Array<ArrayBuffer> {
     const r = new WireReader(wire)
     let end = 0
@@ -315,11 +317,11 @@ export class PagedJSON {
     const head = write(this.#type, wire, 0, end)
     this.#tail = write(this.#type, wire, end, wire.length)
     this.#empty = head.length === 2
-    // Without its closing: `]}` after an element, else only the brace.
+    // Strip the closing `]}`, or just `}` if there are no elements.
     return head.slice(0, head.length - (this.#any ? 2 : 1))
   }
 
-  /** The elements of a later page. */
+  /** Returns the elements of a later page. */
   more(wire: Uint8Array): Uint8Array<ArrayBuffer> {
     const page = write(this.#type, wire, 0, wire.length)
     if (page.length === 2) return new Uint8Array(0)
@@ -335,7 +337,7 @@ export class PagedJSON {
     return chunk
   }
 
-  /** The closing of the whole. */
+  /** Returns the end of the document. */
   last(): Uint8Array {
     const list = this.#any ? ']' : ''
     const tail = new TextDecoder().decode(this.#tail)
