@@ -1,14 +1,14 @@
 /**
  * A growable buffer that is reused between messages, so that a small message costs one allocation.
  */
-const KEEP = 256 * 1024
+const MAX_RETAINED_BYTES = 256 * 1024
 
 export class Scratch {
   buf = new Uint8Array(4096)
   pos = 0
 
   /** Ensures capacity for `n` more bytes. */
-  room(n: number): void {
+  reserve(n: number): void {
     if (this.pos + n <= this.buf.length) return
     const grown = new Uint8Array(Math.max(this.buf.length * 2, this.pos + n))
     grown.set(this.buf.subarray(0, this.pos))
@@ -18,19 +18,19 @@ export class Scratch {
   /** Returns the written bytes in a buffer that the caller owns, and resets the scratch buffer. */
   take(): Uint8Array<ArrayBuffer> {
     // `reset` drops a large buffer anyway, so one that is nearly full is handed over, not copied.
-    const isFull = this.buf.length > KEEP && this.pos > 0.9 * this.buf.length
-    const taken = isFull ? this.buf.subarray(0, this.pos) : this.buf.slice(0, this.pos)
+    const isFull = this.buf.length > MAX_RETAINED_BYTES && this.pos > 0.9 * this.buf.length
+    const bytes = isFull ? this.buf.subarray(0, this.pos) : this.buf.slice(0, this.pos)
     this.reset()
-    return taken
+    return bytes
   }
 
   reset(): void {
     this.pos = 0
-    if (this.buf.length > KEEP) this.buf = new Uint8Array(4096)
+    if (this.buf.length > MAX_RETAINED_BYTES) this.buf = new Uint8Array(4096)
   }
 
   copy(bytes: Uint8Array): void {
-    this.room(bytes.length)
+    this.reserve(bytes.length)
     const { buf } = this
     let { pos } = this
     if (bytes.length > 64) {
@@ -44,7 +44,7 @@ export class Scratch {
 
   /** Writes a varint below 2^53. */
   varint(n: number): void {
-    this.room(10)
+    this.reserve(10)
     const { buf } = this
     let { pos } = this
     while (n > 0x7fffffff) {
@@ -61,14 +61,14 @@ export class Scratch {
 
   /** Writes an unsigned varint of up to 64 bits. */
   varint64(u: bigint): void {
-    this.room(10)
+    this.reserve(10)
     for (; u > 127n; u >>= 7n) this.buf[this.pos++] = Number(u & 0x7fn) | 0x80
     this.buf[this.pos++] = Number(u)
   }
 
   /** Reserves one byte for a length prefix. Pass the result to `close`. */
   open(): number {
-    this.room(1)
+    this.reserve(1)
     return this.pos++
   }
 
@@ -84,7 +84,7 @@ export class Scratch {
     }
     let size = 1
     for (let m = length; m >= 128; m = Math.floor(m / 128)) size++
-    this.room(size - 1)
+    this.reserve(size - 1)
     this.buf.copyWithin(opened + size, opened + 1, this.pos)
     const end = this.pos + size - 1
     this.pos = opened

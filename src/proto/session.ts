@@ -7,7 +7,7 @@ import { BYTES, malformed, ReverseWriter, VARINT, WireReader } from './wire.ts'
 /** The protocol version that this code implements. */
 export const VERSION = 1
 
-const NOTHING: Uint8Array = new Uint8Array(0)
+const EMPTY: Uint8Array = new Uint8Array(0)
 
 /** A call, as described in session.proto. Its bytes are copied, because it outlives the message. */
 export interface Call {
@@ -34,13 +34,13 @@ export interface ClientMessageReader {
   acks(call: number, bytes: number): void
   cancel(call: number): void
   /** Whether to stop reading the rest of the message. */
-  readonly isOver: boolean
+  readonly isClosed: boolean
 }
 
 /** Reads a ClientMessage. Throws an EtcdError if it is malformed. */
 export function readClientMessage(bytes: Uint8Array, parts: ClientMessageReader): void {
   const r = new WireReader(bytes)
-  while (!r.done && !parts.isOver) {
+  while (!r.done && !parts.isClosed) {
     const tag = r.tag()
     if (tag === ((3 << 3) | BYTES)) parts.call(readCall(r))
     else if (tag === ((1 << 3) | BYTES)) {
@@ -49,22 +49,22 @@ export function readClientMessage(bytes: Uint8Array, parts: ClientMessageReader)
     } else if (tag === ((2 << 3) | BYTES)) readLogin(r, parts)
     else if (tag === ((4 << 3) | BYTES)) readRequest(r, parts)
     else if (tag === ((5 << 3) | BYTES)) {
-      const [call = 0, taken = 0] = readNumbers(r, 2)
-      parts.acks(call, taken)
+      const [call = 0, ackedBytes = 0] = readNumbers(r, 2)
+      parts.acks(call, ackedBytes)
     } else if (tag === ((6 << 3) | VARINT)) parts.cancel(r.uint32())
     else if (tag === ((6 << 3) | BYTES))
-      for (const end = within(r); r.pos < end; ) parts.cancel(r.uint32())
+      for (const end = submessageEnd(r); r.pos < end; ) parts.cancel(r.uint32())
     else r.skip(tag & 7)
   }
 }
 
 /** Returns the end of the submessage at the current position. */
-function within(r: WireReader): number {
+function submessageEnd(r: WireReader): number {
   return r.submessage()
 }
 
 /** Throws if a truncated field ran past the end of its submessage and into the next part. */
-function close(r: WireReader, end: number): void {
+function checkEnd(r: WireReader, end: number): void {
   if (r.pos !== end) throw malformed()
 }
 
@@ -72,17 +72,17 @@ function readCall(r: WireReader): Call {
   const call: Call = {
     id: 0,
     method: 0,
-    request: NOTHING,
-    requestId: NOTHING,
+    request: EMPTY,
+    requestId: EMPTY,
     timeoutMs: 0,
     minRevision: 0,
     requireLeader: false,
     login: 0,
-    resumeAfter: NOTHING,
+    resumeAfter: EMPTY,
     json: false,
     ageMs: 0,
   }
-  const end = within(r)
+  const end = submessageEnd(r)
   while (r.pos < end) {
     const tag = r.tag()
     switch (tag) {
@@ -123,28 +123,28 @@ function readCall(r: WireReader): Call {
         r.skip(tag & 7)
     }
   }
-  close(r, end)
+  checkEnd(r, end)
   return call
 }
 
 /** Reads the uint32 fields 1 to `maxField` of a submessage. */
-function readNumbers(r: WireReader, most: number): number[] {
-  const found: number[] = new Array(most).fill(0)
-  const end = within(r)
+function readNumbers(r: WireReader, maxField: number): number[] {
+  const values: number[] = new Array(maxField).fill(0)
+  const end = submessageEnd(r)
   while (r.pos < end) {
     const tag = r.tag()
-    if ((tag & 7) === VARINT && tag >> 3 <= most) found[(tag >> 3) - 1] = r.uint32()
+    if ((tag & 7) === VARINT && tag >> 3 <= maxField) values[(tag >> 3) - 1] = r.uint32()
     else r.skip(tag & 7)
   }
-  close(r, end)
-  return found
+  checkEnd(r, end)
+  return values
 }
 
 function readLogin(r: WireReader, parts: ClientMessageReader): void {
   let login = 0
   let token = ''
   let client = ''
-  const end = within(r)
+  const end = submessageEnd(r)
   while (r.pos < end) {
     const tag = r.tag()
     if (tag === ((1 << 3) | VARINT)) login = r.uint32()
@@ -152,15 +152,15 @@ function readLogin(r: WireReader, parts: ClientMessageReader): void {
     else if (tag === ((3 << 3) | BYTES)) client = r.string()
     else r.skip(tag & 7)
   }
-  close(r, end)
+  checkEnd(r, end)
   parts.login(login, token, client)
 }
 
 function readRequest(r: WireReader, parts: ClientMessageReader): void {
   let call = 0
-  let request = NOTHING
+  let request = EMPTY
   let last = false
-  const end = within(r)
+  const end = submessageEnd(r)
   while (r.pos < end) {
     const tag = r.tag()
     if (tag === ((1 << 3) | VARINT)) call = r.uint32()
@@ -168,7 +168,7 @@ function readRequest(r: WireReader, parts: ClientMessageReader): void {
     else if (tag === ((3 << 3) | VARINT)) last = r.bool()
     else r.skip(tag & 7)
   }
-  close(r, end)
+  checkEnd(r, end)
   parts.request(call, request, last)
 }
 
@@ -203,7 +203,7 @@ export function encodeResponses(responses: readonly CallResponse[], bytes: numbe
     }
     if (response.more) w.bool(4, true)
     if (response.partial) w.bool(3, true)
-    w.bytes(2, response.message ?? NOTHING)
+    w.bytes(2, response.message ?? EMPTY)
     w.number(1, response.call)
     w.submessage(2, mark)
   }
@@ -223,10 +223,10 @@ export function encodeWelcome(
   return w.finish()
 }
 
-export function encodeDrain(why: string, ms: number): Uint8Array {
+export function encodeDrain(reason: string, ms: number): Uint8Array {
   const w = new ReverseWriter()
   w.number(2, ms)
-  w.string(1, why)
+  w.string(1, reason)
   w.submessage(3, 0)
   return w.finish()
 }

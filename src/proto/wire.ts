@@ -214,7 +214,7 @@ export class ReverseWriter {
     return this.#buf.length - this.#pos
   }
 
-  #room(n: number): void {
+  #reserve(n: number): void {
     if (this.#pos >= n) return
     const used = this.#buf.length - this.#pos
     const grown = new Uint8Array(Math.max(this.#buf.length * 2, used + n))
@@ -227,7 +227,7 @@ export class ReverseWriter {
   #varint(n: number): void {
     let size = 1
     for (let m = n; m >= 128; m = Math.floor(m / 128)) size++
-    this.#room(size)
+    this.#reserve(size)
     let at = this.#pos - size
     this.#pos = at
     while (n > 0x7fffffff) {
@@ -245,7 +245,7 @@ export class ReverseWriter {
     const bytes: number[] = []
     for (; u > 127n; u >>= 7n) bytes.push(Number(u & 0x7fn) | 0x80)
     bytes.push(Number(u))
-    this.#room(bytes.length)
+    this.#reserve(bytes.length)
     this.#pos -= bytes.length
     this.#buf.set(bytes, this.#pos)
   }
@@ -287,7 +287,7 @@ export class ReverseWriter {
 
   /** Like `bytes`, but also writes an empty value, as needed for a list element. */
   bytesPresent(field: number, v: Uint8Array): void {
-    this.#room(v.length)
+    this.#reserve(v.length)
     this.#pos -= v.length
     this.#buf.set(v, this.#pos)
     this.#varint(v.length)

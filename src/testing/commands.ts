@@ -1,6 +1,6 @@
 /** The commands available to tests in addition to etcd's API. */
 import { type Env, edge } from '../worker/edge.ts'
-import { type Faults, faultsOf, reaching } from './faults.ts'
+import { type Faults, faultsOf, withFaults } from './faults.ts'
 import type { QuorateMember } from './member.ts'
 
 export type Command =
@@ -18,7 +18,7 @@ export type Command =
   /** Advances the clock by `ms` milliseconds, and waits until expired leases have been revoked. */
   | { readonly do: 'advance'; readonly ms: number }
 
-export interface CallResponse {
+export interface CommandResponse {
   /** The reason why the command failed. */
   readonly error?: string
   readonly cluster?: string
@@ -27,14 +27,14 @@ export interface CallResponse {
 }
 
 /** How long to wait for a leader, in milliseconds. */
-const LEADER_MS = 15_000
-const LOOK_MS = 20
-const LOOKS_A_CALL = 50
+const LEADER_TIMEOUT_MS = 15_000
+const POLL_MS = 20
+const POLLS_PER_WAKE = 50
 
 /** An error caused by the test, which is returned to it in the response. */
-class Mistake extends Error {}
+class CommandError extends Error {}
 
-let made = 0
+let created = 0
 
 /** Runs commands for one request. */
 export class Commands {
@@ -46,22 +46,22 @@ export class Commands {
     this.#ctx = ctx
   }
 
-  async run(cluster: string, command: Command): Promise<CallResponse> {
+  async run(cluster: string, command: Command): Promise<CommandResponse> {
     try {
-      return await this.#do(cluster, command)
+      return await this.#execute(cluster, command)
     } catch (e) {
-      if (e instanceof Mistake) return { error: e.message }
+      if (e instanceof CommandError) return { error: e.message }
       throw e
     }
   }
 
-  async #do(cluster: string, command: Command): Promise<CallResponse> {
+  async #execute(cluster: string, command: Command): Promise<CommandResponse> {
     switch (command.do) {
       case 'make':
-        return this.#make(command.members)
+        return this.#create(command.members)
       case 'delete':
         // A deleted cluster still counts until all of its members have been notified.
-        faultsOf(cluster)?.lost.clear()
+        faultsOf(cluster)?.unreachable.clear()
         await this.#call('DELETE', `/clusters/${cluster}`)
         return {}
       case 'leader':
@@ -69,7 +69,7 @@ export class Commands {
       case 'cutOff':
         return this.#cutOff(cluster, command.members)
       case 'heal':
-        faultsOf(cluster)?.lost.clear()
+        faultsOf(cluster)?.unreachable.clear()
         return {}
       case 'killLeader':
         return this.#killLeader(cluster)
@@ -78,20 +78,20 @@ export class Commands {
     }
   }
 
-  async #make(many: number): Promise<CallResponse> {
-    const cluster = `test-${++made}`
-    const members = Array.from({ length: many }, (_, i) => `m${i + 1}`)
+  async #create(count: number): Promise<CommandResponse> {
+    const cluster = `test-${++created}`
+    const members = Array.from({ length: count }, (_, i) => `m${i + 1}`)
     const body = JSON.stringify({ members, regions: members.map(() => 'auto') })
     const response = await this.#call('POST', `/clusters/${cluster}`, body)
     if (!response.ok) throw new Error(await response.text())
     return { cluster, members }
   }
 
-  async #cutOff(cluster: string, members: readonly string[]): Promise<CallResponse> {
-    const { lost, objects } = await this.#faults(cluster)
+  async #cutOff(cluster: string, members: readonly string[]): Promise<CommandResponse> {
+    const { unreachable: lost, objects } = await this.#faults(cluster)
     for (const member of members)
       if (!objects.has(member))
-        throw new Mistake(
+        throw new CommandError(
           `unknown member ${member}. Valid members: ${[...objects.keys()].join(', ')}`,
         )
     for (const member of members) lost.add(member)
@@ -99,9 +99,9 @@ export class Commands {
     return {}
   }
 
-  async #killLeader(cluster: string): Promise<CallResponse> {
+  async #killLeader(cluster: string): Promise<CommandResponse> {
     const faults = await this.#faults(cluster)
-    const { lost } = faults
+    const { unreachable: lost } = faults
     const leader = await this.#leader(cluster)
     lost.add(leader)
     await this.#kill(cluster, leader)
@@ -112,10 +112,10 @@ export class Commands {
     return { leader }
   }
 
-  async #advance(cluster: string, ms: number): Promise<CallResponse> {
+  async #advance(cluster: string, ms: number): Promise<CommandResponse> {
     const leader = this.#stub(cluster, await this.#leader(cluster))
     await leader.advance(ms)
-    while (await leader.isExpiring) await scheduler.wait(LOOK_MS)
+    while (await leader.isExpiring) await scheduler.wait(POLL_MS)
     return {}
   }
 
@@ -123,22 +123,22 @@ export class Commands {
     const faults = await this.#faults(cluster)
     // Fail immediately, or the test would time out without seeing the cause. Also, the old leader
     // may not have noticed yet that it lost its quorum.
-    if (!hasMajority(faults)) throw new Mistake('no leader: too many members are cut off')
-    const { lost, objects } = faults
-    for (let look = 0; look < LEADER_MS / LOOK_MS; look++) {
+    if (!hasMajority(faults)) throw new CommandError('no leader: too many members are cut off')
+    const { unreachable: lost, objects } = faults
+    for (let poll = 0; poll < LEADER_TIMEOUT_MS / POLL_MS; poll++) {
       // A sleeping cluster has no leader until a request wakes it.
-      if (look % LOOKS_A_CALL === 0) this.#ctx.waitUntil(this.#wake(cluster))
+      if (poll % POLLS_PER_WAKE === 0) this.#ctx.waitUntil(this.#wake(cluster))
       for (const member of objects.keys())
         if (!lost.has(member) && (await this.#stub(cluster, member).isLeader)) return member
-      await scheduler.wait(LOOK_MS)
+      await scheduler.wait(POLL_MS)
     }
-    throw new Mistake(`no leader after ${LEADER_MS / 1000} s`)
+    throw new CommandError(`no leader after ${LEADER_TIMEOUT_MS / 1000} s`)
   }
 
   async #faults(cluster: string): Promise<Faults> {
     if (faultsOf(cluster) === undefined) await this.#wake(cluster)
     const faults = faultsOf(cluster)
-    if (faults === undefined) throw new Mistake(`cluster ${cluster} does not exist`)
+    if (faults === undefined) throw new CommandError(`cluster ${cluster} does not exist`)
     return faults
   }
 
@@ -164,10 +164,10 @@ export class Commands {
   async #call(method: string, path: string, body: string | null = null): Promise<Response> {
     const request = new Request(`http://localhost${path}`, { method, body })
     type Incoming = Parameters<typeof edge.fetch>[0]
-    return edge.fetch(request as Incoming, reaching(this.#env), this.#ctx)
+    return edge.fetch(request as Incoming, withFaults(this.#env), this.#ctx)
   }
 }
 
-function hasMajority({ lost, objects }: Faults): boolean {
+function hasMajority({ unreachable: lost, objects }: Faults): boolean {
   return lost.size < objects.size / 2
 }

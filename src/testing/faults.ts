@@ -7,26 +7,27 @@ import type { Alarm, Clock, Ports } from '../ports.ts'
 /** The faults of one cluster. */
 export interface Faults {
   /** The names of the unreachable members. */
-  readonly lost: Set<string>
+  readonly unreachable: Set<string>
   /** How far the members' clocks are ahead of the system clock, in milliseconds. */
-  ahead: number
+  clockOffsetMs: number
   /** Maps member names to Durable Object names. */
   readonly objects: Map<string, string>
 }
 
-const OBJECT = /^([^./]+)(?:\.(\d+))?\/([^./]+)/
+const OBJECT_NAME = /^([^./]+)(?:\.(\d+))?\/([^./]+)/
 /**
  * Keyed by cluster name. Only the newest generation is kept, because older ones have been deleted.
  */
 const clusters = new Map<string, Faults & { readonly generation: number }>()
 
 /** Returns the cluster faults and the member name for a Durable Object name. */
-export function standingOf(object: string): { readonly faults: Faults; readonly member: string } {
-  const [, name = '', digits = '0', member = ''] = OBJECT.exec(object) ?? []
+export function lookUpMember(object: string): { readonly faults: Faults; readonly member: string } {
+  const [, name = '', digits = '0', member = ''] = OBJECT_NAME.exec(object) ?? []
   const generation = Number(digits)
-  const known = clusters.get(name)
-  if (known !== undefined && known.generation > generation) return { faults: well(), member }
-  const faults = known?.generation === generation ? known : { ...well(), generation }
+  const existing = clusters.get(name)
+  if (existing !== undefined && existing.generation > generation)
+    return { faults: noFaults(), member }
+  const faults = existing?.generation === generation ? existing : { ...noFaults(), generation }
   clusters.set(name, faults)
   faults.objects.set(member, object)
   return { faults, member }
@@ -37,35 +38,35 @@ export function faultsOf(cluster: string): Faults | undefined {
   return clusters.get(cluster)
 }
 
-function well(): Faults {
-  return { lost: new Set(), ahead: 0, objects: new Map() }
+function noFaults(): Faults {
+  return { unreachable: new Set(), clockOffsetMs: 0, objects: new Map() }
 }
 
 /** Wraps the clock and the alarm to apply the cluster's clock offset. */
-export function laterPorts(ports: Ports, faults: Faults): Ports {
-  const clock: Clock = { ...ports.clock, now: () => ports.clock.now() + faults.ahead }
+export function withClockOffset(ports: Ports, faults: Faults): Ports {
+  const clock: Clock = { ...ports.clock, now: () => ports.clock.now() + faults.clockOffsetMs }
   const alarm: Alarm = {
     get: () => {
       const at = ports.alarm.get()
-      return at === null ? null : at + faults.ahead
+      return at === null ? null : at + faults.clockOffsetMs
     },
-    set: (at) => ports.alarm.set(at - faults.ahead),
+    set: (at) => ports.alarm.set(at - faults.clockOffsetMs),
     clear: () => ports.alarm.clear(),
   }
   return { ...ports, clock, alarm }
 }
 
 /** Wraps `env` so that requests to unreachable members fail. */
-export function reaching<E extends { readonly MEMBERS: DurableObjectNamespace }>(env: E): E {
+export function withFaults<E extends { readonly MEMBERS: DurableObjectNamespace }>(env: E): E {
   const { MEMBERS } = env
   const get = (
     id: DurableObjectId,
     options?: DurableObjectNamespaceGetDurableObjectOptions,
   ): DurableObjectStub => {
     const stub = MEMBERS.get(id, options)
-    const { faults, member } = standingOf(id.name ?? '')
+    const { faults, member } = lookUpMember(id.name ?? '')
     const fetch = async (url: string, init?: RequestInit): Promise<Response> => {
-      if (faults.lost.has(member)) throw new Error(`${member} is cut off`)
+      if (faults.unreachable.has(member)) throw new Error(`${member} is cut off`)
       return stub.fetch(url, init)
     }
     return { fetch } as unknown as DurableObjectStub

@@ -14,9 +14,9 @@ import {
 import { type Env, edge, ports } from '../worker/edge.ts'
 import { checkHostAccess } from '../worker/http/gate.ts'
 import { errorResponse } from '../worker/http/response.ts'
-import { type CallResponse, type Command, Commands } from './commands.ts'
+import { type Command, type CommandResponse, Commands } from './commands.ts'
 
-import { reaching } from './faults.ts'
+import { withFaults } from './faults.ts'
 
 export { QuorateMember } from './member.ts'
 
@@ -45,25 +45,25 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   }
 
   /** Runs a command on this binding's current cluster. */
-  async testing(command: Command): Promise<CallResponse> {
+  async testing(command: Command): Promise<CommandResponse> {
     const response = await new Commands(this.env, this.ctx).run(this.#cluster, command)
     if (command.do === 'make' && response.cluster !== undefined) {
-      current.set(this.#named, response.cluster)
+      current.set(this.#configuredName, response.cluster)
     }
     return response
   }
 
-  get #named(): string {
+  get #configuredName(): string {
     return this.ctx.props.cluster ?? 'default'
   }
 
   get #cluster(): string {
-    return current.get(this.#named) ?? this.#named
+    return current.get(this.#configuredName) ?? this.#configuredName
   }
 
   get #binding() {
     const props = { ...this.ctx.props, cluster: this.#cluster }
-    return { ports, env: reaching(this.env), ctx: this.ctx, props }
+    return { ports, env: withFaults(this.env), ctx: this.ctx, props }
   }
 }
 
@@ -71,7 +71,7 @@ export default {
   async fetch(request, env, ctx) {
     const { host, pathname, searchParams } = new URL(request.url)
     if (pathname !== '/testing' || request.method === 'OPTIONS')
-      return edge.fetch(request, reaching(env), ctx)
+      return edge.fetch(request, withFaults(env), ctx)
     // Commands have admin access, so accept them only from this machine, regardless of
     // configuration.
     const rejection = checkHostAccess(

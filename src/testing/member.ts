@@ -3,24 +3,24 @@ import { QuorateMember as Member, type MemberEnv } from '../durable/index.ts'
 import { LEASE_CLOCK_STEP_MS } from '../limits.ts'
 import type { Ports } from '../ports.ts'
 import { Role } from '../raft/index.ts'
-import { laterPorts, reaching, standingOf } from './faults.ts'
+import { lookUpMember, withClockOffset, withFaults } from './faults.ts'
 
 /** How long an unreachable member postpones its alarm, in milliseconds. */
 const RETRY_MS = 1000
 
 export class QuorateMember extends Member {
   constructor(ctx: DurableObjectState, env: MemberEnv) {
-    super(ctx, reaching(env))
+    super(ctx, withFaults(env))
   }
 
   override async alarm(): Promise<void> {
-    const { faults, member } = standingOf(this.ctx.id.name ?? '')
-    if (faults.lost.has(member)) await this.ctx.storage.setAlarm(Date.now() + RETRY_MS)
+    const { faults, member } = lookUpMember(this.ctx.id.name ?? '')
+    if (faults.unreachable.has(member)) await this.ctx.storage.setAlarm(Date.now() + RETRY_MS)
     else await super.alarm()
   }
 
   protected override ports(object: string): Ports {
-    return laterPorts(super.ports(object), standingOf(object).faults)
+    return withClockOffset(super.ports(object), lookUpMember(object).faults)
   }
 
   /** Aborts the Durable Object and closes its connections. */
@@ -40,9 +40,9 @@ export class QuorateMember extends Member {
 
   /** Advances the whole cluster's clock. Call it on the leader, which tracks lease expiry. */
   advance(ms: number): void {
-    const { faults } = standingOf(this.ctx.id.name ?? '')
+    const { faults } = lookUpMember(this.ctx.id.name ?? '')
     for (let left = ms; left > 0; left -= LEASE_CLOCK_STEP_MS) {
-      faults.ahead += Math.min(left, LEASE_CLOCK_STEP_MS)
+      faults.clockOffsetMs += Math.min(left, LEASE_CLOCK_STEP_MS)
       // The lease clock advances by at most one step per reading, so that a clock jump does not
       // expire leases (src/lease/clock.ts).
       this.member?.replica?.leases.nextDue()

@@ -24,7 +24,7 @@ export function decodeBase64(
   opened: number,
 ): boolean {
   const { json } = cursor
-  out.room(((json.length - from) * 3) / 4 + 3)
+  out.reserve(((json.length - from) * 3) / 4 + 3)
   const { buf } = out
   let w = opened + 1
   let p = from

@@ -16,7 +16,7 @@ import {
   OPEN_BRACKET,
   QUOTE,
 } from './cursor.ts'
-import { INT_RANGE, integer } from './number.ts'
+import { INT_RANGE, parseInteger } from './number.ts'
 import { type Field, hashStep, Kind, type Message, type MessageName, message } from './schema.ts'
 
 /** The characters that Go's strings.TrimSpace removes at both ends. */
@@ -39,7 +39,7 @@ export function readMessage(cursor: Cursor, type: Message): void {
     throw cursor.pos < cursor.json.length ? cursor.unexpected() : cursor.malformed()
   cursor.enter()
   let seen = 0
-  let set = 0
+  let setFields = 0
   let c = cursor.skipSpace()
   if (c === CLOSE_BRACE) {
     cursor.leave()
@@ -59,11 +59,11 @@ export function readMessage(cursor: Cursor, type: Message): void {
       if (c === 0x6e) cursor.literal('null')
       else if (field.repeated) readList(cursor, field)
       else {
-        if ((set & field.oneofBits) !== 0) {
+        if ((setFields & field.oneofBits) !== 0) {
           const oneof = `etcdserverpb.${type.name}.${field.oneof}`
           throw new Fault(at, `error parsing ${cursor.token(at)}, oneof ${oneof} is already set`)
         }
-        set |= field.bit
+        setFields |= field.bit
         readValue(cursor, field, c, field.oneofBits !== 0)
       }
     }
@@ -96,12 +96,12 @@ function readName(cursor: Cursor, type: Message): Field | undefined {
   cursor.pos = p + 1
   const field = type.byHash.get(hash)
   if (field === undefined) return undefined
-  const is = (name: Uint8Array): boolean => {
+  const matches = (name: Uint8Array): boolean => {
     if (name.length !== p - from) return false
     for (let i = 0; i < name.length; i++) if (name[i] !== json[from + i]) return false
     return true
   }
-  return is(field.asciiName) || is(field.asciiJsonName) ? field : undefined
+  return matches(field.asciiName) || matches(field.asciiJsonName) ? field : undefined
 }
 
 function readList(cursor: Cursor, field: Field): void {
@@ -206,7 +206,7 @@ function readInteger(cursor: Cursor, field: Field, c: number, keepZero: boolean)
     cursor.pos = cursor.numberEnd()
     text = lossy.decode(json.subarray(at, cursor.pos))
   } else throw invalid(cursor, field, at)
-  const value = integer(text)
+  const value = parseInteger(text)
   const [low, high] = INT_RANGE[field.kind] as readonly [bigint, bigint]
   if (value === null || value < low || value > high) throw invalid(cursor, field, at)
   if (value === 0n && !keepZero) return

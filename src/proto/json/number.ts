@@ -14,11 +14,11 @@ export const INT_RANGE: Readonly<Partial<Record<Kind, readonly [bigint, bigint]>
  * `1e3` and `10e-1` are integers. As in Go's parser, trailing text is ignored unless it could be
  * part of the number.
  */
-export function integer(text: string): bigint | null {
+export function parseInteger(text: string): bigint | null {
   const m = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?\d+))?(?![-+._0-9A-Za-z])/.exec(text)
   if (m === null) return null
   const whole = m[2] === '0' ? '' : (m[2] ?? '')
-  const fraction = withoutZeros(m[3] ?? '')
+  const fraction = trimTrailingZeros(m[3] ?? '')
   if (whole === '' && fraction === '') return 0n
   const exponent = Number(m[4] ?? 0)
   if (Math.abs(exponent) > 0x7fffffff) return null
@@ -36,7 +36,7 @@ export function integer(text: string): bigint | null {
 }
 
 /** Removes trailing zeros. A regular expression would backtrack on a long run of zeros. */
-function withoutZeros(digits: string): string {
+function trimTrailingZeros(digits: string): string {
   let end = digits.length
   while (digits[end - 1] === '0') end--
   return digits.slice(0, end)

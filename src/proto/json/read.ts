@@ -19,20 +19,20 @@ function lineAndColumn(json: Uint8Array, from: number, pos: number): string {
   return `(line ${lines.length}:${[...(lines.at(-1) ?? '')].length + 1})`
 }
 
-function rejection(fault: Fault, json: Uint8Array, from: number): EtcdError {
+function faultToError(fault: Fault, json: Uint8Array, from: number): EtcdError {
   const scanned = scan(json, from)
-  const refused = (text: string) => new EtcdError(Code.InvalidArgument, text)
+  const invalidArgument = (text: string) => new EtcdError(Code.InvalidArgument, text)
   if (scanned.kind === 'truncated') return Errors.unexpectedEOF()
-  if (scanned.kind === 'invalid') return refused(scanned.why)
-  const why =
+  if (scanned.kind === 'invalid') return invalidArgument(scanned.reason)
+  const reason =
     fault.text === ILL_FORMED ? stringFault(json.subarray(0, scanned.end), fault.pos) : fault.text
-  if (why === null) return refused('proto: unexpected EOF')
-  return refused(
-    `proto: ${fault.syntax ? 'syntax error ' : ''}${lineAndColumn(json, from, fault.pos)}: ${why}`,
+  if (reason === null) return invalidArgument('proto: unexpected EOF')
+  return invalidArgument(
+    `proto: ${fault.syntax ? 'syntax error ' : ''}${lineAndColumn(json, from, fault.pos)}: ${reason}`,
   )
 }
 
-export interface Read {
+export interface ReadResult {
   /** The message, encoded as protobuf. */
   readonly message: Uint8Array<ArrayBuffer>
   /** The offset just past the JSON value. */
@@ -43,7 +43,7 @@ export interface Read {
  * Converts the first JSON value at or after `from` to a message. Returns null if only whitespace
  * remains. Throws an EtcdError (code 3) for invalid input.
  */
-export function readJSON(name: MessageName, json: Uint8Array, from = 0): Read | null {
+export function readJSON(name: MessageName, json: Uint8Array, from = 0): ReadResult | null {
   const cursor = new Cursor(json, from)
   if (cursor.skipSpace() === END) return null
   const start = cursor.pos
@@ -52,7 +52,7 @@ export function readJSON(name: MessageName, json: Uint8Array, from = 0): Read | 
     return { message: out.take(), next: cursor.pos }
   } catch (e) {
     out.reset()
-    if (e instanceof Fault) throw rejection(e, json, start)
+    if (e instanceof Fault) throw faultToError(e, json, start)
     throw e
   }
 }

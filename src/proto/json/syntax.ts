@@ -21,7 +21,7 @@ function isHex(byte: number): boolean {
 }
 
 /** Thrown to end the scan. `text` is the error message, or null if the value is truncated. */
-class Refused {
+class ScanError {
   readonly text: string | null
   constructor(text: string | null) {
     this.text = text
@@ -39,8 +39,8 @@ class Scanner {
     this.pos = from
   }
 
-  #refuse(byte: number | undefined, context: string): never {
-    throw new Refused(
+  #fail(byte: number | undefined, context: string): never {
+    throw new ScanError(
       byte === undefined ? null : `invalid character ${quotedByte(byte)} ${context}`,
     )
   }
@@ -56,21 +56,21 @@ class Scanner {
     for (;;) {
       const c = this.#json[this.pos++]
       if (c === 0x22) return
-      if (c === undefined || c < 0x20) this.#refuse(c, 'in string literal')
+      if (c === undefined || c < 0x20) this.#fail(c, 'in string literal')
       if (c !== 0x5c) continue
       const e = this.#json[this.pos++]
       if (e === 0x75) {
         for (let i = 0; i < 4; i++) {
           const h = this.#json[this.pos++]
-          if (h === undefined || !isHex(h)) this.#refuse(h, 'in \\u hexadecimal character escape')
+          if (h === undefined || !isHex(h)) this.#fail(h, 'in \\u hexadecimal character escape')
         }
       } else if (e === undefined || !'bfnrt\\/"'.includes(String.fromCharCode(e)))
-        this.#refuse(e, 'in string escape code')
+        this.#fail(e, 'in string escape code')
     }
   }
 
   #digits(context: string): void {
-    if (!isDigit(this.#json[this.pos])) this.#refuse(this.#json[this.pos], context)
+    if (!isDigit(this.#json[this.pos])) this.#fail(this.#json[this.pos], context)
     while (isDigit(this.#json[this.pos])) this.pos++
   }
 
@@ -94,16 +94,16 @@ class Scanner {
   #literal(word: string): void {
     for (let i = 0; i < word.length; i++) {
       const c = this.#json[this.pos++]
-      if (c !== word.charCodeAt(i)) this.#refuse(c, `in literal ${word} (expecting '${word[i]}')`)
+      if (c !== word.charCodeAt(i)) this.#fail(c, `in literal ${word} (expecting '${word[i]}')`)
     }
   }
 
   /** Consumes an object key and its colon. */
   #key(): void {
     if (this.#peek() !== 0x22)
-      this.#refuse(this.#peek(), 'looking for beginning of object key string')
+      this.#fail(this.#peek(), 'looking for beginning of object key string')
     this.#string()
-    if (this.#peek() !== 0x3a) this.#refuse(this.#peek(), 'after object key')
+    if (this.#peek() !== 0x3a) this.#fail(this.#peek(), 'after object key')
     this.pos++
   }
 
@@ -116,7 +116,7 @@ class Scanner {
       if (c === 0x7b || c === 0x5b) {
         const close = c + 2
         open.push(close)
-        if (open.length > MAX_JSON_DEPTH) this.#refuse(c, 'exceeded max depth')
+        if (open.length > MAX_JSON_DEPTH) this.#fail(c, 'exceeded max depth')
         this.pos++
         if (this.#peek() !== close) {
           if (c === 0x7b) this.#key()
@@ -127,7 +127,7 @@ class Scanner {
       } else if (c === 0x22) this.#string()
       else if (word !== undefined) this.#literal(word)
       else if (c === 0x2d || isDigit(c)) this.#number()
-      else this.#refuse(c, 'looking for beginning of value')
+      else this.#fail(c, 'looking for beginning of value')
       // After a value, close any finished containers, then continue with the next element.
       for (;;) {
         const close = open.at(-1)
@@ -139,7 +139,7 @@ class Scanner {
           break
         }
         if (next !== close)
-          this.#refuse(next, close === 0x7d ? 'after object key:value pair' : 'after array element')
+          this.#fail(next, close === 0x7d ? 'after object key:value pair' : 'after array element')
         this.pos++
         open.pop()
       }
@@ -147,19 +147,19 @@ class Scanner {
   }
 }
 
-export type Scanned =
+export type ScanResult =
   | { readonly kind: 'complete'; readonly end: number }
   | { readonly kind: 'truncated' }
-  | { readonly kind: 'invalid'; readonly why: string }
+  | { readonly kind: 'invalid'; readonly reason: string }
 
 /** Scans the value at `from`, and returns its end or the reason why it is not valid JSON. */
-export function scan(json: Uint8Array, from: number): Scanned {
+export function scan(json: Uint8Array, from: number): ScanResult {
   const scanner = new Scanner(json, from)
   try {
     scanner.value()
     return { kind: 'complete', end: scanner.pos }
   } catch (e) {
-    if (!(e instanceof Refused)) throw e
-    return e.text === null ? { kind: 'truncated' } : { kind: 'invalid', why: e.text }
+    if (!(e instanceof ScanError)) throw e
+    return e.text === null ? { kind: 'truncated' } : { kind: 'invalid', reason: e.text }
   }
 }

@@ -30,13 +30,13 @@ const MAX_SAFE = BigInt(Number.MAX_SAFE_INTEGER)
 const out = new Scratch()
 
 function byte(b: number): void {
-  out.room(1)
+  out.reserve(1)
   out.buf[out.pos++] = b
 }
 
 /** Writes a non-negative safe integer in decimal. */
 function digits(n: number): void {
-  out.room(17)
+  out.reserve(17)
   let size = 1
   for (let m = 10; m <= n; m *= 10) size++
   const { buf } = out
@@ -80,7 +80,7 @@ function integer(v: bigint | number): void {
 }
 
 function base64(bytes: Uint8Array, from: number, to: number): void {
-  out.room(Math.ceil((to - from) / 3) * 4 + 2)
+  out.reserve(Math.ceil((to - from) / 3) * 4 + 2)
   const { buf } = out
   let w = out.pos
   let p = from
@@ -108,7 +108,7 @@ function base64(bytes: Uint8Array, from: number, to: number): void {
 
 /** Writes UTF-8 text as a JSON string. */
 function string(bytes: Uint8Array): void {
-  out.room(bytes.length * 6 + 2)
+  out.reserve(bytes.length * 6 + 2)
   const { buf } = out
   let w = out.pos
   buf[w++] = QUOTE
@@ -267,7 +267,7 @@ function object(r: WireReader, type: Message): void {
 function write(type: Message, wire: Uint8Array, from: number, to: number): Uint8Array<ArrayBuffer> {
   try {
     // Large messages are mostly base64. Growing by doubling would need three times their memory.
-    out.room(Math.ceil((to - from) * 1.4))
+    out.reserve(Math.ceil((to - from) * 1.4))
     object(new WireReader(wire, from, to), type)
     return out.take()
   } finally {
@@ -292,7 +292,7 @@ export class PagedJSON {
   /**
    * Whether any element has been written. With `#empty`, it determines how the next chunk starts.
    */
-  #any = false
+  #hasElements = false
   #empty = true
 
   constructor(messageName: MessageName, fieldName: string) {
@@ -310,7 +310,7 @@ export class PagedJSON {
     while (!r.done) {
       const tag = r.tag()
       if (tag >> 3 > this.#field.number) break
-      this.#any ||= tag >> 3 === this.#field.number
+      this.#hasElements ||= tag >> 3 === this.#field.number
       r.skip(tag & 7)
       end = r.pos
     }
@@ -318,7 +318,7 @@ export class PagedJSON {
     this.#tail = write(this.#type, wire, end, wire.length)
     this.#empty = head.length === 2
     // Strip the closing `]}`, or just `}` if there are no elements.
-    return head.slice(0, head.length - (this.#any ? 2 : 1))
+    return head.slice(0, head.length - (this.#hasElements ? 2 : 1))
   }
 
   /** Returns the elements of a later page. */
@@ -326,10 +326,10 @@ export class PagedJSON {
     const page = write(this.#type, wire, 0, wire.length)
     if (page.length === 2) return new Uint8Array(0)
     const list = page.subarray(this.#field.jsonKey.length + 1, page.length - 2)
-    const start = this.#any
+    const start = this.#hasElements
       ? Uint8Array.of(0x2c)
       : ascii.encode(`${this.#empty ? '' : ','}"${this.#field.name}":[`)
-    this.#any = true
+    this.#hasElements = true
     this.#empty = false
     const chunk = new Uint8Array(start.length + list.length)
     chunk.set(start)
@@ -339,7 +339,7 @@ export class PagedJSON {
 
   /** Returns the end of the document. */
   last(): Uint8Array {
-    const list = this.#any ? ']' : ''
+    const list = this.#hasElements ? ']' : ''
     const tail = new TextDecoder().decode(this.#tail)
     return ascii.encode(
       tail === '{}' ? `${list}}` : `${list}${this.#empty ? '' : ','}${tail.slice(1)}`,

@@ -113,7 +113,7 @@ export class Session implements ClientMessageReader, CallOwner {
     touch()
   }
 
-  get isOver(): boolean {
+  get isClosed(): boolean {
     return this.#isOver
   }
 

@@ -161,7 +161,7 @@ describe('the protocol', () => {
           request: (of, request, last) => list('requests').push({ call: of, request, last }),
           acks: (of, n) => list('acks').push({ call: of, bytes: n }),
           cancel: (one) => list('cancels').push(one),
-          isOver: false,
+          isClosed: false,
         })
         const plain = (value: unknown): unknown =>
           JSON.parse(JSON.stringify(value, (_, v) => (v instanceof Uint8Array ? [...v] : v)))
