@@ -78,7 +78,7 @@ describe('an audited change', () => {
     clusters.push(cluster)
     const { m1, now: before } = cluster
     m1.call({ ...addUser('bob', root), ...change('user_add') })
-    const deniedCall = () => m1.call({ ...addUser('eve', ann), ...change('stranger') })
+    const deniedCall = () => m1.call({ ...addUser('eve', ann), ...change('denied') })
     expect(rejectionMessage(deniedCall)).toBe('etcdserver: permission denied')
     const all = events(m1, root).changes
     expect(all).toMatchObject([{ user: 'root', change: '{"change":"user_add"}' }])

@@ -16,7 +16,7 @@ import { FakeSocket, FakeSockets } from '../../harness/sockets.ts'
 import { NOW, Replica } from '../../mvcc/replica.ts'
 import { compaction } from '../../mvcc/requests.ts'
 
-/** What a client params of a watch. */
+/** The parameters of a watch. */
 export interface WatchParams {
   readonly key: string
   readonly rangeEnd: string
@@ -85,8 +85,7 @@ export class RecordingClient {
       const header = Number(result.header.revision ?? 0)
       if (result.created) {
         const creating = this.creating.shift()
-        if (creating === undefined)
-          throw new Error(`watch ${id} is created, and nobody params for it`)
+        if (creating === undefined) throw new Error(`watch ${id} was created without a request`)
         if (result.canceled) throw new Error(`watch rejected: ${result.cancel_reason}`)
         const from = creating.params.start > 0 ? creating.params.start : header + 1
         const log: WatchLog = { ...creating, from, responses: [], ended: false, compacted: null }
@@ -387,7 +386,7 @@ export class WatchRig {
 
   #events: readonly Event[] | null = null
 
-  /** What a watch that params so is to hear of the revisions [from, to]. */
+  /** Returns the events that a watch with these parameters should receive in [from, to]. */
   expected(params: WatchParams, from: number, to: number): ExpectedEvent[] {
     this.#events ??= historyOf(this.truth)
     const inRange = (key: string): boolean => {
