@@ -501,7 +501,7 @@ describe('a watch', () => {
   })
   const responses = (socket: { received: readonly string[] }) =>
     socket.received.map((text) => (JSON.parse(text) as { result: Record<string, unknown> }).result)
-  const CANCELLED = `rpc error: code = PermissionDenied desc = ${DENIED}`
+  const CANCEL_REASON = `rpc error: code = PermissionDenied desc = ${DENIED}`
 
   it('can only be created by a user who may read its keys', () => {
     const { cluster, root, ann } = createAuthCluster()
@@ -523,7 +523,7 @@ describe('a watch', () => {
     )
     const rejected = (reason: string) => ['-1', true, true, reason]
     expect(reasons).toEqual([
-      [['0', true, false, ''], rejected(CANCELLED), ['1', true, false, '']],
+      [['0', true, false, ''], rejected(CANCEL_REASON), ['1', true, false, '']],
       [rejected('rpc error: code = InvalidArgument desc = etcdserver: user name is empty')],
       [rejected('rpc error: code = Unauthenticated desc = etcdserver: invalid auth token')],
       [['0', true, false, '']],
@@ -541,7 +541,7 @@ describe('a watch', () => {
       cluster.m1.as(root).call(revokePermission('a', 'c'))
       cluster.m1.as(root).put('b')
       cluster.run(2000)
-      expect(responses(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
+      expect(responses(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCEL_REASON })
       expect(JSON.stringify(responses(anns))).not.toContain('events')
       expect(responses(roots).filter((r) => r.events !== undefined).length).toBe(1)
     }
@@ -558,7 +558,7 @@ describe('a watch', () => {
     other?.as(root).put('b')
     follower.heal()
     cluster.run(5000)
-    expect(responses(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
+    expect(responses(anns).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCEL_REASON })
     expect(JSON.stringify(responses(anns))).not.toContain('events')
   })
 
@@ -573,7 +573,7 @@ describe('a watch', () => {
     expect(responses(socket).length).toBe(1)
     m1.call(enable())
     cluster.run(100)
-    expect(responses(socket).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCELLED })
+    expect(responses(socket).at(-1)).toMatchObject({ canceled: true, cancel_reason: CANCEL_REASON })
   })
 
   it('survives the expiry of its token, also across a restart, as in etcd', () => {

@@ -12,8 +12,8 @@ interface WatchFrame {
   }
 }
 
-function responsesOf({ received: taken }: FakeSocket): WatchFrame['result'][] {
-  return taken.map((text) => (JSON.parse(text) as WatchFrame).result)
+function responsesOf({ received }: FakeSocket): WatchFrame['result'][] {
+  return received.map((text) => (JSON.parse(text) as WatchFrame).result)
 }
 
 test.each(['together', 'one by one'])(

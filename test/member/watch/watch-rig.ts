@@ -325,8 +325,12 @@ export class WatchRig {
     this.turn(() => this.watches.onMessage(client.socket, JSON.stringify(request)))
   }
 
-  create(client: RecordingClient, params: WatchParams, before: WatchLog | null = null): void {
-    client.creating.push({ params, before, compactedBefore: this.main.store.compactRevision })
+  create(client: RecordingClient, params: WatchParams, resumes: WatchLog | null = null): void {
+    client.creating.push({
+      params,
+      before: resumes,
+      compactedBefore: this.main.store.compactRevision,
+    })
     const filters = [...(params.noPut ? ['NOPUT'] : []), ...(params.noDelete ? ['NODELETE'] : [])]
     const { prevKv: prev_kv, fragment } = params
     const range = {
