@@ -116,8 +116,8 @@ class CallAttempts {
   }
 
   onOutcome(outcome: Outcome, address: MemberAddress): FailoverResult | 'lost' | 'next' {
-    if (outcome.kind === 'answered') return this.#onResponse(outcome.response, address)
-    if (outcome.kind === 'refused') {
+    if (outcome.kind === 'responded') return this.#onResponse(outcome.response, address)
+    if (outcome.kind === 'rejected') {
       return this.#isWrite && this.#maybeApplied
         ? UNKNOWN
         : { response: Errors.tooManyRequests().fields }

@@ -65,7 +65,7 @@ export async function createCluster(
     Date.now() + PROPOSAL_TIMEOUT_MS,
     caller,
   )
-  return outcome.kind === 'answered' ? outcome.response : TIMEOUT
+  return outcome.kind === 'responded' ? outcome.response : TIMEOUT
 }
 
 /**
@@ -87,7 +87,7 @@ export function initialMemberClient(record: ClusterRecord, caller: Caller): Memb
           time.deadline,
           caller,
         )
-        if (outcome.kind === 'answered') return outcome.response
+        if (outcome.kind === 'responded') return outcome.response
         return outcome.kind === 'lost' && Date.now() < time.deadline ? 'lost' : TIMEOUT
       })
       return response ?? TIMEOUT

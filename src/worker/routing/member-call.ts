@@ -86,10 +86,10 @@ export async function sendToMember(
   const sender = new RequestSender(address, cluster, caller, call)
   const first = await batcher.send(call, deadline, sender)
   const outcome =
-    first.kind === 'answered' && first.response.deferred
+    first.kind === 'responded' && first.response.deferred
       ? await fetchDeferred(call, first, deadline, sender)
       : first
-  if (outcome.kind === 'answered') {
+  if (outcome.kind === 'responded') {
     caller.trace?.recordCall(
       address.name,
       outcome.sentAt - startedAt,
@@ -99,7 +99,7 @@ export async function sendToMember(
     if (outcome.leader !== '') remember(leaders, key, outcome.leader)
     if (outcome.membersVersion > knownVersion(key) && call.method !== Method.MEMBER_ADDRESSES)
       caller.waitUntil(refreshMembers(location, [address], caller))
-  } else if (outcome.kind === 'refused') countLimited(cluster)
+  } else if (outcome.kind === 'rejected') countLimited(cluster)
   recordHealth(outcome, address, lane, startedAt, deadline)
   return outcome
 }
@@ -119,7 +119,7 @@ function recordHealth(
     // affect only this lane.
     if (now < deadline) breaker.onFailure(address.object, now)
     else if (hadEnoughTime) breaker.onFailure(lane, now)
-  } else if (outcome.kind === 'answered') {
+  } else if (outcome.kind === 'responded') {
     breaker.onSuccess(address.object)
     // A partitioned member waits for its peers until the timeout, and then reports an error.
     const isUnavailable = outcome.response.unknown || outcome.response.code === Code.Unavailable
@@ -217,7 +217,7 @@ export async function refreshMembers(
   const call: Call = { method: Method.MEMBER_ADDRESSES, timeoutMs: MIN_ATTEMPT_MS }
   for (const address of addresses) {
     const outcome = await sendToMember(call, address, location, Date.now() + MIN_ATTEMPT_MS, caller)
-    if (outcome.kind !== 'answered' || outcome.response.code) continue
+    if (outcome.kind !== 'responded' || outcome.response.code) continue
     learnMembers(location.key, outcome.response.body ?? new Uint8Array(0))
     return
   }

@@ -1,5 +1,5 @@
 /**
- * The service layer: etcd's RPCs over protobuf messages. It knows nothing about HTTP. The adapters
+ * The service layer: etcd's RPCs over protobuf messages, independent of HTTP. The adapters
  * (gateway/, session/, binding/) build a CallContext, call `unary` or `openStream`, and frame the
  * result. They pass only well-formed messages.
  *

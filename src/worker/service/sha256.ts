@@ -1,9 +1,8 @@
 /**
- * SHA-256 of bytes that come piece by piece, by the platform's own stream: Web Crypto's `digest`
- * needs all bytes at once.
+ * Incremental SHA-256. It uses the platform's DigestStream, because Web Crypto's `digest` needs all
+ * of the input at once.
  */
 
-/** Guards one unfinished sum. */
 export class Sha256 {
   readonly #stream = new crypto.DigestStream('SHA-256')
   readonly #writer = this.#stream.getWriter()
@@ -12,7 +11,7 @@ export class Sha256 {
     await this.#writer.write(chunk)
   }
 
-  /** May be called once, at the end. */
+  /** Returns the hash. Call it once, after the last update. */
   async digest(): Promise<Uint8Array> {
     await this.#writer.close()
     return new Uint8Array(await this.#stream.digest)

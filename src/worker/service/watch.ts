@@ -51,14 +51,14 @@ export function openDirectWatch(
   context: CallContext,
   encoding: WatchEncoding,
 ): Promise<MemberSocket> {
-  const { requireLeader, token, verified, authRequired: closed } = context.options
-  const call = { requireLeader, token, verified, authRequired: closed, encoding, acks: false }
+  const { requireLeader, token, verified, authRequired } = context.options
+  const call = { requireLeader, token, verified, authRequired, encoding, acks: false }
   return context.ports.watch(context.target, context, call)
 }
 
 /**
  * A watch socket that ends at the edge. It yields WatchResponses, and acknowledges them once its
- * reader requests more. The member sends only a window ahead of those acknowledgements.
+ * reader requests more. The member sends at most one window ahead of those acknowledgments.
  */
 export class MemberWatchStream implements MessageStream {
   readonly #socket: MemberSocket
@@ -70,12 +70,12 @@ export class MemberWatchStream implements MessageStream {
   /** Rejects with an EtcdError if no member accepts the stream. */
   static async open(call: RunningCall, requireLeader: boolean): Promise<MemberWatchStream> {
     const { context } = call
-    const { token, verified, authRequired: closed } = context.options
+    const { token, verified, authRequired } = context.options
     const socket = await context.ports.watch(context.target, context, {
       requireLeader,
       token,
       verified,
-      authRequired: closed,
+      authRequired,
       encoding: 'protobuf',
       acks: true,
     })
@@ -99,7 +99,7 @@ export class MemberWatchStream implements MessageStream {
     else call.signal.addEventListener('abort', this.close)
   }
 
-  /** Sends WatchRequests. Resolves when the socket can take more. */
+  /** Sends WatchRequests. Resolves when the socket can accept more. */
   async send(requests: Batch): Promise<void> {
     this.#send(concat(requests.map(frame)))
     while (this.#isOpen && (this.#socket.bufferedAmount ?? 0) > WATCH_REQUEST_BYTES)

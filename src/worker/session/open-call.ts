@@ -16,7 +16,7 @@ const EMPTY = new Uint8Array(0)
 /** A response of this size takes about as much memory as the error that would replace it. */
 const TINY_RESPONSE_BYTES = 256
 
-/** What a call needs from its session. */
+/** The part of a session that a call uses. */
 export interface CallOwner {
   readonly outbox: Outbox
   /** The most unacknowledged bytes per call, or 0 for no limit. */
@@ -57,8 +57,8 @@ export class OpenCall {
   }
 
   /**
-   * Returns the first request in protobuf, and lets go of it: the service layer charges the budget
-   * only for what it keeps. Throws an EtcdError if it is malformed.
+   * Returns the first request in protobuf and drops the reference to it, because the service layer
+   * charges the budget only for what it keeps. Throws an EtcdError if the request is malformed.
    */
   takeRequest(rpc: Rpc): Uint8Array {
     const request = this.#request
@@ -68,9 +68,7 @@ export class OpenCall {
     return request
   }
 
-  /**
-   * Whether a response may be sent without waiting. An over-budget session takes only tiny ones.
-   */
+  /** Reports whether a response may be sent without waiting. Over budget, only tiny ones may. */
   canBuffer(response: Uint8Array): boolean {
     return response.length <= TINY_RESPONSE_BYTES || !this.#session.outbox.isOverBudget
   }
@@ -79,14 +77,14 @@ export class OpenCall {
     return this.#isOver
   }
 
-  /** Aborted, with an EtcdError as its reason, when the call fails or is cancelled. */
+  /** Aborted, with an EtcdError as its reason, when the call fails or is canceled. */
   get signal(): AbortSignal {
     this.#abort ??= new AbortController()
     if (this.#error !== null) this.#abort.abort(this.#error)
     return this.#abort.signal
   }
 
-  /** Adds a request to a stream. An empty message is no request. */
+  /** Adds a request to a stream. Empty messages are ignored. */
   onRequest(message: Uint8Array, isLast: boolean): void {
     const { rpc, requests } = this
     if (rpc === undefined || requests === null) return
@@ -132,7 +130,7 @@ export class OpenCall {
     this.#end(Code.OK)
   }
 
-  /** Ends this call, and no other, with an error. */
+  /** Ends this call with an error. The session stays open. */
   fail(cause: unknown): void {
     if (this.#isOver) return
     const error = toEtcdError(cause, this.trace)

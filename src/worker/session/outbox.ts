@@ -11,7 +11,7 @@ import type { Reservation } from '../../ports.ts'
 import { type CallResponse, encodeResponses } from '../../proto/session.ts'
 import type { RequestScope } from '../context/context.ts'
 
-/** What a session needs from a WebSocket. */
+/** The part of a WebSocket that a session uses. */
 export interface SessionSocket {
   send(data: string | Uint8Array): void
   close(code: number, reason: string): void

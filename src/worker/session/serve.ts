@@ -17,7 +17,10 @@ export async function serveCall(
   context: CallContext<ServiceEnv>,
 ): Promise<void> {
   if (call.isJSON && rpc.member === null)
-    throw new EtcdError(Code.Unimplemented, 'quorate: this method has no JSON in a session')
+    throw new EtcdError(
+      Code.Unimplemented,
+      'quorate: this method does not support JSON in a session. Use protobuf',
+    )
   if (rpc.responseStream && !call.isJSON) {
     const requests = call.requests ?? streamOfOne(call.takeRequest(rpc))
     return sendStream(openStream(rpc, requests, context), call)

@@ -1,7 +1,8 @@
 /**
- * A session: many calls on one WebSocket that ends at the edge (docs/reference/session-protocol.md). It holds no state
- * that a client could lose. After a disconnect the client opens a new session and retries its open
- * calls, writes under the same request IDs.
+ * A session multiplexes calls over one WebSocket that ends at the edge
+ * (docs/reference/session-protocol.md). It holds no state that a client could lose. After a
+ * disconnect, the client opens a new session and retries its open calls, reusing the request IDs of
+ * writes.
  */
 
 import { httpStatus } from '../../base/status.ts'
@@ -58,7 +59,7 @@ const GOING_AWAY = 1001
 const PROTOCOL_ERROR = 1002
 const TOO_BIG = 1009
 
-/** Who a call is made for. The gRPC port has one login for each of its clients. */
+/** The client that a call is made for. The gRPC proxy has one login for each of its clients. */
 interface Login {
   /** The error, if the token is invalid. Every call with this login fails with it. */
   readonly identity: Identity | EtcdError
@@ -85,11 +86,11 @@ export class Session implements ClientMessageReader, CallOwner {
   #isOver = false
 
   /**
-   * `opener` becomes login 0. The gRPC port has no identity of its own. Throws an EtcdError if the
+   * `opener` becomes login 0. The gRPC proxy has no identity of its own. Throws an EtcdError if the
    * opener is over its memory budget.
    */
-  constructor(socket: SessionSocket, scope: RequestScope<SessionEnv>, opener: Identity | 'port') {
-    this.#isPort = opener === 'port'
+  constructor(socket: SessionSocket, scope: RequestScope<SessionEnv>, opener: Identity | 'proxy') {
+    this.#isPort = opener === 'proxy'
     this.#reservation = scope.memory.open(scope.owner)
     if (!this.#reservation.tryResize(SESSION_BYTES)) throw Errors.tooManyRequests()
     this.#socket = socket
@@ -99,7 +100,7 @@ export class Session implements ClientMessageReader, CallOwner {
     })
     this.#scope = { ...scope, subrequests, timers: this.#timers }
     this.outbox = new Outbox(socket, scope, () => this.#onStalled())
-    const identity = opener === 'port' ? Errors.userEmpty() : opener
+    const identity = opener === 'proxy' ? Errors.userEmpty() : opener
     this.#logins.set(0, { identity, scope: this.#scope })
   }
 
@@ -149,7 +150,7 @@ export class Session implements ClientMessageReader, CallOwner {
       return
     }
     const bytes = SESSION_BYTES + logins * SESSION_LOGIN_BYTES
-    // One of the port's clients must not be able to close the session that they all share.
+    // One of the proxy's clients must not be able to close the session that they all share.
     if (this.#isPort) this.#reservation.resize(bytes)
     else if (!this.#reservation.tryResize(bytes)) {
       this.close(GOING_AWAY, 'over the memory budget')
@@ -191,7 +192,8 @@ export class Session implements ClientMessageReader, CallOwner {
     if (this.#scope.authRequired) call.trace.redactErrors()
     try {
       this.#admit()
-      if (rpc === undefined) throw new EtcdError(Code.Unimplemented, `quorate: no method ${method}`)
+      if (rpc === undefined)
+        throw new EtcdError(Code.Unimplemented, `quorate: unknown method ${method}`)
       this.#calls.set(id, call)
       // Without `fields`, which would keep the request in memory for as long as the call lasts.
       this.#serve(rpc, call, fields.login, optionsOf(rpc, fields)).catch((e: unknown) =>
@@ -205,10 +207,11 @@ export class Session implements ClientMessageReader, CallOwner {
     if (this.#socketCalls.size >= SESSION_WAITING_CALLS) this.drain('it has too many waiting calls')
   }
 
-  /** Throws an EtcdError if the session cannot take another call. */
+  /** Throws an EtcdError if the session cannot accept another call. */
   #admit(): void {
     if (this.outbox.isOverBudget) {
-      // Errors take memory too. The port keeps to SESSION_CALLS, and others depend on its session.
+      // Errors use memory too. The proxy respects SESSION_CALLS, and many clients share its
+      // session.
       if (++this.#rejected > SESSION_CALLS && !this.#isPort) this.#onStalled()
       throw Errors.tooManyRequests()
     }
@@ -221,7 +224,7 @@ export class Session implements ClientMessageReader, CallOwner {
     const login = this.#logins.get(loginId)
     if (login === undefined) throw Errors.invalidAuthToken()
     if (rpc.requestStream && !call.isJSON) {
-      // More requests may follow in this very message, before the login has been verified.
+      // More requests may follow in the same message, before the login has been verified.
       const { memory, owner } = this.#scope
       call.requests = new MessageQueue({ memory, owner: callOwner(owner, rpc.member) }, (error) =>
         call.fail(error),
@@ -232,7 +235,8 @@ export class Session implements ClientMessageReader, CallOwner {
     if (identity instanceof EtcdError) throw identity
     const { token, verified } = identityAtStart(identity)
     const options = { ...given, token, verified, authRequired: scope.authRequired }
-    // Only the port's logins are separate clients. Others could multiply their share by tokens.
+    // Only the proxy's logins are separate clients. Others could use tokens to multiply their
+    // share.
     const owner = callOwner(this.#isPort ? memoryOwner(scope, options) : scope.owner, rpc.member)
     call.requests?.chargeTo(owner)
     // A signal is expensive in workerd, and a forwarded call ends by its timeout anyway.

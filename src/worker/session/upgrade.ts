@@ -12,18 +12,21 @@ import { Session } from './session.ts'
 
 /** Serves `/v3/session`. Rejects with an EtcdError if the caller may not open one. */
 export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<Response> {
-  // The gRPC port needs no token: each of its calls names a login, which is authenticated.
+  // The gRPC proxy needs no token: each of its calls names a login, which is authenticated.
   if (await isFromProxy(http.headers.get(CLIENT_HEADER), http.env))
-    return socketResponse(openSession(http, 'port'), http.headers)
+    return socketResponse(openSession(http, 'proxy'), http.headers)
   const context = await callContext(http, true)
   await checkCredentials(context)
-  // The check has told the edge whose token it is.
+  // Recompute the owner, because the check has revealed the token's user.
   const owner = memoryOwner(context, context.options)
   return socketResponse(openSession({ ...context, owner }, context.options), http.headers)
 }
 
 /** Starts a session and returns the client's end of its socket. Throws an EtcdError. */
-export function openSession(scope: RequestScope<SessionEnv>, opener: Identity | 'port'): WebSocket {
+export function openSession(
+  scope: RequestScope<SessionEnv>,
+  opener: Identity | 'proxy',
+): WebSocket {
   const { 0: client, 1: server } = new WebSocketPair()
   const session = new Session(server, scope, opener)
   server.binaryType = 'arraybuffer'

@@ -1,18 +1,20 @@
 /**
- * The way of calls into one object. Calls that reach this isolate while one list of calls is out
- * travel in the next list: one object request serves many callers. The queues are module-level, so
- * requests wait for each other here. In Workers four things can go wrong with that:
+ * Batches calls to one Durable Object. Calls that arrive while a batch is in flight go in the next
+ * one, so a single object request serves many callers.
  *
- * 1. A promise belongs to the request that made it. Settling a `Promise.withResolvers()` from
- *    another request has worked so far. In case it ever does not, the outcome is plain data too,
- *    and the waiter's own timer finds it.
- * 2. The platform kills a request that waits for nothing of its own ("code had hung"). So each
+ * The queues are shared by all requests in an isolate, which raises four problems in Workers:
+ *
+ * 1. A promise belongs to the request that created it. Resolving one from another request has
+ *    worked so far. In case it stops working, the outcome is also stored as plain data, which the
+ *    waiter finds when its own timer fires.
+ * 2. The platform kills a request that has no pending I/O of its own ("code had hung"), so each
  *    waiter has a timer.
- * 3. The request that sends for all may be cut off. So it sends inside `waitUntil`, and for a
- *    bounded number of lists. A waiter whose list is late or whose sender is gone sends for itself.
- * 4. That could send a call twice. This class never does: a call whose list got no answer is given
- *    back as `lost`. The asker decides whether to send it again, with the same request id, marked
- *    as a second try.
+ * 3. The request that sends a batch may be canceled. It therefore sends inside `waitUntil`, and
+ *    only a limited number of batches. If a batch is slow or its sender is gone, a queued waiter
+ *    takes over.
+ * 4. Taking over could send a call twice. The batcher never resends: a call whose batch got no
+ *    response is reported as `lost`. The caller decides whether to retry it with the same request
+ *    ID.
  */
 import {
   BATCH_REQUEST_BYTES,
@@ -33,71 +35,66 @@ const { CallBatch, ResponseBatch, Method } = quorate.member
 export type Call = quorate.member.ICall
 export type CallResponse = quorate.member.ICallResponse
 
-/** A list of calls holds no more than this. */
+/** The maximum number of calls in a batch. */
 const LIST_CALLS = 512
-/** How many lists one request sends for others before it hands over. */
+/** How many batches one request sends before it hands over to another. */
 const LISTS_PER_SENDER = 32
 /**
- * A list that has been out for so many milliseconds no longer holds up the next list: some call in
- * it waits for something else.
+ * After this many milliseconds, a batch in flight no longer blocks the next one, because one of its
+ * calls is evidently waiting for something.
  */
 export const SLOW_MS = 100
-/**
- * A waiter looks around by itself after {@link SLOW_MS}, then ever less often, but at least this
- * often.
- */
+/** A waiter first polls after {@link SLOW_MS}, and then backs off up to this interval. */
 const LONGEST_TURN_MS = 500
 /**
- * Callers whose answers came in one list ask again together. The first of them must not leave alone
- * and keep the others waiting for a whole round. So the next list waits until the expected number
- * of calls is there, as long as calls keep coming.
+ * Callers that get their responses in one batch tend to send their next calls together. If the
+ * first of them were sent alone, the others would wait a whole round trip. So if at least this many
+ * calls are expected, the next batch waits for them as long as calls keep arriving.
  */
 const GATHER_CALLS = 2
-/** After so many looks in a row without a new call, no more calls are expected. */
+/** Gathering stops after this many consecutive polls without a new call. */
 const GATHER_QUIET_LOOKS = 3
 const GATHER_LOOK_MS = 1
-/** The next list waits no longer than this, however many calls keep coming. */
+/** The longest time that a batch waits for more calls, in milliseconds. */
 const GATHER_MS = 20
-/** At most so many lists of one queue are out together. */
+/** The maximum number of batches in flight per queue. */
 export const LISTS_OUT = 4
-/**
- * Milliseconds beyond a call's own timeout in which a member may still say that it took too long.
- */
+/** How long to wait past a call's timeout for the member's own timeout error, in milliseconds. */
 export const GRACE_MS = 500
 export type Outcome =
   | {
-      readonly kind: 'answered'
+      readonly kind: 'responded'
       readonly response: CallResponse
       readonly leader: string
       readonly boot: bigint
-      /** When its list left, milliseconds since the epoch. */
+      /** When the batch was sent, in milliseconds since the epoch. */
       readonly sentAt: number
-      /** How new the member's knowledge of the members is. */
+      /** The version of the member's membership list. */
       readonly membersVersion: number
-      /** The member said that it was at work on the call. */
+      /** Whether the member reported that it was working on the call. */
       readonly worked?: boolean
     }
-  /** It was sent and no answer came: it may have been done. */
+  /** The call was sent but got no response, so it may have been applied. */
   | { readonly kind: 'lost'; readonly worked?: boolean }
-  /** It was not sent, and will not be. */
+  /** The call was not sent and never will be. */
   | { readonly kind: 'unsent' }
-  | { readonly kind: 'refused' }
+  | { readonly kind: 'rejected' }
 
-/** The I/O that a request lends to the queue. Only the request that is sending may use its own. */
+/** A request's I/O, which the batcher uses only while that request is the sender. */
 export interface Sender {
   readonly memory: Memory
-  /** Who is charged for the call. */
+  /** The owner that is charged for the call's memory. */
   readonly owner: Owner
   /** Sends one batch of calls to the object and resolves with the bytes of the response. */
   post(body: Uint8Array<ArrayBuffer>): Promise<Uint8Array>
   waitUntil(promise: Promise<unknown>): void
   /** Milliseconds by which the member's clock is ahead of the edge's. Each response updates it. */
   clockOffset: number
-  /** The counts that the edge sends beside the calls, at `now`; null: none. */
+  /** Returns the edge's metric counts to send with a batch at time `now`, or null. */
   counts?(now: number): EdgeCounts | null
-  /** Aborted when the caller is gone. */
+  /** Aborted when the caller disconnects. */
   readonly signal?: AbortSignal | undefined
-  /** Wakes the waiters of a caller that has many calls. Absent: the platform's own timers do. */
+  /** Shared timers for a caller with many calls. If absent, each waiter uses a platform timer. */
   readonly timers?: SharedTimers | undefined
 }
 
@@ -105,9 +102,9 @@ interface Waiter {
   readonly call: Call
   readonly bytes: number
   readonly reservation: Reservation
-  /** When the list that it travels in must be given up, milliseconds since the epoch. */
+  /** When to give up on this call's batch, in milliseconds since the epoch. */
   readonly expires: number
-  state: 'queued' | 'out' | 'done'
+  state: 'queued' | 'inFlight' | 'done'
   outcome: Outcome | undefined
   wake: () => void
 }
@@ -122,30 +119,27 @@ interface List {
 
 export const LOST: Outcome = { kind: 'lost' }
 
-/** Guards the calls on their way to one object. All requests of an isolate share it. */
+/** The queue of calls to one object, shared by all requests in an isolate. */
 export class CallBatcher {
   #queue: Waiter[] = []
   readonly #out = new Set<List>()
-  /** How many calls the next list is expected to have, and until when it waits for them. */
+  /** The number of calls expected in the next batch, and until when it waits for them. */
   #expected = 1
   #gatherUntil = 0
-  /** A list is to leave once all that the present event calls is here. */
+  /** Whether a batch will be sent as soon as the current event has queued all of its calls. */
   #isLeaving = false
 
-  /** No call is waiting, out or expected. */
+  /** Whether no call is queued, in flight or expected. */
   get idle(): boolean {
     return this.#queue.length === 0 && this.#out.size === 0 && this.#gatherUntil === 0
   }
 
-  /**
-   * Sends `call` with the next list, and waits at most until `deadline` (milliseconds since the
-   * epoch).
-   */
+  /** Sends `call` in the next batch and waits until `deadline`, in milliseconds since the epoch. */
   async send(call: Call, deadline: number, sender: Sender): Promise<Outcome> {
     const bytes = (call.body?.length ?? 0) + (call.token?.length ?? 0) + 64
     const reservation = sender.memory.open(sender.owner)
     // The request is copied into its batch.
-    if (!reservation.tryResize(CALL_OVERHEAD_BYTES + 2 * bytes)) return { kind: 'refused' }
+    if (!reservation.tryResize(CALL_OVERHEAD_BYTES + 2 * bytes)) return { kind: 'rejected' }
     const waiter: Waiter = {
       call,
       bytes,
@@ -160,8 +154,8 @@ export class CallBatcher {
     let signal: AbortSignal | undefined
     try {
       for (let timeoutMs = SLOW_MS; ; timeoutMs = Math.min(timeoutMs * 2, LONGEST_TURN_MS)) {
-        // A listener costs as much as a timer, and nearly every call is answered in its first turn.
-        // But callers who leave must not fill the queue.
+        // An abort listener costs as much as a timer, and most calls finish before the first poll.
+        // Add one only for slow calls or a long queue, which disconnected callers must not fill.
         if (signal === undefined && (timeoutMs > SLOW_MS || this.#queue.length > LIST_CALLS)) {
           signal = sender.signal
           signal?.addEventListener('abort', gone, { once: true })
@@ -177,8 +171,8 @@ export class CallBatcher {
   }
 
   /**
-   * Sends if it is time to, and waits until the waiter is woken or its own timer runs out,
-   * whichever is first. Null: it waits on.
+   * Sends a batch if one is due, and waits until the waiter is woken or its timer fires. Returns
+   * null if the call is still pending.
    */
   async #turn(
     waiter: Waiter,
@@ -214,14 +208,14 @@ export class CallBatcher {
     let newest = 0
     for (const list of this.#out) {
       if (now < list.expires) newest = Math.max(newest, list.sentAt)
-      else this.#end(list, () => LOST) // its sender is gone, and every caller in it has given up
+      else this.#end(list, () => LOST) // all of its callers have timed out
     }
     return this.#out.size === 0 || (this.#out.size < LISTS_OUT && now - newest >= SLOW_MS)
   }
 
   async #sendLists(sender: Sender): Promise<void> {
     if (sender.timers !== undefined) {
-      // The calls of one message all come here, one after the other, before this goes on.
+      // Yield, so that all calls of the current session message join the batch.
       this.#isLeaving = true
       await null
       this.#isLeaving = false
@@ -229,13 +223,15 @@ export class CallBatcher {
     for (let i = 0; i < LISTS_PER_SENDER && this.#queue.length > 0; i++) {
       await this.#sendOne(sender)
       await this.#gather()
-      if (this.#out.size > 0) return // they were all there, and one of them sent
+      if (this.#out.size > 0) return // another request has taken over
     }
-    // The first waiter goes on. If it is gone, the timer of any other does.
+    // Hand over to the first waiter. If it is gone, another takes over when its timer fires.
     if (this.#maySend()) this.#queue[0]?.wake()
   }
 
-  /** Waits until the callers that were answered together have asked again, or no more come. */
+  /**
+   * Waits until the callers of the last batch have sent their next calls, or calls stop arriving.
+   */
   async #gather(): Promise<void> {
     if (this.#expected < GATHER_CALLS) return
     this.#gatherUntil = Date.now() + GATHER_MS
@@ -258,7 +254,7 @@ export class CallBatcher {
       reservation: sender.memory.open(sender.owner),
     }
     this.#out.add(list)
-    for (const waiter of waiters) waiter.state = 'out'
+    for (const waiter of waiters) waiter.state = 'inFlight'
     try {
       const told = sender.counts?.(list.sentAt)
       const { clockOffset } = sender
@@ -275,7 +271,7 @@ export class CallBatcher {
         const response = responses[i]
         return response
           ? {
-              kind: 'answered',
+              kind: 'responded',
               response,
               leader,
               boot: incarnation,
@@ -317,9 +313,7 @@ export class CallBatcher {
     return this.#queue.splice(0, n)
   }
 
-  /**
-   * The waiter's request waits no longer. A call that is out stays counted until its list is back.
-   */
+  /** Abandons a waiter. A call in flight stays charged to the budget until its batch returns. */
   #drop(waiter: Waiter): void {
     const { wake } = waiter
     waiter.wake = ignore
@@ -341,7 +335,8 @@ function withSendTime(call: Call, now: number, clockOffset: number): Call {
 }
 
 /**
- * Uncounts the waiter. Its own request never does this alone, since it may be cut off at any await.
+ * Releases a waiter's memory. Its own request cannot be relied on, as it may be canceled at any
+ * await.
  */
 function release(waiter: Waiter): void {
   waiter.state = 'done'
@@ -350,15 +345,15 @@ function release(waiter: Waiter): void {
 
 /**
  * Reserves memory for the responses of a batch, and returns how many bytes the member may send
- * without deferring. The sizes are not known yet, so this takes only a part of what is spare: it
- * shrinks to nothing before any caller reaches its share.
+ * without deferring. The sizes are not known yet, so this takes only a fraction of the spare
+ * memory, which drops to zero before any caller reaches its share.
  */
 function reserveResponses(
   calls: readonly Call[],
   reservation: Reservation,
   memory: Memory,
 ): number {
-  // The reader of a paged response has reserved the next page itself (service/long-answer.ts).
+  // The reader of a paged response has already reserved the next page (service/long-response.ts).
   if (calls[0]?.method === Method.NEXT) return MAX_PAGE_BYTES
   const bytes = Math.min(BATCH_RESPONSE_BYTES, Math.floor(memory.spare / 16))
   reservation.resize((RESPONSE_COPIES - 1) * bytes)

@@ -1,6 +1,6 @@
 /**
  * Fetches deferred responses. A member defers a response that is slow or larger than the edge has
- * agreed to accept (durable/call-server.ts). The edge reserves its size, then asks with NEXT.
+ * agreed to accept (durable/call-server.ts). The edge reserves its size, then fetches it with NEXT.
  */
 import { Errors } from '../../errors.ts'
 import {
@@ -15,7 +15,7 @@ import { type Call, GRACE_MS, LOST, type Outcome, type Sender } from './call-bat
 
 const { ResponseBatch, CallBatch, Method } = quorate.member
 
-/** How long a working member may be silent. Its sign of life has to wait for its turns. */
+/** How long a working member may take to reply to a poll, which has to wait for its turns. */
 const LONGEST_SILENCE_MS = WORKING_POLL_MS + 10_000
 
 /**
@@ -24,7 +24,7 @@ const LONGEST_SILENCE_MS = WORKING_POLL_MS + 10_000
  */
 export async function fetchDeferred(
   call: Call,
-  first: Extract<Outcome, { kind: 'answered' }>,
+  first: Extract<Outcome, { kind: 'responded' }>,
   deadline: number,
   sender: Sender,
 ): Promise<Outcome> {
@@ -53,7 +53,7 @@ export async function fetchDeferred(
       const until = worked ? Date.now() + LONGEST_SILENCE_MS : deadline + GRACE_MS
       const list = await sendNext(next ?? null, size, until, sender)
       const response = list?.responses[0]
-      // Another incarnation of the member knows nothing about the call.
+      // The member has restarted and lost the call.
       if (!list || !response || toU64(list.boot) !== outcome.boot) return { kind: 'lost', worked }
       const membersVersion = toNumber(list.membersVersion)
       outcome = { ...outcome, response, leader: list.leader, membersVersion }

@@ -1,7 +1,7 @@
 /**
- * What an isolate has answered, by cluster. Isolates come and go and can't be asked one by one. So
- * each isolate tells a member its counts, beside a list of calls that goes there anyway, and
- * `/metrics` of the members has the sum. Counts are lost if the isolate sends no call after them.
+ * Counts an isolate's responses by cluster. Isolates are short-lived and cannot be scraped, so each
+ * one attaches its counts to a batch of calls, and the members' `/metrics` report the totals.
+ * Counts are lost if the isolate sends no further call.
  */
 import { EDGE_COUNTS_MS, MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -13,25 +13,25 @@ interface Counted {
   toldAt: number
 }
 
-/** The counts that travel with a list of calls. */
+/** The counts that are sent with a batch of calls. */
 export interface EdgeCounts {
   readonly counts: quorate.member.IEdgeCount[]
   readonly limited: number
 }
 
-/** So many names are counted whose members were sent no call. */
+/** The maximum number of cluster names to track that have not been confirmed to exist. */
 const MAX_UNPROVEN = 100
 
-/** Clusters whose members were sent a call, so the clusters exist. */
+/** Clusters that are known to exist, because a call was sent to their members. */
 const clusters = new Map<string, Counted>()
-/** Other names. Anybody can make them up, so they push out each other but no cluster. */
+/** Other names. Any client can invent these, so they evict only each other and no real cluster. */
 const unproven = new Map<string, Counted>()
 
 function countedOf(cluster: string): Counted {
   return clusters.get(cluster) ?? unproven.get(cluster) ?? add(unproven, cluster, MAX_UNPROVEN)
 }
 
-/** A call is on its way to the cluster's members. */
+/** Marks a cluster as existing and returns its counters. */
 function proven(cluster: string): Counted {
   const known = clusters.get(cluster)
   if (known !== undefined) return known
@@ -40,7 +40,7 @@ function proven(cluster: string): Counted {
   return add(clusters, cluster, MAX_ROUTING_CACHE_ENTRIES, counted)
 }
 
-/** Adds a cluster. If the map is full, the cluster that was added first makes room. */
+/** Adds a cluster, evicting the oldest entry if the map is full. */
 function add(map: Map<string, Counted>, cluster: string, most: number, counted?: Counted): Counted {
   if (map.size >= most) {
     for (const first of map.keys()) {
@@ -53,7 +53,7 @@ function add(map: Map<string, Counted>, cluster: string, most: number, counted?:
   return added
 }
 
-/** `path` is one of the served paths, or "other". */
+/** Counts a response. `path` must be a known route or "other". */
 export function countRequest(cluster: string, path: string, status: number): void {
   const { requests } = countedOf(cluster)
   let statuses = requests.get(path)
@@ -64,14 +64,14 @@ export function countRequest(cluster: string, path: string, status: number): voi
   statuses.set(status, (statuses.get(status) ?? 0) + 1)
 }
 
-/** A call was refused for the limits of this isolate. */
+/** Counts a call that was rejected by this isolate's limits. */
 export function countLimited(cluster: string): void {
   countedOf(cluster).limited++
 }
 
 /**
- * The counts to tell the member now; null: there are none, or they were told just now. `now`:
- * milliseconds since the epoch. `all`: a caller asks for the metrics.
+ * Returns and resets the counts. Returns null if there are none, or if they were reported recently
+ * and `force` is not set, as it is for `/metrics`. `now` is in milliseconds since the epoch.
  */
 export function takeCounts(cluster: string, now: number, all: boolean): EdgeCounts | null {
   const counted = proven(cluster)

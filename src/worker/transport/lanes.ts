@@ -1,4 +1,4 @@
-/** Which calls travel together. */
+/** Assigns calls to lanes. */
 import { quorate } from '../../proto/generated/member.js'
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import type { Call } from './call-batcher.ts'
@@ -6,14 +6,16 @@ import type { Call } from './call-batcher.ts'
 const { Method } = quorate.member
 const NOTHING = new Uint8Array(0)
 
-/** Calls that travel together. */
+/** Only calls in the same lane share a batch. */
 export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow'
 
 /**
- * Calls that may take long travel apart from the others, because a list comes back only when its
- * last answer is there. A member answers `local` calls alone, so they must not wait for a quorum
- * that isn't there. `slow` calls wait by nature. Answers to `ranges` of many keys may be large, and
- * wait for each other; so do those to `localRanges`.
+ * Returns a call's lane. A batch returns only when its slowest call does, so potentially slow calls
+ * are kept apart:
+ *
+ * - `local` calls need no quorum, and must not wait for one that is unavailable.
+ * - `slow` calls take long by nature.
+ * - `ranges` and `localRanges` read many keys. Their responses may be large and have to queue.
  */
 export function laneOf({ method, body, minRevision }: Call): Lane {
   if (minRevision !== undefined && minRevision !== null && Number(minRevision) > 0) return 'slow'
@@ -42,7 +44,7 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
   }
 }
 
-/** The lane of a valid RangeRequest, by its fields `range_end` and `serializable`. */
+/** Returns the lane of a valid RangeRequest, based on `range_end` and `serializable`. */
 function laneOfRange(body: Uint8Array): Lane {
   let isRange = false
   let isLocal = false
@@ -56,7 +58,7 @@ function laneOfRange(body: Uint8Array): Lane {
   return isRange ? 'ranges' : 'quorum'
 }
 
-/** Whether a member answers the call by itself, even if it is a learner. */
+/** Reports whether any member, including a learner, can serve the call locally. */
 export function servedAlone(call: Call): boolean {
   if (
     call.method === Method.NEXT ||
