@@ -5,7 +5,7 @@
 import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { reasonOf } from '../context/reason.ts'
-import type { Call, CallResponse, Outcome } from '../transport/call-batcher.ts'
+import type { Call, CallResponse, SendOutcome } from '../transport/call-batcher.ts'
 import type { Caller } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs, failOver, type MemberAttempt, type RetryPolicy } from './failover.ts'
@@ -115,7 +115,7 @@ class CallAttempts {
     return { ...next, sentAt, ageMs: Math.min(Math.max(0, sentAt - this.#firstSentAt), MAX_AGE_MS) }
   }
 
-  onOutcome(outcome: Outcome, address: MemberAddress): FailoverResult | 'lost' | 'next' {
+  onOutcome(outcome: SendOutcome, address: MemberAddress): FailoverResult | 'lost' | 'next' {
     if (outcome.kind === 'responded') return this.#onResponse(outcome.response, address)
     if (outcome.kind === 'rejected') {
       return this.#isWrite && this.#maybeApplied

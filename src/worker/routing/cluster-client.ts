@@ -20,7 +20,7 @@ import {
   takeNetworkAttempt,
 } from '../identity/token-rate-limit.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
-import { laneOf, servedAlone } from '../transport/lanes.ts'
+import { isServedLocally, laneOf } from '../transport/lanes.ts'
 import { callWithFailover, type FailoverResult } from './call-failover.ts'
 import type { Caller } from './caller.ts'
 import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
@@ -199,7 +199,7 @@ class ClusterCall {
     const caller = this.#caller
     const deadline = this.#deadline
     const { member } = this.#target
-    const isLocal = servedAlone(call)
+    const isLocal = isServedLocally(call)
     const absent =
       this.#hidesClusters &&
       member !== null &&

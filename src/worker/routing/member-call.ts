@@ -10,7 +10,7 @@ import { callOwner } from '../../etcd/call-owner.ts'
 import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type Call, CallBatcher, type Outcome, type Sender } from '../transport/call-batcher.ts'
+import { type Call, CallBatcher, type Sender, type SendOutcome } from '../transport/call-batcher.ts'
 import { fetchDeferred } from '../transport/continuation.ts'
 import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-counts.ts'
 import { type Lane, laneOf } from '../transport/lanes.ts'
@@ -78,7 +78,7 @@ export async function sendToMember(
   deadline: number,
   caller: Caller,
   unbatched = false,
-): Promise<Outcome> {
+): Promise<SendOutcome> {
   const { cluster, key } = location
   const lane = `${address.object} ${laneOf(call)}`
   const startedAt = Date.now()
@@ -106,7 +106,7 @@ export async function sendToMember(
 
 /** Updates the circuit breaker. A timeout is ignored if the call had little time to begin with. */
 function recordHealth(
-  outcome: Outcome,
+  outcome: SendOutcome,
   address: MemberAddress,
   lane: string,
   startedAt: number,

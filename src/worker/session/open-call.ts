@@ -17,19 +17,19 @@ const EMPTY = new Uint8Array(0)
 const TINY_RESPONSE_BYTES = 256
 
 /** The part of a session that a call uses. */
-export interface CallOwner {
+export interface CallSession {
   readonly outbox: Outbox
   /** The most unacknowledged bytes per call, or 0 for no limit. */
   readonly window: number
   /** Called once, with the call's final status. */
-  onCallEnd(call: OpenCall, code: Code): void
+  onCallEnd(call: SessionCall, code: Code): void
 }
 
 /**
  * Frames the responses of one call and applies the client's flow control. Anything sent after the
  * call has ended is dropped.
  */
-export class OpenCall {
+export class SessionCall {
   readonly id: number
   /** Undefined if this version does not know the method. */
   readonly rpc: Rpc | undefined
@@ -37,22 +37,22 @@ export class OpenCall {
   readonly trace = new Trace(null)
   /** The requests of a stream. Null for an RPC with a single request. */
   requests: MessageQueue | null = null
-  readonly #session: CallOwner
+  readonly #session: CallSession
   #request: Uint8Array
   /** A JSON call reports Server-Timing with its first response. */
-  #owesTiming: boolean
+  #needsTiming: boolean
   #unacknowledged = 0
   #onAcknowledged: (() => void) | null = null
   #abort: AbortController | null = null
   #error: EtcdError | null = null
-  #isOver = false
+  #isEnded = false
 
-  constructor({ id, json, request }: Call, rpc: Rpc | undefined, session: CallOwner) {
+  constructor({ id, json, request }: Call, rpc: Rpc | undefined, session: CallSession) {
     this.id = id
     this.rpc = rpc
     this.isJSON = json
     this.#request = request
-    this.#owesTiming = json
+    this.#needsTiming = json
     this.#session = session
   }
 
@@ -73,8 +73,8 @@ export class OpenCall {
     return response.length <= TINY_RESPONSE_BYTES || !this.#session.outbox.isOverBudget
   }
 
-  get isOver(): boolean {
-    return this.#isOver
+  get isEnded(): boolean {
+    return this.#isEnded
   }
 
   /** Aborted, with an EtcdError as its reason, when the call fails or is canceled. */
@@ -112,8 +112,8 @@ export class OpenCall {
     for (const message of messages) {
       let at = 0
       do {
-        while (!this.#isOver && this.#isBlocked) await this.#unblocked()
-        if (this.#isOver) return
+        while (!this.#isEnded && this.#isBlocked) await this.#unblocked()
+        if (this.#isEnded) return
         const chunk = message.subarray(at, at + SESSION_CHUNK_BYTES)
         at += chunk.length
         this.#unacknowledged += chunk.length
@@ -125,14 +125,14 @@ export class OpenCall {
 
   /** Ends the call with a last message, which is empty for a stream. */
   finish(message: Uint8Array = EMPTY): void {
-    if (this.#isOver) return
+    if (this.#isEnded) return
     this.#add({ call: this.id, message })
     this.#end(Code.OK)
   }
 
   /** Ends this call with an error. The session stays open. */
   fail(cause: unknown): void {
-    if (this.#isOver) return
+    if (this.#isEnded) return
     const error = toEtcdError(cause, this.trace)
     const { code, message: text, reason } = error
     this.#add({ call: this.id, code, text, reason, unknown: error instanceof UnknownOutcome })
@@ -155,13 +155,13 @@ export class OpenCall {
   }
 
   #add(response: SessionResponse): void {
-    const timing = this.#owesTiming ? this.trace.timingFor(Boolean(response.code)) : null
-    this.#owesTiming = false
+    const timing = this.#needsTiming ? this.trace.timingFor(Boolean(response.code)) : null
+    this.#needsTiming = false
     this.#session.outbox.add(timing === null ? response : { ...response, timing })
   }
 
   #end(code: Code): void {
-    this.#isOver = true
+    this.#isEnded = true
     this.requests?.abort(this.#error)
     this.#onAcknowledged?.()
     this.#session.onCallEnd(this, code)

@@ -30,7 +30,7 @@ export class Outbox {
   #responses: CallResponse[] = []
   #responseBytes = 0
   #isFlushScheduled = false
-  #isOver = false
+  #isEnded = false
   #isOverBudget = false
   #isEvicted = false
   #sentBytes = 0
@@ -60,7 +60,7 @@ export class Outbox {
 
   /** Queues a response. It is sent at the end of the current event. */
   add(response: CallResponse): void {
-    if (this.#isOver) return
+    if (this.#isEnded) return
     this.#responses.push(response)
     this.#responseBytes += (response.message?.length ?? 0) + (response.text?.length ?? 0)
     if (this.#responseBytes >= SESSION_CHUNK_BYTES) this.#flush()
@@ -88,7 +88,7 @@ export class Outbox {
   /** Sends what is queued. Nothing is sent afterwards. */
   end(): void {
     this.#flush()
-    this.#isOver = true
+    this.#isEnded = true
     if (this.#timer !== null) clearTimeout(this.#timer)
     this.#reservation.release()
     this.#wakeWaiters()
@@ -107,7 +107,7 @@ export class Outbox {
   }
 
   #send(message: Uint8Array | string): void {
-    if (this.#isOver) return
+    if (this.#isEnded) return
     try {
       this.#socket.send(message)
     } catch {
@@ -131,7 +131,7 @@ export class Outbox {
 
   /** A WebSocket has no event for a buffer that drains, so the outbox polls while it is in use. */
   #startPolling(): void {
-    if (this.#timer !== null || this.#isOver) return
+    if (this.#timer !== null || this.#isEnded) return
     this.#progress = { bytes: this.#sentBytes - this.#buffered, at: Date.now() }
     this.#timer = setTimeout(() => this.#poll(), SOCKET_POLL_MS)
   }

@@ -7,13 +7,13 @@ import { JSON_ENCODING } from '../gateway/json.ts'
 import { type ResponseStream, streamOfOne } from '../service/responses.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { openStream, unary } from '../service/service.ts'
-import type { OpenCall } from './open-call.ts'
+import type { SessionCall } from './open-call.ts'
 import { PROTOBUF_ENCODING } from './protobuf.ts'
 
 /** Resolves when the call has ended. Rejects with the error that the caller must receive. */
 export async function serveCall(
   rpc: Rpc,
-  call: OpenCall,
+  call: SessionCall,
   context: CallContext<ServiceEnv>,
 ): Promise<void> {
   if (call.isJSON && rpc.member === null)
@@ -31,12 +31,12 @@ export async function serveCall(
     onDelivery?.(false)
     throw rpc.write ? unknownOutcome(Errors.tooManyRequests()) : Errors.tooManyRequests()
   }
-  onDelivery?.(!call.isOver)
+  onDelivery?.(!call.isEnded)
   if (body instanceof ReadableStream) await sendLarge(body, call, rpc.write)
   else call.finish(body)
 }
 
-async function sendStream(responses: ResponseStream, call: OpenCall): Promise<void> {
+async function sendStream(responses: ResponseStream, call: SessionCall): Promise<void> {
   // The stream's deadline or its eviction must also end a call that is waiting for its window.
   responses.call.onAbort((error) => call.fail(error))
   for await (const batch of responses) await call.send(batch)
@@ -45,13 +45,13 @@ async function sendStream(responses: ResponseStream, call: OpenCall): Promise<vo
 
 async function sendLarge(
   body: ReadableStream<Uint8Array>,
-  call: OpenCall,
+  call: SessionCall,
   isWrite: boolean,
 ): Promise<void> {
   try {
     for await (const chunk of body) {
       await call.send([chunk], true)
-      if (call.isOver) return
+      if (call.isEnded) return
     }
     call.finish()
   } catch (e) {

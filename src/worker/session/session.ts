@@ -45,8 +45,8 @@ import { toEtcdError } from '../logging/log.ts'
 import { MessageQueue } from '../service/message-queue.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { countRequest } from '../transport/edge-counts.ts'
-import type { CallOwner } from './open-call.ts'
-import { OpenCall } from './open-call.ts'
+import type { CallSession } from './open-call.ts'
+import { SessionCall } from './open-call.ts'
 import type { SessionSocket } from './outbox.ts'
 import { Outbox } from './outbox.ts'
 import { optionsOfCall } from './protobuf.ts'
@@ -66,31 +66,31 @@ interface Login {
   readonly scope: RequestScope<SessionEnv>
 }
 
-export class Session implements ClientMessageReader, CallOwner {
+export class Session implements ClientMessageReader, CallSession {
   readonly outbox: Outbox
   window = 0
   readonly #socket: SessionSocket
   readonly #scope: RequestScope<SessionEnv>
-  readonly #isPort: boolean
+  readonly #isProxy: boolean
   readonly #reservation: Reservation
   readonly #timers = new SharedTimers()
   readonly #logins = new Map<number, Login | Promise<Login>>()
-  readonly #calls = new Map<number, OpenCall>()
+  readonly #calls = new Map<number, SessionCall>()
   /** The calls and logins in the current message. They bound the work that it can cause. */
   #inMessage = { calls: 0, logins: 0 }
   /** The open calls that may hold a socket to a member. */
-  readonly #socketCalls = new Set<OpenCall>()
+  readonly #socketCalls = new Set<SessionCall>()
   /** The calls rejected since the outbox went over budget. */
   #rejected = 0
   #isDraining = false
-  #isOver = false
+  #isClosed = false
 
   /**
    * `opener` becomes login 0. The gRPC proxy has no identity of its own. Throws an EtcdError if the
    * opener is over its memory budget.
    */
   constructor(socket: SessionSocket, scope: RequestScope<SessionEnv>, opener: Identity | 'proxy') {
-    this.#isPort = opener === 'proxy'
+    this.#isProxy = opener === 'proxy'
     this.#reservation = scope.memory.open(scope.owner)
     if (!this.#reservation.tryResize(SESSION_BYTES)) throw Errors.tooManyRequests()
     this.#socket = socket
@@ -115,12 +115,12 @@ export class Session implements ClientMessageReader, CallOwner {
   }
 
   get isClosed(): boolean {
-    return this.#isOver
+    return this.#isClosed
   }
 
   /** Handles one WebSocket message. `readClientMessage` passes its parts to the methods below. */
   onMessage(data: string | Uint8Array): void {
-    if (this.#isOver) return
+    if (this.#isClosed) return
     if (typeof data === 'string') {
       if (data !== 'ping') this.close(PROTOCOL_ERROR, 'session messages must be binary')
       else if (!this.outbox.isOverBudget) this.outbox.sendControl('pong')
@@ -151,7 +151,7 @@ export class Session implements ClientMessageReader, CallOwner {
     }
     const bytes = SESSION_BYTES + logins * SESSION_LOGIN_BYTES
     // One of the proxy's clients must not be able to close the session that they all share.
-    if (this.#isPort) this.#reservation.resize(bytes)
+    if (this.#isProxy) this.#reservation.resize(bytes)
     else if (!this.#reservation.tryResize(bytes)) {
       this.close(GOING_AWAY, 'over the memory budget')
       return
@@ -188,7 +188,7 @@ export class Session implements ClientMessageReader, CallOwner {
       return
     }
     const rpc = rpcById(method)
-    const call = new OpenCall(fields, rpc, this)
+    const call = new SessionCall(fields, rpc, this)
     if (this.#scope.authRequired) call.trace.redactErrors()
     try {
       this.#admit()
@@ -212,7 +212,7 @@ export class Session implements ClientMessageReader, CallOwner {
     if (this.outbox.isOverBudget) {
       // Errors use memory too. The proxy respects SESSION_CALLS, and many clients share its
       // session.
-      if (++this.#rejected > SESSION_CALLS && !this.#isPort) this.#onStalled()
+      if (++this.#rejected > SESSION_CALLS && !this.#isProxy) this.#onStalled()
       throw Errors.tooManyRequests()
     }
     this.#rejected = 0
@@ -220,7 +220,12 @@ export class Session implements ClientMessageReader, CallOwner {
     if (this.#calls.size >= SESSION_CALLS) throw Errors.tooManyRequests()
   }
 
-  async #serve(rpc: Rpc, call: OpenCall, loginId: number, given: CallOptions): Promise<void> {
+  async #serve(
+    rpc: Rpc,
+    call: SessionCall,
+    loginId: number,
+    callOptions: CallOptions,
+  ): Promise<void> {
     const login = this.#logins.get(loginId)
     if (login === undefined) throw Errors.invalidAuthToken()
     if (rpc.requestStream && !call.isJSON) {
@@ -234,10 +239,10 @@ export class Session implements ClientMessageReader, CallOwner {
     const { identity, scope } = login instanceof Promise ? await login : login
     if (identity instanceof EtcdError) throw identity
     const { token, verified } = identityAtStart(identity)
-    const options = { ...given, token, verified, authRequired: scope.authRequired }
+    const options = { ...callOptions, token, verified, authRequired: scope.authRequired }
     // Only the proxy's logins are separate clients. Others could use tokens to multiply their
     // share.
-    const owner = callOwner(this.#isPort ? memoryOwner(scope, options) : scope.owner, rpc.member)
+    const owner = callOwner(this.#isProxy ? memoryOwner(scope, options) : scope.owner, rpc.member)
     call.requests?.chargeTo(owner)
     // A signal is expensive in workerd, and a forwarded call ends by its timeout anyway.
     const signal = rpc.member === null || call.requests !== null ? call.signal : undefined
@@ -256,7 +261,7 @@ export class Session implements ClientMessageReader, CallOwner {
     this.#calls.get(id)?.fail(Errors.canceled())
   }
 
-  onCallEnd(call: OpenCall, code: Code): void {
+  onCallEnd(call: SessionCall, code: Code): void {
     const { id, rpc } = call
     this.#calls.delete(id)
     this.#socketCalls.delete(call)
@@ -264,10 +269,10 @@ export class Session implements ClientMessageReader, CallOwner {
   }
 
   /** Tells the client to move to a new session. Open calls get SESSION_DRAIN_MS to finish. */
-  drain(why: string): void {
-    if (this.#isDraining || this.#isOver) return
+  drain(reason: string): void {
+    if (this.#isDraining || this.#isClosed) return
     this.#isDraining = true
-    this.outbox.sendControl(encodeDrain(why, SESSION_DRAIN_MS))
+    this.outbox.sendControl(encodeDrain(reason, SESSION_DRAIN_MS))
     this.#timers.set(() => this.#expire(), SESSION_DRAIN_MS)
   }
 
@@ -281,16 +286,16 @@ export class Session implements ClientMessageReader, CallOwner {
   }
 
   /** Closes the socket and aborts all open calls with `error`. */
-  close(code: number, why: string, error = Errors.canceled()): void {
-    if (this.#isOver) return
-    this.#isOver = true
+  close(code: number, reason: string, error = Errors.canceled()): void {
+    if (this.#isClosed) return
+    this.#isClosed = true
     // The outbox ends first: the client must retry these calls, not see them fail.
     this.outbox.end()
     for (const call of [...this.#calls.values()]) call.fail(error)
     this.#timers.stop()
     this.#reservation.release()
     try {
-      this.#socket.close(code, `quorate: ${why}`.slice(0, 120))
+      this.#socket.close(code, `quorate: ${reason}`.slice(0, 120))
     } catch {
       // The client closed it first.
     }

@@ -36,16 +36,16 @@ export type Call = quorate.member.ICall
 export type CallResponse = quorate.member.ICallResponse
 
 /** The maximum number of calls in a batch. */
-const LIST_CALLS = 512
+const MAX_BATCH_CALLS = 512
 /** How many batches one request sends before it hands over to another. */
-const LISTS_PER_SENDER = 32
+const BATCHES_PER_SENDER = 32
 /**
  * After this many milliseconds, a batch in flight no longer blocks the next one, because one of its
  * calls is evidently waiting for something.
  */
 export const SLOW_MS = 100
 /** A waiter first polls after {@link SLOW_MS}, and then backs off up to this interval. */
-const LONGEST_TURN_MS = 500
+const MAX_POLL_MS = 500
 /**
  * Callers that get their responses in one batch tend to send their next calls together. If the
  * first of them were sent alone, the others would wait a whole round trip. So if at least this many
@@ -53,15 +53,15 @@ const LONGEST_TURN_MS = 500
  */
 const GATHER_CALLS = 2
 /** Gathering stops after this many consecutive polls without a new call. */
-const GATHER_QUIET_LOOKS = 3
-const GATHER_LOOK_MS = 1
+const GATHER_IDLE_POLLS = 3
+const GATHER_POLL_MS = 1
 /** The longest time that a batch waits for more calls, in milliseconds. */
 const GATHER_MS = 20
 /** The maximum number of batches in flight per queue. */
-export const LISTS_OUT = 4
+export const MAX_BATCHES_IN_FLIGHT = 4
 /** How long to wait past a call's timeout for the member's own timeout error, in milliseconds. */
 export const GRACE_MS = 500
-export type Outcome =
+export type SendOutcome =
   | {
       readonly kind: 'responded'
       readonly response: CallResponse
@@ -105,11 +105,11 @@ interface Waiter {
   /** When to give up on this call's batch, in milliseconds since the epoch. */
   readonly expires: number
   state: 'queued' | 'inFlight' | 'done'
-  outcome: Outcome | undefined
+  outcome: SendOutcome | undefined
   wake: () => void
 }
 
-interface List {
+interface InFlightBatch {
   readonly waiters: readonly Waiter[]
   readonly sentAt: number
   readonly expires: number
@@ -117,25 +117,25 @@ interface List {
   readonly reservation: Reservation
 }
 
-export const LOST: Outcome = { kind: 'lost' }
+export const LOST: SendOutcome = { kind: 'lost' }
 
 /** The queue of calls to one object, shared by all requests in an isolate. */
 export class CallBatcher {
   #queue: Waiter[] = []
-  readonly #out = new Set<List>()
+  readonly #inFlight = new Set<InFlightBatch>()
   /** The number of calls expected in the next batch, and until when it waits for them. */
   #expected = 1
   #gatherUntil = 0
   /** Whether a batch will be sent as soon as the current event has queued all of its calls. */
-  #isLeaving = false
+  #isSendScheduled = false
 
   /** Whether no call is queued, in flight or expected. */
   get idle(): boolean {
-    return this.#queue.length === 0 && this.#out.size === 0 && this.#gatherUntil === 0
+    return this.#queue.length === 0 && this.#inFlight.size === 0 && this.#gatherUntil === 0
   }
 
   /** Sends `call` in the next batch and waits until `deadline`, in milliseconds since the epoch. */
-  async send(call: Call, deadline: number, sender: Sender): Promise<Outcome> {
+  async send(call: Call, deadline: number, sender: Sender): Promise<SendOutcome> {
     const bytes = (call.body?.length ?? 0) + (call.token?.length ?? 0) + 64
     const reservation = sender.memory.open(sender.owner)
     // The request is copied into its batch.
@@ -150,23 +150,23 @@ export class CallBatcher {
       wake: ignore,
     }
     this.#queue.push(waiter)
-    const gone = (): void => this.#drop(waiter)
+    const abandon = (): void => this.#drop(waiter)
     let signal: AbortSignal | undefined
     try {
-      for (let timeoutMs = SLOW_MS; ; timeoutMs = Math.min(timeoutMs * 2, LONGEST_TURN_MS)) {
+      for (let timeoutMs = SLOW_MS; ; timeoutMs = Math.min(timeoutMs * 2, MAX_POLL_MS)) {
         // An abort listener costs as much as a timer, and most calls finish before the first poll.
         // Add one only for slow calls or a long queue, which disconnected callers must not fill.
-        if (signal === undefined && (timeoutMs > SLOW_MS || this.#queue.length > LIST_CALLS)) {
+        if (signal === undefined && (timeoutMs > SLOW_MS || this.#queue.length > MAX_BATCH_CALLS)) {
           signal = sender.signal
-          signal?.addEventListener('abort', gone, { once: true })
-          if (signal?.aborted) gone()
+          signal?.addEventListener('abort', abandon, { once: true })
+          if (signal?.aborted) abandon()
         }
-        const outcome = await this.#turn(waiter, timeoutMs, deadline, sender)
+        const outcome = await this.#poll(waiter, timeoutMs, deadline, sender)
         if (outcome !== null) return outcome
       }
     } finally {
-      signal?.removeEventListener('abort', gone)
-      gone()
+      signal?.removeEventListener('abort', abandon)
+      abandon()
     }
   }
 
@@ -174,13 +174,13 @@ export class CallBatcher {
    * Sends a batch if one is due, and waits until the waiter is woken or its timer fires. Returns
    * null if the call is still pending.
    */
-  async #turn(
+  async #poll(
     waiter: Waiter,
     timeoutMs: number,
     deadline: number,
     sender: Sender,
-  ): Promise<Outcome | null> {
-    if (this.#maySend()) sender.waitUntil(this.#sendLists(sender))
+  ): Promise<SendOutcome | null> {
+    if (this.#maySend()) sender.waitUntil(this.#sendBatches(sender))
     const { promise, resolve } = Promise.withResolvers<void>()
     const { timers } = sender
     waiter.wake = resolve
@@ -201,29 +201,32 @@ export class CallBatcher {
   }
 
   #maySend(): boolean {
-    if (this.#queue.length === 0 || this.#isLeaving) return false
+    if (this.#queue.length === 0 || this.#isSendScheduled) return false
     const now = Date.now()
-    if (this.#out.size === 0)
+    if (this.#inFlight.size === 0)
       return this.#queue.length >= this.#expected || now >= this.#gatherUntil
     let newest = 0
-    for (const list of this.#out) {
-      if (now < list.expires) newest = Math.max(newest, list.sentAt)
-      else this.#end(list, () => LOST) // all of its callers have timed out
+    for (const batch of this.#inFlight) {
+      if (now < batch.expires) newest = Math.max(newest, batch.sentAt)
+      else this.#end(batch, () => LOST) // all of its callers have timed out
     }
-    return this.#out.size === 0 || (this.#out.size < LISTS_OUT && now - newest >= SLOW_MS)
+    return (
+      this.#inFlight.size === 0 ||
+      (this.#inFlight.size < MAX_BATCHES_IN_FLIGHT && now - newest >= SLOW_MS)
+    )
   }
 
-  async #sendLists(sender: Sender): Promise<void> {
+  async #sendBatches(sender: Sender): Promise<void> {
     if (sender.timers !== undefined) {
       // Yield, so that all calls of the current session message join the batch.
-      this.#isLeaving = true
+      this.#isSendScheduled = true
       await null
-      this.#isLeaving = false
+      this.#isSendScheduled = false
     }
-    for (let i = 0; i < LISTS_PER_SENDER && this.#queue.length > 0; i++) {
-      await this.#sendOne(sender)
+    for (let i = 0; i < BATCHES_PER_SENDER && this.#queue.length > 0; i++) {
+      await this.#sendBatch(sender)
       await this.#gather()
-      if (this.#out.size > 0) return // another request has taken over
+      if (this.#inFlight.size > 0) return // another request has taken over
     }
     // Hand over to the first waiter. If it is gone, another takes over when its timer fires.
     if (this.#maySend()) this.#queue[0]?.wake()
@@ -235,39 +238,39 @@ export class CallBatcher {
   async #gather(): Promise<void> {
     if (this.#expected < GATHER_CALLS) return
     this.#gatherUntil = Date.now() + GATHER_MS
-    for (let quiet = 0; quiet < GATHER_QUIET_LOOKS && Date.now() < this.#gatherUntil; ) {
+    for (let idlePolls = 0; idlePolls < GATHER_IDLE_POLLS && Date.now() < this.#gatherUntil; ) {
       const before = this.#queue.length
       if (before >= this.#expected) break
-      await pause(GATHER_LOOK_MS)
-      if (this.#out.size > 0) break
-      quiet = this.#queue.length === before ? quiet + 1 : 0
+      await pause(GATHER_POLL_MS)
+      if (this.#inFlight.size > 0) break
+      idlePolls = this.#queue.length === before ? idlePolls + 1 : 0
     }
     this.#gatherUntil = 0
   }
 
-  async #sendOne(sender: Sender): Promise<void> {
-    const waiters = this.#take()
-    const list: List = {
+  async #sendBatch(sender: Sender): Promise<void> {
+    const waiters = this.#dequeueBatch()
+    const batch: InFlightBatch = {
       waiters,
       sentAt: Date.now(),
       expires: Math.max(...waiters.map((waiter) => waiter.expires)),
       reservation: sender.memory.open(sender.owner),
     }
-    this.#out.add(list)
+    this.#inFlight.add(batch)
     for (const waiter of waiters) waiter.state = 'inFlight'
     try {
-      const told = sender.counts?.(list.sentAt)
+      const counts = sender.counts?.(batch.sentAt)
       const { clockOffset } = sender
-      const calls = waiters.map(({ call }) => withSendTime(call, list.sentAt, clockOffset))
-      const acceptBytes = reserveResponses(calls, list.reservation, sender.memory)
-      const body = CallBatch.encode({ calls, acceptBytes, ...told }).finish()
+      const calls = waiters.map(({ call }) => withSendTime(call, batch.sentAt, clockOffset))
+      const acceptBytes = reserveResponses(calls, batch.reservation, sender.memory)
+      const body = CallBatch.encode({ calls, acceptBytes, ...counts }).finish()
       const { responses, leader, boot, membersVersion, now } = ResponseBatch.decode(
         await sender.post(body as Uint8Array<ArrayBuffer>),
       )
       // The response's travel time lowers the estimate. Writes then look older, which is safe.
       if (toNumber(now) > 0) sender.clockOffset = toNumber(now) - Date.now()
       const incarnation = toU64(boot)
-      this.#end(list, (i) => {
+      this.#end(batch, (i) => {
         const response = responses[i]
         return response
           ? {
@@ -275,21 +278,21 @@ export class CallBatcher {
               response,
               leader,
               boot: incarnation,
-              sentAt: list.sentAt,
+              sentAt: batch.sentAt,
               membersVersion: toNumber(membersVersion),
             }
           : LOST
       })
     } catch {
-      this.#end(list, () => LOST)
+      this.#end(batch, () => LOST)
     }
     this.#expected = waiters.length + this.#queue.length
   }
 
-  #end(list: List, outcome: (i: number) => Outcome): void {
-    this.#out.delete(list)
-    list.reservation.release()
-    list.waiters.forEach((waiter, i) => {
+  #end(batch: InFlightBatch, outcome: (i: number) => SendOutcome): void {
+    this.#inFlight.delete(batch)
+    batch.reservation.release()
+    batch.waiters.forEach((waiter, i) => {
       if (waiter.state === 'done') return
       release(waiter)
       waiter.outcome = outcome(i)
@@ -297,11 +300,11 @@ export class CallBatcher {
     })
   }
 
-  #take(): Waiter[] {
+  #dequeueBatch(): Waiter[] {
     let bytes = 0
     let n = 0
     for (const waiter of this.#queue) {
-      if (n > 0 && (n >= LIST_CALLS || bytes + waiter.bytes > BATCH_REQUEST_BYTES)) break
+      if (n > 0 && (n >= MAX_BATCH_CALLS || bytes + waiter.bytes > BATCH_REQUEST_BYTES)) break
       bytes += waiter.bytes
       n++
     }

@@ -11,12 +11,12 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
-import { type Call, GRACE_MS, LOST, type Outcome, type Sender } from './call-batcher.ts'
+import { type Call, GRACE_MS, LOST, type Sender, type SendOutcome } from './call-batcher.ts'
 
 const { ResponseBatch, CallBatch, Method } = quorate.member
 
 /** How long a working member may take to reply to a poll, which has to wait for its turns. */
-const LONGEST_SILENCE_MS = WORKING_POLL_MS + 10_000
+const WORKING_TIMEOUT_MS = WORKING_POLL_MS + 10_000
 
 /**
  * Returns the final outcome of a call whose first outcome was deferred. As long as the member
@@ -24,10 +24,10 @@ const LONGEST_SILENCE_MS = WORKING_POLL_MS + 10_000
  */
 export async function fetchDeferred(
   call: Call,
-  first: Extract<Outcome, { kind: 'responded' }>,
+  first: Extract<SendOutcome, { kind: 'responded' }>,
   deadline: number,
   sender: Sender,
-): Promise<Outcome> {
+): Promise<SendOutcome> {
   const { signal } = sender
   const reservation = sender.memory.open(sender.owner)
   // The request stays in memory, because it may have to be sent to another member.
@@ -50,13 +50,13 @@ export async function fetchDeferred(
         const unknown = (call.requestId?.length ?? 0) > 0
         return { ...outcome, response: { ...Errors.tooManyRequests().fields, unknown } }
       }
-      const until = worked ? Date.now() + LONGEST_SILENCE_MS : deadline + GRACE_MS
-      const list = await sendNext(next ?? null, size, until, sender)
-      const response = list?.responses[0]
+      const until = worked ? Date.now() + WORKING_TIMEOUT_MS : deadline + GRACE_MS
+      const batch = await sendNext(next ?? null, size, until, sender)
+      const response = batch?.responses[0]
       // The member has restarted and lost the call.
-      if (!list || !response || toU64(list.boot) !== outcome.boot) return { kind: 'lost', worked }
-      const membersVersion = toNumber(list.membersVersion)
-      outcome = { ...outcome, response, leader: list.leader, membersVersion }
+      if (!batch || !response || toU64(batch.boot) !== outcome.boot) return { kind: 'lost', worked }
+      const membersVersion = toNumber(batch.membersVersion)
+      outcome = { ...outcome, response, leader: batch.leader, membersVersion }
     }
     return { ...outcome, worked }
   } finally {
@@ -75,8 +75,8 @@ async function sendNext(
   const { promise: timeout, resolve } = Promise.withResolvers<null>()
   const timer = setTimeout(() => resolve(null), until - Date.now())
   try {
-    const list = CallBatch.encode({ calls: [{ method: Method.NEXT, body: next }], acceptBytes })
-    const response = sender.post(list.finish() as Uint8Array<ArrayBuffer>)
+    const batch = CallBatch.encode({ calls: [{ method: Method.NEXT, body: next }], acceptBytes })
+    const response = sender.post(batch.finish() as Uint8Array<ArrayBuffer>)
     const bytes = await Promise.race([response, timeout])
     return bytes === null ? null : ResponseBatch.decode(bytes)
   } catch {

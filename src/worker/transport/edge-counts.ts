@@ -6,11 +6,11 @@
 import { EDGE_COUNTS_MS, MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { quorate } from '../../proto/generated/member.js'
 
-interface Counted {
+interface Counters {
   /** By path, then by status. */
   readonly requests: Map<string, Map<number, number>>
   limited: number
-  toldAt: number
+  reportedAt: number
 }
 
 /** The counts that are sent with a batch of calls. */
@@ -20,42 +20,49 @@ export interface EdgeCounts {
 }
 
 /** The maximum number of cluster names to track that have not been confirmed to exist. */
-const MAX_UNPROVEN = 100
+const MAX_UNCONFIRMED = 100
 
 /** Clusters that are known to exist, because a call was sent to their members. */
-const clusters = new Map<string, Counted>()
+const clusters = new Map<string, Counters>()
 /** Other names. Any client can invent these, so they evict only each other and no real cluster. */
-const unproven = new Map<string, Counted>()
+const unconfirmed = new Map<string, Counters>()
 
-function countedOf(cluster: string): Counted {
-  return clusters.get(cluster) ?? unproven.get(cluster) ?? add(unproven, cluster, MAX_UNPROVEN)
+function countersOf(cluster: string): Counters {
+  return (
+    clusters.get(cluster) ?? unconfirmed.get(cluster) ?? add(unconfirmed, cluster, MAX_UNCONFIRMED)
+  )
 }
 
 /** Marks a cluster as existing and returns its counters. */
-function proven(cluster: string): Counted {
+function confirmCluster(cluster: string): Counters {
   const known = clusters.get(cluster)
   if (known !== undefined) return known
-  const counted = unproven.get(cluster)
-  unproven.delete(cluster)
-  return add(clusters, cluster, MAX_ROUTING_CACHE_ENTRIES, counted)
+  const counters = unconfirmed.get(cluster)
+  unconfirmed.delete(cluster)
+  return add(clusters, cluster, MAX_ROUTING_CACHE_ENTRIES, counters)
 }
 
 /** Adds a cluster, evicting the oldest entry if the map is full. */
-function add(map: Map<string, Counted>, cluster: string, most: number, counted?: Counted): Counted {
-  if (map.size >= most) {
-    for (const first of map.keys()) {
-      map.delete(first)
+function add(
+  map: Map<string, Counters>,
+  cluster: string,
+  limit: number,
+  counters?: Counters,
+): Counters {
+  if (map.size >= limit) {
+    for (const oldest of map.keys()) {
+      map.delete(oldest)
       break
     }
   }
-  const added = counted ?? { requests: new Map(), limited: 0, toldAt: 0 }
+  const added = counters ?? { requests: new Map(), limited: 0, reportedAt: 0 }
   map.set(cluster, added)
   return added
 }
 
 /** Counts a response. `path` must be a known route or "other". */
 export function countRequest(cluster: string, path: string, status: number): void {
-  const { requests } = countedOf(cluster)
+  const { requests } = countersOf(cluster)
   let statuses = requests.get(path)
   if (statuses === undefined) {
     statuses = new Map()
@@ -66,23 +73,23 @@ export function countRequest(cluster: string, path: string, status: number): voi
 
 /** Counts a call that was rejected by this isolate's limits. */
 export function countLimited(cluster: string): void {
-  countedOf(cluster).limited++
+  countersOf(cluster).limited++
 }
 
 /**
  * Returns and resets the counts. Returns null if there are none, or if they were reported recently
  * and `force` is not set, as it is for `/metrics`. `now` is in milliseconds since the epoch.
  */
-export function takeCounts(cluster: string, now: number, all: boolean): EdgeCounts | null {
-  const counted = proven(cluster)
-  if (counted.requests.size === 0 && counted.limited === 0) return null
-  if (!all && Math.abs(now - counted.toldAt) < EDGE_COUNTS_MS) return null
-  const counts = [...counted.requests].flatMap(([path, statuses]) =>
+export function takeCounts(cluster: string, now: number, force: boolean): EdgeCounts | null {
+  const counters = confirmCluster(cluster)
+  if (counters.requests.size === 0 && counters.limited === 0) return null
+  if (!force && Math.abs(now - counters.reportedAt) < EDGE_COUNTS_MS) return null
+  const counts = [...counters.requests].flatMap(([path, statuses]) =>
     [...statuses].map(([status, count]) => ({ path, status, count })),
   )
-  const { limited } = counted
-  counted.requests.clear()
-  counted.limited = 0
-  counted.toldAt = now
+  const { limited } = counters
+  counters.requests.clear()
+  counters.limited = 0
+  counters.reportedAt = now
   return { counts, limited }
 }

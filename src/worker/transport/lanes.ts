@@ -4,7 +4,7 @@ import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import type { Call } from './call-batcher.ts'
 
 const { Method } = quorate.member
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 
 /** Only calls in the same lane share a batch. */
 export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow'
@@ -30,7 +30,7 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
     case Method.CLUSTER_FIND:
       return 'local'
     case Method.RANGE:
-      return laneOfRange(body ?? NOTHING)
+      return laneOfRange(body ?? EMPTY)
     case Method.COMPACT:
     case Method.HASH_KV:
     case Method.SNAPSHOT:
@@ -59,7 +59,7 @@ function laneOfRange(body: Uint8Array): Lane {
 }
 
 /** Reports whether any member, including a learner, can serve the call locally. */
-export function servedAlone(call: Call): boolean {
+export function isServedLocally(call: Call): boolean {
   if (
     call.method === Method.NEXT ||
     call.method === Method.HOLD ||

@@ -6,7 +6,7 @@ import { Method } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
 import { callerPoint, distance } from '../../../src/worker/routing/proximity.ts'
-import { LISTS_OUT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
+import { MAX_BATCHES_IN_FLIGHT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { answering, broken, fakeMembers, read, recordOf, silent, write } from '../fake.ts'
@@ -55,7 +55,7 @@ describe('lists', () => {
       calls.push(clusterClient(target, fake.caller).call(write(Method.PUT, i, 15 * SLOW_MS)))
       await new Promise((resolve) => setTimeout(resolve, 1.2 * SLOW_MS))
     }
-    expect(fake.sent.length).toBe(LISTS_OUT)
+    expect(fake.sent.length).toBe(MAX_BATCHES_IN_FLIGHT)
     // Calls that wait are counted over all clusters: none is left to the next tests.
     await Promise.all(calls)
   })
@@ -84,7 +84,7 @@ describe('lists', () => {
     const pause = () => new Promise((resolve) => setTimeout(resolve, SLOW_MS + 20))
     const sent: Promise<unknown>[] = []
     // A list that is out for long holds up no other, until there are too many.
-    for (let i = 1; i <= LISTS_OUT; i++) {
+    for (let i = 1; i <= MAX_BATCHES_IN_FLIGHT; i++) {
       sent.push(clusterClient(target, fake.caller).call(write(Method.PUT, i)))
       await pause()
     }
@@ -98,7 +98,7 @@ describe('lists', () => {
     release()
     await Promise.all(sent)
     expect(fake.sent.map(({ calls }) => calls.map((call) => call.requestId?.[0]))).toEqual([
-      ...Array.from({ length: LISTS_OUT }, (_, i) => [i + 1]),
+      ...Array.from({ length: MAX_BATCHES_IN_FLIGHT }, (_, i) => [i + 1]),
       [101],
     ])
   })
