@@ -7,8 +7,8 @@ import { JSON_ENCODING } from '../gateway/json.ts'
 import { type ResponseStream, streamOfOne } from '../service/responses.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { openStream, unary } from '../service/service.ts'
-import type { SessionCall } from './open-call.ts'
 import { PROTOBUF_ENCODING } from './protobuf.ts'
+import type { SessionCall } from './session-call.ts'
 
 /** Resolves when the call has ended. Rejects with the error that the caller must receive. */
 export async function serveCall(

@@ -45,12 +45,12 @@ import { toEtcdError } from '../logging/log.ts'
 import { MessageQueue } from '../service/message-queue.ts'
 import type { ServiceEnv } from '../service/service.ts'
 import { countRequest } from '../transport/edge-counts.ts'
-import type { CallSession } from './open-call.ts'
-import { SessionCall } from './open-call.ts'
 import type { SessionSocket } from './outbox.ts'
 import { Outbox } from './outbox.ts'
 import { optionsOfCall } from './protobuf.ts'
 import { serveCall } from './serve.ts'
+import type { CallSession } from './session-call.ts'
+import { SessionCall } from './session-call.ts'
 
 export type SessionEnv = ServiceEnv & IdentityEnv & SubrequestEnv
 
