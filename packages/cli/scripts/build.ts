@@ -58,8 +58,8 @@ mkdirSync(join(dist, 'workers'))
 const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)
 const workers = [
   bundleWorker(join(root, 'src/worker/main.ts'), members, true),
-  bundleWorker(join(server, 'cluster/far.worker.ts'), members, true),
-  bundleWorker(join(server, 'member/own.worker.ts'), []),
+  bundleWorker(join(server, 'cluster/latency.worker.ts'), members, true),
+  bundleWorker(join(server, 'member/member.worker.ts'), []),
 ]
 for (const [name, text] of workers) {
   // Identifiers are not minified, to keep stack traces readable.

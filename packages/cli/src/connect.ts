@@ -85,6 +85,6 @@ export async function resolveCredentials({
     password === undefined ? (/^(.*?):(.*)$/s.exec(user) ?? []) : []
   if (password !== undefined || inlinePassword !== undefined)
     return { username: name, password: password ?? inlinePassword }
-  const { promptSecret: askSecret } = await import('./prompt.ts')
-  return { username: name, password: await askSecret('Password: ') }
+  const { promptSecret } = await import('./prompt.ts')
+  return { username: name, password: await promptSecret('Password: ') }
 }

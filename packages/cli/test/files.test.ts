@@ -111,7 +111,7 @@ test('.env, or a refusal where a value does not fit', async () => {
     fc.asyncProperty(bytes, async (value) => {
       const all = [{ key: Buffer.from('A_1'), value }]
       const back = await thereAndBack(env, all).catch((error: Error) => error.message)
-      if (typeof back === 'string') expect(back).toMatch(/can't be written/)
+      if (typeof back === 'string') expect(back).toMatch(/cannot be exported/)
       else expect(plain(back)).toEqual(plain(all))
     }),
     { numRuns: rounds(100, 300) },
@@ -121,12 +121,12 @@ test('.env, or a refusal where a value does not fit', async () => {
   ).toHaveLength(1)
   await expect(
     thereAndBack(env, [{ key: Buffer.from('a/b'), value: Buffer.from('') }]),
-  ).rejects.toThrow('no name')
+  ).rejects.toThrow('not a valid variable name')
 })
 
 test('.env rejects a final backslash, which lets the next value define variables in dotenv', async () => {
   const write = (value: string) => envText({ key: Buffer.from('A'), value: Buffer.from(value) })
-  await expect(write('x\\')).rejects.toThrow("can't be written")
+  await expect(write('x\\')).rejects.toThrow('cannot be exported')
   expect(await write('x\\y')).toBe("A='x\\y'\n")
 })
 
@@ -160,11 +160,11 @@ test('what a person writes is meant as it stands there', () => {
     list: '[1,"a"]',
   })
   expect(() => json.read('{"n":12345678901234567890}')).toThrow('in quotes')
-  expect(() => json.read('{"a":{"$base64":"AA=!"}}')).toThrow('AA=! is no base64')
-  expect(() => json.read('[1]')).toThrow('no JSON object')
-  expect(() => yaml.read('a: 1\na: 2')).toThrow('a is there twice')
+  expect(() => json.read('{"a":{"$base64":"AA=!"}}')).toThrow('invalid base64: AA=!')
+  expect(() => json.read('[1]')).toThrow('must contain a JSON object')
+  expect(() => yaml.read('a: 1\na: 2')).toThrow('duplicate key: a')
   expect(yaml.read('a: !!binary AAE=')[0]?.value).toEqual(Buffer.from([0, 1]))
-  expect(() => yaml.read('a: !mine x')).toThrow('This is no YAML')
+  expect(() => yaml.read('a: !mine x')).toThrow('invalid YAML')
 })
 
 test('an export that is interrupted leaves nothing behind', async () => {
@@ -188,7 +188,7 @@ test('an export that is interrupted leaves nothing behind', async () => {
 test('a file in another encoding is refused, and not half read', async () => {
   const file = join(temporaryDir(onTestFinished), 'a.json')
   writeFileSync(file, '{"a":"caf\xe9"}', 'latin1')
-  await expect(readItems(file, undefined)).rejects.toThrow('is not all text in UTF-8')
+  await expect(readItems(file, undefined)).rejects.toThrow('is not valid UTF-8')
 })
 
 test('what an editor has written is put to the byte', () => {

@@ -92,7 +92,7 @@ test('a binding is added, and no module is touched', async () => {
     },
   ])
   await init('--service')
-  await expect(init('--service', 'other', '--yes')).rejects.toThrow('another binding')
+  await expect(init('--service', 'other', '--yes')).rejects.toThrow('a different binding')
 })
 
 test.each([
@@ -126,14 +126,14 @@ test.each([
 
 test('where it can not be done whole, nothing is done', async () => {
   const dir = project({ 'wrangler.toml': plain })
-  await expect(init('--yes')).rejects.toThrow('no main module')
+  await expect(init('--yes')).rejects.toThrow('no "main" module')
   writeFileSync(join(dir, 'index.ts'), MODULE)
   // Nobody has said yes.
-  await expect(init()).rejects.toThrow('Nothing is changed')
+  await expect(init()).rejects.toThrow('Nothing was changed')
   expect(readFileSync(join(dir, 'index.ts'), 'utf8')).toBe(MODULE)
   expect(findConfig(dir).text).toBe(plain)
   project({})
-  await expect(init('--yes')).rejects.toThrow('no wrangler.toml')
+  await expect(init('--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
 })
 
 test('an export stands below the imports, or on top', () => {

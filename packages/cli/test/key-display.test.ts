@@ -102,7 +102,7 @@ test('a difference has the lines in which values differ, and the end of a line w
   expect(between('a', 'a')).toBe('')
   expect(between(undefined, 'a')).toBe('@@ -1,0 +1,1 @@\n+a\n')
   expect(between('a', 'a\n')).toMatch(/^-a\n\\ No newline at end of file\n\+a$/m)
-  expect(between('{"a":1}', '{ "a":1 }')).toMatch(/nothing that can be seen/)
+  expect(between('{"a":1}', '{ "a":1 }')).toMatch(/differ only in formatting/)
 })
 
 test('a key may have a revision behind it, and an @ of its own', () => {
@@ -125,10 +125,10 @@ test('--explain tells who has answered, and what was waited for', async () => {
   await ask('http://a:1/v3/kv/put', { body: '{}' })
   await ask('http://a:1/version', {})
   expect(said).toMatch(
-    /^kv\/put +\d+ ms {2}network \d+ \+ edge 1 \+ m2 143 \(141 until .*\), refused with 503\n$/,
+    /^kv\/put +\d+ ms {2}network \d+ \+ edge 1 \+ m2 143 \(commit 141\), failed with HTTP 503\n$/,
   )
   await expect(
     withExplain(() => Promise.reject(new Error('no')))('http://b:2/v3/kv/put', {}),
   ).rejects.toThrow('no')
-  expect(said).toMatch(/no answer from b:2\n$/)
+  expect(said).toMatch(/no response from b:2\n$/)
 })

@@ -97,7 +97,7 @@ test('an endpoint may have no scheme, and the environment says what flags do not
       from: 'user',
     })
     expect(globalsOf(program).endpoints).toEqual(['c:3', 'd:4', 'e:5'])
-    expect(() => endpointUrls({ ...globals, endpoints: ['a b'] })).toThrow('a b is no endpoint')
+    expect(() => endpointUrls({ ...globals, endpoints: ['a b'] })).toThrow('invalid endpoint "a b"')
   } finally {
     delete process.env.ETCDCTL_ENDPOINTS
     delete process.env.ETCDCTL_HEX
@@ -152,7 +152,7 @@ test('a range is one key, up to another, a prefix, or from a key on', () => {
   expect(range('a', undefined, { prefix: true })).toEqual(['a', 'b'])
   expect(range('', undefined, { prefix: true })).toEqual(['\0', '\0'])
   expect(range('a', undefined, { fromKey: true })).toEqual(['a', '\0'])
-  expect(() => range('a', 'b', { prefix: true })).toThrow('there is one key')
+  expect(() => range('a', 'b', { prefix: true })).toThrow('a range end cannot be used')
 })
 
 test('a command may be called by the beginning of its name, if no other begins so', async () => {
@@ -164,8 +164,8 @@ test('a command may be called by the beginning of its name, if no other begins s
     await run(words)
     return [...out.mock.calls, ...err.mock.calls].map(([chunk]) => String(chunk)).join('')
   }
-  expect(await said('mem', 'li', '--help')).toContain('List the members')
-  expect(await said('help', 'le', 'gr')).toContain('Grant a lease')
+  expect(await said('mem', 'li', '--help')).toContain('List all members')
+  expect(await said('help', 'le', 'gr')).toContain('Create a lease')
   // compaction, completion
   expect(await said('comp')).toContain("unknown command 'comp'")
   expect(await said('h', 'foo')).toContain("unknown command 'h'")
@@ -224,7 +224,7 @@ test('an answer that is longer than text may be is asked for once', async () => 
   })
   onTestFinished(() => decode.mockRestore())
   const call = run(['--endpoints', url, ...ONE_TRY, 'get', 'a'])
-  await expect(call).rejects.toThrow('too long')
+  await expect(call).rejects.toThrow('too large to read')
   expect(asked).toBe(1)
 })
 
@@ -240,7 +240,7 @@ test('a certificate that is none is not tried again and again', async () => {
 
 test('what is no number is said to be none', async () => {
   const { code, err } = await quorate('--endpoints 127.0.0.1:1 lock a --ttl soon'.split(' '))
-  expect([code, err]).toEqual([1, expect.stringContaining('whole number')])
+  expect([code, err]).toEqual([1, expect.stringContaining('Expected an integer')])
 })
 
 test('a stream asks for no page before the last one is read', async () => {

@@ -50,13 +50,13 @@ test('members are a table as wide as the terminal, and who does not answer is in
   const draw = (columns: number) =>
     renderTop(look(2000, 150), look(1000, 100), { columns, rows: 20 }, (_, text) => text)
   expect(draw(80)).toEqual([
-    'm1 leads in term 3, 2 leases',
+    'leader m1, term 3, 2 leases',
     'Alarms: NOSPACE',
     '',
-    'MEMBER  REGION  ROLE       LAG  CALLS/S     P50     P99     WAY  WATCHES    SIZE',
-    'm1      we\\"ur  leader       0     50.0  0.6 ms  1.9 ms  2.0 ms        -  1.0 kB',
-    'm2      -       follower     2        -       -       -  2.0 ms        -  1.0 kB',
-    'm3      -       no answer',
+    'MEMBER  REGION  ROLE      LAG  CALLS/S     P50     P99     RTT  WATCHES    SIZE',
+    'm1      we\\"ur  leader      0     50.0  0.6 ms  1.9 ms  2.0 ms        -  1.0 kB',
+    'm2      -       follower    2        -       -       -  2.0 ms        -  1.0 kB',
+    'm3      -       no reply',
     '',
     'CALL  CALLS/S     P50     P99',
     'Put      50.0  0.6 ms  1.9 ms',

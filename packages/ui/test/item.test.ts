@@ -32,7 +32,7 @@ test('writes files as quorate export does, and reads them', async () => {
 })
 
 test('refuses a file that would come back as something else', () => {
-  expect(() => parseItems('[1]')).toThrow('no JSON object')
-  expect(() => parseItems('{')).toThrow('This is no JSON')
-  expect(() => parseItems('{"id":12345678901234567890}')).toThrow('put it in quotes')
+  expect(() => parseItems('[1]')).toThrow('must contain a JSON object')
+  expect(() => parseItems('{')).toThrow('Invalid JSON')
+  expect(() => parseItems('{"id":12345678901234567890}')).toThrow('Put it in quotes')
 })

@@ -22,8 +22,8 @@ test('a value that is read and saved as it is stays as it is', () => {
 })
 
 test('says what is wrong with JSON and hex', () => {
-  expect(() => parse('{"a":', 'json', bytes('{}'))).toThrow('This is not JSON')
-  expect(() => parse('0g', 'hex', bytes(''))).toThrow('Hex is pairs')
+  expect(() => parse('{"a":', 'json', bytes('{}'))).toThrow('Invalid JSON')
+  expect(() => parse('0g', 'hex', bytes(''))).toThrow('Invalid hex')
 })
 
 test('edits JSON as YAML, and leaves it JSON', () => {
@@ -33,7 +33,7 @@ test('edits JSON as YAML, and leaves it JSON', () => {
     '{"replicas":3,"hosts":["a"]}',
   )
   for (const invalid of ['a: [', '', 'a: 1\na: 2', 'a: !unknown 1'])
-    expect(() => parse(invalid, 'yaml', before)).toThrow('This is not YAML')
+    expect(() => parse(invalid, 'yaml', before)).toThrow('Invalid YAML')
   expect(() => parse('id: 12345678901234567890', 'yaml', before)).toThrow('rounded')
 })
 

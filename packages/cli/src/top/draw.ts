@@ -63,7 +63,7 @@ function renderHeader(
 function findLeader(members: readonly MemberSample[]): MemberSample | undefined {
   const newest = members
     .flatMap(({ status }) => (status === undefined ? [] : [status]))
-    .sort((one, other) => Number(other.raftTerm - one.raftTerm))[0]
+    .sort((a, b) => Number(b.raftTerm - a.raftTerm))[0]
   return members.find(({ id, status }) => id === newest?.leader && status !== undefined)
 }
 
@@ -83,7 +83,7 @@ function membersTable(
   const rows = members.map((member, i) => {
     const { name, status, metrics, rttMs } = member
     const [region = '-', lead] = [regions.get(name), leader?.status]
-    if (status === undefined) return [name, region, 'unreachable']
+    if (status === undefined) return [name, region, 'no reply']
     const role = member === leader ? 'leader' : status.isLearner ? 'learner' : 'follower'
     // The lag can be negative, because the members are not polled at the same instant.
     const lag = lead ? lead.raftAppliedIndex - status.raftAppliedIndex : 0n
@@ -104,14 +104,14 @@ function membersTable(
 
 /** Returns a row for each request type, most frequent first. */
 function callsTable(calls: readonly ReadonlyMap<string, Histogram>[], seconds: number): Row[] {
-  const types = new Set(calls.flatMap((one) => [...one.keys()]))
+  const types = new Set(calls.flatMap((byType) => [...byType.keys()]))
   const all = [...types].map((type) => {
-    const histogram = sumHistograms(calls.flatMap((one) => one.get(type) ?? []))
+    const histogram = sumHistograms(calls.flatMap((byType) => byType.get(type) ?? []))
     return { type, histogram, calls: callCount(histogram) }
   })
   const rows = all
-    .filter((one) => one.calls > 0)
-    .sort((one, other) => other.calls - one.calls)
+    .filter((row) => row.calls > 0)
+    .sort((a, b) => b.calls - a.calls)
     .map(({ type, histogram }) => [type, ...rateAndLatency(histogram, seconds)])
   return [['CALL', 'CALLS/S', 'P50', 'P99'], ...rows]
 }
@@ -145,6 +145,6 @@ function table([head = [], ...rows]: readonly Row[], columns: number, paint: Pai
       .map((cell, i) => (isText(i) ? cell.padEnd(widths[i] ?? 0) : cell.padStart(widths[i] ?? 0)))
       .join('  ')
       .trimEnd()
-    return y === 0 ? paint('dim', line) : row[2] === 'unreachable' ? paint('red', line) : line
+    return y === 0 ? paint('dim', line) : row[2] === 'no reply' ? paint('red', line) : line
   })
 }

@@ -57,7 +57,7 @@ export function callsBetween(before: Metrics | undefined, after: Metrics): Map<s
 
 export function sumHistograms(all: Iterable<Histogram>): Histogram {
   const sum = new Map<number, number>()
-  for (const one of all) for (const [le, n] of one) sum.set(le, (sum.get(le) ?? 0) + n)
+  for (const histogram of all) for (const [le, n] of histogram) sum.set(le, (sum.get(le) ?? 0) + n)
   return sum
 }
 
@@ -70,7 +70,7 @@ export function quantile(histogram: Histogram, fraction: number): number | undef
   const rank = callCount(histogram) * fraction
   if (rank === 0) return undefined
   let [from, below] = [0, 0]
-  for (const [le, n] of [...histogram].sort(([one], [other]) => one - other)) {
+  for (const [le, n] of [...histogram].sort(([a], [b]) => a - b)) {
     if (n >= rank)
       return Number.isFinite(le) ? from + ((le - from) * (rank - below)) / (n - below || 1) : from
     ;[from, below] = [le, n]

@@ -56,25 +56,25 @@ export async function createSampler(command: Command): Promise<() => Promise<Clu
     const startedAt = performance.now()
     const [status, scrape] = await Promise.all([
       memberClient
-        .then((one) => one.call(Status, {}, { timeout: TIMEOUT_MS }))
+        .then((connected) => connected.call(Status, {}, { timeout: TIMEOUT_MS }))
         .catch(() => undefined),
       fetch(`${root}/metrics`, { ...init, signal: AbortSignal.timeout(TIMEOUT_MS) })
         .then(async (response) => {
           const [, memberMs = 0] =
             /member;dur=(\d+)/.exec(response.headers.get('server-timing') ?? '') ?? []
-          const way = performance.now() - startedAt - Number(memberMs)
-          return { way, metrics: response.ok ? parseMetrics(await response.text()) : undefined }
+          const rttMs = performance.now() - startedAt - Number(memberMs)
+          return { rttMs, metrics: response.ok ? parseMetrics(await response.text()) : undefined }
         })
         .catch(() => undefined),
     ])
-    return { name, id, status, metrics: scrape?.metrics, rttMs: scrape?.way }
+    return { name, id, status, metrics: scrape?.metrics, rttMs: scrape?.rttMs }
   }
 
   // Count leases less often, because the response lists every lease.
-  const leases = { askAt: 0, count: undefined as number | undefined }
+  const leases = { nextAt: 0, count: undefined as number | undefined }
   const countLeases = async (): Promise<void> => {
-    if (performance.now() < leases.askAt) return
-    leases.askAt = performance.now() + LEASE_INTERVAL_MS
+    if (performance.now() < leases.nextAt) return
+    leases.nextAt = performance.now() + LEASE_INTERVAL_MS
     const response = await client
       .call(LeaseLeases, {}, { timeout: TIMEOUT_MS })
       .catch(() => undefined)
@@ -93,7 +93,7 @@ export async function createSampler(command: Command): Promise<() => Promise<Clu
     ])
     return {
       at: performance.now(),
-      members: samples.sort((one, other) => (one.name < other.name ? -1 : 1)),
+      members: samples.sort((a, b) => (a.name < b.name ? -1 : 1)),
       leases: leases.count,
       alarms: [...new Set(alarms.map(({ alarm }) => alarm))],
     }

@@ -94,7 +94,7 @@ test('the first deploy creates the Worker, a password, and the user that init bi
     { permType: 2, key: 'AA==', range_end: 'AA==' },
   ])
   await quorate('init', '--service', '--yes')
-  expect((await asRoot('doctor')).out).toContain('✓ wrangler.toml is as it should be')
+  expect((await asRoot('doctor')).out).toContain('✓ wrangler.toml is configured correctly')
 })
 
 test('doctor reports bindings whose calls the deployment would reject', async () => {

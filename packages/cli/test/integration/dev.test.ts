@@ -31,11 +31,13 @@ test('an app goes on when a member is killed from the terminal, and when two are
   expect([page.url, page.status]).toEqual([`${url}/ui`, 200])
   expect(await waitFor(put, 60_000)).toBe(true)
   type('k m2\n')
-  expect(await waitFor(() => /m2 .* killed\n.*(m1|m3) leads/s.test(output), 60_000)).toBe(true)
+  expect(await waitFor(() => /m2 .* killed\n.*(m1|m3) is the leader/s.test(output), 60_000)).toBe(
+    true,
+  )
   expect(await waitFor(put, 60_000)).toBe(true)
   // What is dead stays so.
   type('k m2\np m2\nc m3\n')
-  expect(await waitFor(() => /1 of 3 members is no majority/.test(output), 60_000)).toBe(true)
+  expect(await waitFor(() => /no quorum \(1 of 3 members are up\)/.test(output), 60_000)).toBe(true)
   // It says so while the word of the cut is still on its way to the members.
   expect(await waitFor(async () => !(await put()), 60_000)).toBe(true)
   expect(await put()).toBe(false)
@@ -47,10 +49,10 @@ test('an app goes on when a member is killed from the terminal, and when two are
 
   // What is lost for good is given up.
   type('k m1 m3\n')
-  expect(await waitFor(() => /m3 .* killed\n.*no majority/s.test(output), 60_000)).toBe(true)
+  expect(await waitFor(() => /m3 .* killed\n.*no quorum/s.test(output), 60_000)).toBe(true)
   const recover = ['--endpoints', url, '--command-timeout', '60s', 'recover', '--yes']
   const said = execFileSync('node', [join(cli, 'bin/quorate.js'), ...recover], { stdio: 'pipe' })
-  expect(String(said)).toContain('m2 is the only member now')
+  expect(String(said)).toContain('m2 is now the only member')
   expect(await waitFor(put, 60_000)).toBe(true)
   child.kill('SIGTERM')
   expect(await exited).toBe(0)

@@ -27,10 +27,14 @@ test('keys are imported, edited, compared with what they were, and exported', as
   const limits = '{"limits":{"max":5,"min":1},"gone":"x","sub/a":"1"}'
   expect(await quorate(['import', '-', 'app/', '--dry-run'], {}, limits)).toContain('+ app/gone  x')
   expect(await quorate(['ls'])).toBe('all keys (0)\n')
-  expect(await quorate(['import', '-', 'app/'], {}, limits)).toContain('Put 3 new and 0 changed')
+  expect(await quorate(['import', '-', 'app/'], {}, limits)).toContain(
+    'Imported 3 new and 0 changed',
+  )
   expect(await quorate(['ls', 'app/'])).toBe('app/ (3)\n├─ gone\n├─ limits\n└─ sub/ (1)\n   └─ a\n')
 
-  expect(await quorate(['edit', 'app/limits'], { EDITOR: 'sed -i.old s/5/6/' })).toContain('Put at')
+  expect(await quorate(['edit', 'app/limits'], { EDITOR: 'sed -i.old s/5/6/' })).toContain(
+    'Saved at',
+  )
   expect(await quorate(['show', 'app/limits', '-w', 'json'])).toContain('{"max":6,"min":1}')
   expect(await quorate(['diff', 'app/limits'])).toContain('-  "max": 5,\n+  "max": 6,\n')
   const file = join(dir, 'keys.json')
@@ -47,7 +51,7 @@ test('who edits a key that another has changed loses nothing', async () => {
   writeFileSync(other, `cd "${root}" && ${put} >&2; echo mine > "$1"`)
   const response = await quorate(['edit', 'flag'], { EDITOR: `sh ${other}` })
   expect(response).toContain('+theirs\n')
-  const [, draft = ''] = /What you wrote is in (.*)\n/.exec(response) ?? []
+  const [, draft = ''] = /Your changes are saved in (.*)\n/.exec(response) ?? []
   expect(readFileSync(draft, 'utf8')).toBe('mine\n')
   expect(await quorate(['get', 'flag'])).toBe('flag\ntheirs\n')
 })

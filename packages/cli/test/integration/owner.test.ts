@@ -41,17 +41,21 @@ test('clusters are made, backed up, restored and deleted', async () => {
   await quorate('--cluster-name', 'prod', 'put', 'a', '1')
   const made = await quorate('--cluster-name', 'prod', 'backup')
   const key = /prod\/\S+\.db/.exec(made)?.[0] ?? ''
-  expect(made).toContain(`Backup ${key} is made`)
+  expect(made).toContain(`Created backup ${key}`)
   expect(await quorate('--cluster-name', 'prod', 'backup', '--list')).toBe(`${key}\n`)
 
-  expect(await quorate('--cluster-name', 'again', 'restore', key)).toContain('begins at revision')
+  expect(await quorate('--cluster-name', 'again', 'restore', key)).toContain(
+    'Restored cluster again at revision',
+  )
   const file = join(dir, 'backup.db')
   await quorate('--cluster-name', 'again', 'snapshot', 'save', file)
-  expect(await quorate('--cluster-name', 'more', 'restore', file)).toContain('begins at revision')
+  expect(await quorate('--cluster-name', 'more', 'restore', file)).toContain(
+    'Restored cluster more at revision',
+  )
   expect(await quorate('--cluster-name', 'more', 'get', 'a')).toBe('a\n1\n')
 
-  expect(await quorate('clusters', 'delete', 'prod')).toContain('Nothing is deleted')
-  expect(await quorate('clusters', 'delete', 'prod', '--yes')).toBe('Cluster prod is deleted\n')
+  expect(await quorate('clusters', 'delete', 'prod')).toContain('Nothing was deleted')
+  expect(await quorate('clusters', 'delete', 'prod', '--yes')).toBe('Deleted cluster prod\n')
   expect(await quorate('clusters', 'list')).not.toContain('prod')
 })
 
@@ -68,7 +72,7 @@ test('what another cluster has is moved, and compared', async () => {
   const hashes = [`${url}/clusters/old`, file].map(async (from, i) => {
     const args = ['migrate', '--from', from, '--from-user', `root:${PASSWORD}`]
     const response = await quorate('--cluster-name', `new${i}`, ...args)
-    return /HashKV is (\d+) in both/.exec(response)?.[1] ?? response
+    return /HashKV at revision \d+ is (\d+) on both sides/.exec(response)?.[1] ?? response
   })
   const [live = '', saved] = await Promise.all(hashes)
   expect(live).toMatch(/^\d+$/)
@@ -78,19 +82,19 @@ test('what another cluster has is moved, and compared', async () => {
 
 test('the doctor finds it healthy, and closed', async () => {
   const response = await quorate('doctor')
-  expect(response).toContain('Strangers are refused')
-  expect(response).toContain('A majority answers')
-  expect(response).toContain('3 members: any 1 may be lost')
+  expect(response).toContain('Unauthenticated requests are rejected')
+  expect(response).toContain('The cluster has a quorum')
+  expect(response).toContain('3 members: the cluster tolerates the loss of 1')
   expect(response).not.toContain('✗')
 })
 
 test('a cluster with a majority does not begin anew', async () => {
   const response = await quorate('recover', '--yes')
-  expect(response).toMatch(/m3 +has the log up to \d/)
+  expect(response).toMatch(/m3 +last log index \d/)
   expect(response).toContain('still has a quorum (3 of 3 voters)')
 })
 
 test('who is not the owner hears who is', async () => {
   const response = await quorate('--user', 'ann:wrong', 'clusters', 'list')
-  expect(response).toMatch(/Error: .*\nSay who asks: --user root/)
+  expect(response).toMatch(/Error: .*\nAuthenticate with --user root/)
 })

@@ -49,12 +49,12 @@ test('an argument that is no text is refused: it would be another key', async ()
   const said = await shell(`get "$(printf 'b\\376')"`)
   expect([said.status, said.stderr]).toEqual([
     128,
-    expect.stringContaining('an argument is not all'),
+    expect.stringContaining('an argument is not valid UTF-8'),
   ])
   const line = await shell('txn', Buffer.from('\nput b\xfe x\n\n\n', 'latin1'))
   expect([line.status, line.stderr]).toEqual([
     3,
-    expect.stringContaining('a line of stdin is not all'),
+    expect.stringContaining('a line of stdin is not valid UTF-8'),
   ])
 })
 
@@ -126,6 +126,6 @@ test('what is exported takes the place of a file, and of nothing else', async ()
   await write(at('link.json'))
   expect(readFileSync(at('a.json'), 'utf8')).toBe('{}\n')
   execFileSync('mkfifo', [at('pipe.json')])
-  await expect(write(at('pipe.json'))).rejects.toThrow('pipe.json is there, and is no file')
+  await expect(write(at('pipe.json'))).rejects.toThrow('pipe.json exists and is not a regular file')
   expect(readdirSync(dir)).toEqual(['a.json', 'link.json', 'pipe.json'])
 })

@@ -11,16 +11,16 @@ import type { ClusterInfo } from './poll.ts'
 
 export interface AlarmsProps {
   readonly session: Session
-  readonly look: ClusterInfo
+  readonly cluster: ClusterInfo
   readonly onDone: () => void
 }
 
-export function Alarms({ session, look, onDone }: AlarmsProps) {
+export function Alarms({ session, cluster, onDone }: AlarmsProps) {
   const [alarms, setAlarms] = useState<readonly AlarmMember[]>([])
   const [error, setError] = useState<string | null>(null)
   const [selected, setSelected] = useState<AlarmMember | null>(null)
   // Every status response lists the alarms as text. Fetch the details only if there are any.
-  const errors = look.members.flatMap(({ status }) => status?.errors ?? [])
+  const errors = cluster.members.flatMap(({ status }) => status?.errors ?? [])
   const alarmKey = errors.filter((text) => text.includes('alarm:')).join()
   useEffect(() => {
     if (alarmKey === '') setAlarms([])
@@ -30,7 +30,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
         (thrown) => setError(describeError(thrown)),
       )
   }, [session, alarmKey])
-  const nameOf = (id: bigint) => look.members.find((member) => member.id === id)?.name ?? `${id}`
+  const nameOf = (id: bigint) => cluster.members.find((member) => member.id === id)?.name ?? `${id}`
   return (
     <>
       {error !== null && alarmKey !== '' && <Failure>An alarm is active. {error}</Failure>}
@@ -55,7 +55,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
           action="Confirm"
           isDangerous
           onConfirm={async () => {
-            if (selected.alarm === 'NOSPACE') await freeSpace(session, look)
+            if (selected.alarm === 'NOSPACE') await freeSpace(session, cluster)
             const { memberID, alarm } = selected
             await session.client.call(Alarm, { action: 'DEACTIVATE', memberID, alarm })
             onDone()
@@ -64,7 +64,7 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
         >
           <p>
             {selected.alarm === 'NOSPACE'
-              ? `This discards all history up to revision ${look.revision} on every member and allows writes again. If the database is still over its quota, the next write raises the alarm again.`
+              ? `This discards all history up to revision ${cluster.revision} on every member and allows writes again. If the database is still over its quota, the next write raises the alarm again.`
               : 'This allows writes again. Do this only after you have replaced the corrupted member.'}
           </p>
         </ConfirmDialog>
@@ -73,13 +73,13 @@ export function Alarms({ session, look, onDone }: AlarmsProps) {
   )
 }
 
-async function freeSpace(session: Session, look: ClusterInfo): Promise<void> {
-  const { revision } = look
+async function freeSpace(session: Session, cluster: ClusterInfo): Promise<void> {
+  const { revision } = cluster
   try {
     await session.client.call(Compact, { revision, physical: true })
   } catch (error) {
     // Another client has already compacted this revision.
     if (!hasReason(error, 'compacted')) throw error
   }
-  await defragment(session, look)
+  await defragment(session, cluster)
 }

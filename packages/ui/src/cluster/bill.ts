@@ -32,7 +32,7 @@ export interface Bill {
   readonly ms: number
   readonly usage: Usage
   /** The number of wake-ups by cause, most frequent first. */
-  readonly wakes: readonly (readonly [why: string, times: number])[]
+  readonly wakes: readonly (readonly [cause: string, count: number])[]
 }
 
 /** The part of a poll that the meter needs. */

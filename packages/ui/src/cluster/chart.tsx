@@ -4,9 +4,9 @@ import type { ClusterInfo } from './poll.ts'
 const [WIDTH, HEIGHT] = [240, 36]
 
 /** Returns the revisions per second between consecutive polls. */
-export function writeRates(looks: readonly ClusterInfo[]): readonly number[] {
-  return looks.slice(1).map(({ atMs, revision }, i) => {
-    const before = looks[i] as ClusterInfo
+export function writeRates(polls: readonly ClusterInfo[]): readonly number[] {
+  return polls.slice(1).map(({ atMs, revision }, i) => {
+    const before = polls[i] as ClusterInfo
     return Math.max(0, Number(revision - before.revision) / ((atMs - before.atMs) / 1000))
   })
 }

@@ -11,31 +11,31 @@ import { type ClusterInfo, useClusterPolls } from './poll.ts'
 import { Spending } from './spending.tsx'
 
 export function ClusterView({ session }: { readonly session: Session }) {
-  const { looks, error, again } = useClusterPolls(session)
-  const look = looks.at(-1)
+  const { polls, error, refresh } = useClusterPolls(session)
+  const cluster = polls.at(-1)
   return (
     <div class="page">
       {error !== null && <Failure>{error}</Failure>}
-      {look === undefined ? (
+      {cluster === undefined ? (
         error === null && <p class="hint">Loading cluster status…</p>
       ) : (
         <>
-          <Summary looks={looks} look={look} />
-          <Alarms session={session} look={look} onDone={again} />
+          <Summary polls={polls} cluster={cluster} />
+          <Alarms session={session} cluster={cluster} onDone={refresh} />
           <div class="world">
             <section>
               <h2>Member locations</h2>
-              <WorldMap look={look} />
+              <WorldMap cluster={cluster} />
             </section>
-            {look.members.some(({ vitals }) => vitals !== null) && (
+            {cluster.members.some(({ vitals }) => vitals !== null) && (
               <section>
                 <h2>Estimated cost</h2>
-                <Spending bill={look.bill} />
+                <Spending bill={cluster.bill} />
               </section>
             )}
           </div>
-          <Members session={session} look={look} onDone={again} />
-          {session.isRoot && <LeaderChanges session={session} look={look} />}
+          <Members session={session} cluster={cluster} onDone={refresh} />
+          {session.isRoot && <LeaderChanges session={session} cluster={cluster} />}
         </>
       )}
     </div>
@@ -43,17 +43,17 @@ export function ClusterView({ session }: { readonly session: Session }) {
 }
 
 function Summary({
-  looks,
-  look,
+  polls,
+  cluster,
 }: {
-  readonly looks: readonly ClusterInfo[]
-  readonly look: ClusterInfo
+  readonly polls: readonly ClusterInfo[]
+  readonly cluster: ClusterInfo
 }) {
-  const { members, leader, revision } = look
+  const { members, leader, revision } = cluster
   const voters = members.filter(({ isLearner }) => !isLearner)
   const reachable = voters.filter(({ status }) => status !== null).length
   const term = members.reduce((max, { status }) => Math.max(max, Number(status?.raftTerm ?? 0)), 0)
-  const rates = writeRates(looks)
+  const rates = writeRates(polls)
   const warning =
     reachable * 2 <= voters.length
       ? 'No quorum. Writes are blocked until a majority of the voters is reachable.'

@@ -10,14 +10,14 @@ const MAX_CHANGES = 5
 
 export interface LeaderChangesProps {
   readonly session: Session
-  readonly look: ClusterInfo
+  readonly cluster: ClusterInfo
 }
 
-export function LeaderChanges({ session, look }: LeaderChangesProps) {
+export function LeaderChanges({ session, cluster }: LeaderChangesProps) {
   const [changes, setChanges] = useState<readonly LeaderChange[]>([])
-  const names = look.members.map(({ name }) => name).join()
+  const names = cluster.members.map(({ name }) => name).join()
   // Reload only when the leader or the term changes.
-  const leader = `${look.leader?.name} ${look.leader?.status?.raftTerm}`
+  const leader = `${cluster.leader?.name} ${cluster.leader?.status?.raftTerm}`
   useEffect(() => {
     void readLeaderChanges(session, names.split(',')).then(setChanges)
   }, [session, names, leader])
@@ -32,7 +32,7 @@ export function LeaderChanges({ session, look }: LeaderChangesProps) {
           { title: 'Time', cell: ({ at }) => at.toLocaleString() },
           { title: 'Term', className: 'number', cell: ({ term }) => term },
           { title: 'Leader', cell: ({ leader }) => leader ?? 'none' },
-          { title: 'Reason', cell: ({ reason: why }) => why },
+          { title: 'Reason', cell: ({ reason }) => reason },
         ]}
       />
     </section>

@@ -37,7 +37,7 @@ function pinsOf(members: readonly MemberInfo[]): readonly Pin[] {
   return pins
 }
 
-export function WorldMap({ look: { members, leader } }: { readonly look: ClusterInfo }) {
+export function WorldMap({ cluster: { members, leader } }: { readonly cluster: ClusterInfo }) {
   const pins = pinsOf(members)
   const center = pins.find(({ member }) => member === leader)
   const missing = members.filter((member) => !pins.some((pin) => pin.member === member))

@@ -11,14 +11,14 @@ import { REGIONS } from './regions.ts'
 
 export interface MembersProps {
   readonly session: Session
-  readonly look: ClusterInfo
+  readonly cluster: ClusterInfo
   readonly onDone: () => void
 }
 
 const TASKS = { lead: 'Make leader', promote: 'Promote', remove: 'Remove' } as const
 type Task = keyof typeof TASKS
 
-export function Members({ session, look, onDone }: MembersProps) {
+export function Members({ session, cluster, onDone }: MembersProps) {
   const [selected, setSelected] = useState<{ task: Task; member: MemberInfo } | 'add' | null>(null)
   const close = () => setSelected(null)
   return (
@@ -33,14 +33,14 @@ export function Members({ session, look, onDone }: MembersProps) {
         )}
       </header>
       <Table
-        items={look.members}
+        items={cluster.members}
         keyOf={({ id }) => id}
         empty="No members."
-        columns={columnsFor(look)}
+        columns={columnsFor(cluster)}
         tasks={
           session.isRoot
             ? (member) =>
-                tasksFor(member, look).map((task) => ({
+                tasksFor(member, cluster).map((task) => ({
                   title: TASKS[task],
                   label: `${TASKS[task]}: ${member.name}`,
                   isDangerous: task === 'remove',
@@ -50,10 +50,16 @@ export function Members({ session, look, onDone }: MembersProps) {
         }
       />
       {selected === 'add' && (
-        <AddMember session={session} look={look} onDone={onDone} onClose={close} />
+        <AddMember session={session} cluster={cluster} onDone={onDone} onClose={close} />
       )}
       {selected !== null && selected !== 'add' && (
-        <TaskDialog {...selected} session={session} look={look} onDone={onDone} onClose={close} />
+        <TaskDialog
+          {...selected}
+          session={session}
+          cluster={cluster}
+          onDone={onDone}
+          onClose={close}
+        />
       )}
     </section>
   )
@@ -98,7 +104,7 @@ function columnsFor({ leader }: ClusterInfo): readonly Column<MemberInfo>[] {
     {
       title: 'RTT from browser',
       className: 'number',
-      cell: ({ status, latencyMs: tookMs }) => (status === null ? '' : ms(tookMs)),
+      cell: ({ status, latencyMs }) => (status === null ? '' : ms(latencyMs)),
     },
     ...(leader?.vitals == null
       ? []
@@ -134,11 +140,11 @@ interface TaskProps extends MembersProps {
   readonly onClose: () => void
 }
 
-function TaskDialog({ session, look, task, member, onDone, onClose }: TaskProps) {
+function TaskDialog({ session, cluster, task, member, onDone, onClose }: TaskProps) {
   const { id: ID, name } = member
   const { client } = session
-  const { leader } = look
-  const voters = look.members.filter(({ isLearner }) => !isLearner).length
+  const { leader } = cluster
+  const voters = cluster.members.filter(({ isLearner }) => !isLearner).length
   if (task === 'lead')
     return (
       <ConfirmDialog
@@ -211,8 +217,8 @@ interface AddProps extends MembersProps {
   readonly onClose: () => void
 }
 
-function AddMember({ session, look, onDone, onClose }: AddProps) {
-  const { members } = look
+function AddMember({ session, cluster, onDone, onClose }: AddProps) {
+  const { members } = cluster
   const [name, setName] = useState(() => nextName(members))
   const [region, setRegion] = useState('auto')
   const [isLearner, setLearner] = useState(false)

@@ -93,7 +93,7 @@ async function pollCluster(
     const role = id === newest?.leader ? 'leader' : isLearner ? 'learner' : 'follower'
     return { ...member, state: isJoining ? 'joining' : status === null ? 'unreachable' : role }
   })
-  const look: ClusterInfo = {
+  const cluster: ClusterInfo = {
     atMs: Date.now(),
     members: all,
     leader: all.find(({ state }) => state === 'leader') ?? null,
@@ -102,7 +102,7 @@ async function pollCluster(
   }
   const meter = meters.get(session) ?? new Meter()
   meters.set(session, meter)
-  return { ...look, bill: meter.add(look) }
+  return { ...cluster, bill: meter.add(cluster) }
 }
 
 async function readVitals(session: Session, name: string): Promise<Vitals> {
@@ -117,7 +117,7 @@ function max(a: bigint, b: bigint): bigint {
 
 /** Returns the recent polls, oldest first. `refresh` polls immediately. */
 export function useClusterPolls(session: Session) {
-  const [looks, setPolls] = useState<readonly ClusterInfo[]>([])
+  const [polls, setPolls] = useState<readonly ClusterInfo[]>([])
   const [error, setError] = useState<string | null>(null)
   const [generation, setGeneration] = useState(0)
   useEffect(() => {
@@ -132,5 +132,5 @@ export function useClusterPolls(session: Session) {
       for (const { client } of polled.values()) client.close()
     }
   }, [session, generation])
-  return { looks, error, again: () => setGeneration((done) => done + 1) }
+  return { polls, error, refresh: () => setGeneration((done) => done + 1) }
 }

@@ -28,7 +28,9 @@ export function Spending({ bill }: { readonly bill: Bill | null }) {
         ]}
       />
       {wakes.length > 0 && (
-        <p>Wake-up causes: {wakes.map(([why, times]) => `${why} (${count(times)})`).join(', ')}.</p>
+        <p>
+          Wake-up causes: {wakes.map(([cause, times]) => `${cause} (${count(times)})`).join(', ')}.
+        </p>
       )}
       <p class="hint">
         Based on member usage since this page was opened (up to one hour), at Cloudflare's rates

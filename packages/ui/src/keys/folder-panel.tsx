@@ -50,13 +50,11 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
   }
   const download = () =>
     attempt(async () => {
-      const {
-        file,
-        count,
-        skipped: leftOut,
-      } = await exportKeys(session, raw, (read) => setStatus(`${formatKeyCount(read)} read…`))
+      const { file, count, skipped } = await exportKeys(session, raw, (read) =>
+        setStatus(`${formatKeyCount(read)} read…`),
+      )
       downloadFile(file, `${clusterName}-${fileTimestamp()}.json`)
-      const rest = leftOut === 0 ? '' : ` Skipped ${formatKeyCount(leftOut)} with a lease.`
+      const rest = skipped === 0 ? '' : ` Skipped ${formatKeyCount(skipped)} with a lease.`
       setStatus(`${formatKeyCount(count)} exported.${rest}`)
     })
   const compare = (file: File | undefined) =>

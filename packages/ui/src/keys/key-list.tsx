@@ -223,7 +223,7 @@ interface TreeRowProps {
 
 function TreeRow({
   id,
-  row: { node, depth, nameOffset: begin },
+  row: { node, depth, nameOffset },
   isActive,
   isSelected,
   onClick,
@@ -244,7 +244,7 @@ function TreeRow({
       onClick={onClick}
     >
       <span class="twist" aria-hidden="true" />
-      <span class="name">{formatKey(node.raw.slice(begin)) || '(empty name)'}</span>
+      <span class="name">{formatKey(node.raw.slice(nameOffset)) || '(empty name)'}</span>
     </div>
   )
 }

@@ -74,7 +74,7 @@ function Queues({ queues }: { readonly queues: readonly Queue[] }) {
           className: 'cut',
           cell: ({ entries: [holder] }) => holder && previewValue(holder.value, 200),
         },
-        { title: 'Waiters', className: 'number', cell: ({ entries: places }) => places.length - 1 },
+        { title: 'Waiters', className: 'number', cell: ({ entries }) => entries.length - 1 },
       ]}
     />
   )
@@ -96,7 +96,7 @@ function LeaseTable({ leases }: { readonly leases: readonly Lease[] }) {
         {
           title: 'Expires in',
           className: 'number',
-          cell: ({ expiresAtMs: endsMs }) => `${Math.max(0, Math.round((endsMs - now) / 1000))} s`,
+          cell: ({ expiresAtMs }) => `${Math.max(0, Math.round((expiresAtMs - now) / 1000))} s`,
         },
         { title: 'Granted TTL', className: 'number', cell: ({ ttl }) => `${ttl} s` },
         {

@@ -58,7 +58,7 @@ export function Backups({ session }: { readonly session: Session }) {
             keyOf={({ key }) => key}
             empty={`No backups of ${clusterName} yet.`}
             columns={[
-              { title: 'Created', cell: ({ createdAt: madeAt }) => madeAt.toLocaleString() },
+              { title: 'Created', cell: ({ createdAt }) => createdAt.toLocaleString() },
               { title: 'Revision', className: 'number', cell: ({ revision }) => revision },
               { title: 'Object key', className: 'mono cut', cell: ({ key }) => key },
             ]}

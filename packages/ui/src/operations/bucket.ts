@@ -20,9 +20,9 @@ function parseBackupKey(key: string): readonly Backup[] {
 }
 
 /** Returns the backups, newest first, or null if the deployment has no bucket. */
-export async function listBackups({ request: ask }: Session): Promise<readonly Backup[] | null> {
+export async function listBackups({ request }: Session): Promise<readonly Backup[] | null> {
   try {
-    const response = await ask('/backups')
+    const response = await request('/backups')
     const { backups } = (await response.json()) as { readonly backups: readonly string[] }
     return backups.flatMap(parseBackupKey).reverse()
   } catch (error) {
@@ -32,8 +32,8 @@ export async function listBackups({ request: ask }: Session): Promise<readonly B
 }
 
 /** Creates a backup and returns a status message. */
-export async function backUp({ request: ask }: Session): Promise<string> {
-  const response = await ask('/backup', { method: 'POST' })
+export async function backUp({ request }: Session): Promise<string> {
+  const response = await request('/backup', { method: 'POST' })
   const { made, removed } = (await response.json()) as {
     readonly made: boolean
     readonly removed: readonly string[]

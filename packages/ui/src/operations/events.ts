@@ -25,10 +25,12 @@ export interface LeaderChange {
 export type AdminChange = Readonly<Record<string, string>> & { readonly at: Date }
 
 /** Fetches the events of all members, skipping unreachable ones. */
-async function fetchEvents({ request: ask }: Session, members: readonly string[]) {
+async function fetchEvents({ request }: Session, members: readonly string[]) {
   const requests = members.map(async (name) => {
     try {
-      const response = await ask(`/members/${name}/events`, { signal: AbortSignal.timeout(5000) })
+      const response = await request(`/members/${name}/events`, {
+        signal: AbortSignal.timeout(5000),
+      })
       return [{ name, ...((await response.json()) as MemberEvents) }]
     } catch {
       return []

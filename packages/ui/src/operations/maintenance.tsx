@@ -10,11 +10,11 @@ import { clusterName, type Session } from '../session.ts'
 
 export interface MaintenanceProps {
   readonly session: Session
-  readonly look: ClusterInfo
+  readonly cluster: ClusterInfo
   readonly onDone: () => void
 }
 
-export function Maintenance({ session, look, onDone }: MaintenanceProps) {
+export function Maintenance({ session, cluster, onDone }: MaintenanceProps) {
   const [isCompacting, setCompacting] = useState(false)
   return (
     <section>
@@ -31,11 +31,11 @@ export function Maintenance({ session, look, onDone }: MaintenanceProps) {
           Compact history
         </button>
       </div>
-      <DefragmentTask session={session} look={look} onDone={onDone} />
+      <DefragmentTask session={session} cluster={cluster} onDone={onDone} />
       {isCompacting && (
         <CompactDialog
           session={session}
-          newest={look.revision}
+          newest={cluster.revision}
           onDone={onDone}
           onClose={() => setCompacting(false)}
         />
@@ -60,7 +60,7 @@ export async function defragment(
   }
 }
 
-function DefragmentTask({ session, look, onDone }: MaintenanceProps) {
+function DefragmentTask({ session, cluster, onDone }: MaintenanceProps) {
   const [progress, setProgress] = useState<string | null>(null)
   const [result, setResult] = useState<string | null>(null)
   const [error, setError] = useState<string | null>(null)
@@ -68,7 +68,7 @@ function DefragmentTask({ session, look, onDone }: MaintenanceProps) {
     setError(null)
     setResult(null)
     try {
-      await defragment(session, look, (name) => setProgress(`Defragmenting ${name}…`))
+      await defragment(session, cluster, (name) => setProgress(`Defragmenting ${name}…`))
       setResult('Done. Compacted data has been removed from all reachable members.')
       onDone()
     } catch (thrown) {

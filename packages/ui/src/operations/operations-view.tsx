@@ -19,14 +19,16 @@ export function OperationsView({ session }: { readonly session: Session }) {
 }
 
 function Operations({ session }: { readonly session: Session }) {
-  const { looks, error, again } = useClusterPolls(session)
-  const look = looks.at(-1)
+  const { polls, error, refresh } = useClusterPolls(session)
+  const cluster = polls.at(-1)
   return (
     <>
       {error !== null && <Failure>{error}</Failure>}
-      {look !== undefined && <Maintenance session={session} look={look} onDone={again} />}
+      {cluster !== undefined && (
+        <Maintenance session={session} cluster={cluster} onDone={refresh} />
+      )}
       <Backups session={session} />
-      {look !== undefined && <RecentChanges session={session} members={look.members} />}
+      {cluster !== undefined && <RecentChanges session={session} members={cluster.members} />}
     </>
   )
 }

@@ -17,7 +17,7 @@ export interface VirtualListProps {
 
 export function VirtualList({ count, height, active, scrollKey, children }: VirtualListProps) {
   const box = useRef<HTMLDivElement>(null)
-  const [{ top, viewport: room }, setView] = useState({ top: 0, viewport: 800 })
+  const [{ top, viewport }, setView] = useState({ top: 0, viewport: 800 })
   useLayoutEffect(() => {
     const element = box.current
     if (element === null) return
@@ -39,7 +39,7 @@ export function VirtualList({ count, height, active, scrollKey, children }: Virt
       element.scrollTop = at + height - element.clientHeight
   }, [scrollKey, height])
   const first = Math.max(0, Math.floor(top / height) - OVERSCAN)
-  const end = Math.min(count, Math.ceil((top + room) / height) + OVERSCAN)
+  const end = Math.min(count, Math.ceil((top + viewport) / height) + OVERSCAN)
   const shown = Array.from({ length: Math.max(0, end - first) }, (_, i) => children(first + i))
   return (
     <div class="virtual" ref={box} role="presentation">

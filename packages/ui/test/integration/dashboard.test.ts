@@ -46,7 +46,7 @@ test('has the HTTP API beside it, to be read and tried', async () => {
   await page.getByRole('searchbox').fill('get keys')
   await page.getByRole('link', { name: 'Get keys' }).click()
   await button(page, 'Send').click()
-  await page.getByRole('heading', { name: 'Answer 200' }).waitFor()
+  await page.getByRole('heading', { name: 'Response 200' }).waitFor()
   // Its example asks for what begins with flags/; what comes as base64 is told as text.
   await page.getByText('kvs[0].value on').waitFor()
   expect(await faults(page)).toEqual([])
@@ -60,9 +60,9 @@ test('shows the members, moves the leader, compacts and saves a snapshot', async
   const name = (await next.getByRole('rowheader').textContent()) ?? ''
   expect(name).not.toBe(before)
   await next.getByRole('button', { name: 'Make leader' }).click()
-  await button(page, 'Move the leader').click()
+  await button(page, 'Transfer leadership').click()
   await page.getByRole('row', { name: new RegExp(`^${name} \\w+ leader`) }).waitFor()
-  await page.getByText(`${before} handed over, as somebody had asked.`).waitFor()
+  await page.getByText(`${before} transferred leadership on request.`).waitFor()
 
   await page.getByRole('link', { name: 'Operations' }).click()
   const { revision } = await q.put('limit', '1')
@@ -86,25 +86,27 @@ test('shows the members, moves the leader, compacts and saves a snapshot', async
 test('backs the cluster up, and makes new ones of a backup and of a file', async () => {
   await q.put('kept', 'as it was')
   const page = await open('/ui#/operations')
-  await page.getByText('There is no backup of default yet.').waitFor()
+  await page.getByText('No backups of default yet.').waitFor()
   await button(page, 'Back up').click()
-  await page.getByText('The backup is made.').waitFor()
+  await page.getByText('Backup created.').waitFor()
   await q.delete('kept')
   const restoreAs = async (name: string) => {
-    await page.getByText('default stays as it is').waitFor()
-    await page.getByLabel('Name of the new cluster').fill('default')
-    await page.getByText('There is a cluster of this name already.').waitFor()
-    await page.getByLabel('Name of the new cluster').fill(name)
+    await page.getByText('default is not changed').waitFor()
+    await page.getByLabel('New cluster name').fill('default')
+    await page.getByText('A cluster with this name already exists.').waitFor()
+    await page.getByLabel('New cluster name').fill(name)
     await page.getByRole('dialog').getByRole('button', { name: 'Restore' }).click()
-    await page.getByText(`The cluster ${name} is there`).waitFor()
+    await page.getByText(`Restored cluster ${name} at revision`).waitFor()
     const restored = connect({ url: `${url}/clusters/${name}`, session: false })
     expect(await restored.get('kept').text()).toBe('as it was')
   }
-  await page.getByRole('button', { name: /^Restore the backup of revision/ }).click()
+  await page.getByRole('button', { name: /^Restore the backup at revision/ }).click()
   await restoreAs('again')
   const file = await fetch(`${url}/clusters/again/snapshot`)
   const buffer = Buffer.from(await file.arrayBuffer())
-  await page.getByLabel('Restore a file').setInputFiles({ name: 'backup.db', mimeType: '', buffer })
+  await page
+    .getByLabel('Restore from file')
+    .setInputFiles({ name: 'backup.db', mimeType: '', buffer })
   await restoreAs('once-more')
   expect(await faults(page)).toEqual([])
 })
@@ -123,16 +125,18 @@ test('adds a member, gives it a vote and removes it, each with what that will do
   const page = await open('/ui#/cluster')
   await button(page, 'Add member').click()
   await page.getByLabel('Region').selectOption('oc')
-  await page.getByLabel('As a learner').check()
-  await page.getByText('counts in no majority').waitFor()
+  await page.getByLabel('Add as a non-voting learner').check()
+  await page.getByText('does not count toward the quorum').waitFor()
   await button(page, 'Add').click()
   await page.getByRole('row', { name: /^m4 oc learner/ }).waitFor()
   await button(page, 'Promote: m4').click()
-  await page.getByText('With 4 voters the cluster goes on when 1 is lost, as with 3.').waitFor()
+  await page
+    .getByText('With 4 voters, the cluster tolerates 1 failure, the same as with 3.')
+    .waitFor()
   await button(page, 'Promote').click()
   await page.getByRole('row', { name: /^m4 oc follower/ }).waitFor()
   await button(page, 'Remove: m4').click()
-  await page.getByText('m4 forgets all its data').waitFor()
+  await page.getByText('m4 deletes its copy of the data').waitFor()
   await button(page, 'Remove').click()
   await page.getByRole('row', { name: /^m4/ }).waitFor({ state: 'detached' })
 })
@@ -140,7 +144,7 @@ test('adds a member, gives it a vote and removes it, each with what that will do
 test('measures how far each member is, and leaves no key behind', async () => {
   const page = await open('/ui#/latency')
   await button(page, 'Measure').click()
-  await page.getByText('The middle of all tries').waitFor()
+  await page.getByText('Median, with minimum and maximum').waitFor()
   for (const by of ['nearest', 'm1', 'm2', 'm3']) {
     const row = page.getByRole('row', {
       name: new RegExp(`^${by}( [\\d.]+ [\\d.]+–[\\d.]+ ms){4}$`),
@@ -179,8 +183,8 @@ test.each([
   const page = await open()
   await page.emulateMedia({ colorScheme })
   await page.setViewportSize({ width, height: 600 })
-  await page.getByLabel('Keys that begin with').fill('looks/')
-  await page.getByText('5 keys that begin with looks/').waitFor()
+  await page.getByLabel('Filter by prefix').fill('looks/')
+  await page.getByText('5 keys starting with looks/').waitFor()
   expect(await difference(page, `${name}-list`)).toBeLessThan(0.12)
   await key(page, 'looks/limits').click()
   await page.getByText('"memory": 512').waitFor()
@@ -194,11 +198,11 @@ test('can be used by who does not see it, as far as axe can tell', async () => {
   await button(page, 'Edit').click()
   expect(await faults(page)).toEqual([])
   for (const [view, text] of [
-    ['Cluster', 'Where the members are'],
+    ['Cluster', 'Member locations'],
     ['Operations', 'Back up now'],
-    ['Leases', 'There are no leases.'],
-    ['Access', 'There are no users.'],
-    ['Latency', 'From this browser'],
+    ['Leases', 'No active leases.'],
+    ['Access', 'No users yet.'],
+    ['Latency', 'Latency from this browser'],
   ] as const) {
     await page.getByRole('link', { name: view }).click()
     await page.getByText(text).waitFor()
@@ -248,7 +252,7 @@ test('lets in who has a password, and shows what that user may read', async () =
   const dialog = page.getByRole('dialog')
   await button(page, 'Add role').click()
   await dialog.getByLabel('Name').fill('reader')
-  await dialog.getByLabel('Keys that begin with').fill('public/')
+  await dialog.getByLabel('Key prefix').fill('public/')
   await button(page, 'Add').click()
   await button(page, 'Edit role reader').waitFor()
   await button(page, 'Add user').click()
@@ -258,17 +262,17 @@ test('lets in who has a password, and shows what that user may read', async () =
   await dialog.getByText('public/… read').waitFor()
   await button(page, 'Add').click()
   await dialog.waitFor({ state: 'detached' })
-  await page.getByLabel('Who may touch the key').fill('public/b')
+  await page.getByLabel('Check access to a key').fill('public/b')
   await page.getByRole('row', { name: /^ann reader read / }).waitFor()
-  await button(page, 'Switch auth on').click()
-  await button(page, 'Switch on').click()
+  await button(page, 'Enable authentication').click()
+  await button(page, 'Enable').click()
   const asked: string[] = []
   page.on('request', (request) => asked.push(request.url()))
   page.on('websocket', (socket) => asked.push(socket.url()))
-  await page.getByLabel('User', { exact: true }).fill('ann')
+  await page.getByLabel('Username', { exact: true }).fill('ann')
   await page.getByLabel('Password').fill('wrong')
   await button(page, 'Log in').click()
-  await page.getByText('Name or password are wrong.').waitFor()
+  await page.getByText('Incorrect username or password.').waitFor()
   await page.getByLabel('Password').fill('ann-password')
   await button(page, 'Log in').click()
   await page.getByRole('link', { name: 'Keys' }).click()
@@ -296,9 +300,9 @@ test('lets in who has a password, and shows what that user may read', async () =
   await button(page, 'Log out').click()
   await page.getByLabel('Password').waitFor()
   expect(await page.evaluate('sessionStorage.length')).toBe(0)
-  await page.getByLabel('User', { exact: true }).fill('bob')
+  await page.getByLabel('Username', { exact: true }).fill('bob')
   await page.getByLabel('Password').fill('bob-password')
   await button(page, 'Log in').click()
   await page.getByRole('link', { name: 'Keys' }).click()
-  await page.getByText('Your user may read no keys.').waitFor()
+  await page.getByText('You do not have permission to read any keys.').waitFor()
 })
