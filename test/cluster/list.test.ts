@@ -94,40 +94,44 @@ describe('validating a change', () => {
     remove('gone'),
   )
   test.each([
-    ['creating a cluster that exists', create('made'), 'quorate: cluster made exists'],
+    ['creating a cluster that exists', create('made'), 'quorate: cluster made already exists'],
     ['retrying a creation', create('made', undefined, 100n), undefined],
     [
       'resuming a creation with different members',
       create('half', initialMembers('m1')),
-      'quorate: cluster half is being made with other members or regions: ask for those again, or for none, or delete it',
+      'quorate: cluster half is being created with different members or regions. Retry with the same ones or with none, or delete the cluster',
     ],
     ['resuming a creation with the same members', create('half'), undefined],
     [
       'retrying the creation of a cluster that was since deleted',
       create('gone', undefined, 300n),
-      'quorate: the cluster was deleted while it was being made',
+      'quorate: the cluster was deleted while it was being created',
     ],
     ['reusing the name of a deleted cluster', create('gone'), undefined],
-    ['creating the default cluster', create('default'), 'quorate: no list of clusters changes so'],
+    [
+      'creating the default cluster',
+      create('default'),
+      'quorate: invalid change to the cluster list',
+    ],
     [
       'creating a cluster with an invalid name',
       create('A'),
-      'quorate: no list of clusters changes so',
+      'quorate: invalid change to the cluster list',
     ],
     [
       'creating a cluster without members',
       create('b', []),
-      'quorate: no list of clusters changes so',
+      'quorate: invalid change to the cluster list',
     ],
     [
       'marking a deleted cluster as ready',
       ready(3),
-      'quorate: the cluster was deleted while it was being made',
+      'quorate: the cluster was deleted while it was being created',
     ],
     [
       'deleting an unknown cluster',
       remove('b'),
-      'quorate: there is no cluster b: POST /clusters/b makes one',
+      'quorate: cluster b does not exist. Create it with POST /clusters/b',
     ],
     ['deleting a cluster twice', remove('gone'), undefined],
   ] as const)('%s', (_, change, message) => expect(errorMessage(list, change)).toBe(message))

@@ -128,7 +128,7 @@ export class SimNode {
         this.pendingTermination ??= 'abort'
       },
       log: (synced, event, fields) => {
-        if (event === 'leader moves') this.checkLeaderTransfer()
+        if (event === 'moving leader') this.checkLeaderTransfer()
         env.trace.note(env.loop.now, `log ${synced}`, object, () => {
           const text = JSON.stringify(fields, (_, v: unknown) =>
             typeof v === 'bigint' ? v.toString(16) : v,

@@ -160,7 +160,11 @@ describe('invariants of the log', () => {
     ['applied beyond the commit', (log: RaftLog) => log.appliedTo(logIndex(3)), 'applied ≤ commit'],
     ['a slice beyond the end', (log: RaftLog) => log.slice(1, 5, MAX), 'within the log'],
     ['a slice upside down', (log: RaftLog) => log.slice(3, 2, MAX), 'within the log'],
-    ['an older snapshot', (log: RaftLog) => log.restore(snapshot(1, 1)), 'takes the commit back'],
+    [
+      'an older snapshot',
+      (log: RaftLog) => log.restore(snapshot(1, 1)),
+      'decreases the commit index',
+    ],
   ] as const)('%s stops the node', (_, act, why) => {
     const log = logOf([1, 2, 3])
     log.commitTo(logIndex(2))

@@ -87,7 +87,7 @@ describe('messages', () => {
   test('an acknowledgement of what the leader does not have stops the node', () => {
     const n = new LoneNode()
     n.lead()
-    expect(() => n.hear('2>1 AppResp t1 at 99.0')).toThrow('only what the leader has')
+    expect(() => n.hear('2>1 AppResp t1 at 99.0')).toThrow("match index is within the leader's log")
   })
 })
 

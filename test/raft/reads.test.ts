@@ -215,7 +215,7 @@ describe('nonces', () => {
     const nonce = nonceOf(n).slice()
     new DataView(nonce.buffer).setFloat64(8, 99, true)
     expect(() => n.raft.step(readMessage('2>1 HeartbeatResp t1', nonce))).toThrow(
-      'before it was asked',
+      'before it is requested',
     )
   })
 })

@@ -204,7 +204,7 @@ export class AutoCompact {
   #compact(to: Revision): void {
     const { clock, host, random, sql } = this.#ports
     const request = { kind: 'compaction', revision: to, physical: false } as const
-    host.log('info', 'starting auto compaction', { revision: to })
+    host.log('info', 'auto compaction', { revision: to })
     const write = internalWrite(random, {
       method: quorate.member.Method.COMPACT,
       body: encodeCompactionRequest(request),

@@ -61,7 +61,7 @@ test.concurrent('a clean shutdown checkpoints, and an older or corrupt database 
     fs.writeFileSync(database, content)
     const member = m1.run()
     await expectExit(member, cause)
-    expect(member.output()).not.toMatch(/"(birth|leader)"/)
+    expect(member.output()).not.toMatch(/"(member bootstrapped|leader)"/)
   }
 })
 
@@ -98,7 +98,7 @@ test.concurrent('a kill does not count as damage; losing files while workerd res
     )
     return JSON.stringify(response ?? null).includes('"count":"1"')
   }
-  expect(await waitFor(() => second.output().includes('serves again'), 50_000)).toBe(true)
+  expect(await waitFor(() => second.output().includes('restarted ('), 50_000)).toBe(true)
   expect(await waitFor(isServed, 50_000), second.output()).toBe(true)
 
   // All data is still in the write-ahead log.

@@ -254,9 +254,11 @@ describe('cluster creation', () => {
     bootstrap(cluster, first)
     markReady(cluster, first)
     markReady(cluster, first)
-    expect(callOutcome(() => register(cluster, 'prod'))).toBe('6 quorate: cluster prod exists')
+    expect(callOutcome(() => register(cluster, 'prod'))).toBe(
+      '6 quorate: cluster prod already exists',
+    )
     expect(callOutcome(() => register(cluster, 'prod', ['m1']))).toBe(
-      '6 quorate: cluster prod exists',
+      '6 quorate: cluster prod already exists',
     )
   })
 
@@ -307,7 +309,7 @@ describe('cluster creation', () => {
     for (const m of membersOf(cluster, record)) expect(storedNames(m)).toEqual(TOMBSTONE)
     expect(callOutcome(() => bootstrap(cluster, record))).toBe(DELETED)
     expect(callOutcome(() => markReady(cluster, record))).toBe(
-      '10 quorate: the cluster was deleted while it was being made',
+      '10 quorate: the cluster was deleted while it was being created',
     )
   })
 
@@ -317,7 +319,7 @@ describe('cluster creation', () => {
     const [m1, m2] = membersOf(cluster, record) as Three
     m2.partition()
     expect(callOutcome(() => bootstrap(cluster, record))).toContain(
-      "14 quorate: founder m2 can't be reached",
+      '14 quorate: initial member m2 is unreachable',
     )
     expect(storedNames(m1)).toEqual([])
     m2.heal()
@@ -330,7 +332,7 @@ describe('cluster creation', () => {
     const [m1] = membersOf(cluster, record) as Three
     bootstrap(cluster, { ...record, id: clusterId(record.id + 1n) })
     expect(callOutcome(() => bootstrap(cluster, record))).toBe(
-      '9 quorate: the first founder belongs to another cluster',
+      '9 quorate: the first initial member already belongs to another cluster',
     )
     // Deleting this cluster does not wipe that object either.
     expect(deleteCluster(cluster, 'prod')).toMatchObject({ deleted: [{ name: 'prod' }] })

@@ -112,7 +112,9 @@ it('the create call fails if an initial member is wiped before it is introduced'
   cluster.run(45)
   cluster.m3.wipe()
   cluster.run(1000)
-  expect(creation.response?.message).toBe('quorate: founder m3 has lost its data: replace it')
+  expect(creation.response?.message).toBe(
+    'quorate: initial member m3 has lost its data and must be replaced',
+  )
 })
 
 it('an initial member that is removed before it is introduced stores nothing', () => {

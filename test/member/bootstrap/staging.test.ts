@@ -5,7 +5,7 @@ import { callOutcome } from '../../harness/call-errors.ts'
 import { Cluster } from '../../harness/cluster.ts'
 
 const { Method, RestoreProgress, RestoreStep } = quorate.member
-const SUPERSEDED = /^10 quorate: another restore has begun here, or this one was given up/
+const SUPERSEDED = /^10 quorate: this restore was abandoned or superseded by another restore/
 
 test('a superseded restore cannot start again, however late its call arrives', () => {
   const { m1 } = new Cluster({ created: false })

@@ -24,7 +24,7 @@ function metric({ leader }: Cluster, family: string): string[] {
 }
 
 const warnings = (cluster: Cluster) =>
-  cluster.log.filter((line) => line.includes('voters share a data centre'))
+  cluster.log.filter((line) => line.includes('voters share a data center'))
 
 test('the leader reports the data center of every member', () => {
   const cluster = clusterIn('AMS', 'SJC', 'NRT')

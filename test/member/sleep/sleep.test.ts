@@ -84,7 +84,7 @@ test('an incarnation that stops during a tick leaves no timer behind', () => {
     isBusy: () => true,
     onWake: () => {},
     tick: () => {},
-    silence: 0,
+    ticksSinceLeader: 0,
     turn: (fn: () => void) => {
       fn()
       sleep.stop()

@@ -161,7 +161,7 @@ describe('passwords', () => {
     ]
     // The lines are those that are meant.
     expect(all.filter((line) => line.includes('"audit"')).length).toBeGreaterThan(15)
-    expect(all.some((line) => line.includes('log info birth'))).toBe(true)
+    expect(all.some((line) => line.includes('log info member bootstrapped'))).toBe(true)
     const secrets = [
       'opensesame',
       'b3BlbnNlc2FtZ',

@@ -50,7 +50,7 @@ describe('a cluster', () => {
     expect(header.cluster_id).toBe(made.id)
     expect(await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')).toEqual({ name, state: 'deleted' })
     expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k1'))).toBe(
-      `quorate: there is no cluster ${name}: POST /clusters/${name} makes one`,
+      `quorate: cluster ${name} does not exist. Create it with POST /clusters/${name}`,
     )
     expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
     expect((await d.json('DELETE', `/clusters/${name}`))[0]).toBe(404)
@@ -152,7 +152,7 @@ describe('what is refused', () => {
       '/clusters/x',
       { regions: ['mars'] },
       400,
-      'there is no region mars: wnam, enam, sam, weur,',
+      'unknown region "mars". Valid regions: wnam, enam, sam, weur,',
     ],
     [
       'POST',
@@ -184,14 +184,14 @@ describe('what is refused', () => {
       'the default cluster is made as it is configured',
     ],
     ['DELETE', '/clusters/default', undefined, 400, "can't be deleted"],
-    ['GET', '/clusters/nowhere', undefined, 404, 'there is no cluster nowhere'],
-    ['DELETE', '/clusters/nowhere', undefined, 404, 'there is no cluster nowhere'],
+    ['GET', '/clusters/nowhere', undefined, 404, 'cluster nowhere does not exist'],
+    ['DELETE', '/clusters/nowhere', undefined, 404, 'cluster nowhere does not exist'],
     [
       'POST',
       '/clusters/nowhere/v3/kv/range',
       key('k'),
       404,
-      'there is no cluster nowhere: POST /clusters/nowhere makes one',
+      'cluster nowhere does not exist. Create it with POST /clusters/nowhere',
     ],
     ['PUT', '/clusters/x', {}, 501, 'Method Not Allowed'],
     ['POST', '/clusters', {}, 501, 'Method Not Allowed'],
@@ -206,7 +206,7 @@ describe('what is refused', () => {
       { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'mars', QUORATE_OPEN: 'true' },
       AWAY,
     )
-    const why = 'quorate: there is no region mars: wnam, enam'
+    const why = 'quorate: unknown region "mars". Valid regions: wnam, enam'
     const open = new Deployment()
     await open.ok('/v3/kv/put', key('k'))
     expect(await d.refused('/clusters/default')).toContain(why)
@@ -242,7 +242,7 @@ describe('what is refused', () => {
     expect(await d.ok(`/clusters/${name}`, {}, id)).toEqual(made)
     expect(await d.json('POST', `/clusters/${name}`)).toMatchObject([
       409,
-      { message: `quorate: cluster ${name} exists` },
+      { message: `quorate: cluster ${name} already exists` },
     ])
   })
 
@@ -398,7 +398,8 @@ describe('cut off on the way, at whichever call', () => {
         }
         const again = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, OWNER)
         // Cut off behind the last step: it is there, and says so.
-        if (again[0] === 409) expect(again[1].message).toBe(`quorate: cluster ${name} exists`)
+        if (again[0] === 409)
+          expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
         else
           expect(again).toMatchObject([
             200,

@@ -100,7 +100,7 @@ describe('a restore into a cluster of its own', () => {
     expect(header).toMatchObject({ revision: '4', cluster_id: (await shown(d, name)).id })
     expect(await restore(d, `/clusters/${name}/restore`, file)).toMatchObject([
       409,
-      { message: `quorate: cluster ${name} exists` },
+      { message: `quorate: cluster ${name} already exists` },
     ])
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2', 'k3'])
   })
@@ -140,7 +140,7 @@ describe('a restore into a cluster of its own', () => {
   })
 
   test.each([
-    ['?regions=mars', 'there is no region mars'],
+    ['?regions=mars', 'unknown region "mars"'],
     ['?members=', 'the name of a member'],
     ['?members=a,b&regions=wnam', 'as many regions as members'],
     ['?bump-revision=5', 'go together'],
@@ -231,7 +231,7 @@ describe('a restore that is interrupted', () => {
     expect((await restore(d, `/clusters/${name}/restore`, damaged))[0]).toBe(500)
     expect(await shown(d, name)).toMatchObject({ state: 'creating' })
     expect(await d.refused(`/clusters/${name}`)).toContain(
-      `POST /clusters/${name}/restore once more goes on with it`,
+      `POST /clusters/${name}/restore to resume`,
     )
     expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toContain(
       `is being restored: POST /clusters/${name}/restore`,
@@ -307,7 +307,7 @@ describe('a restore that is interrupted', () => {
     d.fault = () => null
     expect(await restore(d, `/clusters/${name}/restore`, file)).toMatchObject([
       409,
-      { message: expect.stringContaining('without a state') },
+      { message: expect.stringContaining('without a snapshot') },
     ])
     await d.ok(`/clusters/${name}`)
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
@@ -340,7 +340,8 @@ describe('a restore that is interrupted', () => {
         const { state } = await shown(d, name, OWNER)
         const again = await restore(d, path, file, { headers: OWNER })
         // Cut off behind the last step: it is there, and says so.
-        if (state === 'ready') expect(again[1].message).toBe(`quorate: cluster ${name} exists`)
+        if (state === 'ready')
+          expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
         else expect(again).toEqual([200, { cluster: name, revision: '3', compact_revision: '-1' }])
         expect(await shown(d, name, OWNER)).toMatchObject({ state: 'ready' })
         expect(await d.keys(`/clusters/${name}`, await login(d, name))).toEqual(['k1', 'k2'])

@@ -85,25 +85,25 @@ test.each([
   [[], { PORT: '-1' }, 'PORT: "-1" is not'],
   [['--members', '0'], {}, '--members: "0" is not a whole number from 1 to 9'],
   [['--members', '3.5'], {}, '--members: "3.5" is not'],
-  [['--regions', 'mars'], {}, '--regions: "mars" is none of wnam enam'],
+  [['--regions', 'mars'], {}, '--regions: unknown region "mars". Valid regions: wnam, enam'],
   [['--regions', 'wnam', '--members', '3'], {}, '--regions: 1 regions for 3 members'],
-  [['--leaders', 'm1,M 2'], {}, '--leaders: "M 2" is the name of neither'],
-  [['--corrupt-check-time', '5'], {}, '--corrupt-check-time: "5" is no duration'],
-  [['--data-dir', ''], {}, '--data-dir: a directory is needed'],
+  [['--leaders', 'm1,M 2'], {}, '--leaders: "M 2" is not a valid member or region name'],
+  [['--corrupt-check-time', '5'], {}, '--corrupt-check-time: "5" is not a duration'],
+  [['--data-dir', ''], {}, '--data-dir must not be empty'],
   [
     ['--auto-compaction-mode', 'never'],
     {},
-    '--auto-compaction-mode: auto compaction mode "never" is neither',
+    '--auto-compaction-mode: auto compaction mode "never" is invalid',
   ],
   [
     [],
     { QUORATE_AUTO_COMPACTION_RETENTION: '10' + 'x' },
-    'QUORATE_AUTO_COMPACTION_RETENTION: auto compaction retention "10x" is neither',
+    'QUORATE_AUTO_COMPACTION_RETENTION: auto compaction retention "10x" is invalid',
   ],
-  [['--cert-file', 'x'], {}, '--cert-file and --key-file: one needs the other'],
-  [['--client-cert-auth'], {}, 'the ports speak no TLS: give them a certificate'],
-  [['--auto-tls', '--client-crl-file', 'x'], {}, '--client-crl-file: nobody is asked'],
-  [['--auto-tls', '--no-front'], {}, '--no-front: workerd alone speaks no TLS'],
+  [['--cert-file', 'x'], {}, '--cert-file and --key-file must be set together'],
+  [['--client-cert-auth'], {}, 'TLS options require a certificate'],
+  [['--auto-tls', '--client-crl-file', 'x'], {}, '--client-crl-file requires --client-cert-auth'],
+  [['--auto-tls', '--no-front'], {}, '--no-front cannot be combined with TLS'],
   [['--auto-tls', '--self-signed-cert-validity', '0'], {}, '"0" is not a whole number from 1 to'],
   [['--prot', '1'], {}, '--prot'],
   [['word'], {}, 'word'],
@@ -132,7 +132,7 @@ test('code, help and manual agree on how many members and ports there may be', (
   ).replaceAll('\n', ' ')
   expect(manual).toContain(`One to ${words[MAX_MEMBERS]?.toLowerCase()} members.`)
   expect(manual).toContain(`on port N, its members on N+2 to N+${MAX_MEMBERS + 1} `)
-  expect(HELP).toContain(`members of a new cluster, 1 to ${MAX_MEMBERS} `)
-  expect(HELP).toContain(`members get N+2 to N+${MAX_MEMBERS + 1} `)
+  expect(HELP).toContain(`Number of members, 1 to ${MAX_MEMBERS} `)
+  expect(HELP).toContain(`N+2 to N+${MAX_MEMBERS + 1} `)
   expect(MAX_MEMBERS).toBe(MAX_INITIAL_MEMBERS)
 })
