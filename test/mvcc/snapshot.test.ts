@@ -323,7 +323,9 @@ describe('a snapshot', () => {
       if (!store.restoring) return
       without++
       expect(outcomeOf(() => store.read(range('a')))).toMatchObject({ code: 14 })
-      expect(() => receiver.sql.transaction(() => store.abortImport(1))).toThrow('no state')
+      expect(() => receiver.sql.transaction(() => store.abortImport(1))).toThrow(
+        'no previous state',
+      )
     })
     expect(without).toBeGreaterThan(3)
     const hash = ({ store }: Replica) => finish(store.hashKV(0)).hash

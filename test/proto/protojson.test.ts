@@ -293,8 +293,8 @@ describe('invalid JSON', () => {
         } catch (e) {
           expect(e).toBeInstanceOf(EtcdError)
           expect((e as EtcdError).code).toBe(3)
-          if (scanned.kind === 'cut short') expect((e as EtcdError).reason).toBe('unexpectedEOF')
-          if (scanned.kind === 'no JSON') expect((e as EtcdError).message).toBe(scanned.why)
+          if (scanned.kind === 'truncated') expect((e as EtcdError).reason).toBe('unexpectedEOF')
+          if (scanned.kind === 'invalid') expect((e as EtcdError).message).toBe(scanned.why)
           expect((e as EtcdError).message).not.toMatch(/\): $/)
         }
       }),

@@ -70,7 +70,7 @@ test('without a majority it says at once that nobody leads, and no lease ends', 
   await cluster.connect().lease(30)
   const leader = await cluster.leader()
   await cluster.cutOff(...cluster.members.filter((member) => member !== leader))
-  const why = 'no member leads: too many of them are cut off'
+  const why = 'no leader: too many members are cut off'
   await expect(cluster.advance(60_000)).rejects.toThrow(why)
   await expect(cluster.leader()).rejects.toThrow(why)
 })
@@ -98,7 +98,7 @@ test('who uses it wrongly hears what is right', async () => {
     'members must be an integer from 1 to 9, got 0',
   )
   await using cluster = await testCluster({ members: 1 })
-  await expect(cluster.cutOff('m7')).rejects.toThrow('there is no member m7, but m1')
+  await expect(cluster.cutOff('m7')).rejects.toThrow('unknown member m7. Valid members: m1')
   await expect(cluster.advance(-1)).rejects.toThrow('(30 days), got -1')
 })
 
