@@ -48,7 +48,7 @@ export const MAX_MEMBER_CHANGES = 100
 
 /**
  * The maximum number of members in a new cluster. If exceeded: HTTP 400. Test:
- * `test/worker/owner/clusters.test.ts`
+ * `test/worker/admin/clusters.test.ts`
  */
 export const MAX_INITIAL_MEMBERS = MAX_MEMBERS
 

@@ -66,7 +66,7 @@ export const NEXT_PAGE_TIMEOUT_MS = 30_000
 
 /**
  * How long a client may take to read a paged response, or each MiB of a snapshot. If exceeded: the
- * response is aborted. Test: `test/worker/service/long-answer.test.ts`
+ * response is aborted. Test: `test/worker/service/long-response.test.ts`
  */
 export const LONG_RESPONSE_MS = 900_000
 

@@ -26,13 +26,13 @@ export const DEFAULT_BACKUPS_KEPT = 14
 /**
  * The minimum retention of a backup requested by a cluster's admin. These backups are counted
  * separately from the owner's. A backup that would replace one sooner fails with HTTP 429. Test:
- * `test/worker/owner/many-backups.test.ts`
+ * `test/worker/admin/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_MIN_AGE_MS = 7 * 86_400_000
 
 /**
  * The minimum interval between backups requested by a cluster's admin, if each replaces an older
- * one. An earlier request fails with HTTP 429. Test: `test/worker/owner/many-backups.test.ts`
+ * one. An earlier request fails with HTTP 429. Test: `test/worker/admin/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_INTERVAL_MS = 12 * 3_600_000
 

@@ -6,6 +6,7 @@
 import { DEFAULT_CLUSTER } from '../cluster/names.ts'
 import { isolateMemory } from '../durable/memory.ts'
 import { Code, EtcdError } from '../errors.ts'
+import { invalidClusterName } from './admin/clusters.ts'
 import type { EdgePorts } from './context/context.ts'
 import { DEFAULT_OPTIONS } from './context/context.ts'
 import { memoryOwner } from './context/memory-owner.ts'
@@ -24,7 +25,6 @@ import { checkRootPasswordLength, isAuthRequired } from './identity/access-mode.
 import type { ClientAddress } from './identity/client-address.ts'
 import { assertedAddress, CLIENT_HEADER, clientAddress } from './identity/client-address.ts'
 import { toEtcdError } from './logging/log.ts'
-import { invalidClusterName } from './owner/clusters.ts'
 import { type EdgeEnv, PATHS, Router } from './routes.ts'
 import { countRequest } from './transport/edge-counts.ts'
 

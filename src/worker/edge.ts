@@ -1,10 +1,10 @@
 /** Connects the edge to the members. */
 
+import { scheduledBackups } from './admin/backups.ts'
 import { App } from './app.ts'
 import type { EdgePorts } from './context/context.ts'
 import type { MemberClient, Target } from './context/contract.ts'
 import type { Pages } from './http/pages.ts'
-import { scheduledBackups } from './owner/backups.ts'
 import type { EdgeEnv } from './routes.ts'
 import type { MembersEnv } from './routing/caller.ts'
 import { clusterClient } from './routing/cluster-client.ts'

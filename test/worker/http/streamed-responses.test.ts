@@ -1,6 +1,6 @@
 /** `wrangler dev` compresses JSON without flushing, unless the response opts out. */
 import { expect, test } from 'vitest'
-import { withProgress } from '../../../src/worker/owner/progress.ts'
+import { withProgress } from '../../../src/worker/admin/progress.ts'
 import { edge } from '../fake.ts'
 
 test.each([

@@ -4,8 +4,8 @@
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
+import { withProgress } from '../../../src/worker/admin/progress.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
-import { withProgress } from '../../../src/worker/owner/progress.ts'
 import '../../harness/digest.ts'
 import { b64, bytes } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'

@@ -4,7 +4,7 @@
  */
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../../src/limits.ts'
-import { scheduledBackups } from '../../../src/worker/owner/backups.ts'
+import { scheduledBackups } from '../../../src/worker/admin/backups.ts'
 import '../../harness/digest.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { cheapPbkdf2, useCheapHashing } from '../../harness/hashing.ts'
