@@ -164,10 +164,8 @@ export class WatchStream implements WatchOutlet {
     const { oldestAt } = this.#inbox
     if (oldestAt === null || !this.outbound.canRespond()) return false
     const owner = this.#owner
-    return (
-      !owner.mustWait(this.record.identity.credentials) ||
-      owner.clock.now() >= oldestAt + TOKEN_WAIT_MS
-    )
+    const { credentials } = this.record.identity
+    return !owner.mustWait(credentials) || owner.clock.now() >= oldestAt + TOKEN_WAIT_MS
   }
 
   #canResume(): boolean {
