@@ -281,8 +281,8 @@ describe('invalid JSON', () => {
       fc.property(fc.oneof(mutatedRequest, fc.json(), fc.string({ unit: 'binary' })), (text) => {
         const json = encoder.encode(text)
         const scanned = scan(json, 0)
-        if (parses(text)) expect(scanned.kind).toBe('whole')
-        else if (scanned.kind === 'whole') {
+        if (parses(text)) expect(scanned.kind).toBe('complete')
+        else if (scanned.kind === 'complete') {
           // This is only allowed if the text is a valid value followed by more input.
           const end = [...Array(text.length).keys()].find((i) => parses(text.slice(0, i)))
           expect(end, text).toBeDefined()
@@ -294,7 +294,7 @@ describe('invalid JSON', () => {
           expect(e).toBeInstanceOf(EtcdError)
           expect((e as EtcdError).code).toBe(3)
           if (scanned.kind === 'truncated') expect((e as EtcdError).reason).toBe('unexpectedEOF')
-          if (scanned.kind === 'invalid') expect((e as EtcdError).message).toBe(scanned.why)
+          if (scanned.kind === 'invalid') expect((e as EtcdError).message).toBe(scanned.reason)
           expect((e as EtcdError).message).not.toMatch(/\): $/)
         }
       }),
