@@ -193,7 +193,7 @@ export class Store {
     if (cursor !== null) state.checkContinued(revision)
     const header = cursor?.headerRevision ?? state.revision
     const check = () => state.checkReadable(revision)
-    return new WorkJob(revision, check, (budget, gathered) =>
+    return new WorkJob(revision, check, (budget, responseSize) =>
       rangePage(
         state,
         request,
@@ -202,7 +202,7 @@ export class Store {
         cursor,
         pageBytes,
         budget,
-        gathered,
+        responseSize,
       ),
     )
   }

@@ -79,8 +79,8 @@ export class HistoryEnd {
   }
 
   #nextPart(rev: Revision): number {
-    const known = this.#last !== null && this.#last.rev <= rev
-    const last = known ? this.#last : newestRow(this.#sql, rev)?.key
+    const isCached = this.#last !== null && this.#last.rev <= rev
+    const last = isCached ? this.#last : newestRow(this.#sql, rev)?.key
     return last?.rev === rev ? last.part + 1 : 0
   }
 }

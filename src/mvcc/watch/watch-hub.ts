@@ -349,8 +349,8 @@ export class WatchHub {
     if (response === null) return
     watcher.response = null
     response.release()
-    const gathered = state === 'synced' ? this.#live : this.#past
-    gathered.bytes -= response.bytes
+    const pending = state === 'synced' ? this.#live : this.#past
+    pending.bytes -= response.bytes
   }
 
   // ---- unsynced watchers ----
