@@ -1,14 +1,14 @@
 /**
- * Changes source files as they are loaded, for this process only: limits become settable (so that
- * slices, snapshots and truncation happen within a short run), and planted bugs replace an exact
- * snippet. Nothing in src/ knows of it. Call before the first import of anything in src/.
+ * Rewrites source files as this process loads them, so src/ needs no test hooks. Limits become
+ * settable, which lets slices, snapshots and truncation occur in a short run. Planted bugs replace
+ * an exact snippet. Call `mutateSource` before importing anything from src/.
  */
 import { registerHooks } from 'node:module'
 
 export interface Mutation {
   /** Relative to src/. */
   readonly file: string
-  /** Must stand in the file exactly once. */
+  /** Must occur exactly once in the file. */
   readonly find: string
   readonly replace: string
 }
@@ -42,7 +42,7 @@ export function mutateSource(
   return { missing: () => [...pending].map((m) => `src/${m.file} was never loaded: ${m.find}`) }
 }
 
-/** What this process has of a file of src/. */
+/** Returns the source of a file in src/ with this process's mutations applied. */
 export function mutated(file: string, source: string): string {
   let text = source
   for (const mutation of planted) {
@@ -50,7 +50,7 @@ export function mutated(file: string, source: string): string {
     const parts = text.split(mutation.find)
     if (parts.length !== 2) {
       throw new Error(
-        `the snippet stands ${parts.length - 1} times in src/${file}, it must once: ${mutation.find}`,
+        `src/${file} must contain this snippet once, not ${parts.length - 1} times: ${mutation.find}`,
       )
     }
     text = parts.join(mutation.replace)
@@ -63,10 +63,10 @@ export function mutated(file: string, source: string): string {
 function sourceText(source: unknown): string {
   if (typeof source === 'string') return source
   if (source instanceof Uint8Array) return new TextDecoder().decode(source)
-  throw new Error('a module without text')
+  throw new Error('the module has no source text')
 }
 
-/** The door to files of limits that are settable: its `setLimits` asks each for what it has. */
+/** Adds a `setLimits` to the limits index, which forwards each name to the file that defines it. */
 function settableBySubject(source: string): string {
   const files = [...source.matchAll(/^export \* from '(.+)'$/gm)].map(([, file]) => file)
   const imports = files.map((file, i) => `import * as of${i} from '${file}'`).join('\n')
@@ -76,14 +76,14 @@ const subjects = [${files.map((_, i) => `of${i}`).join(', ')}]
 export function setLimits(to: Record<string, number>): void {
   for (const [name, value] of Object.entries(to)) {
     const subject = subjects.find((one) => name in one)
-    if (subject === undefined) throw new Error('no limit is named ' + name)
+    if (subject === undefined) throw new Error('unknown limit: ' + name)
     subject.setLimits({ [name]: value })
   }
 }
 `
 }
 
-/** Constants become variables that importers see change; `setLimits` changes them. */
+/** Turns exported constants into live bindings, and adds a `setLimits` that assigns them. */
 function settable(source: string): string {
   const names: string[] = []
   const open = source.replace(/^export const (\w+) =/gm, (_, name: string) => {
@@ -95,7 +95,7 @@ function settable(source: string): string {
 export function setLimits(to: Record<string, number>): void {
   for (const [name, value] of Object.entries(to)) switch (name) {
 ${cases}
-    default: throw new Error('no limit is named ' + name)
+    default: throw new Error('unknown limit: ' + name)
   }
 }
 `

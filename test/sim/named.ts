@@ -1,7 +1,7 @@
 /**
- * Callers who name their requests (Quorate-Request-Id): out of a few names that all of them use,
- * for all kinds of requests, at all members, at once and one after the other. What each asks and
- * hears is written down; check/named.ts judges it.
+ * Clients that send idempotency keys (Quorate-Request-Id). They share a few keys across all
+ * callers, request types and members, both concurrently and in sequence. check/idempotency.ts
+ * checks the recorded calls.
  */
 
 import { quorate } from '../../src/proto/generated/member.js'
@@ -17,42 +17,39 @@ import type { KvOp, ModelOp } from './model.ts'
 
 const { Method, AuthenticateRequest, AuthRecord } = quorate.member
 const NOTHING = new Uint8Array(0)
-/**
- * Who asks: nobody, one without a role, one who may read some keys, one who may write them too, and
- * root.
- */
+/** The callers: anonymous, a user without roles, a reader, a writer, and root. */
 export const CALLERS = ['', 'none', 'eye', 'low', 'root'] as const
 type Caller = (typeof CALLERS)[number]
-/** The keys that `low` and `eye` have something to say of: from `n` to `o`. */
+/** The key range in which the reader `eye` and the writer `low` have permissions. */
 export const THEIRS = ['n', 'o'] as const
 const TIMEOUT_MS = 2500
 
-/** One call under a name, and what was heard. */
+/** A call with an idempotency key, and its result. `keyIndex` identifies the key. */
 export interface NamedOp {
   readonly name: number
   readonly user: Caller
   readonly request: ModelOp | AuthChange
   readonly member: string
-  /** Position in the order of everything that clients see. */
+  /** The logical time of the invocation. */
   readonly invoked: number
-  /** What its member had surely applied when the call came. */
+  /** A lower bound on the member's applied index when the call arrived. */
   floor: number
-  /** The highest index that any member had applied when the call began. */
+  /** The highest index that any member had applied when the call was invoked. */
   readonly appliedAnywhere: number
-  /** What was committed when it was answered; Infinity: it was not. */
+  /** The commit index at the time of the response, or Infinity if there was none. */
   committed: number
   outcome: 'ok' | 'refused' | 'unknown'
   why: string
   heard: Decoded | null
 }
 
-/** A login that made a token. */
+/** A login that returned a token. */
 export interface Login {
   readonly user: Caller
   readonly token: string
 }
 
-/** Guards who asks for what next. */
+/** Schedules and records the calls. */
 export class NamedCalls {
   readonly ops: NamedOp[] = []
   readonly logins: Login[] = []
@@ -60,11 +57,13 @@ export class NamedCalls {
   private readonly checker: StepChecker
   private readonly prng: Prng
   private readonly names: readonly Uint8Array[]
-  /** When each was first asked for under each name, by anybody: without auth all are one. */
+  /**
+   * When each key and request was first sent by any caller, since all are the same with auth off.
+   */
   private readonly firstAsked = new Map<string, number>()
   private readonly meanMs: number
   private stopped = false
-  /** Calls that nobody has answered, or given up. */
+  /** The number of calls that have neither returned nor timed out. */
   running = 0
 
   constructor(world: ClientWorld, checker: StepChecker, prng: Prng) {
@@ -93,7 +92,7 @@ export class NamedCalls {
     })
   }
 
-  /** One name, a few times. */
+  /** Sends a few calls with the same idempotency key. */
   private burst(): void {
     const { world, prng } = this
     const name = prng.int(this.names.length)
@@ -101,7 +100,7 @@ export class NamedCalls {
     const what = () => ({ user: prng.pick(CALLERS), request: this.request(name) })
     const first = what()
     for (let i = prng.between(1, 4); i > 0; i--) {
-      // The same again, the same of another, something else of the same caller, or all else.
+      // Repeat the call, or vary the caller, the request or both.
       const roll = prng.float()
       const other = what()
       const user = roll < 0.6 && roll >= 0.3 ? other.user : roll < 0.75 ? first.user : other.user
@@ -110,7 +109,10 @@ export class NamedCalls {
     }
   }
 
-  /** Its content tells its name: so what the log holds says by which it came. */
+  /**
+   * Draws a request whose content includes the key's index, so that log entries can be traced to
+   * it.
+   */
   private request(name: number): ModelOp | AuthChange {
     const { prng } = this
     const key = `n${name}`
@@ -151,7 +153,7 @@ export class NamedCalls {
       case 1:
         return { kind: 'delete', key, end: `n${name}${variant}`, prevKv: variant === 1 }
       case 2:
-        // Long, where there are many.
+        // A long entry if there are many keys.
         return prng.chance(0.3) ? { kind: 'delete', key: 'b', end: `c${name}`, prevKv: false } : put
       case 3:
       case 4:
@@ -214,14 +216,13 @@ export class NamedCalls {
       user,
       { method, body, requestId: this.names[name] ?? NOTHING, ...named },
       (response) => {
-        // One that has been removed shows nothing any more of its last turns, in which it may have
-        // heard of more.
+        // A removed member cannot be inspected, and may have committed more in its last turns.
         if (!node.removed) op.committed = Math.max(checker.lastCommit, checker.last(node).commit)
-        // Who was started anew has applied what was written, and hears later what else is committed.
+        // After a restart, only the entries written to tables are guaranteed to be applied.
         if (node.incarnationCount !== lives) op.floor = written
         op.why = response.message ?? ''
         const { code } = response
-        // A long answer comes in pages: what it is of is judged all the same.
+        // The body of a paged response is not recorded, but its outcome is still checked.
         if (code)
           op.outcome =
             response.unknown || /timed out|leader changed/.test(op.why) ? 'unknown' : 'refused'
@@ -230,8 +231,8 @@ export class NamedCalls {
           op.heard = decode(request, response.body ?? NOTHING)
         world.trace.event(
           world.loop.now,
-          `named ${op.outcome}`,
-          user || 'nobody',
+          `idempotent ${op.outcome}`,
+          user || 'anonymous',
           request.kind,
           name,
         )
@@ -264,8 +265,8 @@ export class NamedCalls {
   }
 
   /**
-   * What the edge does once a password was found right, for two users at once; a try that breaks
-   * off is made again under its id.
+   * Logs in twice concurrently, as the edge does after verifying a password. A login may be retried
+   * with the same request ID.
    */
   private login(): void {
     const { world, prng } = this
@@ -301,7 +302,7 @@ export class NamedCalls {
   }
 }
 
-/** Whose token it is, by the entry that made it; null: none did. */
+/** Returns the user for whom the log created the token, or null if no entry created it. */
 export function ownerOf(
   token: string,
   entryAt: (index: number) => Uint8Array | undefined,

@@ -1,4 +1,4 @@
-/** The member of src/member/, with the limits of a run. Import it after mutateSource. */
+/** Creates the real member (src/member/) with a run's limits. Import it after `mutateSource`. */
 import * as limits from '../../src/limits.ts'
 import { Member } from '../../src/member/member.ts'
 import * as storeLimits from '../../src/mvcc/model/limits.ts'
@@ -19,7 +19,7 @@ export type MakeMember = (
 
 type Settable = { readonly setLimits?: (to: Readonly<Record<string, number>>) => void }
 
-/** What a run has in place of the numbers of src/limits/. */
+/** Returns the run's overrides for the constants in src/limits/. */
 export function limitsOf(l: Limits): Readonly<Record<string, number>> {
   return {
     REQUEST_WINDOW_ENTRIES: l.requestWindow,
@@ -55,7 +55,7 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
   }
 }
 
-/** Before a run: all members of it share these. */
+/** Sets the limits for all members. Call before each run. */
 export function applyLimits(l: Limits): void {
   set(limits, limitsOf(l))
   set(storeLimits, {
@@ -74,7 +74,7 @@ export function applyLimits(l: Limits): void {
 
 function set(module: object, to: Readonly<Record<string, number>>): void {
   const { setLimits } = module as Settable
-  if (setLimits === undefined) throw new Error('limits can be set under mutateSource only')
+  if (setLimits === undefined) throw new Error('setting limits requires mutateSource')
   setLimits(to)
 }
 

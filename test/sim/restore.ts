@@ -1,7 +1,7 @@
 /**
- * A snapshot becomes a cluster: blank members beside those that it is of, on the same virtual time,
- * with an edge that loses steps, says them twice, gives up and begins again, and members that die
- * meanwhile. Then the new cluster must be what the snapshot is of.
+ * Restores a snapshot into a second cluster on the same virtual clock. The edge loses and repeats
+ * steps, gives up and starts over, and members crash along the way. The new cluster must end up
+ * with the snapshot's state.
  */
 
 import { Code, Errors } from '../../src/errors.ts'
@@ -28,20 +28,20 @@ const { Method } = quorate.member
 const NOTHING = new Uint8Array(0)
 const STEP_MS = 4000
 const TRIES = 5
-/** From here on nothing goes wrong at the edge. */
+/** The edge injects no faults from this attempt on. */
 const CALM_ATTEMPT = 5
 const SERVES_WITHIN = 120_000
 const CONVERGE_WITHIN = 60_000
-/** All leases shorter than LONG_TTL have ended then, whoever leads. */
+/** By this time, all leases shorter than LONG_TTL have expired, even with leader changes. */
 const LEASES_OVER = 200_000
-/** An alarm has removed what nobody went on with. */
+/** By this time, an alarm has cleaned up an abandoned restore. */
 const REMOVED_WITHIN = 1_300_000
 
 const STRAGGLERS = 20
 
-/** The edge went away. */
+/** Simulates an eviction of the edge. */
 class Gone extends Error {
-  override name = 'Gone'
+  override name = 'EdgeEvicted'
 }
 
 export interface RestoreWorld {
@@ -53,26 +53,28 @@ export interface RestoreWorld {
   readonly seed: bigint
 }
 
-/** The file of a snapshot, held against the log. */
+/** Builds the file of a recorded snapshot and checks it against the log. */
 export async function fileOf(taken: RecordedSnapshot, state: State): Promise<Uint8Array> {
   const edge = await loadEdge()
-  const what = `the snapshot of ${taken.member} at revision ${taken.revision}`
+  const what = `the snapshot from ${taken.member} at revision ${taken.revision}`
   const { revision, compacted } = state.model
   if (revision !== taken.revision || compacted !== taken.compacted)
     violated(
-      `${what} and ${taken.compacted} compacted is of entry ${taken.index}: that makes ${revision} and ${compacted}`,
+      `${what} is compacted at ${taken.compacted}, but at entry ${taken.index} the log gives revision ${revision}, compacted at ${compacted}`,
     )
   let file: Uint8Array
   try {
     file = await edge.snapshot(createReplay(taken))
   } catch (e) {
-    violated(`${what} makes no file: ${e instanceof Error ? (e.stack ?? e.message) : String(e)}`)
+    violated(
+      `${what} could not be written to a file: ${e instanceof Error ? (e.stack ?? e.message) : String(e)}`,
+    )
   }
   await checkFile(what, file, state)
   return file
 }
 
-/** Guards the second cluster. */
+/** Runs the restore and checks the restored cluster. */
 export class Restoring {
   private readonly world: RestoreWorld
   private readonly taken: RecordedSnapshot
@@ -84,12 +86,12 @@ export class Restoring {
   private readonly checker = new StepChecker()
   private readonly chaos: Chaos
   private readonly stragglers: ICall[] = []
-  /** Chance of trouble at a step. */
+  /** The probability of a fault at each step. */
   private readonly rate: number
   private attempt = 0
   private creating = false
   private killsLeft: number
-  /** The edge goes away before this step; 0: it does not. */
+  /** The step before which the edge is evicted, or 0 for none. */
   private goneAt: number
   private steps = 0
 
@@ -123,7 +125,7 @@ export class Restoring {
       root: { user: 'root', cluster: 'again' },
     }
     this.chaos = new Chaos(
-      // An hour's jump of a sleeper would end the leases that must be there.
+      // A one-hour jump on a sleeping member would expire leases that the checks expect.
       {
         loop,
         net: this.net,
@@ -168,14 +170,17 @@ export class Restoring {
     return this.nodes[0] as SimNode
   }
 
-  /** Nobody is a member before the state is there, and nobody has a say without it. */
+  /**
+   * Checks that no node is initialized before the cluster is created, or campaigns without the
+   * state.
+   */
   private afterEvent(node: SimNode): void {
     const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || seen.uninitialized) return
-    const what = `${node.object}, to be restored at revision ${this.taken.revision},`
-    if (!this.creating) violated(`${what} is a member before the cluster is made`)
+    const what = `${node.object}, restoring revision ${this.taken.revision},`
+    if (!this.creating) violated(`${what} was initialized before the cluster was created`)
     if (seen.restoring) {
-      if (seen.role !== 0) violated(`${what} wants to lead without the state: role ${seen.role}`)
+      if (seen.role !== 0) violated(`${what} campaigned without the state: role ${seen.role}`)
       if (this.killsLeft > 0 && this.prng.chance(0.3)) {
         this.killsLeft--
         this.world.loop.after(this.prng.float() * 20, () => {
@@ -186,7 +191,7 @@ export class Restoring {
         })
       }
     } else if (seen.revision < this.taken.revision)
-      violated(`${what} is a member at revision ${seen.revision}`)
+      violated(`${what} became a member at revision ${seen.revision}`)
   }
 
   // ---- the edge ----
@@ -200,7 +205,7 @@ export class Restoring {
     this.leasesEnd()
   }
 
-  /** Again and again, until there is a cluster. */
+  /** Retries the restore until the cluster exists. */
   private async bring(edge: Edge, file: Uint8Array): Promise<void> {
     const { loop, faults, trace } = this.world
     for (this.attempt = 1; ; this.attempt++) {
@@ -214,7 +219,7 @@ export class Restoring {
           () => EPOCH + loop.now,
         )
         if (code === Code.InvalidArgument || code === Code.DataLoss)
-          violated(`${this.initialMember.object} did not keep the file: ${text}`)
+          violated(`${this.initialMember.object} did not store the file intact: ${text}`)
         told = ok ? 'done' : text
       } catch (e) {
         if (!(e instanceof Gone)) throw e
@@ -222,17 +227,19 @@ export class Restoring {
       }
       trace.event(loop.now, 'restore', this.initialMember.object, this.attempt, told)
       if (this.isMade()) return
-      if (told === 'done') violated('a restore was said to be done, and there is no cluster')
+      if (told === 'done') violated('a restore reported success, but the cluster does not exist')
       faults.hit('restore cut')
       if (this.attempt >= CALM_ATTEMPT) {
         this.chaos.heal()
-        if (this.attempt > CALM_ATTEMPT + 2) violated(`no restore when all was well: ${told}`)
+        if (this.attempt > CALM_ATTEMPT + 2) violated(`the restore failed without faults: ${told}`)
       }
       if (this.attempt === 1 && this.prng.chance(0.6)) this.left()
     }
   }
 
-  /** Whatever the edge was told: what is under way has come to its end. */
+  /**
+   * Waits for in-flight steps, then reports whether the cluster exists, regardless of the response.
+   */
   private isMade(): boolean {
     const { initialMember } = this
     const { loop } = this.world
@@ -242,22 +249,22 @@ export class Restoring {
     initialMember.downUntil = 0
     initialMember.disk.throwIn = 0
     initialMember.event('look', () => {})
-    // The next event may be its end.
+    // Check before running again, because the next event may terminate the member.
     if (!made()) loop.run(loop.now + 100, made)
     return made()
   }
 
-  /** Nobody goes on with it: nothing is left in the end. */
+  /** Abandons the restore, and checks that its staged data is eventually deleted. */
   private left(): void {
     const { loop, faults } = this.world
     this.chaos.heal()
     const { disk, object, clockOffset } = this.initialMember
-    // A clock that went back meanwhile has its alarms later.
+    // A backward clock jump delays the alarm.
     loop.run(loop.now + REMOVED_WITHIN + Math.max(0, -clockOffset))
     const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
     if (tables.length > 0 || disk.alarm !== null)
       violated(
-        `${object} keeps ${tables.length} tables of a restore that nobody went on with, and alarm ${disk.alarm}`,
+        `${object} still has ${tables.length} tables and alarm ${disk.alarm} from an abandoned restore`,
       )
     faults.hit('restore removed')
   }
@@ -278,14 +285,14 @@ export class Restoring {
     return this.ask({ method: Method.CREATE, body, timeoutMs: STEP_MS })
   }
 
-  /** A step, as often as the edge asks for it, with what may befall it and its founder. */
+  /** Sends one restore step with retries, injecting faults into the step and the initial member. */
   private async ask(call: ICall): Promise<ICallResponse> {
     const { prng, initialMember, stragglers } = this
     const { loop, faults } = this.world
     const rough = this.attempt < CALM_ATTEMPT
     const bad = (p = 1): boolean => rough && this.rate > 0 && prng.chance(this.rate * p)
     if (++this.steps === this.goneAt || (rough && prng.chance(this.rate / 16)))
-      throw new Gone('the edge is gone')
+      throw new Gone('the edge was evicted')
     const create = call.method === Method.CREATE
     const tries = create ? 1 : TRIES
     for (let i = 0; i < tries; i++) {
@@ -339,7 +346,9 @@ export class Restoring {
 
   // ---- the cluster ----
 
-  /** Troubles go on for a while; then all members answer writes, and hold the same. */
+  /**
+   * Lets the faults continue for a while, then checks that all members accept writes and converge.
+   */
   private serve(): void {
     const { loop } = this.world
     const { nodes, checker } = this
@@ -349,7 +358,9 @@ export class Restoring {
     for (const node of nodes) this.put(node, () => waiting.delete(node))
     loop.run(loop.now + SERVES_WITHIN, () => waiting.size === 0)
     if (waiting.size > 0)
-      violated(`restored, and no write at ${[...waiting].map((n) => n.object)}\n${this.shown()}`)
+      violated(
+        `after the restore, no write succeeded at ${[...waiting].map((n) => n.object)}\n${this.shown()}`,
+      )
     const level = (): boolean =>
       nodes.every(
         (n) =>
@@ -357,9 +368,10 @@ export class Restoring {
           checker.last(n).applied === checker.lastCommit,
       )
     loop.run(loop.now + CONVERGE_WITHIN, level)
-    if (!level()) violated(`restored, and the members did not come together\n${this.shown()}`)
+    if (!level()) violated(`after the restore, the members did not converge\n${this.shown()}`)
     const hashes = new Set(nodes.map((n) => n.incarnation?.member?.inspect().hashKV()))
-    if (hashes.size > 1) violated(`restored, and the members hold different data\n${this.shown()}`)
+    if (hashes.size > 1)
+      violated(`after the restore, the members have different data\n${this.shown()}`)
   }
 
   private put(node: SimNode, done: () => void): void {
@@ -405,21 +417,21 @@ export class Restoring {
     if (taken.hash !== null) told.add(taken.hash)
     if (told.size > 1)
       violated(
-        `HashKV at revision ${revision} of what was restored differs: ${[...told]}\n${this.shown()}`,
+        `after the restore, HashKV at revision ${revision} differs: ${[...told]}\n${this.shown()}`,
       )
     const node = prng.pick(nodes)
     const asked = { ...EVERYTHING, revision }
     const response = this.read(node, { method: Method.RANGE, body: encode(asked, false) })
     const found = JSON.stringify(decode(asked, response.body ?? NOTHING).response)
     const right = JSON.stringify(state.model.range(asked, revision))
-    // A large answer comes in pages: the file below holds all of it.
+    // Skip a paged response. The file check below covers all of the data.
     if (!response.next?.length && found !== right)
       violated(
-        `${node.object}, restored, answers ${found.slice(0, 400)}\n  right ${right.slice(0, 400)}`,
+        `after the restore, ${node.object} returned ${found.slice(0, 400)}\n  expected ${right.slice(0, 400)}`,
       )
     const ask: CallMember = async (call) => this.read(node, call)
     await checkFile(
-      `what ${node.object} was restored to`,
+      `the restored state of ${node.object}`,
       await edge.snapshot(ask),
       state,
       revision,
@@ -433,12 +445,12 @@ export class Restoring {
     )
     if (num(compactRevision) !== this.taken.compacted)
       violated(
-        `${node.object} was restored with ${compactRevision} compacted, not ${this.taken.compacted}`,
+        `${node.object} was restored with compacted revision ${compactRevision}, expected ${this.taken.compacted}`,
       )
     return hash
   }
 
-  /** Leases live on and end, and their keys with them; all other keys stay. */
+  /** Checks that short leases expire with their keys, and that all other keys and leases remain. */
   private leasesEnd(): void {
     const { loop } = this.world
     const { state, nodes, taken } = this
@@ -455,18 +467,18 @@ export class Restoring {
     const found = now.kvs.map((kv) => kv.key)
     if (JSON.stringify(found) !== JSON.stringify([...new Set([...right, 'after'])].sort()))
       violated(
-        `${node.object}, restored, holds ${found} once short leases are over; right ${right} and "after"`,
+        `after short leases expired, restored member ${node.object} has keys ${found}; expected ${right} and "after"`,
       )
     const listed = this.read(node, { method: Method.LEASE_LEASES, body: NOTHING }).body ?? NOTHING
     const ids = etcd.LeaseLeasesResponse.decode(listed).leases.map((l) => String(l.ID))
     const rest = [...leases.keys()].filter(long)
     if (ids.sort().join() !== rest.sort().join())
       violated(
-        `${node.object}, restored, holds leases ${ids} once short ones are over; right ${rest}`,
+        `after short leases expired, restored member ${node.object} has leases ${ids}; expected ${rest}`,
       )
   }
 
-  /** All is well: an answer comes. */
+  /** Calls the healed cluster, which must respond within a few attempts. */
   private read(node: SimNode, call: ICall): ICallResponse {
     const { loop } = this.world
     let last: ICallResponse | null = null
@@ -482,7 +494,7 @@ export class Restoring {
       if (last !== null && !last.code) return last
     }
     violated(
-      `${node.object}, restored, does not answer method ${call.method}: ${last?.message ?? 'nothing'}\n${this.shown()}`,
+      `after the restore, method ${call.method} failed at ${node.object}: ${last?.message ?? 'no response'}\n${this.shown()}`,
     )
   }
 
@@ -490,7 +502,7 @@ export class Restoring {
     const lines = this.nodes.map((n) => {
       const seen = n.incarnation?.member?.inspect()
       if (seen === undefined || seen.uninitialized)
-        return `  ${n.object}: ${seen === undefined ? 'not in memory' : 'blank'}, up ${n.up}`
+        return `  ${n.object}: ${seen === undefined ? 'not in memory' : 'uninitialized'}, up ${n.up}`
       const { term, role, commit, applied, firstIndex, lastIndex, revision, restoring } = seen
       return `  ${n.object}: ${JSON.stringify({ term, role, commit, applied, firstIndex, lastIndex, revision, restoring })}`
     })

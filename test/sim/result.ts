@@ -1,4 +1,4 @@
-/** What a run is told, and what it tells. */
+/** The options and the result of a run. */
 import type { FaultCounts } from '../harness/faults.ts'
 import type { Limits } from './limits.ts'
 import type { MakeMember } from './real.ts'
@@ -6,10 +6,10 @@ import type { MakeMember } from './real.ts'
 export interface RunOptions {
   readonly seed: bigint
   readonly nodes: number
-  /** Virtual seconds of trouble; 0: as the seed says. */
+  /** The duration of the fault phase in virtual seconds, or 0 to derive it from the seed. */
   readonly seconds: number
   readonly make: MakeMember
-  /** Told the run's limits before any member is made. */
+  /** Called with the run's limits before any member is created. */
   readonly applyLimits: (limits: Limits) => void
   readonly print: ((line: string) => void) | null
 }
@@ -29,13 +29,13 @@ export interface RunResult {
   readonly hashesCompared: number
   readonly undecided: number
   readonly leasesEnded: number
-  /** Events that watches heard, compared with the log. */
+  /** The number of watch events compared with the log. */
   readonly watched: number
-  /** Followers found out what is committed, of one leader at least. */
+  /** Whether one-round commits were enabled on at least one member. */
   readonly oneRound: boolean
 }
 
-/** What a check found wrong, or where a run threw. */
+/** Returns the message of a violation, or the stack trace of any other error. */
 export function failureOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   return error.name === 'Violation' ? error.message : (error.stack ?? error.message)

@@ -1,10 +1,10 @@
 /**
- * node test/sim/run.ts [--seeds N] [--from S] [--every N] [--jobs N] [--keep-going] [--nodes 3|5]
- * [--seconds V] [--trace] [--twice] [--bug NAME] [--bugs [--record]]
+ * Usage: node test/sim/run.ts [--seeds N] [--from S] [--every N] [--jobs N] [--keep-going] [--nodes
+ * 3|5] [--seconds V] [--trace] [--twice] [--bug NAME] [--bugs [--record]]
  *
- * One seed is one run; a failure prints its seed and how to replay it. Even seeds let followers find
- * out what is committed: --every 2. --jobs divides the seeds, or the bugs, among so many processes.
- * The last line is "N passed, N failed".
+ * Each seed is one run. A failure prints its seed and the command to replay it. Even seeds enable
+ * one-round commits, and `--from 2 --every 2` selects them. `--jobs` distributes the seeds or bugs
+ * across processes. The last line of output is "N passed, N failed".
  */
 import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'
@@ -32,7 +32,7 @@ const { values } = parseArgs({
     bugs: { type: 'boolean', default: false },
     record: { type: 'boolean', default: false },
     toy: { type: 'string' },
-    /** This process is one of several: it tells the one that started it what it counted. */
+    /** Set in a child process, which reports its statistics to the parent. */
     part: { type: 'boolean', default: false },
   },
 })

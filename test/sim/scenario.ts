@@ -1,5 +1,6 @@
 /**
- * One run: a cluster is made, used, broken and healed on virtual time; then everything is judged.
+ * One run: creates a cluster on virtual time, applies load and faults, heals it, and checks the
+ * history.
  */
 import { LEASE_CLOCK_STEP_MS, LEASE_SLACK_MS, MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
 import { quorate } from '../../src/proto/generated/member.js'
@@ -38,14 +39,14 @@ import { Watching, WOKEN_KEY } from './watching.ts'
 import { drawMix, Workload } from './workload.ts'
 
 /**
- * Virtual seconds. Many short lives find more than few long ones: the checks that look at all that
- * a life has seen cost less, and each life has limits and troubles of its own.
+ * Durations of the fault phase, in virtual seconds. Many short runs find more bugs than a few long
+ * ones, because short histories are cheaper to check and each run has its own limits and faults.
  */
 const LIFETIMES = [2, 4, 4, 6, 12] as const
-/** For what needs that much to have happened before. */
+/** An occasional long run, for bugs that need a long history. */
 const LONG_LIFE = 40
 
-/** Bounds for what must happen once everything works again, in virtual milliseconds. */
+/** Liveness bounds after healing, in virtual milliseconds. */
 const CREATE_WITHIN = 60_000
 const PROGRESS_WITHIN = 90_000
 const LOADED = 30_000
@@ -93,7 +94,7 @@ export async function run(options: RunOptions): Promise<RunResult> {
   }
 }
 
-/** Who asks for the end of a lease. */
+/** The fields of a lease expiry in the history, which no client invokes. */
 const NOBODY = {
   client: -1,
   serializable: false,
@@ -135,7 +136,7 @@ class World {
   private readonly named: NamedCalls
   private readonly backups: Backups
   private readonly trace: Trace
-  /** Who is in the cluster in the end and has its storage. */
+  /** The final members, excluding wiped ones. */
   private healthy: readonly SimNode[] = []
 
   constructor(options: RunOptions, loop: Loop, faults: FaultCounts, trace: Trace, prng: Prng) {
@@ -211,7 +212,7 @@ class World {
         nodes: this.nodes,
         clients: this.clientWorld,
         checker,
-        // Who was started anew goes by the clock to know what the age of a request means.
+        // A restarted member relies on its clock to interpret a request's age.
         clockJumps: limits.requestWindow < 10_000 ? [] : [50, 1000, 10_000, 3_600_000],
       },
       new Prng(seed, 'chaos'),
@@ -229,14 +230,16 @@ class World {
     )
   }
 
-  /** A clock that goes on after a stand-still jumps too. */
+  /** Records a clock that resumes after a freeze as a jump. */
   private watchClock(node: SimNode): void {
     if (node.clockFrozen !== null) this.frozen.add(node)
     else if (this.frozen.delete(node))
       node.jumps.push({ at: this.loop.now, by: LEASE_CLOCK_STEP_MS, ms: LEASE_CLOCK_STEP_MS })
   }
 
-  /** Virtual seconds of trouble: what takes its time gets it. */
+  /**
+   * The duration of the fault phase in virtual seconds, extended for faults that need more time.
+   */
   private get lifetime(): number {
     const prng = new Prng(this.options.seed, 'lifetime')
     const short = prng.pick(LIFETIMES)
@@ -265,7 +268,7 @@ class World {
     if (this.memberChanges === null) this.chaos.allowWipe()
     else this.memberChanges.start()
     const seconds = options.seconds || this.lifetime
-    // Idle in between, so that the cluster falls asleep and is woken in the midst of troubles.
+    // Add idle periods, so that the cluster sleeps and wakes while faults are active.
     const idles = prng.chance(0.6) ? prng.between(1, Math.ceil(seconds / 10)) : 0
     for (let i = 0; i < idles; i++) {
       loop.at(loop.now + prng.float() * seconds * 1000, () => {
@@ -279,7 +282,7 @@ class World {
     this.clientWorld.delayed?.stop()
     this.memberChanges?.stop()
     this.chaos.heal()
-    // The edge runs on promises, and the rest of a run does not wait for those.
+    // The edge runs on promises, which the rest of the run does not wait for.
     await this.clientWorld.sessions?.finish(this.watching.probeSessions())
     const calm = () => {
       this.workload.quietUntil = loop.now + 15_000
@@ -307,10 +310,10 @@ class World {
     loseSender({ clients, client, checker, faults, prng, members, model, membersReturn: comeBack })
   }
 
-  /** Every snapshot holds what the log made by then; one of them may become another cluster. */
+  /** Checks every snapshot against the log, and may restore one into a new cluster. */
   async restore(): Promise<void> {
     const { options, loop, faults, trace, limits, checker, nodes } = this
-    // What is rotten tells others on and on.
+    // Stop the old cluster, because a corruption alarm would keep it sending messages.
     for (const node of nodes) {
       node.downUntil = Number.POSITIVE_INFINITY
       node.terminate('crash')
@@ -326,9 +329,9 @@ class World {
       files.push({ taken, state, file: await fileOf(taken, state) })
     }
     if (!this.restores) return
-    // A cluster that begins with an alarm takes no write before it is disarmed.
+    // A cluster restored with an alarm rejects writes until it is disarmed.
     const whole = files.filter(({ taken }) => !taken.alarmed)
-    // Leases that are to end there are worth more.
+    // Prefer snapshots with leases that will expire after the restore.
     const ending = whole.filter(({ state }) =>
       [...state.model.leases.values()].some((ttl) => ttl < LONG_TTL),
     )
@@ -347,7 +350,7 @@ class World {
     }
   }
 
-  /** Asks the first founder until it has made the cluster. */
+  /** Retries the create call at the first initial member until it succeeds. */
   private create(rough: boolean): void {
     const { loop, nodes, clientWorld, prng } = this
     const initialMembers = nodes.map((n) => ({
@@ -362,7 +365,7 @@ class World {
     const first = nodes[0]
     if (first === undefined) return
     let made = false
-    let last = 'no answer'
+    let last = 'no response'
     const ask = () => {
       if (made) return
       send(
@@ -385,14 +388,11 @@ class World {
     loop.run(loop.now + CREATE_WITHIN, () => made)
     if (!made)
       violated(
-        `no cluster ${CREATE_WITHIN / 1000} s after all was well; the last answer to the create call: ${last}`,
+        `the cluster was not created within ${CREATE_WITHIN / 1000} s of healing; last response: ${last}`,
       )
   }
 
-  /**
-   * Auth is switched on, and all members that can know it do, before anybody else asks for
-   * anything.
-   */
+  /** Enables auth before any client starts, and waits for the reachable members to apply it. */
   private secure(): void {
     const { loop, clientWorld, prng, nodes, checker } = this
     const known = () => nodes.every((n) => checker.last(n).applied === checker.lastCommit)
@@ -410,7 +410,7 @@ class World {
             done ||=
               response !== null &&
               (!response.code || response.message?.endsWith('already exists') === true)
-            // Refused for good, by a member that did not know yet that auth is on.
+            // A member that had not yet enabled auth rejected the ID for good, so use a new one.
             if (!done && response !== null && !response.unknown)
               [requestId, began] = [prng.bytes(16), loop.now]
           },
@@ -420,20 +420,17 @@ class World {
       ask()
       loop.run(loop.now + CREATE_WITHIN / 4, () => done && known())
       if (done) continue
-      // The troubles of a cluster that was created under faults may go on for long.
+      // If the cluster was created under faults, they may block progress for a long time.
       this.chaos.heal()
       loop.run(loop.now + CREATE_WITHIN, () => done)
       if (!done)
         violated(
-          `no change of auth within ${CREATE_WITHIN / 1000} s after all was well\n${this.state()}`,
+          `an auth change did not succeed within ${CREATE_WITHIN / 1000} s of healing\n${this.state()}`,
         )
     }
   }
 
-  /**
-   * Everything works: every member serves writes and linearizable reads again within a bounded
-   * time.
-   */
+  /** Checks that every member serves writes within a bounded time after healing. */
   private progress(): void {
     const { loop, workload } = this
     const until = loop.now + PROGRESS_WITHIN
@@ -458,22 +455,23 @@ class World {
       attempt(0)
     }
     loop.run(loop.now + LOADED, () => waiting.size === 0)
-    // With logs this short a snapshot may take longer than the log lasts under load: then it has to
-    // do without.
+    // Stop the load. With such short logs, the log may be truncated before a snapshot finishes.
     workload.stop()
     this.watching.stop()
     loop.run(until, () => waiting.size === 0)
     if (waiting.size > 0) {
       violated(
-        `no write at ${[...waiting].map((n) => n.object).join(', ')} within ${PROGRESS_WITHIN / 1000} s after all was well\n${this.state()}`,
+        `no write succeeded at ${[...waiting].map((n) => n.object).join(', ')} within ${PROGRESS_WITHIN / 1000} s of healing\n${this.state()}`,
       )
     }
     workload.stop()
     loop.run(loop.now + 60_000, () => workload.running + this.named.running === 0)
-    if (workload.running > 0) violated(`${workload.running} calls never came to an end`)
+    if (workload.running > 0) violated(`${workload.running} calls never finished`)
   }
 
-  /** Nobody asks any more: all members come to the same log, applied, and the same data. */
+  /**
+   * Checks that all members serve reads and converge on the same data once the load has stopped.
+   */
   private converge(): void {
     const { loop, healthy, workload } = this
     const [client] = workload.clients
@@ -505,15 +503,15 @@ class World {
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit)
     loop.run(loop.now + CONVERGE_WITHIN, done)
     if (!done())
-      violated(
-        `the members did not come together within ${CONVERGE_WITHIN / 1000} s\n${this.state()}`,
-      )
-    // Each new leader gives a lease its whole time again, and the lead may be moved meanwhile.
+      violated(`the members did not converge within ${CONVERGE_WITHIN / 1000} s\n${this.state()}`)
+    // Each new leader resets every lease to its full TTL, and leadership may still move.
     const haveEnded = () =>
       done() && healthy.every((n) => n.incarnation?.member?.inspect().shortLeases === 0)
     loop.run(loop.now + LEASE_OVER_WITHIN, haveEnded)
     if (!haveEnded())
-      violated(`leases go on ${LEASE_OVER_WITHIN / 1000} s after the last call\n${this.state()}`)
+      violated(
+        `short leases are still alive ${LEASE_OVER_WITHIN / 1000} s after the last call\n${this.state()}`,
+      )
     const alive = healthy.map((n) => ({ node: n, seen: n.incarnation?.member?.inspect() }))
     const hashes = new Map<number, string>()
     const revisions = new Set<number>()
@@ -525,26 +523,27 @@ class World {
     }
     if (hashes.size > 1)
       violated(
-        `in the end the members hold different data: ${[...hashes].map(([h, n]) => `${n} ${h}`).join(', ')}`,
+        `the members ended with different data: ${[...hashes].map(([h, n]) => `${n} ${h}`).join(', ')}`,
       )
     for (const { node, seen } of alive) {
       if (seen?.alarms.some((a) => a.endsWith(':2')))
-        violated(`${node.object} was told of corruption that is not there`)
+        violated(`${node.object} has a false CORRUPT alarm`)
     }
     if (revisions.size > 1)
-      violated(`in the end the members have different revisions: ${[...revisions].join(', ')}`)
-    // What a member still owes an answer has a deadline of its own.
+      violated(`the members ended at different revisions: ${[...revisions].join(', ')}`)
+    // Every pending call has its own deadline.
     const owing = () => healthy.some((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
     loop.run(loop.now + 15_000, () => !owing())
-    // A physical compaction waits for those who still read: its answer may be the last to come.
+    // A physical compaction waits for active readers, so its response may take longer.
     const left = () => healthy.filter((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
     loop.run(loop.now + RESPONSE_WITHIN, () => left().length === 0)
     for (const node of left())
-      violated(`${node.object} left ${node.incarnation?.pendingCalls} calls unanswered`)
+      violated(`${node.object} never responded to ${node.incarnation?.pendingCalls} calls`)
   }
 
   /**
-   * One more write, so that whoever resumed behind the last one is level too; returns its revision.
+   * Writes a key and returns its revision. This also syncs watches that resumed after the last
+   * write.
    */
   private write(key: string, lease: string, what: string): number {
     const { loop, prng, workload, healthy } = this
@@ -563,11 +562,13 @@ class World {
     )
     loop.run(loop.now + WOKEN_WITHIN, () => revision > 0)
     if (revision === 0)
-      violated(`no write within ${WOKEN_WITHIN / 1000} s: ${what}\n${this.state()}`)
+      violated(
+        `the write of "${what}" did not succeed within ${WOKEN_WITHIN / 1000} s\n${this.state()}`,
+      )
     return revision
   }
 
-  /** Whoever watches comes to hear of everything. */
+  /** Checks that every watch catches up. */
   private watch(): void {
     const { watching, nodes } = this
     watching.settle(Math.max(...nodes.map((n) => n.incarnation?.member?.inspect().revision ?? 0)))
@@ -575,31 +576,32 @@ class World {
   }
 
   /**
-   * Nobody asks anything: no message, no timer; then any member answers, and tells its streams,
-   * whether or not it kept its memory.
+   * Checks that an idle cluster sleeps, with no messages or timers. Any member must then serve a
+   * write and deliver it to its watch streams, even after an eviction.
    */
   private sleep(): void {
     const { loop, net, prng, workload, watching, healthy } = this
     this.silence()
     const { messages } = net
     loop.run(loop.now + 600_000)
-    // An alarm near the end lets a compaction go on that was held: its slices have timers, and end.
+    // A late alarm may resume a held compaction, whose slices use timers until it finishes.
     const isSilent = () => healthy.every((n) => n.timers === 0)
     if (!isSilent()) loop.run(loop.now + 5000, isSilent)
-    // A member whose clock is ahead takes long leases for due, and wakes the leader, who knows
-    // better.
+    // A member whose clock is ahead considers long leases expired, and wakes the leader needlessly.
     const offsets = healthy.map((n) => n.clockOffset)
     const agreed = Math.max(...offsets) - Math.min(...offsets) < LEASE_SLACK_MS
-    // Who is missing is looked for.
+    // The leader keeps probing for missing members.
     const isWhole = healthy.length >= membersOf(healthy[0]?.incarnation?.member?.inspect().conf)
     if (healthy.some((n) => n.timers > 0) || (agreed && isWhole && net.messages > messages))
-      violated(`an idle cluster spoke\n${this.state()}`)
+      violated(`an idle cluster sent messages or kept timers\n${this.state()}`)
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
     const woken = this.write(WOKEN_KEY, '0', 'woken')
     loop.run(loop.now + WATCHED_WITHIN, () => watching.heard(woken, false))
     if (!watching.heard(woken, false))
-      violated(`woken, and not all streams heard of it\n${this.state()}\n${watching.where()}`)
-    // A lease ends while everybody sleeps: somebody's alarm wakes the rest.
+      violated(
+        `some streams missed the write that woke the cluster\n${this.state()}\n${watching.where()}`,
+      )
+    // Let a lease expire while the cluster sleeps. One member's alarm must wake the others.
     const [client] = workload.clients
     let granted = false
     const request = { kind: 'grant', id: '900', ttl: 40 } as const
@@ -613,13 +615,15 @@ class World {
       },
     )
     loop.run(loop.now + WOKEN_WITHIN, () => granted)
-    if (!granted) violated(`no lease within ${WOKEN_WITHIN / 1000} s\n${this.state()}`)
+    if (!granted) violated(`no lease was granted within ${WOKEN_WITHIN / 1000} s\n${this.state()}`)
     const leased = this.write(WOKEN_KEY, request.id, 'leased')
     this.silence()
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
     loop.run(loop.now + LEASE_OVER_WITHIN, () => watching.heard(leased, true))
     if (!watching.heard(leased, true))
-      violated(`no stream heard a lease end in its sleep\n${this.state()}\n${watching.where()}`)
+      violated(
+        `some streams missed a lease expiry during sleep\n${this.state()}\n${watching.where()}`,
+      )
     loop.run(loop.now + CONVERGE_WITHIN, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
@@ -629,10 +633,7 @@ class World {
     )
   }
 
-  /**
-   * One byte on one disk is not what it was: that is found, told of the right member, and writes
-   * end.
-   */
+  /** Corrupts a value on one disk, and checks that every member raises an alarm for that member. */
   private rot(): void {
     const { loop, prng, healthy, checker } = this
     if (healthy.length < 2) return
@@ -644,12 +645,12 @@ class World {
     const key = new TextEncoder().encode(WOKEN_KEY)
     victim.event('rot', () =>
       disk.transaction(() => {
-        victim.incarnation?.member?.inspect().flush() // what was written last may be in the log alone
+        victim.incarnation?.member?.inspect().flush() // The last write may be only in the log.
         corruptValue(disk, key, key)
       }),
     )
     this.write('rot', '0', 'after the rot')
-    // Who is alone among those that are left is not known to be wrong.
+    // The alarm can name the corrupt member only if the others form a majority.
     const members = Math.max(
       ...healthy.map((n) => membersOf(n.incarnation?.member?.inspect().conf)),
     )
@@ -659,13 +660,13 @@ class World {
         : 0n
     const alarm = `${id}:2`
     if (prng.chance(0.5)) {
-      // A look that is under way, or the alarm that came of it.
+      // Whether the evictions interrupt a corruption check or the resulting alarm.
       const cut = healthy.some((n) => {
         const seen = n.incarnation?.member?.inspect()
         return seen !== undefined && (seen.checkingCorruption || seen.applied < seen.lastIndex)
       })
       for (const node of healthy) node.terminate('eviction')
-      // Nobody looks again by himself.
+      // An interrupted check restarts only after another write.
       if (cut) this.write('rot', '0', 'after a look that was cut off')
     }
     const told = () =>
@@ -676,7 +677,7 @@ class World {
       (n) => `${n.object} ${n.incarnation?.member?.inspect().alarms.join() ?? 'not in memory'}`,
     )
     violated(
-      `${victim.object} (${alarm}) is corrupt; alarms: ${alarms.join(', ')}\n${this.state()}`,
+      `corruption of ${victim.object} (${alarm}) was not reported; alarms: ${alarms.join(', ')}\n${this.state()}`,
     )
   }
 
@@ -686,22 +687,22 @@ class World {
     loop.run(loop.now + SILENT_WITHIN, () => awake().length === 0 && net.heldStreams === 0)
     if (awake().length > 0 || net.heldStreams > 0) {
       violated(
-        `not silent ${SILENT_WITHIN / 1000} s after the last call: ${awake().map((n) => n.object)}\n${this.state()}`,
+        `still awake ${SILENT_WITHIN / 1000} s after the last call: ${awake().map((n) => n.object)}\n${this.state()}`,
       )
     }
-    // What was held up on its way may wake one of them once more, as does a lease that ends.
+    // A delayed message or an expiring lease may wake a member again.
     const isEnding = () =>
       healthy.some((n) => (n.incarnation?.member?.inspect().shortLeases ?? 0) > 0)
     loop.run(loop.now + 20_000)
     loop.run(loop.now + SILENT_WITHIN, () => awake().length === 0 && !isEnding())
   }
 
-  /** What the log makes in the end. */
+  /** Runs the history checkers, and returns the model after the whole log. */
   private judge(): Model {
     const { checker, history, healthy } = this
     const replayed = replay(checker.committed, checker.lastCommit)
     const witness = witnessOf(replayed)
-    // The end of a lease is asked by nobody, and may come any time after its grant.
+    // A lease may expire at any time after its grant was invoked.
     const ends = witness
       .filter((w) => w.internal)
       .map(({ requestId, request }): Op => {
@@ -732,7 +733,7 @@ class World {
       const seen = node.incarnation?.member?.inspect()
       if (seen !== undefined && seen.revision !== model.revision) {
         violated(
-          `${node.object} is at revision ${seen.revision} in the end; the log makes ${model.revision}`,
+          `${node.object} ended at revision ${seen.revision}, but the log gives ${model.revision}`,
         )
       }
     }
@@ -756,7 +757,7 @@ class World {
         return `  ${n.object}: ${n.wiped ? 'wiped' : 'not in memory'}, up ${n.up}`
       const { term, role, commit, applied, firstIndex, lastIndex, revision, longWork } = seen
       const text = { term, role, commit, applied, firstIndex, lastIndex, revision, longWork }
-      return `  ${n.object}: ${JSON.stringify(text)} lead ${seen.leader.toString(16)} id ${seen.id.toString(16)} ${n.wiped ? 'wiped' : ''}`
+      return `  ${n.object}: ${JSON.stringify(text)} leader ${seen.leader.toString(16)} id ${seen.id.toString(16)} ${n.wiped ? 'wiped' : ''}`
     })
     return [
       ...lines,
@@ -765,7 +766,7 @@ class World {
   }
 }
 
-/** How many, in all. */
+/** Counts voters and learners. */
 function membersOf(
   conf: { readonly voters: readonly unknown[]; readonly learners: readonly unknown[] } | undefined,
 ): number {
