@@ -10,7 +10,7 @@ import type { ICall } from '../harness/sim-member.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import { type ClientWorld, send } from './client.ts'
 import { bytesOf } from './codec.ts'
-import { THEIRS } from './named.ts'
+import { GRANTED_RANGE } from './named.ts'
 
 const { Method } = quorate.member
 const USERS = ['ann', 'bob', 'cyd']
@@ -62,7 +62,7 @@ const GRANTS = [
   ['low', 'writer', 2],
   ['eye', 'reader', 0],
 ] as const
-const [FROM, TO] = THEIRS.map(bytesOf)
+const [FROM, TO] = GRANTED_RANGE.map(bytesOf)
 
 type Change = Pick<ICall, 'method' | 'body'>
 const addUser = (name: string): Change => {

@@ -16,31 +16,31 @@ import { bytesOf, type Decoded, decode, encode, methodOf, num, text } from './co
 import type { KvOp, ModelOp } from './model.ts'
 
 const { Method, AuthenticateRequest, AuthRecord } = quorate.member
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 /** The callers: anonymous, a user without roles, a reader, a writer, and root. */
 export const CALLERS = ['', 'none', 'eye', 'low', 'root'] as const
 type Caller = (typeof CALLERS)[number]
 /** The key range in which the reader `eye` and the writer `low` have permissions. */
-export const THEIRS = ['n', 'o'] as const
+export const GRANTED_RANGE = ['n', 'o'] as const
 const TIMEOUT_MS = 2500
 
 /** A call with an idempotency key, and its result. `keyIndex` identifies the key. */
-export interface NamedOp {
-  readonly name: number
+export interface IdempotentOp {
+  readonly keyIndex: number
   readonly user: Caller
   readonly request: ModelOp | AuthChange
   readonly member: string
   /** The logical time of the invocation. */
   readonly invoked: number
   /** A lower bound on the member's applied index when the call arrived. */
-  floor: number
+  minApplied: number
   /** The highest index that any member had applied when the call was invoked. */
   readonly appliedAnywhere: number
   /** The commit index at the time of the response, or Infinity if there was none. */
   committed: number
   outcome: 'ok' | 'refused' | 'unknown'
-  why: string
-  heard: Decoded | null
+  message: string
+  decoded: Decoded | null
 }
 
 /** A login that returned a token. */
@@ -50,17 +50,17 @@ export interface Login {
 }
 
 /** Schedules and records the calls. */
-export class NamedCalls {
-  readonly ops: NamedOp[] = []
+export class IdempotentCalls {
+  readonly ops: IdempotentOp[] = []
   readonly logins: Login[] = []
   private readonly world: ClientWorld
   private readonly checker: StepChecker
   private readonly prng: Prng
-  private readonly names: readonly Uint8Array[]
+  private readonly keys: readonly Uint8Array[]
   /**
    * When each key and request was first sent by any caller, since all are the same with auth off.
    */
-  private readonly firstAsked = new Map<string, number>()
+  private readonly firstSent = new Map<string, number>()
   private readonly meanMs: number
   private stopped = false
   /** The number of calls that have neither returned nor timed out. */
@@ -70,42 +70,42 @@ export class NamedCalls {
     this.world = world
     this.checker = checker
     this.prng = prng
-    this.names = Array.from({ length: prng.between(2, 6) }, () => prng.bytes(16))
+    this.keys = Array.from({ length: prng.between(2, 6) }, () => prng.bytes(16))
     this.meanMs = prng.pick([400, 1200, 4000])
   }
 
   start(): void {
-    this.later()
+    this.scheduleNext()
   }
 
   stop(): void {
     this.stopped = true
   }
 
-  private later(): void {
+  private scheduleNext(): void {
     const { world, prng } = this
     world.loop.after(prng.exponential(this.meanMs), () => {
       if (this.stopped) return
       if (this.world.authEnabled && prng.chance(0.1)) this.login()
       else this.burst()
-      this.later()
+      this.scheduleNext()
     })
   }
 
   /** Sends a few calls with the same idempotency key. */
   private burst(): void {
     const { world, prng } = this
-    const name = prng.int(this.names.length)
-    const apart = prng.pick([0, 0, 20, 300])
-    const what = () => ({ user: prng.pick(CALLERS), request: this.request(name) })
-    const first = what()
+    const keyIndex = prng.int(this.keys.length)
+    const gapMs = prng.pick([0, 0, 20, 300])
+    const drawCall = () => ({ user: prng.pick(CALLERS), drawRequest: this.drawRequest(keyIndex) })
+    const first = drawCall()
     for (let i = prng.between(1, 4); i > 0; i--) {
       // Repeat the call, or vary the caller, the request or both.
       const roll = prng.float()
-      const other = what()
+      const other = drawCall()
       const user = roll < 0.6 && roll >= 0.3 ? other.user : roll < 0.75 ? first.user : other.user
-      const request = roll < 0.6 ? first.request : other.request
-      world.loop.after(apart * i * prng.float(), () => this.ask(name, user, request))
+      const request = roll < 0.6 ? first.drawRequest : other.drawRequest
+      world.loop.after(gapMs * i * prng.float(), () => this.invoke(keyIndex, user, request))
     }
   }
 
@@ -113,14 +113,14 @@ export class NamedCalls {
    * Draws a request whose content includes the key's index, so that log entries can be traced to
    * it.
    */
-  private request(name: number): ModelOp | AuthChange {
+  private drawRequest(keyIndex: number): ModelOp | AuthChange {
     const { prng } = this
-    const key = `n${name}`
+    const key = `n${keyIndex}`
     const variant = prng.int(3)
     const put: KvOp = {
       kind: 'put',
       key,
-      value: `${name} ${variant}`,
+      value: `${keyIndex} ${variant}`,
       lease: '0',
       prevKv: variant === 1,
     }
@@ -142,8 +142,8 @@ export class NamedCalls {
       success,
       failure: [],
     })
-    const lease = String(7000 + 10 * name + variant)
-    const role = `x${name}`
+    const lease = String(7000 + 10 * keyIndex + variant)
+    const role = `x${keyIndex}`
     const auth = (method: number, body: { finish(): Uint8Array }): AuthChange => {
       return { kind: 'auth', method, body: Buffer.from(body.finish()).toString('hex') }
     }
@@ -151,15 +151,17 @@ export class NamedCalls {
       case 0:
         return { kind: 'delete', key, end: '', prevKv: variant === 1 }
       case 1:
-        return { kind: 'delete', key, end: `n${name}${variant}`, prevKv: variant === 1 }
+        return { kind: 'delete', key, end: `n${keyIndex}${variant}`, prevKv: variant === 1 }
       case 2:
         // A long entry if there are many keys.
-        return prng.chance(0.3) ? { kind: 'delete', key: 'b', end: `c${name}`, prevKv: false } : put
+        return prng.chance(0.3)
+          ? { kind: 'delete', key: 'b', end: `c${keyIndex}`, prevKv: false }
+          : put
       case 3:
       case 4:
         return txn([put, range('k', 'l')])
       case 5:
-        return txn([put, range(...THEIRS)])
+        return txn([put, range(...GRANTED_RANGE)])
       case 6:
         return txn([range('\0', '\0'), { kind: 'delete', key, end: '', prevKv: true }])
       case 7:
@@ -176,37 +178,37 @@ export class NamedCalls {
         )
       }
       case 11:
-        return { kind: 'compact', revision: 2 + 3 * name + variant, physical: false }
+        return { kind: 'compact', revision: 2 + 3 * keyIndex + variant, physical: false }
       default:
         return put
     }
   }
 
-  private ask(name: number, user: Caller, request: ModelOp | AuthChange): void {
+  private invoke(keyIndex: number, user: Caller, request: ModelOp | AuthChange): void {
     const { world, prng, checker } = this
     const nodes = world.nodes.filter((n) => n.usable)
     if (this.stopped || nodes.length === 0) return
     const node = prng.pick(nodes)
-    const { incarnationCount: lives } = node
+    const { incarnationCount } = node
     const { written } = checker.durableState(node)
-    const op: NamedOp = {
-      name,
+    const op: IdempotentOp = {
+      keyIndex,
       user,
       request,
       member: node.object,
       invoked: ++world.order,
-      floor: checker.last(node).applied,
-      appliedAnywhere: Math.max(...world.nodes.map((one) => checker.last(one).applied)),
+      minApplied: checker.last(node).applied,
+      appliedAnywhere: Math.max(...world.nodes.map((n) => checker.last(n).applied)),
       committed: Number.POSITIVE_INFINITY,
       outcome: 'unknown',
-      why: '',
-      heard: null,
+      message: '',
+      decoded: null,
     }
     this.ops.push(op)
-    const key = JSON.stringify([name, request])
-    const since = this.firstAsked.get(key) ?? world.loop.now
-    this.firstAsked.set(key, since)
-    const named = { clientAssignedId: true, retry: true, ageMs: world.loop.now - since }
+    const key = JSON.stringify([keyIndex, request])
+    const since = this.firstSent.get(key) ?? world.loop.now
+    this.firstSent.set(key, since)
+    const retryFields = { clientAssignedId: true, retry: true, ageMs: world.loop.now - since }
     const [method, body] =
       request.kind === 'auth'
         ? [request.method, Buffer.from(request.body, 'hex')]
@@ -214,27 +216,27 @@ export class NamedCalls {
     this.call(
       node,
       user,
-      { method, body, requestId: this.names[name] ?? NOTHING, ...named },
+      { method, body, requestId: this.keys[keyIndex] ?? EMPTY, ...retryFields },
       (response) => {
         // A removed member cannot be inspected, and may have committed more in its last turns.
         if (!node.removed) op.committed = Math.max(checker.lastCommit, checker.last(node).commit)
         // After a restart, only the entries written to tables are guaranteed to be applied.
-        if (node.incarnationCount !== lives) op.floor = written
-        op.why = response.message ?? ''
+        if (node.incarnationCount !== incarnationCount) op.minApplied = written
+        op.message = response.message ?? ''
         const { code } = response
         // The body of a paged response is not recorded, but its outcome is still checked.
         if (code)
           op.outcome =
-            response.unknown || /timed out|leader changed/.test(op.why) ? 'unknown' : 'refused'
+            response.unknown || /timed out|leader changed/.test(op.message) ? 'unknown' : 'refused'
         else op.outcome = 'ok'
         if (!code && request.kind !== 'auth' && !response.next?.length)
-          op.heard = decode(request, response.body ?? NOTHING)
+          op.decoded = decode(request, response.body ?? EMPTY)
         world.trace.event(
           world.loop.now,
           `idempotent ${op.outcome}`,
           user || 'anonymous',
           request.kind,
-          name,
+          keyIndex,
         )
       },
     )
@@ -248,10 +250,10 @@ export class NamedCalls {
   ): void {
     const { world } = this
     this.running++
-    let over = false
+    let settled = false
     const end = (response: ICallResponse | null): void => {
-      if (over) return
-      over = true
+      if (settled) return
+      settled = true
       this.running--
       if (response !== null) done(response)
     }
@@ -270,8 +272,8 @@ export class NamedCalls {
    */
   private login(): void {
     const { world, prng } = this
-    for (const name of ['low', prng.pick(['low', 'root'] as const)]) {
-      const user = name as Caller
+    for (const userName of ['low', prng.pick(['low', 'root'] as const)]) {
+      const user = userName as Caller
       const nodes = world.nodes.filter((n) => n.usable)
       if (nodes.length === 0) return
       const node = prng.pick(nodes)
@@ -281,18 +283,18 @@ export class NamedCalls {
         { method: Method.AUTH_RECORD, body: Buffer.from(user) },
         ({ code, body }) => {
           if (code) return
-          const { revision } = AuthRecord.decode(body ?? NOTHING)
+          const { revision } = AuthRecord.decode(body ?? EMPTY)
           const call: ICall = {
             method: Method.AUTHENTICATE,
             body: AuthenticateRequest.encode({ name: user, revision }).finish(),
             requestId: prng.bytes(16),
           }
-          for (let tries = prng.between(1, 2); tries > 0; tries--) {
+          for (let attempts = prng.between(1, 2); attempts > 0; attempts--) {
             this.call(prng.pick(nodes), '', call, (response) => {
               if (response.code) return
               this.logins.push({
                 user,
-                token: etcd.AuthenticateResponse.decode(response.body ?? NOTHING).token,
+                token: etcd.AuthenticateResponse.decode(response.body ?? EMPTY).token,
               })
             })
           }
@@ -303,7 +305,7 @@ export class NamedCalls {
 }
 
 /** Returns the user for whom the log created the token, or null if no entry created it. */
-export function ownerOf(
+export function tokenOwner(
   token: string,
   entryAt: (index: number) => Uint8Array | undefined,
 ): string | null {
@@ -312,6 +314,6 @@ export function ownerOf(
   if (data === undefined) return null
   const { auth } = quorate.member.LogEntry.decode(data)
   if (auth?.method !== Method.AUTHENTICATE) return null
-  const made = AuthenticateRequest.decode(auth.body ?? NOTHING)
-  return text(Buffer.from(made.secret)) === secret ? made.name : null
+  const request = AuthenticateRequest.decode(auth.body ?? EMPTY)
+  return text(Buffer.from(request.secret)) === secret ? request.name : null
 }

@@ -10,7 +10,7 @@ import type { Limits } from './limits.ts'
 
 recordAppendedEntries()
 
-export type MakeMember = (
+export type CreateMember = (
   ports: Ports,
   object: string,
   limits: Limits,
@@ -78,7 +78,12 @@ function set(module: object, to: Readonly<Record<string, number>>): void {
   setLimits(to)
 }
 
-export function makeReal(ports: Ports, object: string, l: Limits, incarnation: number): SimMember {
+export function createRealMember(
+  ports: Ports,
+  object: string,
+  l: Limits,
+  incarnation: number,
+): SimMember {
   const member = new Member(ports, {
     object,
     maxFormat:

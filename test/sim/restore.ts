@@ -22,25 +22,25 @@ import { type ClientWorld, send } from './client.ts'
 import { decode, encode, num } from './codec.ts'
 import { type CallMember, type Edge, loadEdge } from './edge-loader.ts'
 import type { Limits } from './limits.ts'
-import type { MakeMember } from './real.ts'
+import type { CreateMember } from './real.ts'
 
 const { Method } = quorate.member
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const STEP_MS = 4000
-const TRIES = 5
+const MAX_ATTEMPTS = 5
 /** The edge injects no faults from this attempt on. */
-const CALM_ATTEMPT = 5
-const SERVES_WITHIN = 120_000
-const CONVERGE_WITHIN = 60_000
+const FAULT_FREE_ATTEMPT = 5
+const SERVE_TIMEOUT_MS = 120_000
+const CONVERGE_TIMEOUT_MS = 60_000
 /** By this time, all leases shorter than LONG_TTL have expired, even with leader changes. */
-const LEASES_OVER = 200_000
+const LEASE_EXPIRY_MS = 200_000
 /** By this time, an alarm has cleaned up an abandoned restore. */
-const REMOVED_WITHIN = 1_300_000
+const CLEANUP_TIMEOUT_MS = 1_300_000
 
-const STRAGGLERS = 20
+const MAX_STRAGGLERS = 20
 
 /** Simulates an eviction of the edge. */
-class Gone extends Error {
+class EdgeEvicted extends Error {
   override name = 'EdgeEvicted'
 }
 
@@ -48,36 +48,39 @@ export interface RestoreWorld {
   readonly loop: Loop
   readonly faults: FaultCounts
   readonly trace: Trace
-  readonly make: MakeMember
+  readonly createMember: CreateMember
   readonly limits: Limits
   readonly seed: bigint
 }
 
 /** Builds the file of a recorded snapshot and checks it against the log. */
-export async function fileOf(taken: RecordedSnapshot, state: State): Promise<Uint8Array> {
+export async function buildSnapshotFile(
+  snapshot: RecordedSnapshot,
+  state: State,
+): Promise<Uint8Array> {
   const edge = await loadEdge()
-  const what = `the snapshot from ${taken.member} at revision ${taken.revision}`
+  const label = `the snapshot from ${snapshot.member} at revision ${snapshot.revision}`
   const { revision, compacted } = state.model
-  if (revision !== taken.revision || compacted !== taken.compacted)
+  if (revision !== snapshot.revision || compacted !== snapshot.compacted)
     violated(
-      `${what} is compacted at ${taken.compacted}, but at entry ${taken.index} the log gives revision ${revision}, compacted at ${compacted}`,
+      `${label} is compacted at ${snapshot.compacted}, but at entry ${snapshot.index} the log gives revision ${revision}, compacted at ${compacted}`,
     )
   let file: Uint8Array
   try {
-    file = await edge.snapshot(createReplay(taken))
+    file = await edge.snapshot(createReplay(snapshot))
   } catch (e) {
     violated(
-      `${what} could not be written to a file: ${e instanceof Error ? (e.stack ?? e.message) : String(e)}`,
+      `${label} could not be written to a file: ${e instanceof Error ? (e.stack ?? e.message) : String(e)}`,
     )
   }
-  await checkFile(what, file, state)
+  await checkFile(label, file, state)
   return file
 }
 
 /** Runs the restore and checks the restored cluster. */
-export class Restoring {
+export class RestoreScenario {
   private readonly world: RestoreWorld
-  private readonly taken: RecordedSnapshot
+  private readonly snapshot: RecordedSnapshot
   private readonly state: State
   private readonly prng: Prng
   private readonly nodes: SimNode[] = []
@@ -92,24 +95,24 @@ export class Restoring {
   private creating = false
   private killsLeft: number
   /** The step before which the edge is evicted, or 0 for none. */
-  private goneAt: number
+  private evictAtStep: number
   private steps = 0
 
-  constructor(world: RestoreWorld, taken: RecordedSnapshot, state: State) {
+  constructor(world: RestoreWorld, snapshot: RecordedSnapshot, state: State) {
     const { loop, faults, trace, seed } = world
     this.world = world
-    this.taken = taken
+    this.snapshot = snapshot
     this.state = state
     this.prng = new Prng(seed, 'restore')
     const { prng, nodes, checker } = this
     this.rate = prng.pick([0, 0.05, 0.2])
     this.killsLeft = prng.int(3)
-    this.goneAt = prng.chance(0.5) ? prng.between(2, 30) : 0
+    this.evictAtStep = prng.chance(0.5) ? prng.between(2, 30) : 0
     this.net = new Network(loop, new Prng(seed, 'restore network'), faults, trace)
     this.net.latencyMs = prng.pick([1, 5, 40])
     this.net.tap = { onSend: (from, to, body, kind) => checker.onSend(from, to, body, kind) }
     const initialMembers = prng.pick([1, 3, 3])
-    for (let i = 1; i <= initialMembers; i++) this.uninitialized(`again/m${i}`)
+    for (let i = 1; i <= initialMembers; i++) this.addNode(`again/m${i}`)
     this.clients = {
       loop,
       prng: new Prng(seed, 'restore clients'),
@@ -139,15 +142,15 @@ export class Restoring {
     )
   }
 
-  private uninitialized(object: string): void {
-    const { loop, faults, trace, make, limits, seed } = this.world
+  private addNode(object: string): void {
+    const { loop, faults, trace, createMember, limits, seed } = this.world
     const { checker, net } = this
     const node = new SimNode(object, {
       loop,
       prng: new Prng(seed, object),
       faults,
       trace,
-      createMember: (ports, object) => make(ports, object, limits, node.incarnationCount),
+      createMember: (ports, object) => createMember(ports, object, limits, node.incarnationCount),
       afterEvent: (n) => {
         checker.afterEvent(n)
         this.afterEvent(n)
@@ -177,10 +180,10 @@ export class Restoring {
   private afterEvent(node: SimNode): void {
     const seen = node.incarnation?.member?.inspect()
     if (seen === undefined || seen.uninitialized) return
-    const what = `${node.object}, restoring revision ${this.taken.revision},`
-    if (!this.creating) violated(`${what} was initialized before the cluster was created`)
+    const label = `${node.object}, restoring revision ${this.snapshot.revision},`
+    if (!this.creating) violated(`${label} was initialized before the cluster was created`)
     if (seen.restoring) {
-      if (seen.role !== 0) violated(`${what} campaigned without the state: role ${seen.role}`)
+      if (seen.role !== 0) violated(`${label} campaigned without the state: role ${seen.role}`)
       if (this.killsLeft > 0 && this.prng.chance(0.3)) {
         this.killsLeft--
         this.world.loop.after(this.prng.float() * 20, () => {
@@ -190,77 +193,79 @@ export class Restoring {
           node.scheduleAlarm()
         })
       }
-    } else if (seen.revision < this.taken.revision)
-      violated(`${what} became a member at revision ${seen.revision}`)
+    } else if (seen.revision < this.snapshot.revision)
+      violated(`${label} became a member at revision ${seen.revision}`)
   }
 
   // ---- the edge ----
 
   async run(file: Uint8Array): Promise<void> {
     const edge = await loadEdge()
-    await this.bring(edge, file)
+    await this.upload(edge, file)
     this.world.faults.hit('restored')
     this.serve()
-    await this.judge(edge)
-    this.leasesEnd()
+    await this.checkState(edge)
+    this.checkLeaseExpiry()
   }
 
   /** Retries the restore until the cluster exists. */
-  private async bring(edge: Edge, file: Uint8Array): Promise<void> {
+  private async upload(edge: Edge, file: Uint8Array): Promise<void> {
     const { loop, faults, trace } = this.world
     for (this.attempt = 1; ; this.attempt++) {
       this.creating = false
-      let told: string
+      let result: string
       try {
         const { ok, text, code } = await edge.restore(
           file,
-          (call) => this.ask(call),
+          (call) => this.sendStep(call),
           (restored) => this.create(restored),
           () => EPOCH + loop.now,
         )
         if (code === Code.InvalidArgument || code === Code.DataLoss)
           violated(`${this.initialMember.object} did not store the file intact: ${text}`)
-        told = ok ? 'done' : text
+        result = ok ? 'done' : text
       } catch (e) {
-        if (!(e instanceof Gone)) throw e
-        told = e.message
+        if (!(e instanceof EdgeEvicted)) throw e
+        result = e.message
       }
-      trace.event(loop.now, 'restore', this.initialMember.object, this.attempt, told)
-      if (this.isMade()) return
-      if (told === 'done') violated('a restore reported success, but the cluster does not exist')
+      trace.event(loop.now, 'restore', this.initialMember.object, this.attempt, result)
+      if (this.isCreated()) return
+      if (result === 'done') violated('a restore reported success, but the cluster does not exist')
       faults.hit('restore cut')
-      if (this.attempt >= CALM_ATTEMPT) {
+      if (this.attempt >= FAULT_FREE_ATTEMPT) {
         this.chaos.heal()
-        if (this.attempt > CALM_ATTEMPT + 2) violated(`the restore failed without faults: ${told}`)
+        if (this.attempt > FAULT_FREE_ATTEMPT + 2)
+          violated(`the restore failed without faults: ${result}`)
       }
-      if (this.attempt === 1 && this.prng.chance(0.6)) this.left()
+      if (this.attempt === 1 && this.prng.chance(0.6)) this.abandon()
     }
   }
 
   /**
    * Waits for in-flight steps, then reports whether the cluster exists, regardless of the response.
    */
-  private isMade(): boolean {
+  private isCreated(): boolean {
     const { initialMember } = this
     const { loop } = this.world
-    const made = (): boolean => initialMember.incarnation?.member?.inspect().uninitialized === false
-    loop.run(loop.now + 10_000, made)
-    if (made()) return true
+    const exists = (): boolean =>
+      initialMember.incarnation?.member?.inspect().uninitialized === false
+    loop.run(loop.now + 10_000, exists)
+    if (exists()) return true
     initialMember.downUntil = 0
     initialMember.disk.throwIn = 0
     initialMember.event('look', () => {})
     // Check before running again, because the next event may terminate the member.
-    if (!made()) loop.run(loop.now + 100, made)
-    return made()
+    if (!exists()) loop.run(loop.now + 100, exists)
+    return exists()
   }
 
   /** Abandons the restore, and checks that its staged data is eventually deleted. */
-  private left(): void {
+  private abandon(): void {
     const { loop, faults } = this.world
     this.chaos.heal()
     const { disk, object, clockOffset } = this.initialMember
     // A backward clock jump delays the alarm.
-    loop.run(loop.now + REMOVED_WITHIN + Math.max(0, -clockOffset))
+    loop.run(loop.now + CLEANUP_TIMEOUT_MS + Math.max(0, -clockOffset))
     const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")]
     if (tables.length > 0 || disk.alarm !== null)
       violated(
@@ -281,50 +286,50 @@ export class Restoring {
       restored,
     }).finish()
     this.creating = true
-    if (this.attempt < CALM_ATTEMPT && this.prng.chance(0.7)) this.chaos.start()
-    return this.ask({ method: Method.CREATE, body, timeoutMs: STEP_MS })
+    if (this.attempt < FAULT_FREE_ATTEMPT && this.prng.chance(0.7)) this.chaos.start()
+    return this.sendStep({ method: Method.CREATE, body, timeoutMs: STEP_MS })
   }
 
   /** Sends one restore step with retries, injecting faults into the step and the initial member. */
-  private async ask(call: ICall): Promise<ICallResponse> {
+  private async sendStep(call: ICall): Promise<ICallResponse> {
     const { prng, initialMember, stragglers } = this
     const { loop, faults } = this.world
-    const rough = this.attempt < CALM_ATTEMPT
-    const bad = (p = 1): boolean => rough && this.rate > 0 && prng.chance(this.rate * p)
-    if (++this.steps === this.goneAt || (rough && prng.chance(this.rate / 16)))
-      throw new Gone('the edge was evicted')
+    const hasFaults = this.attempt < FAULT_FREE_ATTEMPT
+    const drawFault = (p = 1): boolean => hasFaults && this.rate > 0 && prng.chance(this.rate * p)
+    if (++this.steps === this.evictAtStep || (hasFaults && prng.chance(this.rate / 16)))
+      throw new EdgeEvicted('the edge was evicted')
     const create = call.method === Method.CREATE
-    const tries = create ? 1 : TRIES
-    for (let i = 0; i < tries; i++) {
-      this.hurt(bad)
-      if (bad(0.3)) {
+    const attempts = create ? 1 : MAX_ATTEMPTS
+    for (let i = 0; i < attempts; i++) {
+      this.injectFaults(drawFault)
+      if (drawFault(0.3)) {
         faults.hit('restore step lost')
         loop.run(loop.now + 300)
         continue
       }
-      if (bad() && !create) {
+      if (drawFault() && !create) {
         faults.hit('restore step twice')
-        this.say(call, () => {})
+        this.sendOnce(call, () => {})
       }
-      if (bad(0.4) && stragglers.length > 0) {
+      if (drawFault(0.4) && stragglers.length > 0) {
         faults.hit('restore straggler')
         const late = prng.pick(stragglers)
         if (late.method === Method.CREATE) this.creating = true
-        this.say(late, () => {})
+        this.sendOnce(late, () => {})
       }
       let response: ICallResponse | null | undefined
-      const { incarnationCount: lives } = initialMember
-      this.say(call, (a) => {
+      const { incarnationCount } = initialMember
+      this.sendOnce(call, (a) => {
         response ??= a
       })
       loop.run(loop.now + STEP_MS, () => response !== undefined)
-      if (bad(0.3)) {
+      if (drawFault(0.3)) {
         faults.hit('restore step lost')
         continue
       }
       if (response) {
-        if (initialMember.incarnationCount > lives) faults.hit('restore outlived memory')
-        if (stragglers.length < STRAGGLERS || create) stragglers.push(call)
+        if (initialMember.incarnationCount > incarnationCount) faults.hit('restore outlived memory')
+        if (stragglers.length < MAX_STRAGGLERS || create) stragglers.push(call)
         return response
       }
       loop.run(loop.now + 100 * 4 ** i)
@@ -332,15 +337,15 @@ export class Restoring {
     return { ...Errors.timeout().fields, unknown: true }
   }
 
-  private hurt(bad: (p?: number) => boolean): void {
+  private injectFaults(drawFault: (p?: number) => boolean): void {
     const { initialMember, prng } = this
-    if (bad(0.5)) initialMember.terminate('eviction')
-    if (bad(0.3)) initialMember.terminate('crash')
-    if (bad(0.3)) initialMember.disk.throwIn = prng.between(1, 25)
-    if (bad(0.3)) prng.pick(this.nodes).terminate('crash')
+    if (drawFault(0.5)) initialMember.terminate('eviction')
+    if (drawFault(0.3)) initialMember.terminate('crash')
+    if (drawFault(0.3)) initialMember.disk.throwIn = prng.between(1, 25)
+    if (drawFault(0.3)) prng.pick(this.nodes).terminate('crash')
   }
 
-  private say(call: ICall, done: (response: ICallResponse | null) => void): void {
+  private sendOnce(call: ICall, done: (response: ICallResponse | null) => void): void {
     send(this.clients, this.initialMember, call, done)
   }
 
@@ -356,22 +361,23 @@ export class Restoring {
     this.chaos.heal()
     const waiting = new Set(nodes)
     for (const node of nodes) this.put(node, () => waiting.delete(node))
-    loop.run(loop.now + SERVES_WITHIN, () => waiting.size === 0)
+    loop.run(loop.now + SERVE_TIMEOUT_MS, () => waiting.size === 0)
     if (waiting.size > 0)
       violated(
-        `after the restore, no write succeeded at ${[...waiting].map((n) => n.object)}\n${this.shown()}`,
+        `after the restore, no write succeeded at ${[...waiting].map((n) => n.object)}\n${this.describe()}`,
       )
-    const level = (): boolean =>
+    const isConverged = (): boolean =>
       nodes.every(
         (n) =>
           n.incarnation?.member?.inspect().restoring === false &&
           checker.last(n).applied === checker.lastCommit,
       )
-    loop.run(loop.now + CONVERGE_WITHIN, level)
-    if (!level()) violated(`after the restore, the members did not converge\n${this.shown()}`)
+    loop.run(loop.now + CONVERGE_TIMEOUT_MS, isConverged)
+    if (!isConverged())
+      violated(`after the restore, the members did not converge\n${this.describe()}`)
     const hashes = new Set(nodes.map((n) => n.incarnation?.member?.inspect().hashKV()))
     if (hashes.size > 1)
-      violated(`after the restore, the members have different data\n${this.shown()}`)
+      violated(`after the restore, the members have different data\n${this.describe()}`)
   }
 
   private put(node: SimNode, done: () => void): void {
@@ -384,10 +390,10 @@ export class Restoring {
       prevKv: false,
     } as const
     const requestId = this.prng.bytes(16)
-    let over = false
-    const began = loop.now
+    let succeeded = false
+    const startedAt = loop.now
     const attempt = (retry: boolean): void => {
-      if (over) return
+      if (succeeded) return
       send(
         this.clients,
         node,
@@ -396,12 +402,12 @@ export class Restoring {
           body: encode(request, false),
           requestId,
           retry,
-          ageMs: loop.now - began,
+          ageMs: loop.now - startedAt,
           timeoutMs: 3000,
         },
         (a) => {
-          if (a === null || a.code || over) return
-          over = true
+          if (a === null || a.code || succeeded) return
+          succeeded = true
           done()
         },
       )
@@ -410,66 +416,69 @@ export class Restoring {
     attempt(false)
   }
 
-  private async judge(edge: Edge): Promise<void> {
-    const { taken, prng, nodes, state } = this
-    const { revision } = taken
-    const told = new Set(nodes.map((node) => this.hash(node)))
-    if (taken.hash !== null) told.add(taken.hash)
-    if (told.size > 1)
+  private async checkState(edge: Edge): Promise<void> {
+    const { snapshot, prng, nodes, state } = this
+    const { revision } = snapshot
+    const hashes = new Set(nodes.map((node) => this.hash(node)))
+    if (snapshot.hash !== null) hashes.add(snapshot.hash)
+    if (hashes.size > 1)
       violated(
-        `after the restore, HashKV at revision ${revision} differs: ${[...told]}\n${this.shown()}`,
+        `after the restore, HashKV at revision ${revision} differs: ${[...hashes]}\n${this.describe()}`,
       )
     const node = prng.pick(nodes)
-    const asked = { ...EVERYTHING, revision }
-    const response = this.read(node, { method: Method.RANGE, body: encode(asked, false) })
-    const found = JSON.stringify(decode(asked, response.body ?? NOTHING).response)
-    const right = JSON.stringify(state.model.range(asked, revision))
+    const range = { ...EVERYTHING, revision }
+    const response = this.read(node, { method: Method.RANGE, body: encode(range, false) })
+    const found = JSON.stringify(decode(range, response.body ?? EMPTY).response)
+    const expected = JSON.stringify(state.model.range(range, revision))
     // Skip a paged response. The file check below covers all of the data.
-    if (!response.next?.length && found !== right)
+    if (!response.next?.length && found !== expected)
       violated(
-        `after the restore, ${node.object} returned ${found.slice(0, 400)}\n  expected ${right.slice(0, 400)}`,
+        `after the restore, ${node.object} returned ${found.slice(0, 400)}\n  expected ${expected.slice(0, 400)}`,
       )
-    const ask: CallMember = async (call) => this.read(node, call)
+    const call: CallMember = async (call) => this.read(node, call)
     await checkFile(
       `the restored state of ${node.object}`,
-      await edge.snapshot(ask),
+      await edge.snapshot(call),
       state,
       revision,
     )
   }
 
   private hash(node: SimNode): number {
-    const body = etcd.HashKVRequest.encode({ revision: this.taken.revision }).finish()
+    const body = etcd.HashKVRequest.encode({ revision: this.snapshot.revision }).finish()
     const { hash, compactRevision } = etcd.HashKVResponse.decode(
-      this.read(node, { method: Method.HASH_KV, body }).body ?? NOTHING,
+      this.read(node, { method: Method.HASH_KV, body }).body ?? EMPTY,
     )
-    if (num(compactRevision) !== this.taken.compacted)
+    if (num(compactRevision) !== this.snapshot.compacted)
       violated(
-        `${node.object} was restored with compacted revision ${compactRevision}, expected ${this.taken.compacted}`,
+        `${node.object} was restored with compacted revision ${compactRevision}, expected ${this.snapshot.compacted}`,
       )
     return hash
   }
 
   /** Checks that short leases expire with their keys, and that all other keys and leases remain. */
-  private leasesEnd(): void {
+  private checkLeaseExpiry(): void {
     const { loop } = this.world
-    const { state, nodes, taken } = this
+    const { state, nodes, snapshot } = this
     const { leases } = state.model
     const long = (id: string): boolean => (leases.get(id) ?? 0) >= LONG_TTL
-    loop.run(loop.now + LEASES_OVER)
+    loop.run(loop.now + LEASE_EXPIRY_MS)
     const node = this.prng.pick(nodes)
-    const asked = { ...EVERYTHING, keysOnly: true }
-    const { body, next } = this.read(node, { method: Method.RANGE, body: encode(asked, false) })
-    const now = decode(asked, body ?? NOTHING).response
-    const then = state.model.range({ ...EVERYTHING, revision: taken.revision }, taken.revision)
+    const range = { ...EVERYTHING, keysOnly: true }
+    const { body, next } = this.read(node, { method: Method.RANGE, body: encode(range, false) })
+    const now = decode(range, body ?? EMPTY).response
+    const then = state.model.range(
+      { ...EVERYTHING, revision: snapshot.revision },
+      snapshot.revision,
+    )
     if (now.kind !== 'range' || then.kind !== 'range' || next?.length) return
-    const right = then.kvs.filter((kv) => kv.lease === '0' || long(kv.lease)).map((kv) => kv.key)
+    const expected = then.kvs.filter((kv) => kv.lease === '0' || long(kv.lease)).map((kv) => kv.key)
     const found = now.kvs.map((kv) => kv.key)
-    if (JSON.stringify(found) !== JSON.stringify([...new Set([...right, 'after'])].sort()))
+    if (JSON.stringify(found) !== JSON.stringify([...new Set([...expected, 'after'])].sort()))
       violated(
-        `after short leases expired, restored member ${node.object} has keys ${found}; expected ${right} and "after"`,
+        `after short leases expired, restored member ${node.object} has keys ${found}; expected ${expected} and "after"`,
       )
-    const listed = this.read(node, { method: Method.LEASE_LEASES, body: NOTHING }).body ?? NOTHING
+    const listed = this.read(node, { method: Method.LEASE_LEASES, body: EMPTY }).body ?? EMPTY
     const ids = etcd.LeaseLeasesResponse.decode(listed).leases.map((l) => String(l.ID))
     const rest = [...leases.keys()].filter(long)
     if (ids.sort().join() !== rest.sort().join())
@@ -482,7 +491,7 @@ export class Restoring {
   private read(node: SimNode, call: ICall): ICallResponse {
     const { loop } = this.world
     let last: ICallResponse | null = null
-    for (let tries = 0; tries < 5; tries++) {
+    for (let attempts = 0; attempts < 5; attempts++) {
       let response: ICallResponse | null | undefined
       this.clients.net.loop.after(0, () =>
         send(this.clients, node, { ...call, timeoutMs: 5000 }, (a) => {
@@ -494,11 +503,11 @@ export class Restoring {
       if (last !== null && !last.code) return last
     }
     violated(
-      `after the restore, method ${call.method} failed at ${node.object}: ${last?.message ?? 'no response'}\n${this.shown()}`,
+      `after the restore, method ${call.method} failed at ${node.object}: ${last?.message ?? 'no response'}\n${this.describe()}`,
     )
   }
 
-  private shown(): string {
+  private describe(): string {
     const lines = this.nodes.map((n) => {
       const seen = n.incarnation?.member?.inspect()
       if (seen === undefined || seen.uninitialized)

@@ -70,15 +70,15 @@ if (values.bugs) {
   const found = await huntBugs(bugs, { seconds: values.seconds, record, jobs, toy })
   process.exitCode = found ? 0 : 1
 } else if (values.part) {
-  const figures = await runHere()
-  process.send?.(figures.report)
+  const stats = await runHere()
+  process.send?.(stats.report)
   process.disconnect()
 } else {
-  const began = performance.now()
+  const startedAt = performance.now()
   const args = process.argv.slice(2)
   const keepGoing = values['keep-going']
-  const figures =
+  const stats =
     jobs > 1 ? await runJobs({ jobs, seeds, from, every, args, keepGoing }) : await runHere()
-  const ok = figures.print((performance.now() - began) / 1000, values.bug === undefined)
+  const ok = stats.print((performance.now() - startedAt) / 1000, values.bug === undefined)
   process.exitCode = ok ? 0 : 1
 }

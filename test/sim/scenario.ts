@@ -30,10 +30,10 @@ import type { Op } from './history.ts'
 import { drawLimits, type Limits } from './limits.ts'
 import { MemberChanges } from './membership.ts'
 import type { Model } from './model.ts'
-import { NamedCalls } from './named.ts'
+import { IdempotentCalls } from './named.ts'
 import { loseSender } from './quorum-loss.ts'
-import { fileOf, Restoring } from './restore.ts'
-import { failureOf, type RunOptions, type RunResult } from './result.ts'
+import { buildSnapshotFile, RestoreScenario } from './restore.ts'
+import { describeFailure, type RunOptions, type RunResult } from './result.ts'
 import { hasSessions, Sessions } from './sessions/sessions.ts'
 import { Watching, WOKEN_KEY } from './watching.ts'
 import { drawMix, Workload } from './workload.ts'
@@ -42,21 +42,21 @@ import { drawMix, Workload } from './workload.ts'
  * Durations of the fault phase, in virtual seconds. Many short runs find more bugs than a few long
  * ones, because short histories are cheaper to check and each run has its own limits and faults.
  */
-const LIFETIMES = [2, 4, 4, 6, 12] as const
+const DURATIONS = [2, 4, 4, 6, 12] as const
 /** An occasional long run, for bugs that need a long history. */
-const LONG_LIFE = 40
+const LONG_DURATION = 40
 
 /** Liveness bounds after healing, in virtual milliseconds. */
-const CREATE_WITHIN = 60_000
-const PROGRESS_WITHIN = 90_000
-const LOADED = 30_000
-const CONVERGE_WITHIN = 30_000
-const RESPONSE_WITHIN = 120_000
-const SILENT_WITHIN = 200_000
-const WOKEN_WITHIN = 5000
-const WATCHED_WITHIN = 5000
-const LEASE_OVER_WITHIN = 120_000
-const FOUND_WITHIN = 120_000
+const CREATE_TIMEOUT_MS = 60_000
+const PROGRESS_TIMEOUT_MS = 90_000
+const LOAD_MS = 30_000
+const CONVERGE_TIMEOUT_MS = 30_000
+const RESPONSE_TIMEOUT_MS = 120_000
+const SLEEP_TIMEOUT_MS = 200_000
+const WAKE_TIMEOUT_MS = 5000
+const WATCH_TIMEOUT_MS = 5000
+const LEASE_TIMEOUT_MS = 120_000
+const CORRUPTION_TIMEOUT_MS = 120_000
 
 export async function run(options: RunOptions): Promise<RunResult> {
   const { seed } = options
@@ -66,10 +66,10 @@ export async function run(options: RunOptions): Promise<RunResult> {
   const world = new World(options, loop, faults, trace, new Prng(seed, 'shape'))
   let failure: string | null = null
   try {
-    await world.live()
+    await world.simulate()
     await world.restore()
   } catch (error) {
-    failure = failureOf(error)
+    failure = describeFailure(error)
   } finally {
     for (const node of world.nodes) node.disk.dispose()
   }
@@ -82,20 +82,20 @@ export async function run(options: RunOptions): Promise<RunResult> {
     virtualMs: loop.now,
     faults,
     ops: history.length,
-    answered: history.filter((op) => op.outcome !== 'unknown').length,
+    completed: history.filter((op) => op.outcome !== 'unknown').length,
     unknown: history.filter((op) => op.outcome === 'unknown').length,
     committed: world.checker.lastCommit,
     elections: world.checker.elections,
     hashesCompared: world.checker.hashesCompared,
     undecided: world.undecided,
-    leasesEnded: world.leasesEnded,
-    watched: world.watched,
+    leasesExpired: world.leasesExpired,
+    watchEvents: world.watchEvents,
     oneRound: world.limits.oneRound !== 'none',
   }
 }
 
 /** The fields of a lease expiry in the history, which no client invokes. */
-const NOBODY = {
+const EXPIRY_OP = {
   client: -1,
   serializable: false,
   minRevision: 0,
@@ -115,8 +115,8 @@ class World {
   readonly net: Network
   undecided = 0
   private readonly restores: boolean
-  leasesEnded = 0
-  watched = 0
+  leasesExpired = 0
+  watchEvents = 0
   private readonly frozen = new Set<SimNode>()
   /** When each entry was first seen to be committed. */
   private readonly committedAt = new Map<number, number>()
@@ -133,7 +133,7 @@ class World {
   private readonly authChanges: AuthChanges
   private readonly alarms: Alarms
   private readonly memberChanges: MemberChanges | null
-  private readonly named: NamedCalls
+  private readonly idempotent: IdempotentCalls
   private readonly backups: Backups
   private readonly trace: Trace
   /** The final members, excluding wiped ones. */
@@ -158,16 +158,17 @@ class World {
     const { checker, net } = this
     const shape = new Prng(seed, 'members')
     const changes = shape.chance(0.5)
-    const make = (object: string): SimNode => {
+    const addNode = (object: string): SimNode => {
       const node = new SimNode(object, {
         loop,
         prng: new Prng(seed, `node ${this.nodes.length + 1}`),
         faults,
         trace,
-        createMember: (ports, object) => options.make(ports, object, limits, node.incarnationCount),
+        createMember: (ports, object) =>
+          options.createMember(ports, object, limits, node.incarnationCount),
         afterEvent: (n) => {
           checker.afterEvent(n)
-          this.watchClock(n)
+          this.trackClock(n)
           while (this.committedAt.size < checker.lastCommit)
             this.committedAt.set(this.committedAt.size + 1, loop.now)
         },
@@ -184,8 +185,8 @@ class World {
     }
     const replaces = changes && shape.chance(0.2)
     const initialMembers = changes && !replaces ? shape.between(1, options.nodes) : options.nodes
-    for (let i = 1; i <= initialMembers; i++) make(`default/m${i}`)
-    net.spawn = make
+    for (let i = 1; i <= initialMembers; i++) addNode(`default/m${i}`)
+    net.spawn = addNode
     net.tap = { onSend: (from, to, body, kind) => checker.onSend(from, to, body, kind) }
     this.clientWorld = {
       loop,
@@ -220,7 +221,7 @@ class World {
     this.workload = new Workload(this.clientWorld, drawMix(prng), new Prng(seed, 'workload'))
     this.authChanges = new AuthChanges(this.clientWorld, new Prng(seed, 'auth'))
     this.alarms = new Alarms(this.clientWorld, new Prng(seed, 'raising'))
-    this.named = new NamedCalls(this.clientWorld, checker, new Prng(seed, 'named'))
+    this.idempotent = new IdempotentCalls(this.clientWorld, checker, new Prng(seed, 'named'))
     this.backups = new Backups(this.clientWorld, new Prng(seed, 'backups'))
     this.memberChanges = changes
       ? new MemberChanges(this.clientWorld, checker, shape, replaces)
@@ -231,7 +232,7 @@ class World {
   }
 
   /** Records a clock that resumes after a freeze as a jump. */
-  private watchClock(node: SimNode): void {
+  private trackClock(node: SimNode): void {
     if (node.clockFrozen !== null) this.frozen.add(node)
     else if (this.frozen.delete(node))
       node.jumps.push({ at: this.loop.now, by: LEASE_CLOCK_STEP_MS, ms: LEASE_CLOCK_STEP_MS })
@@ -240,34 +241,34 @@ class World {
   /**
    * The duration of the fault phase in virtual seconds, extended for faults that need more time.
    */
-  private get lifetime(): number {
+  private get faultSeconds(): number {
     const prng = new Prng(this.options.seed, 'lifetime')
-    const short = prng.pick(LIFETIMES)
-    const drawn = prng.chance(0.1) ? LONG_LIFE : short
+    const short = prng.pick(DURATIONS)
+    const drawn = prng.chance(0.1) ? LONG_DURATION : short
     return Math.max(drawn, this.chaos.minSeconds, this.memberChanges?.minSeconds ?? 0)
   }
 
-  async live(): Promise<void> {
+  async simulate(): Promise<void> {
     const { loop, prng, options } = this
-    const roughBirth = prng.chance(0.3)
-    if (roughBirth) {
+    const bootstrapUnderFaults = prng.chance(0.3)
+    if (bootstrapUnderFaults) {
       this.faults.hit('creation under faults')
       this.chaos.start()
     }
-    this.create(roughBirth)
-    if (this.clientWorld.authEnabled) this.secure()
+    this.create(bootstrapUnderFaults)
+    if (this.clientWorld.authEnabled) this.enableAuth()
     this.workload.start()
     this.watching.start()
     this.authChanges.start()
     this.alarms.start()
-    this.named.start()
+    this.idempotent.start()
     this.backups.start()
     // A run is too short to fill a request window of the real size.
     if (this.limits.requestWindow < 10_000) this.clientWorld.delayed?.start()
-    if (!roughBirth) this.chaos.start()
+    if (!bootstrapUnderFaults) this.chaos.start()
     if (this.memberChanges === null) this.chaos.allowWipe()
     else this.memberChanges.start()
-    const seconds = options.seconds || this.lifetime
+    const seconds = options.seconds || this.faultSeconds
     // Add idle periods, so that the cluster sleeps and wakes while faults are active.
     const idles = prng.chance(0.6) ? prng.between(1, Math.ceil(seconds / 10)) : 0
     for (let i = 0; i < idles; i++) {
@@ -277,37 +278,37 @@ class World {
     }
     await this.time.run(seconds * 1000)
     this.authChanges.stop()
-    this.named.stop()
+    this.idempotent.stop()
     this.backups.stop()
     this.clientWorld.delayed?.stop()
     this.memberChanges?.stop()
     this.chaos.heal()
     // The edge runs on promises, which the rest of the run does not wait for.
     await this.clientWorld.sessions?.finish(this.watching.probeSessions())
-    const calm = () => {
+    const pauseClients = () => {
       this.workload.quietUntil = loop.now + 15_000
     }
-    this.alarms.disarm(calm)
-    this.healthy = this.memberChanges?.settle(calm) ?? this.nodes.filter((n) => !n.wiped)
+    this.alarms.disarm(pauseClients)
+    this.healthy = this.memberChanges?.settle(pauseClients) ?? this.nodes.filter((n) => !n.wiped)
     if (this.memberChanges !== null && this.memberChanges.changes > 0)
       this.faults.hit('members changed')
-    this.progress()
-    this.converge()
+    this.checkProgress()
+    this.checkConvergence()
     if (this.restores) this.backups.takeWhenHealed(prng.pick(this.healthy))
-    this.watch()
-    this.sleep()
-    const model = this.judge()
-    if (this.limits.corruptCheckMs > 0) this.rot()
-    else if (this.checker.keepsStateDuringSnapshot) this.lose(model)
+    this.checkWatchesCatchUp()
+    this.checkSleep()
+    const model = this.checkHistory()
+    if (this.limits.corruptCheckMs > 0) this.checkCorruption()
+    else if (this.checker.keepsStateDuringSnapshot) this.loseQuorum(model)
   }
 
-  private lose(model: Model): void {
+  private loseQuorum(model: Model): void {
     const { clientWorld: clients, checker, faults, workload, healthy: members } = this
     const [client] = workload.clients
     const prng = new Prng(this.options.seed, 'lost')
     if (client === undefined) return
-    const comeBack = new Prng(this.options.seed, 'come back').chance(0.8)
-    loseSender({ clients, client, checker, faults, prng, members, model, membersReturn: comeBack })
+    const membersReturn = new Prng(this.options.seed, 'come back').chance(0.8)
+    loseSender({ clients, client, checker, faults, prng, members, model, membersReturn })
   }
 
   /** Checks every snapshot against the log, and may restore one into a new cluster. */
@@ -321,37 +322,45 @@ class World {
     loop.clear()
     const files: {
       readonly taken: RecordedSnapshot
-      readonly state: State
+      readonly describe: State
       readonly file: Uint8Array
     }[] = []
-    for (const taken of this.backups.snapshots) {
-      const state = stateAt(checker.committed, taken.index)
-      files.push({ taken, state, file: await fileOf(taken, state) })
+    for (const snapshot of this.backups.snapshots) {
+      const state = stateAt(checker.committed, snapshot.index)
+      files.push({
+        taken: snapshot,
+        describe: state,
+        file: await buildSnapshotFile(snapshot, state),
+      })
     }
     if (!this.restores) return
     // A cluster restored with an alarm rejects writes until it is disarmed.
-    const whole = files.filter(({ taken }) => !taken.alarmed)
+    const withoutAlarms = files.filter(({ taken: snapshot }) => !snapshot.alarmed)
     // Prefer snapshots with leases that will expire after the restore.
-    const ending = whole.filter(({ state }) =>
+    const withShortLeases = withoutAlarms.filter(({ describe: state }) =>
       [...state.model.leases.values()].some((ttl) => ttl < LONG_TTL),
     )
-    const { taken, state, file } = new Prng(options.seed, 'what to restore').pick(
-      ending.length > 0 ? ending : whole,
+    const {
+      taken: snapshot,
+      describe: state,
+      file,
+    } = new Prng(options.seed, 'what to restore').pick(
+      withShortLeases.length > 0 ? withShortLeases : withoutAlarms,
     )
-    const restoring = new Restoring(
-      { loop, faults, trace, make: options.make, limits, seed: options.seed },
-      taken,
+    const scenario = new RestoreScenario(
+      { loop, faults, trace, createMember: options.createMember, limits, seed: options.seed },
+      snapshot,
       state,
     )
     try {
-      await restoring.run(file)
+      await scenario.run(file)
     } finally {
-      restoring.dispose()
+      scenario.dispose()
     }
   }
 
   /** Retries the create call at the first initial member until it succeeds. */
-  private create(rough: boolean): void {
+  private create(hasFaults: boolean): void {
     const { loop, nodes, clientWorld, prng } = this
     const initialMembers = nodes.map((n) => ({
       name: n.object.split('/')[1] ?? '',
@@ -364,10 +373,10 @@ class World {
     }).finish()
     const first = nodes[0]
     if (first === undefined) return
-    let made = false
+    let created = false
     let last = 'no response'
-    const ask = () => {
-      if (made) return
+    const attempt = () => {
+      if (created) return
       send(
         clientWorld,
         first,
@@ -375,65 +384,65 @@ class World {
         (response) => {
           if (response === null) return
           last = `${response.code ?? 0} ${response.message ?? ''}`
-          if ((response.code ?? 0) === 0) made = true
+          if ((response.code ?? 0) === 0) created = true
         },
       )
-      loop.after(1000, ask)
+      loop.after(1000, attempt)
     }
-    ask()
-    if (rough) {
-      loop.run(loop.now + 20_000, () => made)
-      if (!made) this.chaos.heal()
+    attempt()
+    if (hasFaults) {
+      loop.run(loop.now + 20_000, () => created)
+      if (!created) this.chaos.heal()
     }
-    loop.run(loop.now + CREATE_WITHIN, () => made)
-    if (!made)
+    loop.run(loop.now + CREATE_TIMEOUT_MS, () => created)
+    if (!created)
       violated(
-        `the cluster was not created within ${CREATE_WITHIN / 1000} s of healing; last response: ${last}`,
+        `the cluster was not created within ${CREATE_TIMEOUT_MS / 1000} s of healing; last response: ${last}`,
       )
   }
 
   /** Enables auth before any client starts, and waits for the reachable members to apply it. */
-  private secure(): void {
+  private enableAuth(): void {
     const { loop, clientWorld, prng, nodes, checker } = this
-    const known = () => nodes.every((n) => checker.last(n).applied === checker.lastCommit)
+    const allApplied = () => nodes.every((n) => checker.last(n).applied === checker.lastCommit)
     for (const change of ENABLE_AUTH) {
       let requestId = prng.bytes(16)
-      let began = loop.now
+      let startedAt = loop.now
       let done = false
-      const ask = () => {
+      const attempt = () => {
         if (done) return
         send(
           clientWorld,
           prng.pick(nodes),
-          { ...change, requestId, retry: true, ageMs: loop.now - began, timeoutMs: 3000 },
+          { ...change, requestId, retry: true, ageMs: loop.now - startedAt, timeoutMs: 3000 },
           (response) => {
             done ||=
               response !== null &&
               (!response.code || response.message?.endsWith('already exists') === true)
             // A member that had not yet enabled auth rejected the ID for good, so use a new one.
             if (!done && response !== null && !response.unknown)
-              [requestId, began] = [prng.bytes(16), loop.now]
+              [requestId, startedAt] = [prng.bytes(16), loop.now]
           },
         )
-        loop.after(1000, ask)
+        loop.after(1000, attempt)
       }
-      ask()
-      loop.run(loop.now + CREATE_WITHIN / 4, () => done && known())
+      attempt()
+      loop.run(loop.now + CREATE_TIMEOUT_MS / 4, () => done && allApplied())
       if (done) continue
       // If the cluster was created under faults, they may block progress for a long time.
       this.chaos.heal()
-      loop.run(loop.now + CREATE_WITHIN, () => done)
+      loop.run(loop.now + CREATE_TIMEOUT_MS, () => done)
       if (!done)
         violated(
-          `an auth change did not succeed within ${CREATE_WITHIN / 1000} s of healing\n${this.state()}`,
+          `an auth change did not succeed within ${CREATE_TIMEOUT_MS / 1000} s of healing\n${this.describe()}`,
         )
     }
   }
 
   /** Checks that every member serves writes within a bounded time after healing. */
-  private progress(): void {
+  private checkProgress(): void {
     const { loop, workload } = this
-    const until = loop.now + PROGRESS_WITHIN
+    const until = loop.now + PROGRESS_TIMEOUT_MS
     workload.quietUntil = 0
     const waiting = new Set(this.healthy)
     const client = workload.clients[0]
@@ -454,25 +463,25 @@ class World {
       }
       attempt(0)
     }
-    loop.run(loop.now + LOADED, () => waiting.size === 0)
+    loop.run(loop.now + LOAD_MS, () => waiting.size === 0)
     // Stop the load. With such short logs, the log may be truncated before a snapshot finishes.
     workload.stop()
     this.watching.stop()
     loop.run(until, () => waiting.size === 0)
     if (waiting.size > 0) {
       violated(
-        `no write succeeded at ${[...waiting].map((n) => n.object).join(', ')} within ${PROGRESS_WITHIN / 1000} s of healing\n${this.state()}`,
+        `no write succeeded at ${[...waiting].map((n) => n.object).join(', ')} within ${PROGRESS_TIMEOUT_MS / 1000} s of healing\n${this.describe()}`,
       )
     }
     workload.stop()
-    loop.run(loop.now + 60_000, () => workload.running + this.named.running === 0)
+    loop.run(loop.now + 60_000, () => workload.running + this.idempotent.running === 0)
     if (workload.running > 0) violated(`${workload.running} calls never finished`)
   }
 
   /**
    * Checks that all members serve reads and converge on the same data once the load has stopped.
    */
-  private converge(): void {
+  private checkConvergence(): void {
     const { loop, healthy, workload } = this
     const [client] = workload.clients
     if (client === undefined) return
@@ -501,16 +510,18 @@ class World {
       read === healthy.length &&
       applied().size === 1 &&
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit)
-    loop.run(loop.now + CONVERGE_WITHIN, done)
+    loop.run(loop.now + CONVERGE_TIMEOUT_MS, done)
     if (!done())
-      violated(`the members did not converge within ${CONVERGE_WITHIN / 1000} s\n${this.state()}`)
-    // Each new leader resets every lease to its full TTL, and leadership may still move.
-    const haveEnded = () =>
-      done() && healthy.every((n) => n.incarnation?.member?.inspect().shortLeases === 0)
-    loop.run(loop.now + LEASE_OVER_WITHIN, haveEnded)
-    if (!haveEnded())
       violated(
-        `short leases are still alive ${LEASE_OVER_WITHIN / 1000} s after the last call\n${this.state()}`,
+        `the members did not converge within ${CONVERGE_TIMEOUT_MS / 1000} s\n${this.describe()}`,
+      )
+    // Each new leader resets every lease to its full TTL, and leadership may still move.
+    const leasesExpired = () =>
+      done() && healthy.every((n) => n.incarnation?.member?.inspect().shortLeases === 0)
+    loop.run(loop.now + LEASE_TIMEOUT_MS, leasesExpired)
+    if (!leasesExpired())
+      violated(
+        `short leases are still alive ${LEASE_TIMEOUT_MS / 1000} s after the last call\n${this.describe()}`,
       )
     const alive = healthy.map((n) => ({ node: n, seen: n.incarnation?.member?.inspect() }))
     const hashes = new Map<number, string>()
@@ -532,12 +543,12 @@ class World {
     if (revisions.size > 1)
       violated(`the members ended at different revisions: ${[...revisions].join(', ')}`)
     // Every pending call has its own deadline.
-    const owing = () => healthy.some((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
-    loop.run(loop.now + 15_000, () => !owing())
+    const hasPendingCalls = () => healthy.some((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
+    loop.run(loop.now + 15_000, () => !hasPendingCalls())
     // A physical compaction waits for active readers, so its response may take longer.
-    const left = () => healthy.filter((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
-    loop.run(loop.now + RESPONSE_WITHIN, () => left().length === 0)
-    for (const node of left())
+    const withPendingCalls = () => healthy.filter((n) => (n.incarnation?.pendingCalls ?? 0) > 0)
+    loop.run(loop.now + RESPONSE_TIMEOUT_MS, () => withPendingCalls().length === 0)
+    for (const node of withPendingCalls())
       violated(`${node.object} never responded to ${node.incarnation?.pendingCalls} calls`)
   }
 
@@ -545,12 +556,12 @@ class World {
    * Writes a key and returns its revision. This also syncs watches that resumed after the last
    * write.
    */
-  private write(key: string, lease: string, what: string): number {
+  private write(key: string, lease: string, value: string): number {
     const { loop, prng, workload, healthy } = this
     const [client] = workload.clients
     if (client === undefined) return 0
     let revision = 0
-    const request = { kind: 'put', key, value: what, lease, prevKv: false } as const
+    const request = { kind: 'put', key, value, lease, prevKv: false } as const
     client.invoke(
       { request, serializable: false, minRevision: 0 },
       prng.pick(healthy),
@@ -560,16 +571,16 @@ class World {
         if (op.outcome === 'ok') revision = op.revision
       },
     )
-    loop.run(loop.now + WOKEN_WITHIN, () => revision > 0)
+    loop.run(loop.now + WAKE_TIMEOUT_MS, () => revision > 0)
     if (revision === 0)
       violated(
-        `the write of "${what}" did not succeed within ${WOKEN_WITHIN / 1000} s\n${this.state()}`,
+        `the write of "${value}" did not succeed within ${WAKE_TIMEOUT_MS / 1000} s\n${this.describe()}`,
       )
     return revision
   }
 
   /** Checks that every watch catches up. */
-  private watch(): void {
+  private checkWatchesCatchUp(): void {
     const { watching, nodes } = this
     watching.settle(Math.max(...nodes.map((n) => n.incarnation?.member?.inspect().revision ?? 0)))
     watching.level(this.write(WOKEN_KEY, '0', 'everybody is level'))
@@ -579,9 +590,9 @@ class World {
    * Checks that an idle cluster sleeps, with no messages or timers. Any member must then serve a
    * write and deliver it to its watch streams, even after an eviction.
    */
-  private sleep(): void {
+  private checkSleep(): void {
     const { loop, net, prng, workload, watching, healthy } = this
-    this.silence()
+    this.waitForSleep()
     const { messages } = net
     loop.run(loop.now + 600_000)
     // A late alarm may resume a held compaction, whose slices use timers until it finishes.
@@ -589,17 +600,18 @@ class World {
     if (!isSilent()) loop.run(loop.now + 5000, isSilent)
     // A member whose clock is ahead considers long leases expired, and wakes the leader needlessly.
     const offsets = healthy.map((n) => n.clockOffset)
-    const agreed = Math.max(...offsets) - Math.min(...offsets) < LEASE_SLACK_MS
+    const clocksAgree = Math.max(...offsets) - Math.min(...offsets) < LEASE_SLACK_MS
     // The leader keeps probing for missing members.
-    const isWhole = healthy.length >= membersOf(healthy[0]?.incarnation?.member?.inspect().conf)
-    if (healthy.some((n) => n.timers > 0) || (agreed && isWhole && net.messages > messages))
-      violated(`an idle cluster sent messages or kept timers\n${this.state()}`)
+    const isComplete =
+      healthy.length >= countMembers(healthy[0]?.incarnation?.member?.inspect().conf)
+    if (healthy.some((n) => n.timers > 0) || (clocksAgree && isComplete && net.messages > messages))
+      violated(`an idle cluster sent messages or kept timers\n${this.describe()}`)
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
     const woken = this.write(WOKEN_KEY, '0', 'woken')
-    loop.run(loop.now + WATCHED_WITHIN, () => watching.heard(woken, false))
+    loop.run(loop.now + WATCH_TIMEOUT_MS, () => watching.heard(woken, false))
     if (!watching.heard(woken, false))
       violated(
-        `some streams missed the write that woke the cluster\n${this.state()}\n${watching.where()}`,
+        `some streams missed the write that woke the cluster\n${this.describe()}\n${watching.where()}`,
       )
     // Let a lease expire while the cluster sleeps. One member's alarm must wake the others.
     const [client] = workload.clients
@@ -614,27 +626,28 @@ class World {
         granted = op.outcome === 'ok'
       },
     )
-    loop.run(loop.now + WOKEN_WITHIN, () => granted)
-    if (!granted) violated(`no lease was granted within ${WOKEN_WITHIN / 1000} s\n${this.state()}`)
+    loop.run(loop.now + WAKE_TIMEOUT_MS, () => granted)
+    if (!granted)
+      violated(`no lease was granted within ${WAKE_TIMEOUT_MS / 1000} s\n${this.describe()}`)
     const leased = this.write(WOKEN_KEY, request.id, 'leased')
-    this.silence()
+    this.waitForSleep()
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
-    loop.run(loop.now + LEASE_OVER_WITHIN, () => watching.heard(leased, true))
+    loop.run(loop.now + LEASE_TIMEOUT_MS, () => watching.heard(leased, true))
     if (!watching.heard(leased, true))
       violated(
-        `some streams missed a lease expiry during sleep\n${this.state()}\n${watching.where()}`,
+        `some streams missed a lease expiry during sleep\n${this.describe()}\n${watching.where()}`,
       )
-    loop.run(loop.now + CONVERGE_WITHIN, () =>
+    loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
     watching.level(this.write(WOKEN_KEY, '0', 'the end'))
-    loop.run(loop.now + CONVERGE_WITHIN, () =>
+    loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
   }
 
   /** Corrupts a value on one disk, and checks that every member raises an alarm for that member. */
-  private rot(): void {
+  private checkCorruption(): void {
     const { loop, prng, healthy, checker } = this
     if (healthy.length < 2) return
     const victim = prng.pick(healthy)
@@ -652,7 +665,7 @@ class World {
     this.write('rot', '0', 'after the rot')
     // The alarm can name the corrupt member only if the others form a majority.
     const members = Math.max(
-      ...healthy.map((n) => membersOf(n.incarnation?.member?.inspect().conf)),
+      ...healthy.map((n) => countMembers(n.incarnation?.member?.inspect().conf)),
     )
     const id =
       healthy.length - 1 >= Math.floor(members / 2) + 1
@@ -661,68 +674,73 @@ class World {
     const alarm = `${id}:2`
     if (prng.chance(0.5)) {
       // Whether the evictions interrupt a corruption check or the resulting alarm.
-      const cut = healthy.some((n) => {
+      const interrupted = healthy.some((n) => {
         const seen = n.incarnation?.member?.inspect()
         return seen !== undefined && (seen.checkingCorruption || seen.applied < seen.lastIndex)
       })
       for (const node of healthy) node.terminate('eviction')
       // An interrupted check restarts only after another write.
-      if (cut) this.write('rot', '0', 'after a look that was cut off')
+      if (interrupted) this.write('rot', '0', 'after a look that was cut off')
     }
-    const told = () =>
+    const alarmed = () =>
       healthy.filter((n) => n.incarnation?.member?.inspect().alarms.join() === alarm)
-    loop.run(loop.now + FOUND_WITHIN, () => told().length === healthy.length)
-    if (told().length === healthy.length) return
+    loop.run(loop.now + CORRUPTION_TIMEOUT_MS, () => alarmed().length === healthy.length)
+    if (alarmed().length === healthy.length) return
     const alarms = healthy.map(
       (n) => `${n.object} ${n.incarnation?.member?.inspect().alarms.join() ?? 'not in memory'}`,
     )
     violated(
-      `corruption of ${victim.object} (${alarm}) was not reported; alarms: ${alarms.join(', ')}\n${this.state()}`,
+      `corruption of ${victim.object} (${alarm}) was not reported; alarms: ${alarms.join(', ')}\n${this.describe()}`,
     )
   }
 
-  private silence(): void {
+  private waitForSleep(): void {
     const { loop, net, healthy } = this
     const awake = () => healthy.filter((n) => n.timers > 0)
-    loop.run(loop.now + SILENT_WITHIN, () => awake().length === 0 && net.heldStreams === 0)
+    loop.run(loop.now + SLEEP_TIMEOUT_MS, () => awake().length === 0 && net.heldStreams === 0)
     if (awake().length > 0 || net.heldStreams > 0) {
       violated(
-        `still awake ${SILENT_WITHIN / 1000} s after the last call: ${awake().map((n) => n.object)}\n${this.state()}`,
+        `still awake ${SLEEP_TIMEOUT_MS / 1000} s after the last call: ${awake().map((n) => n.object)}\n${this.describe()}`,
       )
     }
     // A delayed message or an expiring lease may wake a member again.
     const isEnding = () =>
       healthy.some((n) => (n.incarnation?.member?.inspect().shortLeases ?? 0) > 0)
     loop.run(loop.now + 20_000)
-    loop.run(loop.now + SILENT_WITHIN, () => awake().length === 0 && !isEnding())
+    loop.run(loop.now + SLEEP_TIMEOUT_MS, () => awake().length === 0 && !isEnding())
   }
 
   /** Runs the history checkers, and returns the model after the whole log. */
-  private judge(): Model {
+  private checkHistory(): Model {
     const { checker, history, healthy } = this
     const replayed = replay(checker.committed, checker.lastCommit)
     const witness = witnessOf(replayed)
     // A lease may expire at any time after its grant was invoked.
-    const ends = witness
+    const expiries = witness
       .filter((w) => w.internal)
       .map(({ requestId, request }): Op => {
         const granted = history.find(
           (op) => op.request.kind === 'grant' && 'id' in request && op.request.id === request.id,
         )
-        return { ...NOBODY, request, requestId, invoked: granted?.invoked ?? 0 }
+        return { ...EXPIRY_OP, request, requestId, invoked: granted?.invoked ?? 0 }
       })
-    const unnamed = new Set(history.map((op) => op.requestId))
-    const named = checkIdempotency(this.named.ops, replayed, this.clientWorld.authEnabled, unnamed)
-    checkLogins(this.named.logins, checker.committed)
-    const { model } = checkLinear([...history, ...ends, ...named], witness)
-    this.watched = checkWatches(this.watching.told, model)
+    const otherIds = new Set(history.map((op) => op.requestId))
+    const idempotent = checkIdempotency(
+      this.idempotent.ops,
+      replayed,
+      this.clientWorld.authEnabled,
+      otherIds,
+    )
+    checkLogins(this.idempotent.logins, checker.committed)
+    const { model } = checkLinear([...history, ...expiries, ...idempotent], witness)
+    this.watchEvents = checkWatches(this.watching.told, model)
     const revoked = new Map(
       history
         .filter((op) => op.request.kind === 'revoke' && op.outcome === 'ok')
         .map((op) => [op.requestId, op.returned]),
     )
     const jumps = this.nodes.flatMap((n) => n.jumps)
-    this.leasesEnded = checkLeases(
+    this.leasesExpired = checkLeases(
       this.clientWorld.renewals,
       witness,
       this.committedAt,
@@ -738,19 +756,21 @@ class World {
       }
     }
     const keys = ['k0', 'k1', 'b0000']
-    const holds = (request: unknown, id: string): boolean => {
+    const attachesKey = (request: unknown, id: string): boolean => {
       const text = JSON.stringify(request)
       return text.includes(`"lease":"${id}"`) && keys.some((key) => text.includes(`"key":"${key}"`))
     }
-    const felt = ends.filter(
-      ({ request }) => 'id' in request && history.some((op) => holds(op.request, request.id)),
+    const relevantExpiries = expiries.filter(
+      ({ request }) => 'id' in request && history.some((op) => attachesKey(op.request, request.id)),
     )
-    const swept = named.filter(({ request }) => request.kind === 'delete' && request.key === 'b')
-    this.undecided = checkRegisters([...history, ...felt, ...swept], keys)
+    const rangeDeletes = idempotent.filter(
+      ({ request }) => request.kind === 'delete' && request.key === 'b',
+    )
+    this.undecided = checkRegisters([...history, ...relevantExpiries, ...rangeDeletes], keys)
     return model
   }
 
-  private state(): string {
+  private describe(): string {
     const lines = this.nodes.map((n) => {
       const seen = n.incarnation?.member?.inspect()
       if (seen === undefined)
@@ -767,7 +787,7 @@ class World {
 }
 
 /** Counts voters and learners. */
-function membersOf(
+function countMembers(
   conf: { readonly voters: readonly unknown[]; readonly learners: readonly unknown[] } | undefined,
 ): number {
   return (conf?.voters.length ?? 0) + (conf?.learners.length ?? 0)

@@ -8,14 +8,14 @@ const ZERO = {
   steps: 0,
   virtualMs: 0,
   ops: 0,
-  answered: 0,
+  completed: 0,
   unknown: 0,
   committed: 0,
   elections: 0,
   hashesCompared: 0,
   undecided: 0,
-  leasesEnded: 0,
-  watched: 0,
+  leasesExpired: 0,
+  watchEvents: 0,
   oneRound: 0,
 }
 type Sums = typeof ZERO
@@ -72,8 +72,8 @@ export class RunStats {
         `${rate(sums.steps / 1000, 0)}k events/s; ${sums.oneRound} seeds with one-round commits`,
     )
     console.log(
-      `${sums.ops} ops invoked, ${sums.answered} completed, ${sums.unknown} unknown; ${sums.committed} entries committed, ${sums.elections} elections, ` +
-        `${sums.leasesEnded} leases expired, ${sums.watched} watch events compared, ${sums.hashesCompared} hashes compared, ${sums.undecided} register searches undecided; last trace ${this.lastTrace}`,
+      `${sums.ops} ops invoked, ${sums.completed} completed, ${sums.unknown} unknown; ${sums.committed} entries committed, ${sums.elections} elections, ` +
+        `${sums.leasesExpired} leases expired, ${sums.watchEvents} watch events compared, ${sums.hashesCompared} hashes compared, ${sums.undecided} register searches undecided; last trace ${this.lastTrace}`,
     )
     for (const fault of FAULTS)
       console.log(`  ${fault.padEnd(28)} ${faults.counts.get(fault) ?? 0}`)

@@ -2,7 +2,7 @@
 
 import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
 import { loadEdge } from './edge-loader.ts'
-import { applyLimits, makeReal } from './real.ts'
+import { applyLimits, createRealMember } from './real.ts'
 import type { RunResult } from './result.ts'
 import { run } from './scenario.ts'
 import { RunStats } from './stats.ts'
@@ -52,7 +52,14 @@ function one(seed: bigint, options: SuiteOptions): Promise<RunResult> {
   const nodes = options.nodes > 0 ? options.nodes : seed % 3n === 0n ? 5 : 3
   const print = options.trace ? (line: string) => process.stdout.write(`${line}\n`) : null
   const course = isDeploymentSeed(seed) ? runDeployment : run
-  return course({ seed, nodes, seconds: options.seconds, make: makeReal, applyLimits, print })
+  return course({
+    seed,
+    nodes,
+    seconds: options.seconds,
+    createMember: createRealMember,
+    applyLimits,
+    print,
+  })
 }
 
 function replayOf(seed: bigint, options: SuiteOptions): string {

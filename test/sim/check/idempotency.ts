@@ -6,7 +6,7 @@
 import { violated } from '../../harness/faults.ts'
 import type { Op } from '../history.ts'
 import { COMPACTED, FUTURE, LEASE_EXISTS, Model, type ModelResponse, NO_LEASE } from '../model.ts'
-import { type Login, type NamedOp, ownerOf } from '../named.ts'
+import { type IdempotentOp, type Login, tokenOwner } from '../named.ts'
 import { type AuthChange, DENIED, NO_NAME, NO_USER, OLD_REVISION } from './auth-model.ts'
 import { deepEqual } from './deep-equal.ts'
 import type { Committed } from './steps.ts'
@@ -18,7 +18,7 @@ const CHECKED_BEFORE_LOG: readonly string[] = ['grant', 'revoke', 'compact']
 
 /** All calls with the same caller, key and content, and their log entries in order. */
 interface Group {
-  readonly ops: NamedOp[]
+  readonly ops: IdempotentOp[]
   readonly entries: LoggedRequest[]
   /** The result of the first entry. */
   result: { readonly response: ModelResponse; readonly revision: number } | null
@@ -32,8 +32,8 @@ function expectedResponses({ logged }: Replayed): {
   const model = new Model()
   const responses = new Map<LoggedRequest, Group['result']>()
   for (const entry of logged) {
-    const { first, error: refused, request } = entry
-    if (!first || refused !== null || request.kind === 'auth') continue
+    const { first, error, request } = entry
+    if (!first || error !== null || request.kind === 'auth') continue
     const response = model.apply(request)
     responses.set(entry, { response, revision: model.revision })
   }
@@ -42,7 +42,7 @@ function expectedResponses({ logged }: Replayed): {
 
 /** `others` holds the IDs of the requests that had no idempotency key. */
 function groupCalls(
-  ops: readonly NamedOp[],
+  ops: readonly IdempotentOp[],
   replayed: Replayed,
   secured: boolean,
   others: ReadonlySet<string>,
@@ -65,7 +65,7 @@ function groupCalls(
 
 /** Checks all calls, and returns their writes for the linearizability checker. */
 export function checkIdempotency(
-  ops: readonly NamedOp[],
+  ops: readonly IdempotentOp[],
   replayed: Replayed,
   secured: boolean,
   others: ReadonlySet<string>,
@@ -89,15 +89,15 @@ export function checkIdempotency(
 }
 
 function checkCall(
-  op: NamedOp,
-  { entries, result: made }: Group,
+  op: IdempotentOp,
+  { entries, result }: Group,
   model: Model,
   replayed: Replayed,
 ): void {
   const first = entries.find((e) => e.first)
-  const { outcome, heard, why } = op
+  const { outcome, decoded, message } = op
   // The response must come from an entry that the member applied during the call.
-  const duringCall = entries.filter((e) => e.index > op.floor && e.index <= op.committed)
+  const duringCall = entries.filter((e) => e.index > op.minApplied && e.index <= op.committed)
   if (outcome === 'ok') {
     if (first === undefined) violated(`acknowledged write is not in the log\n  ${show(op)}`)
     if (first.error !== null)
@@ -106,23 +106,23 @@ function checkCall(
       violated(
         `acknowledged a write by an unauthorized caller: ${formatEntries(entries)}\n  ${show(op)}`,
       )
-    if (made === null || heard === null) return
-    if (heard.revision !== made.revision)
-      violated(`wrong revision in the response, expected ${made.revision}\n  ${show(op)}`)
-    const bare = heard.headerOnly && model.compacted >= made.revision
-    if (!bare && !deepEqual(heard.response, made.response))
+    if (result === null || decoded === null) return
+    if (decoded.revision !== result.revision)
+      violated(`wrong revision in the response, expected ${result.revision}\n  ${show(op)}`)
+    const bare = decoded.headerOnly && model.compacted >= result.revision
+    if (!bare && !deepEqual(decoded.response, result.response))
       violated(
-        `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(made.response).slice(0, 600)}`,
+        `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(result.response).slice(0, 600)}`,
       )
-  } else if (outcome === 'refused' && STATE_ERRORS.includes(why)) {
-    if (made === null || !deepEqual(made.response, { kind: 'refused', why }))
+  } else if (outcome === 'refused' && STATE_ERRORS.includes(message)) {
+    if (result === null || !deepEqual(result.response, { kind: 'refused', why: message }))
       violated(`rejected a write that the model does not reject with this error\n  ${show(op)}`)
-  } else if (outcome === 'refused' && AUTH_ERRORS.includes(why)) {
+  } else if (outcome === 'refused' && AUTH_ERRORS.includes(message)) {
     // The receiving member authorizes these requests itself, before they reach the log.
     if (CHECKED_BEFORE_LOG.includes(op.request.kind)) return
     if (
-      first?.error !== why &&
-      !duringCall.some((e) => e.error === why) &&
+      first?.error !== message &&
+      !duringCall.some((e) => e.error === message) &&
       !wasDenied(op, replayed)
     )
       violated(`denied an authorized caller: ${formatEntries(entries)}\n  ${show(op)}`)
@@ -132,11 +132,11 @@ function checkCall(
 /**
  * Reports whether auth denied the request at any time during the call. If so, it needs no entry.
  */
-function wasDenied(op: NamedOp, { authStates }: Replayed): boolean {
+function wasDenied(op: IdempotentOp, { authStates }: Replayed): boolean {
   const from = authStates.findLastIndex(({ index }) => index <= op.appliedAnywhere)
   return authStates.slice(from).some(({ index, auth }) => {
     const caller = { user: op.user, revision: op.user === '' ? 0 : auth.revision }
-    return index <= op.committed && auth.errorFor(caller, op.request) === op.why
+    return index <= op.committed && auth.errorFor(caller, op.request) === op.message
   })
 }
 
@@ -146,8 +146,8 @@ function wasDenied(op: NamedOp, { authStates }: Replayed): boolean {
  */
 function toUnknownOp(
   { requestId }: LoggedRequest,
-  request: Exclude<NamedOp['request'], AuthChange>,
-  ops: readonly NamedOp[],
+  request: Exclude<IdempotentOp['request'], AuthChange>,
+  ops: readonly IdempotentOp[],
 ): Op {
   return {
     client: -2,
@@ -169,31 +169,31 @@ function toUnknownOp(
 /** Checks that each login returned a token for the user who logged in. */
 export function checkLogins(logins: readonly Login[], committed: readonly Committed[]): void {
   for (const { user, token } of logins) {
-    const owner = ownerOf(token, (index) => committed[index]?.data)
+    const owner = tokenOwner(token, (index) => committed[index]?.data)
     if (owner !== user) violated(`${user} received a token for ${owner ?? 'no user'}: ${token}`)
   }
 }
 
 function show({
   user,
-  name,
+  keyIndex,
   request,
   member,
   outcome,
-  why,
-  heard,
-  floor,
+  message,
+  decoded,
+  minApplied,
   committed,
-}: NamedOp): string {
+}: IdempotentOp): string {
   const requestText = JSON.stringify(request)
-  return `${user || 'anonymous'} with key ${name} at ${member} (applied ${floor}, then ${committed}): ${outcome} ${why}\n    request ${requestText}\n    response ${JSON.stringify(heard)?.slice(0, 600)}`
+  return `${user || 'anonymous'} with key ${keyIndex} at ${member} (applied ${minApplied}, then ${committed}): ${outcome} ${message}\n    request ${requestText}\n    response ${JSON.stringify(decoded)?.slice(0, 600)}`
 }
 
 function formatEntries(entries: readonly LoggedRequest[]): string {
   return entries
     .map(
-      ({ index, caller, error: refused }) =>
-        `${index} by ${caller.user} at ${caller.revision}: ${refused ?? 'ok'}`,
+      ({ index, caller, error }) =>
+        `${index} by ${caller.user} at ${caller.revision}: ${error ?? 'ok'}`,
     )
     .join(', ')
 }

@@ -9,7 +9,7 @@ import { Prng } from '../../harness/prng.ts'
 import type { Trace } from '../../harness/trace.ts'
 import { StepChecker } from '../check/steps.ts'
 import type { Limits } from '../limits.ts'
-import type { MakeMember } from '../real.ts'
+import type { CreateMember } from '../real.ts'
 
 export interface ObjectsWorld {
   readonly seed: bigint
@@ -18,7 +18,7 @@ export interface ObjectsWorld {
   readonly faults: FaultCounts
   readonly trace: Trace
   readonly limits: Limits
-  readonly make: MakeMember
+  readonly createMember: CreateMember
 }
 
 /** One cluster and its members. */
@@ -83,7 +83,7 @@ export class Objects {
   }
 
   object(object: string, region: string): SimNode {
-    const { net, loop, faults, trace, limits, make, seed } = this.world
+    const { net, loop, faults, trace, limits, createMember, seed } = this.world
     const known = net.nodes.get(object)
     if (known !== undefined) return known
     const cluster = this.clusterOf(object)
@@ -93,7 +93,7 @@ export class Objects {
       prng: new Prng(seed, `node ${object}`),
       faults,
       trace,
-      createMember: (ports, name) => make(ports, name, limits, node.incarnationCount),
+      createMember: (ports, name) => createMember(ports, name, limits, node.incarnationCount),
       afterEvent: (n) => {
         checker.afterEvent(n)
         this.recordClusterId(cluster, n)

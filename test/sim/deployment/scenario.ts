@@ -16,8 +16,8 @@ import { Chaos } from '../chaos.ts'
 import { checkFile, stateAt } from '../check/state.ts'
 import type { StepChecker } from '../check/steps.ts'
 import { drawLimits, type Limits } from '../limits.ts'
-import { limitsOf, type MakeMember } from '../real.ts'
-import { failureOf, type RunOptions, type RunResult } from '../result.ts'
+import { type CreateMember, limitsOf } from '../real.ts'
+import { describeFailure, type RunOptions, type RunResult } from '../result.ts'
 import { SimBucket } from './bucket.ts'
 import { Callers } from './callers.ts'
 import { Isolate, type IsolateWorld } from './isolate.ts'
@@ -40,7 +40,7 @@ interface DeploymentWorld {
   readonly faults: FaultCounts
   readonly trace: Trace
   readonly limits: Limits
-  readonly make: MakeMember
+  readonly createMember: CreateMember
   /** The duration of the fault phase in virtual seconds, or 0 to derive it from the seed. */
   readonly seconds: number
 }
@@ -51,19 +51,19 @@ export function isDeploymentSeed(seed: bigint): boolean {
 }
 
 export async function runDeployment(options: RunOptions): Promise<RunResult> {
-  const { seed, seconds, make } = options
+  const { seed, seconds, createMember } = options
   const loop = new Loop()
   const faults = new FaultCounts()
   const trace = new Trace(options.print)
   const limits = drawLimits(new Prng(seed, 'shape'), seed)
   options.applyLimits(limits)
-  const deployment = new Deployment({ seed, loop, faults, trace, limits, make, seconds })
+  const deployment = new Deployment({ seed, loop, faults, trace, limits, createMember, seconds })
   const { objects, callers } = deployment
   let failure: string | null = null
   try {
     await deployment.run()
   } catch (error) {
-    failure = failureOf(error)
+    failure = describeFailure(error)
   } finally {
     for (const { disk } of objects.nodes) disk.dispose()
   }
@@ -73,12 +73,12 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
   return {
     ...{ seed, failure, hash: trace.hash, steps: loop.steps, virtualMs: loop.now, faults },
     ops: callers.calls,
-    answered: callers.successes,
+    completed: callers.successes,
     unknown: callers.calls - callers.successes,
     committed: sum((checker) => checker.lastCommit),
     elections: sum((checker) => checker.elections),
     hashesCompared: sum((checker) => checker.hashesCompared),
-    ...{ undecided: 0, leasesEnded: 0, watched: 0 },
+    ...{ undecided: 0, leasesExpired: 0, watchEvents: 0 },
     oneRound: limits.oneRound !== 'none',
   }
 }
