@@ -10,7 +10,7 @@ import type { ICall } from '../harness/sim-member.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import { type ClientWorld, send } from './client.ts'
 import { bytesOf } from './codec.ts'
-import { GRANTED_RANGE } from './named.ts'
+import { GRANTED_RANGE } from './idempotent.ts'
 
 const { Method } = quorate.member
 const USERS = ['ann', 'bob', 'cyd']

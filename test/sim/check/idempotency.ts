@@ -5,8 +5,8 @@
  */
 import { violated } from '../../harness/faults.ts'
 import type { Op } from '../history.ts'
+import { type IdempotentOp, type Login, tokenOwner } from '../idempotent.ts'
 import { COMPACTED, FUTURE, LEASE_EXISTS, Model, type ModelResponse, NO_LEASE } from '../model.ts'
-import { type IdempotentOp, type Login, tokenOwner } from '../named.ts'
 import { type AuthChange, DENIED, NO_NAME, NO_USER, OLD_REVISION } from './auth-model.ts'
 import { deepEqual } from './deep-equal.ts'
 import type { Committed } from './steps.ts'
