@@ -72,7 +72,7 @@ class Cursor {
 
   /** Counts the remaining keys with this prefix. The current key must have the prefix. */
   async count(prefix: Uint8Array): Promise<number> {
-    const end = this.#page.findIndex(XX, prefix))
+    const end = this.#page.findIndex((entry, i) => i > this.#at && !hasPrefix(entry, prefix))
     if (end >= 0) return end - this.#at
     if (this.#page.length - this.#at === this.remaining) return this.remaining
     return this.#client.count({ prefix }, { revision: this.#revision })

@@ -53,7 +53,9 @@ export function register(program: Command): void {
 /** Adds the arguments and options of `del`. `txn` uses them too. */
 export function defineDel(command: Command): Command {
   return rangeOptions(
-    command.argument('<key>').argument('[range_end]', 'end of the range (exclusive)'),
+    command
+      .argument('<key>', 'key, or start of the range')
+      .argument('[range_end]', 'end of the range (exclusive)'),
   )
     .option('--prev-kv', 'print the deleted key-value pairs')
     .option('--range', 'delete the range without the 2-second delay')

@@ -17,7 +17,7 @@ export function register(program: Command): void {
     .description(
       'Campaign in a leader election, or observe it. A winner stays leader until interrupted.',
     )
-    .argument('<election>')
+    .argument('<election>', 'name of the election')
     .argument('[proposal]', 'value to publish while leader')
     .option('-l, --listen', 'observe the election and print each new leader')
     .action(

@@ -69,7 +69,9 @@ export function register(program: Command): void {
 /** Adds the arguments and options of `get`. `txn` uses them too. */
 export function defineGet(command: Command): Command {
   return rangeOptions(
-    command.argument('<key>').argument('[range_end]', 'end of the range (exclusive)'),
+    command
+      .argument('<key>', 'key, or start of the range')
+      .argument('[range_end]', 'end of the range (exclusive)'),
   )
     .addOption(
       new Option('--consistency <l|s>', 'linearizable (l) or serializable (s)').default('l'),

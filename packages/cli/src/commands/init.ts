@@ -98,7 +98,7 @@ Then connect from your Worker:
   import { connect } from '@quorate/client'
   const q = connect(env.QUORATE)
 
-The binding acts as the cluster user in props.user. To check that user against a deployment:
+The binding acts as the cluster user in props.user. To check that user:
 
   quorate --endpoints <url> --user root doctor
 `

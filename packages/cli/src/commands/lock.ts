@@ -20,7 +20,7 @@ The lock is held until you interrupt quorate or, if you give a command, until th
 The command receives the lock's key in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV. If the lock
 is lost because the cluster is unreachable for too long, the command is sent SIGTERM.`),
     )
-    .argument('<name>')
+    .argument('<name>', 'name of the lock')
     .argument(
       '[command...]',
       'command to run while holding the lock; put -- before it if it has flags',

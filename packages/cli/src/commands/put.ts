@@ -39,7 +39,7 @@ export function register(program: Command): void {
 /** Adds the arguments and options of `put`. `txn` uses them too. */
 export function definePut(command: Command): Command {
   return command
-    .argument('<key>')
+    .argument('<key>', 'key to set')
     .argument('[value]', 'value to store; put -- before a value that starts with -')
     .option('--lease <id>', 'lease ID (in hexadecimal) to attach to the key', '0')
     .option('--prev-kv', 'print the previous key-value pair')

@@ -46,7 +46,7 @@ function add(role: Command): void {
   const command = role
     .command('add')
     .description('Add a role.')
-    .argument('<role>')
+    .argument('<role>', 'name of the role')
     .action(async (name: string) => {
       const response = await (await connect(command)).call(RoleAdd, { name })
       reply(command, AuthRoleAddResponse, response, { simple: () => `Role ${name} created\n` })
@@ -58,7 +58,7 @@ function remove(role: Command): void {
   const command = role
     .command('delete')
     .description('Delete a role and revoke it from all users.')
-    .argument('<role>')
+    .argument('<role>', 'name of the role')
     .action(async (name: string) => {
       const response = await (await connect(command)).call(RoleDelete, { role: name })
       reply(command, AuthRoleDeleteResponse, response, { simple: () => `Role ${name} deleted\n` })
@@ -70,7 +70,7 @@ function get(role: Command): void {
   const command = role
     .command('get')
     .description('Show the permissions of a role.')
-    .argument('<role>')
+    .argument('<role>', 'name of the role')
     .action(async (name: string) => {
       const response = await (await connect(command)).call(RoleGet, { role: name })
       reply(command, AuthRoleGetResponse, response, roleResponse(command, name, response))
@@ -151,9 +151,9 @@ function grant(role: Command): void {
     role
       .command('grant-permission')
       .description('Grant a role access to a key or a range of keys.')
-      .argument('<role>')
+      .argument('<role>', 'name of the role')
       .argument('<type>', 'read, write or readwrite')
-      .argument('<key>')
+      .argument('<key>', 'key, or start of the range')
       .argument('[endkey]', 'end of the range (exclusive)'),
   ).action(
     async (
@@ -182,8 +182,8 @@ function revoke(role: Command): void {
       .description(
         'Revoke a permission from a role. The key or range must match the grant exactly.',
       )
-      .argument('<role>')
-      .argument('<key>')
+      .argument('<role>', 'name of the role')
+      .argument('<key>', 'key, or start of the range')
       .argument('[endkey]', 'end of the range (exclusive)'),
   ).action(async (name: string, key: string, end: string | undefined, options: RangeOptions) => {
     const range = permissionRange(key, end, options)

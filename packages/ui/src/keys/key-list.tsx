@@ -230,7 +230,7 @@ function TreeRow({
 }: TreeRowProps) {
   const isFolder = node.kind === 'folder'
   return (
-    // biome-ignore lint/a11y/useKeyWithClickEvents: the tree has the focus and handles the keyboard.
+    // biome-ignore lint/a11y/useKeyWithClickEvents: the tree handles the keyboard.
     // biome-ignore lint/a11y/useFocusableInteractive: the tree has the focus.
     <div
       id={id}
