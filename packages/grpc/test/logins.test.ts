@@ -10,7 +10,7 @@ import { callerOf, drain, fakeCluster, fakePort, type Script } from './fake.ts'
 const RESPOND: Script = { onCall: ({ respond }) => respond() }
 
 /** Makes a call. Rejects unless it succeeds. */
-async function call(pool: SessionPool, token: string, how: 'start' | 'startAlone' = 'start') {
+async function call(pool: SessionPool, token: string, how: 'start' | 'startDedicated' = 'start') {
   const upstream = await pool[how]({ method: 1 }, callerOf(token), new Attempts(30_000))
   await upstream.receive()
 }
@@ -47,7 +47,7 @@ async function connected(script: Script) {
 test('a call that wants a session to itself has one, for as long as it takes', async () => {
   const { pool, open, calls, until } = await connected(RESPOND)
   await call(pool, '')
-  await call(pool, '', 'startAlone')
+  await call(pool, '', 'startDedicated')
   await until(() => open.size === 1)
   await call(pool, '')
   expect(calls.map(({ socket }) => open.has(socket))).toEqual([true, false, true])

@@ -54,6 +54,6 @@ test('who calls hears why it is not reached', async () => {
   const host = await served()
   const url = await opened({ url: new URL(`https://${host}`) })
   const response = await fetch(`${url}/v3/kv/range`, { method: 'POST', body: 'x'.repeat(100_000) })
-  const message = expect.stringContaining("the cluster can't be reached: self-signed certificate")
+  const message = expect.stringContaining('cannot reach the cluster: self-signed certificate')
   expect([response.status, await response.json()]).toEqual([503, { code: 14, message }])
 })

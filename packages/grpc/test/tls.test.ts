@@ -99,7 +99,7 @@ test('who speaks no TLS is told so', async () => {
   const response = await fetch(url.replace('https', 'http'))
   expect([response.status, await response.text()]).toEqual([
     400,
-    'quorate: this port speaks TLS: call it by https\n',
+    'quorate: this port requires TLS. Use an https URL\n',
   ])
 })
 
@@ -188,7 +188,7 @@ test('a file that is no good is named before anybody can call', async () => {
   for (const [wrong, why] of [
     [{ cert: key, key }, key],
     [{ cert, key: cert }, cert],
-    [{ cert, key: other }, `${other}: it is not the key of ${cert}`],
+    [{ cert, key: other }, `${other}: the key does not match ${cert}`],
     [{ cert, key, trustedCa: key }, key],
     [{ cert, key, crl: key }, key],
   ] as const) {

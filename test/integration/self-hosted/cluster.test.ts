@@ -80,9 +80,9 @@ test.concurrent('a founder with another token is left out, until it has the righ
   const stranger = m3.run('--initial-cluster-token', 'theirs')
   await ready(m1.run(...ours), m2.run(...ours))
   await put(m1.url, 'a', 'ours')
-  const isTold = () => stranger.output().includes('another --initial-cluster-token')
+  const isTold = () => stranger.output().includes('a different --initial-cluster-token')
   expect(await waitFor(isTold, 60_000)).toBe(true)
-  await expect(get(m3.url, 'a')).rejects.toThrow('waits for its cluster')
+  await expect(get(m3.url, 'a')).rejects.toThrow('has not joined its cluster')
   stranger.child.kill()
   await stranger.exited
   rmSync(m3.dir, { recursive: true })
@@ -99,7 +99,7 @@ test.concurrent('with a password, root can log in without the third member, and 
   const [m1, m2] = await machines(dir, 'm1', 'm2', 'm3')
   await ready(m1.runWith(env), m2.runWith(env))
   expect(await call(m2.url, '/v3/auth/authenticate', root)).toHaveProperty('token')
-  expect(await (await fetch(m1.peerURL)).text()).toContain('this port speaks TLS')
+  expect(await (await fetch(m1.peerURL)).text()).toContain('this port requires TLS')
 })
 
 test.concurrent('keys move to a cluster of npm start by a snapshot, and back', async ({

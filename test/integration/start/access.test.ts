@@ -216,7 +216,7 @@ it('what it keeps is for its user alone, also in a directory that was open to ot
   await ask(`${one.url}/backup`, { method: 'POST' })
   expect(readdirSync(join(fresh, 'backups'))).not.toEqual([])
   expect(others(fresh)).toEqual([])
-  expect(one.run.output()).not.toContain('open to other users')
+  expect(one.run.output()).not.toContain('accessible to other users')
   one.run.child.kill('SIGTERM')
   await one.run.exited
 
@@ -231,7 +231,7 @@ it('what it keeps is for its user alone, also in a directory that was open to ot
   chmodSync(fresh, 0o755)
   const two = await started(fresh)
   expect(others(fresh)).toEqual([])
-  expect(two.run.output()).toContain("now it is its owner's alone")
+  expect(two.run.output()).toContain('It is now restricted to its owner')
   expect(statSync(elsewhere).mode & 0o777).toBe(0o644)
   expect((await ask(`${two.url}/v3/kv/range`, { body: KEY })).text).toContain('"count":"1"')
 })

@@ -49,7 +49,7 @@ describe.concurrent('one data directory, one cluster', () => {
     const second = startStub(dir)
     expect(await second.exited).not.toBe(0)
     expect(second.output()).toContain(
-      `${dir} is in use: another npm start, or a workerd that one left behind`,
+      `${dir} is in use by another npm start, or by a workerd process that one left running`,
     )
     kill(workerd, 'SIGKILL')
     await waitFor(() => processesIn(dir).length === 0, 60_000)
@@ -81,7 +81,7 @@ describe.concurrent('one data directory, one cluster', () => {
     mkdirSync(join(dir, 'photos'))
     const started = startStub(dir)
     expect(await started.exited).not.toBe(0)
-    expect(started.output()).toContain('is not empty and not a data directory of Quorate')
+    expect(started.output()).toContain('is not empty and is not a Quorate data directory')
   })
 
   test('one in which there is another is none the worse for it', async ({ dir }) => {
@@ -107,7 +107,7 @@ describe.concurrent('one data directory, one cluster', () => {
     await first.exited
     const other = startStub(dir, '--members', '3')
     expect(await other.exited).not.toBe(0)
-    expect(other.output()).toContain('founded with 1 members, not 3')
+    expect(other.output()).toContain('created with 1 members, not 3')
     const same = startStub(dir)
     await waitForUrl(same)
     expect(same.output()).toMatch(/m1 +oc +http/)
@@ -172,6 +172,6 @@ test.concurrent.for([
     const started = startStub(path)
     onTestFinished(() => void started.child.kill('SIGKILL'))
     expect(await started.exited).toBe(1)
-    expect(started.output()).toContain("can't be used as data directory: ")
+    expect(started.output()).toContain(' as the data directory: ')
   },
 )

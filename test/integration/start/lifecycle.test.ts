@@ -97,8 +97,8 @@ describe.concurrent('where files can not be written, as on a full disk,', () => 
     await waitForUrl(started)
     mkdirSync(join(dir, 'members.json.new'))
     kill(findPid(dir, 'workerd'), 'SIGKILL')
-    expect(await waitFor(() => /serves again/.test(started.output()), 60_000)).toBe(true)
-    expect(started.output()).toContain(`${dir}/members.json can't be written: EISDIR`)
+    expect(await waitFor(() => /restarted \(/.test(started.output()), 60_000)).toBe(true)
+    expect(started.output()).toContain(`cannot write ${dir}/members.json: EISDIR`)
     expect(existsSync(join(dir, 'members.json'))).toBe(false)
   })
 

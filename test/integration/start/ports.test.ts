@@ -32,7 +32,7 @@ describe.concurrent('ports', () => {
     const started = startStub(dir, '--port', `${base}`)
     expect(await started.exited).not.toBe(0)
     expect(started.output()).toContain(
-      `port ${base + offset} on 127.0.0.1 is taken (it would be the port of ${whose})`,
+      `port ${base + offset} on 127.0.0.1 is in use (needed for ${whose})`,
     )
   })
 

@@ -162,5 +162,5 @@ test.concurrent('a cluster whose members share a process is not split', async ({
   await first.exited
   const second = run(dir)
   expect(await second.exited).toBe(1)
-  expect(second.output()).toContain('take another --data-dir for one with --separate')
+  expect(second.output()).toContain('was created without --separate')
 })

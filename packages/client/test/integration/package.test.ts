@@ -209,7 +209,7 @@ test('tests have a cluster as soon as workerd is there, and say so before', () =
 const cluster = await testCluster().catch(({ message }) => console.log(message))
 if (cluster) console.log((await cluster.connect().put('a', '1')).revision > 1n)`
   writeFileSync(join(project, 'test.js'), script)
-  expect(run('node', 'test.js')).toContain('not installed: npm install --save-dev workerd')
+  expect(run('node', 'test.js')).toContain('not installed. Run: npm install --save-dev workerd')
   link('workerd')
   expect(run('node', 'test.js')).toBe('true\n')
 })
@@ -266,7 +266,7 @@ test('it is as small as its README says, and what is not used is left out', asyn
   const measured = [
     first,
     of('watch', 'streams', 'mirror', 'cached'),
-    of('lease', 'queue', 'election'),
+    of('lease', 'lock', 'election'),
     error.first,
     later,
   ]

@@ -1,6 +1,6 @@
 /**
- * A session with the cluster (docs/reference/session-protocol.md): one WebSocket that carries many calls. Everything
- * that is queued within one turn of the event loop is sent as one message.
+ * A session with the cluster (docs/reference/session-protocol.md): one WebSocket that carries many
+ * calls. Everything that is queued within one turn of the event loop is sent as one message.
  */
 
 import { WebSocket } from 'ws'

@@ -15,8 +15,8 @@ export interface FaultyMember extends InitialMember {
   readonly address: string
 }
 
-const HELP = `  k m2  kills a member     p m2  pauses it     c m2  cuts it off from the others
-  r     all well again     ?     how are they      (then Enter)
+const HELP = `  k m2  kill a member      p m2  pause it      c m2  cut it off from its peers
+  r     recover all        ?     show status
 `
 const STATES = { k: 'killed', p: 'paused', c: 'cut off' } as const
 type Fault = keyof typeof STATES

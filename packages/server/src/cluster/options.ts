@@ -71,49 +71,58 @@ export const DEFAULT_REGIONS = [
 /** The highest cluster port that leaves room for the member ports, which start two above it. */
 export const HIGHEST_PORT = 65535 - 1 - MAX_MEMBERS
 
-export const HELP = `npm start -- [options], or: quorate dev [options]
+export const HELP = `Usage: quorate dev [options]
+       npm start -- [options]
 
-Serves etcd's v3 API, gRPC and JSON, from a Raft group of Durable Objects on this machine.
+Runs a local cluster of Durable Objects that serves etcd's v3 API over gRPC and JSON.
 
-  --port N          port of the cluster on 127.0.0.1; members get N+2 to N+${MAX_MEMBERS + 1}     PORT      ${DEFAULT_PORT}
-                    (0: any that are free)
-  --data-dir DIR    where the data is kept                                        DATA_DIR  .quorate
-  --members N       members of a new cluster, 1 to ${MAX_MEMBERS}                              MEMBERS   ${DEFAULT_MEMBERS}
-  --regions A,B,..  region of each member, one of                                 REGIONS   wnam,weur,apac,...
-                    ${REGIONS.join(' ')}
-  --leaders A,B,..  members or regions where the leader belongs, the best first;  QUORATE_LEADERS
-                    off: it never moves (default: it goes to where most writes
-                    come from)
-  --auto-compaction-mode M       periodic or revision                             QUORATE_AUTO_COMPACTION_MODE
-  --auto-compaction-retention R  periodic: hours, or a duration such as 10m;      QUORATE_AUTO_COMPACTION_RETENTION
-                                 revision: how many stay; 0 = off, the default
-  --rtt FILE        emulates distance: {"caller":"weur","rtt":{"wnam":{"weur":140}}}, RTT
-                    round trips in milliseconds; or world:<region of the callers>,
-                    by the map
-  --separate        each member in a process of its own, with its own data: kill one,
-                    stop one, and see what the others do (DIR/members.json has the
-                    process ids, and in the terminal k m2 kills, p m2 pauses, c m2
-                    cuts off, r heals); for a new data directory
-  --no-restart      a process that dies stays dead until the next start
-  --verbose         shows all that members log, not warnings and errors alone
-  --quota-backend-bytes N        bytes of a member's database; above, writes are  QUORATE_QUOTA_BACKEND_BYTES
-                                 refused (default 8 GiB; negative: no limit)
-  --memory-budget-bytes N        memory for requests, responses, watches and      QUORATE_MEMORY_BUDGET_BYTES
-                                 caches (default 256 MiB; Cloudflare has 80 MiB)
-  --corrupt-check-time D         how long after a write the members' data is      QUORATE_CORRUPT_CHECK_TIME
-                                 compared, such as 1h (0 = never, the default)
-  --cert-file FILE, --key-file FILE   the ports speak TLS, and nothing else, by this certificate
-  --auto-tls        or by one that is made for localhost and kept in the data directory, for
-                    --self-signed-cert-validity N years (default 1)
-  --client-cert-auth                  who calls shows a certificate of --trusted-ca-file FILE,
-                    and by gRPC is the user that is its common name; --client-crl-file FILE has
-                    those that are revoked
-  --no-front        workerd alone: no gRPC, and so no etcdctl
-  --entry FILE      another main module of the Worker (for tests)
-  --help
+Cluster:
+  --port N                       Port on 127.0.0.1, or 0 for any free port. Members use
+                                 N+2 to N+${MAX_MEMBERS + 1} (default: ${DEFAULT_PORT}) [PORT]
+  --data-dir DIR                 Data directory (default: .quorate) [DATA_DIR]
+  --members N                    Number of members, 1 to ${MAX_MEMBERS} (default: ${DEFAULT_MEMBERS}) [MEMBERS]
+  --regions A,B,...              Region of each member (default: wnam,weur,apac,...) [REGIONS]
+                                 Valid: ${REGIONS.join(' ')}
+  --leaders A,B,...              Members or regions to prefer as leader, best first, or "off"
+                                 to never move it (default: follow the writes) [QUORATE_LEADERS]
 
-A flag wins over the environment variable named at its right. Members and regions are those of the
-cluster's birth: given for a directory that has a cluster, they must be the same.
+Storage and memory:
+  --auto-compaction-mode M       periodic or revision [QUORATE_AUTO_COMPACTION_MODE]
+  --auto-compaction-retention R  History to keep: hours or a duration such as 10m (periodic),
+                                 or a number of revisions (default: 0, no compaction)
+                                 [QUORATE_AUTO_COMPACTION_RETENTION]
+  --quota-backend-bytes N        Database size above which writes are rejected, or negative
+                                 for no limit (default: 8 GiB) [QUORATE_QUOTA_BACKEND_BYTES]
+  --memory-budget-bytes N        Memory for requests, responses, watches and caches (default:
+                                 256 MiB; 80 MiB on Cloudflare) [QUORATE_MEMORY_BUDGET_BYTES]
+  --corrupt-check-time D         Compare the members' data this long after a write, such as 1h
+                                 (default: 0, never) [QUORATE_CORRUPT_CHECK_TIME]
+
+TLS:
+  --cert-file FILE               Serve only TLS, with this certificate
+  --key-file FILE                Private key for --cert-file
+  --auto-tls                     Generate a certificate for localhost in the data directory
+  --self-signed-cert-validity N  Validity of that certificate in years (default: 1)
+  --client-cert-auth             Require a client certificate. For gRPC calls, its common name
+                                 is the user
+  --trusted-ca-file FILE         Certificate authorities for client certificates
+  --client-crl-file FILE         Revocation list for client certificates
+
+Testing and debugging:
+  --rtt FILE                     Emulate round-trip times in milliseconds, from a file such as
+                                 {"caller":"weur","rtt":{"wnam":{"weur":140}}}, or pass
+                                 world:<client region> to estimate them from distance [RTT]
+  --separate                     Run each member in its own process, listed in DIR/members.json.
+                                 In the terminal, type "k m2" to kill a member, "p m2" to pause
+                                 it, "c m2" to cut it off, and "r" to recover
+  --no-restart                   Do not restart a process that exits
+  --no-front                     Run without the gRPC proxy: JSON only, so no etcdctl
+  --entry FILE                   Use a different main module for the Worker
+  --verbose                      Show all member logs, not only warnings and errors
+  --help                         Show this help
+
+Flags override the environment variables in brackets. --members, --regions and --separate are
+fixed when the cluster is created, and must match if given for an existing data directory.
 `
 
 /** An invalid option. The message is shown to the user. */

@@ -7,6 +7,7 @@ import type { Distances } from './distances.ts'
 
 /** Round-trip time per kilometer of great-circle distance, allowing for indirect fiber routes. */
 const MS_PER_KM = 0.0135
+/** Processing time at both ends of a round trip. */
 const ENDPOINT_OVERHEAD_MS = 4
 const MAX_RTT_MS = 10_000
 

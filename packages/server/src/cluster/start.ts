@@ -182,7 +182,9 @@ function prepare(
   const regions = data.founders.map((initialMember) => initialMember.region)
   const distances = options.rtt === undefined ? null : readDistances(options.rtt, regions)
   const entry =
-    distances === null ? options.entry : fileURLToPath(new URL('far.worker.ts', import.meta.url))
+    distances === null
+      ? options.entry
+      : fileURLToPath(new URL('latency.worker.ts', import.meta.url))
   const worker = bundle(
     entry,
     ports.members.map((member) => member.name),

@@ -373,24 +373,24 @@ function flagText(name: string, text: string): string {
 
 export const HELP = `quorate etcd [flags]
 
-Runs one member of a cluster, as etcd does: with etcd's flags, its ETCD_* variables and its
---config-file, on 127.0.0.1:2379 if you say nothing. docs/guides/self-hosting.md has whole clusters.
+Runs one member of a self-hosted cluster, on 127.0.0.1:2379 by default. Accepts etcd's flags,
+ETCD_* environment variables and --config-file. For cluster setups, see docs/guides/self-hosting.md.
 
-Flags as in etcd:
+Supported etcd flags:
 
 ${formatFlagList(Object.keys(SUPPORTED).slice(0, -4))}
 
-And its own:
+Additional flags:
 
-  --peer-secret-file FILE   32 characters or more that all members share: peers prove by it who they
-                            are, and what they say is encrypted
-  --insecure-peers          lets members talk to each other across a network without that, or
-                            certificates: whoever reaches the port is then a member
-  --initial-snapshot FILE   a new cluster begins with what this snapshot holds, of etcd or Quorate;
-                            of its members the first by name reads it
-  --sleep                   with nothing to do the cluster falls silent, as on Cloudflare
+  --peer-secret-file FILE   Authenticate and encrypt peer traffic with a secret of at least 32
+                            characters, shared by all members
+  --insecure-peers          Allow peer traffic over the network without a secret or certificates.
+                            Anyone who can reach the peer port can then act as a member
+  --initial-snapshot FILE   Bootstrap a new cluster from an etcd or Quorate snapshot. Only the
+                            first member in name order reads the file
+  --sleep                   Let an idle cluster sleep, as it does on Cloudflare
 
-QUORATE_ROOT_PASSWORD closes a new cluster: it has a user root, and auth is on.
+Set QUORATE_ROOT_PASSWORD to create a new cluster with a root user and authentication enabled.
 `
 
 function formatFlagList(names: readonly string[]): string {

@@ -206,7 +206,7 @@ function prepare(
     others: [PEERS, METRICS],
     pinned: true,
   })
-  const worker = fileURLToPath(new URL('own.worker.ts', import.meta.url))
+  const worker = fileURLToPath(new URL('member.worker.ts', import.meta.url))
   writeRunFile(path, 'worker.js', bundle(worker, []))
   const configFile = writeRunFile(path, 'member.capnp', config)
   return new Runtime({

@@ -34,7 +34,7 @@ export function bundle(entry: string, members: readonly string[], separate = fal
     `export * from ${name(entry)}`,
     ...(separate
       ? [
-          `import { wrapEdge, wrapMember, inside } from ${siblingPath('../cluster/apart.worker.ts')}`,
+          `import { wrapEdge, wrapMember, inside } from ${siblingPath('../cluster/separate.worker.ts')}`,
           `import worker, { QuorateMember as Member } from ${name(entry)}`,
           `const app = wrapEdge(worker)`,
           `export const QuorateMember = wrapMember(Member)`,

@@ -24,13 +24,13 @@ test('by the map, the far are further away than the near, and both ways are as l
 })
 
 test.each([
-  ['world:mars', 'there is no such region'],
+  ['world:mars', 'unknown region'],
   ['/nowhere/rtt.json', 'no such file'],
   [file('{'), 'JSON'],
   [file({ rtt: {} }), '"caller" must name a region'],
   [file({ caller: 'weur' }), '"rtt" must be an object'],
-  [file({ caller: 'weur', rtt: { wnam: { oc: 5 } } }), 'nothing is in oc'],
-  [file({ caller: 'weur', rtt: { wnam: { weur: -1 } } }), 'wnam to weur: -1 is no number'],
+  [file({ caller: 'weur', rtt: { wnam: { oc: 5 } } }), 'region oc is not used'],
+  [file({ caller: 'weur', rtt: { wnam: { weur: -1 } } }), 'wnam to weur: -1 is not a number'],
 ])('invalid distances %# are rejected', (text, message) => {
   expect(() => readDistances(text, REGIONS)).toThrow(DistancesError)
   expect(() => readDistances(text, REGIONS)).toThrow(message)

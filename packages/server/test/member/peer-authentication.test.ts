@@ -230,7 +230,7 @@ describe('a member with peer certificates', () => {
         ...[...PAIR, '--listen-peer-urls', 'https://10.0.0.1:2380'],
         ...['--peer-client-cert-auth', '--peer-cert-allowed-cn', ','],
       ],
-      'could be a member',
+      'could act as a cluster member',
     ],
   ])('does not start with %s', (_, flags, why) => {
     expect(() => securityOf(flags)).toThrow(why)

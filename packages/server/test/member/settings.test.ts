@@ -73,7 +73,7 @@ test("a file may say what etcd's own example says, and nothing that guards is lo
     tls-max-version: 'TLS1.3'
     peer-transport-security: { allowed-cn: [m1, m2], allowed-hostname: [m3] }
   `)
-  expect(notes.some((note) => note.endsWith('there is no flag --retired'))).toBe(true)
+  expect(notes.some((note) => note.endsWith('unknown flag --retired'))).toBe(true)
   expect(example).toMatchObject({
     'peer-cert-allowed-cn': 'm1,m2',
     'peer-cert-allowed-hostname': 'm3',
@@ -87,20 +87,20 @@ test("a file may say what etcd's own example says, and nothing that guards is lo
   })
   for (const key of ['allowed-cn', 'allowed-hostname'])
     expect(() => read(`client-transport-security: { ${key}: [ann] }`)).toThrow('not supported')
-  expect(() => tlsBounds({ ...example, 'cipher-suites': 'TLS_NONE' })).toThrow('not to be had')
+  expect(() => tlsBounds({ ...example, 'cipher-suites': 'TLS_NONE' })).toThrow('is not supported')
   expect(() => flagsOf(['--listen-client-urls', 'http://localhost:1'])).toThrow('is required')
 })
 
 test('what changes only how an etcd works is noted, what asks for something else is refused', () => {
   const notes: string[] = []
   readFlags(['--snapshot-count', '5', '--max-learners=1'], {}, (note) => notes.push(note))
-  expect(notes).toEqual(['--snapshot-count changes nothing here'])
+  expect(notes).toEqual(['--snapshot-count has no effect'])
   const refused: readonly (readonly [string, string, number])[] = [
     ['--nonsense', 'flag provided but not defined: -nonsense', 2],
     ['--name', 'flag needs an argument: -name', 2],
     ['--auto-tls=perhaps', 'invalid boolean value "perhaps"', 2],
     ['--discovery-srv=x', 'list the members in --initial-cluster', 1],
-    ['grpc-proxy', "etcd's own works in front of a member", 1],
+    ['grpc-proxy', "run etcd's own in front of a member", 1],
   ]
   for (const [flag, message, exitCode] of refused)
     expect(() => flagsOf([flag]), flag).toThrow(
@@ -115,13 +115,13 @@ test('members across a network have to know each other, unless told otherwise', 
     return peerSecurity(flags, listenURLs(flags['listen-peer-urls'], 'listen-peer-urls'), pair)
   }
   const far = ['--listen-peer-urls', 'http://10.0.0.1:2380']
-  expect(() => securityOf(...far)).toThrow('could be a member')
+  expect(() => securityOf(...far)).toThrow('could act as a cluster member')
   expect(() =>
     securityOf('--listen-peer-urls', 'https://10.0.0.1:2380', '--peer-auto-tls'),
-  ).toThrow('could be a member')
+  ).toThrow('could act as a cluster member')
   const secure = ['--listen-peer-urls', 'https://10.0.0.1:2380', '--peer-cert-file', 'cert']
   const ofAnyAuthority = [...secure, '--peer-client-cert-auth']
-  expect(() => securityOf(...ofAnyAuthority)).toThrow('could be a member')
+  expect(() => securityOf(...ofAnyAuthority)).toThrow('could act as a cluster member')
   expect(() => securityOf(...ofAnyAuthority, '--peer-cert-allowed-cn', 'm1')).not.toThrow()
   expect(() => securityOf(...secure, '--peer-trusted-ca-file', 'ca')).not.toThrow()
   expect(securityOf(...far, '--insecure-peers').dialOptions()).toBeNull()
@@ -129,9 +129,11 @@ test('members across a network have to know each other, unless told otherwise', 
   const secret = file('secret', 'a secret of thirty-two characters, or more')
   expect(securityOf(...far, '--peer-secret-file', secret).dialOptions()).not.toBeNull()
   for (const flag of [['--peer-client-cert-auth'], ['--peer-trusted-ca-file', 'ca']])
-    expect(() => securityOf(...far, '--peer-secret-file', secret, ...flag)).toThrow('not by both')
+    expect(() => securityOf(...far, '--peer-secret-file', secret, ...flag)).toThrow(
+      'cannot be combined with --peer-secret-file',
+    )
   const short = file('secret', 'short')
-  expect(() => securityOf(...far, '--peer-secret-file', short)).toThrow('less than 32 characters')
+  expect(() => securityOf(...far, '--peer-secret-file', short)).toThrow('fewer than 32 characters')
 })
 
 test('a certificate that names machines counts for a peer on one of them, as in etcd', async () => {
@@ -299,9 +301,9 @@ test('tokens are signed as --auth-token says, or the member does not start', () 
   const refused: readonly (readonly [options: string, why: string])[] = [
     [`priv-key=${key}`, 'sign-method'],
     [`sign-method=ES512,priv-key=${key}`, 'sign-method'],
-    [`sign-method=RS256,priv-key=${key}`, 'needs another key, of rsa'],
-    [`sign-method=ES256,priv-key=${key},pub-key=${foreign}`, 'not of one pair'],
-    ['sign-method=ES256', 'needs priv-key or pub-key'],
+    [`sign-method=RS256,priv-key=${key}`, 'requires a key of type rsa'],
+    [`sign-method=ES256,priv-key=${key},pub-key=${foreign}`, 'pub-key does not match priv-key'],
+    ['sign-method=ES256', 'priv-key or pub-key is required'],
     [`sign-method=ES256,priv-key=${key},ttl=soon`, 'ttl'],
     [`sign-method=HS256,priv-key=${file('secret', 'short')}`, '32 characters'],
   ]
@@ -316,6 +318,6 @@ test('clients from elsewhere are let in as by etcd, unless there is a password',
   expect(openTo('http://0.0.0.0:2379', { QUORATE_ROOT_PASSWORD: 'a good one' })).toBeUndefined()
   expect(openTo('http://127.0.0.1:2379')).toBeUndefined()
   expect(() => openTo('http://0.0.0.0:2379', { QUORATE_ROOT_PASSWORD: 'short' })).toThrow(
-    'less than 8 characters',
+    'at least 8 characters',
   )
 })

@@ -106,8 +106,8 @@ test('a workerd that has served for a second is always restarted immediately', a
   await started()
   expect(await restartDelays(Array(5).fill(1000))).toEqual([0, 0, 0, 0, 0])
   expect(log.slice(0, 2)).toEqual([
-    'workerd is gone after 1.0 s: starting it again now',
-    'workerd serves again (0 ms)',
+    'workerd exited after 1.0 s; restarting now',
+    'workerd restarted (0 ms)',
   ])
 })
 
@@ -115,7 +115,7 @@ test.each([0, 999])('after lifetimes of %i ms, restarts back off to one a second
   await started()
   expect(await restartDelays(Array(9).fill(ms))).toEqual([0, 0, 50, 100, 200, 400, 800, 1000, 1000])
   const lifetime = (ms / 1000).toFixed(1)
-  expect(log).toContain(`workerd is gone after ${lifetime} s: starting it again in 0.8 s`)
+  expect(log).toContain(`workerd exited after ${lifetime} s; restarting in 0.8 s`)
 })
 
 test('one second of service resets the backoff', async () => {
@@ -146,7 +146,7 @@ test('a start fails after 30 s without a listening socket', async () => {
   expect(onResult).not.toHaveBeenCalled()
   await advance(1)
   expect(onResult).toHaveBeenCalledWith(false)
-  expect(log).toEqual(['workerd does not serve after 30 s'])
+  expect(log).toEqual(['workerd did not start within 30 s'])
 })
 
 test('stop ends workerd without delay, and nothing restarts it', async () => {
