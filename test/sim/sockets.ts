@@ -1,7 +1,6 @@
 /**
- * Clients' sockets that end in an object and outlive its memory, as the platform's do: an eviction
- * leaves them open with what was attached; any other end of a life, and the network if it likes,
- * cuts them.
+ * Simulates hibernatable WebSockets between clients and a member. A socket and its attachment
+ * survive an eviction. Any other termination, or a network fault, cuts the connection.
  */
 import type { WatchEncoding } from '../../src/etcd/watch.ts'
 import { MAX_ATTACHMENT_BYTES } from '../../src/limits.ts'
@@ -20,42 +19,42 @@ export interface SocketOptions {
 
 /** The client's side of a socket. */
 export interface SocketClient {
-  /** It takes what has arrived. */
+  /** Whether the client is reading messages. */
   readonly reading: boolean
   heard(data: string | Uint8Array): void
-  /** The last that is heard. */
+  /** Called once, after the last message. */
   over(why: string): void
 }
 
-/** `closing`: the member has closed it, the other end has not heard of that yet. */
+/** In the 'closing' state, the member has closed the socket but the client has not noticed yet. */
 type State = 'opening' | 'open' | 'closing' | 'closed'
 
-/** An item that has arrived: a message, or the end. */
+/** An item that has arrived at the client: a message or the close. */
 type Arrived = { readonly data: string | Uint8Array } | { readonly over: string }
 
 export class SimSocket {
   readonly node: SimNode
   readonly options: SocketOptions
   /**
-   * Every watch of its member was level when memory was lost: none can be overtaken by a compaction
-   * in its sleep.
+   * Whether all of the member's watches were synced when it was evicted. If so, none may later be
+   * canceled as compacted.
    */
   syncedWhenEvicted = false
   private readonly client: SocketClient
   private state: State = 'opening'
   private attached: Uint8Array | null = null
-  /** Sent by the member and not taken by the client. */
+  /** Bytes that the member has sent and the client has not read. */
   private bytes = 0
   private handle: { readonly incarnation: NodeIncarnation; readonly socket: ClientSocket } | null =
     null
   private lastDown = 0
   private lastUp = 0
   private arrived: Arrived[] = []
-  /** What is on its way to the client is lost. */
+  /** Whether messages in flight to the client are dropped. */
   private broken = false
-  /** The network has cut it: nothing gets through any more. */
+  /** Whether the network has cut the connection. */
   private torn = false
-  /** The client has gone away, or knows of the end. */
+  /** Whether the client has disconnected or has seen the close. */
   private deaf = false
 
   constructor(node: SimNode, options: SocketOptions, client: SocketClient) {
@@ -70,7 +69,7 @@ export class SimSocket {
         node.sockets.add(this)
         member.openWatch(this.end(node.incarnation as NodeIncarnation), options)
       },
-      () => this.toClient({ over: 'refused' }),
+      () => this.toClient({ over: 'connection refused' }),
     )
   }
 
@@ -87,18 +86,18 @@ export class SimSocket {
     )
   }
 
-  /** The client goes away without a word; the member hears of it later. */
+  /** Disconnects the client abruptly. The member notices later. */
   leave(): void {
     this.deaf = true
     this.endMember(this.node.latency())
   }
 
-  /** Takes what has arrived, while the client reads. */
+  /** Delivers buffered items while the client is reading. */
   pump(): void {
     while (!this.deaf && this.client.reading) {
       const item = this.arrived.shift()
       if (item === undefined) return
-      if ('over' in item) {
+      if ('closed' in item) {
         this.deaf = true
         this.client.over(item.over)
         this.endMember(this.node.latency())
@@ -125,7 +124,7 @@ export class SimSocket {
     return this.state === 'open'
   }
 
-  /** One object for as long as a life lasts. */
+  /** Returns the member's end of the socket, which is the same object throughout an incarnation. */
   end(incarnation: NodeIncarnation): ClientSocket {
     if (this.handle?.incarnation === incarnation) return this.handle.socket
     const socket = this.endOf(incarnation)
@@ -137,7 +136,7 @@ export class SimSocket {
     const sim = this
     const usable = (): boolean => {
       if (sim.node.incarnation !== incarnation)
-        violated(`${sim.node.object}: a life that is over uses a socket`)
+        violated(`${sim.node.object}: a terminated incarnation used a socket`)
       return sim.state === 'open'
     }
     return {
@@ -146,7 +145,7 @@ export class SimSocket {
         const compacted = asJSON(data).find((json) => json.includes('"compact_revision"'))
         if (sim.syncedWhenEvicted && compacted !== undefined)
           violated(
-            `${sim.node.object}: a watch that was level when memory was lost is cancelled as compacted: ${compacted}`,
+            `${sim.node.object}: a watch that was synced at eviction was canceled as compacted: ${compacted}`,
           )
         sim.bytes += data.length
         sim.node.whenDurable(incarnation, () => sim.toClient({ data }))
@@ -164,7 +163,7 @@ export class SimSocket {
       },
       attach(bytes) {
         if (bytes.length > MAX_ATTACHMENT_BYTES)
-          violated(`${sim.node.object}: an attachment of ${bytes.length} bytes`)
+          violated(`${sim.node.object}: an attachment of ${bytes.length} bytes exceeds the limit`)
         if (usable()) sim.attached = bytes.slice()
       },
     }
@@ -180,7 +179,7 @@ export class SimSocket {
     })
   }
 
-  /** The member hears of the end, if there is still a member that knows the socket. */
+  /** Notifies the member of the close after `ms`, if it still has the socket. */
   private endMember(ms: number): void {
     const { node } = this
     this.lastUp = Math.max(this.lastUp, node.loop.now + ms)
@@ -195,8 +194,8 @@ export class SimSocket {
   }
 
   /**
-   * The life that served it is over, and not by an eviction: nothing of it is left but what arrives
-   * already.
+   * Closes the socket after a termination other than an eviction. Messages in flight may still
+   * arrive.
    */
   cut(): void {
     if (this.state === 'closed') return
@@ -205,7 +204,7 @@ export class SimSocket {
     this.breakDown()
   }
 
-  /** The network cuts it: the client hears of it at once, the member in a while. */
+  /** Injects a network failure. The client notices immediately, and the member after a delay. */
   breakConnection(): void {
     if (this.torn) return
     this.torn = true
@@ -214,9 +213,9 @@ export class SimSocket {
   }
 
   private breakDown(): void {
-    // A socket may be torn and cut: after a message that is lost no later one arrives.
+    // This may run twice. Once a message has been lost, no later message may arrive.
     if (this.node.prng.chance(0.5)) this.broken = true
     if (this.broken) this.arrived = []
-    this.toClient({ over: 'cut' })
+    this.toClient({ over: 'connection cut' })
   }
 }

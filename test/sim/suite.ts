@@ -1,4 +1,4 @@
-/** Many seeds, one after the other: which fail, and how to see it again. */
+/** Runs seeds in sequence, and prints each failure with the command to replay it. */
 
 import { isDeploymentSeed, runDeployment } from './deployment/scenario.ts'
 import { loadEdge } from './edge-loader.ts'
@@ -10,9 +10,9 @@ import { RunStats } from './stats.ts'
 export interface SuiteOptions {
   readonly seeds: number
   readonly from: bigint
-  /** From one seed to the next. */
+  /** The step between seeds. */
   readonly every: number
-  /** 0: three or five, as the seed says. */
+  /** The number of nodes, or 0 to choose three or five by seed. */
   readonly nodes: number
   readonly seconds: number
   readonly trace: boolean
@@ -22,7 +22,7 @@ export interface SuiteOptions {
   readonly replay: string
 }
 
-// Before anybody looks whether all that is changed in src/ was loaded.
+// Load the edge before run.ts verifies that every mutated file was loaded.
 await loadEdge()
 
 export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
@@ -34,7 +34,7 @@ export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
     if (failure === null && options.twice) {
       const again = await one(seed, { ...options, trace: false })
       if (again.hash !== result.hash)
-        failure = `two runs of one seed differ: ${result.hash} and ${again.hash}`
+        failure = `two runs of the same seed differ: ${result.hash} and ${again.hash}`
     }
     figures.add(result, failure === null)
     if (failure === null) continue

@@ -1,6 +1,6 @@
 /**
- * Clients that watch: each has one stream at some member, goes elsewhere when it ends, and resumes
- * behind the last it heard.
+ * A watch client. It keeps one stream to a member, fails over when the stream ends, and resumes
+ * after the last revision that it received.
  */
 
 import { type Fault, violated } from '../harness/faults.ts'
@@ -13,10 +13,10 @@ import type { Kv } from './model.ts'
 import type { SessionWatchStream } from './sessions/watch-stream.ts'
 import { SimSocket, type SocketClient } from './sockets.ts'
 
-/** What a watch asks for. */
+/** The parameters of a watch. */
 export interface WatchSpec {
   readonly key: string
-  /** '' = one key; '\0' = from key on. */
+  /** '' selects a single key, and '\0' selects all keys from `key` on. */
   readonly end: string
   readonly noPut: boolean
   readonly noDelete: boolean
@@ -25,30 +25,30 @@ export interface WatchSpec {
   readonly progress: boolean
 }
 
-/** One event as it was told. */
+/** An event as the client received it. */
 export interface ToldEvent {
   readonly revision: number
   readonly key: string
-  /** null = deleted. */
+  /** Null for a delete. */
   readonly kv: Kv | null
   readonly prev: Kv | null
 }
 
-/** One watch on one stream, and all that it was told. */
+/** One watch on one stream, and everything that it received. */
 export interface Told {
   readonly spec: WatchSpec
-  /** As asked; 0: from now on. */
+  /** The requested start revision, or 0 to start after the current one. */
   readonly start: number
   readonly member: string
   readonly client: number
-  /** First revision it is to hear of; 0: not created so far. */
+  /** The first revision that the watch must receive, or 0 until it is created. */
   from: number
-  /** All of its revisions up to here were told. */
+  /** The watch has received all of its events through this revision. */
   upTo: number
   readonly events: ToldEvent[]
-  /** Fragments of a response whose last one has not come. */
+  /** The events of a fragmented response whose last fragment has not arrived. */
   partial: ToldEvent[]
-  /** Cancelled because revisions before this one are compacted. */
+  /** The compacted revision, if the watch was canceled because of compaction. */
   compacted: number | null
 }
 
@@ -81,8 +81,8 @@ interface WireResult {
   }[]
 }
 
-/** Why a member may end a stream, by the words it says it with. */
-const ERRORS: readonly (readonly [words: string, fault: Fault | null])[] = [
+/** The error messages with which a member may end a stream, and the fault that each counts as. */
+const ERRORS: readonly (readonly [message: string, fault: Fault | null])[] = [
   ['etcdserver: no leader', 'watch cut without a leader'],
   ['the client stopped reading events', 'watch cut as stalled'],
   ['being restored from a snapshot', 'watch refused during a restore'],
@@ -98,7 +98,7 @@ const text = (encoded: string | undefined): string =>
 export class WatchClient implements SocketClient {
   readonly id: number
   reading = true
-  /** Does nothing by itself any more but stay connected. */
+  /** Once set, the client takes no random actions and only stays connected. */
   private calm = false
   private readonly world: ClientWorld
   private readonly prng: Prng
@@ -109,7 +109,7 @@ export class WatchClient implements SocketClient {
   private readonly open = new Map<string, Told>()
   private readonly creating: Told[] = []
   private readonly cancelling = new Set<string>()
-  /** To be asked for on the next stream. */
+  /** The watches to create on the next stream. */
   private wanted: Wanted[] = []
   private taken = 0
   private acknowledging = false
@@ -134,18 +134,18 @@ export class WatchClient implements SocketClient {
     this.actLater()
   }
 
-  /** Reads, and leaves all as it is. */
+  /** Stops the random actions and resumes reading. */
   stop(): void {
     this.calm = true
     this.read()
   }
 
-  /** Watches that are open. */
+  /** The open watches. */
   get watches(): Iterable<Told> {
     return this.open.values()
   }
 
-  /** Connected, and nothing is on its way that it asked for. */
+  /** Whether the client is connected and has no pending create or cancel requests. */
   get settled(): boolean {
     return (
       this.socket !== null && this.creating.length + this.wanted.length + this.cancelling.size === 0
@@ -156,7 +156,7 @@ export class WatchClient implements SocketClient {
     return this.socket?.node === null
   }
 
-  /** What its stream is connected to. Empty if it has none. */
+  /** The other end of the stream, or empty if the client is disconnected. */
   private get peer(): string {
     return this.isInSession ? 'the edge' : (this.socket?.node?.object ?? '')
   }
@@ -164,11 +164,11 @@ export class WatchClient implements SocketClient {
   get where(): string {
     const { creating, wanted, cancelling, open } = this
     const at = [...open.values()].map((told) => told.upTo)
-    const waits = `creating ${creating.length}, wants ${wanted.length}, cancels ${cancelling.size}`
-    return `watcher ${this.id} at ${this.peer || 'nobody'}: ${waits}, open up to ${at.join(' ')}`
+    const waits = `creating ${creating.length}, queued ${wanted.length}, canceling ${cancelling.size}`
+    return `watcher ${this.id} at ${this.peer || 'no member'}: ${waits}, open up to ${at.join(' ')}`
   }
 
-  // ---- what it does ----
+  // ---- actions ----
 
   private actLater(): void {
     this.world.loop.after(this.prng.exponential(this.thinkMs), () => {
@@ -183,7 +183,7 @@ export class WatchClient implements SocketClient {
     if (this.socket === null) return
     const roll = prng.float()
     if (roll < 0.3 && this.open.size + this.creating.length < 5) this.create([this.draw()])
-    // More than a small attachment holds.
+    // More watches than fit in a small attachment.
     else if (roll < 0.33 && this.open.size < 5)
       this.create(Array.from({ length: prng.between(4, 9) }, () => this.draw()))
     else if (roll < (this.open.size > 5 ? 0.6 : 0.45) && this.open.size > 1)
@@ -242,10 +242,7 @@ export class WatchClient implements SocketClient {
     this.send({ cancel_request: { watch_id: id } })
   }
 
-  /**
-   * Watches that begin later than there is anything would keep the others from hearing how far they
-   * are.
-   */
+  /** Cancels watches that start in the future, since they block the stream's progress responses. */
   cancelFuture(revision: number): void {
     for (const [id, told] of this.open)
       if (told.from > revision + 1 && !this.cancelling.has(id)) this.cancel(id)
@@ -273,7 +270,7 @@ export class WatchClient implements SocketClient {
     this.disconnected()
   }
 
-  // ---- its stream ----
+  // ---- connection ----
 
   private connect(before: SimNode | null): void {
     const usable = this.world.nodes.filter((n) => n.usable)
@@ -282,7 +279,7 @@ export class WatchClient implements SocketClient {
     const acks = this.prng.chance(0.5)
     const options = {
       requireLeader: this.prng.chance(0.3),
-      // Only the edge acknowledges, and its sockets carry protobuf.
+      // Only the edge sends acknowledgments, and its sockets carry protobuf.
       encoding: acks || this.prng.chance(0.5) ? ('protobuf' as const) : ('json' as const),
       acks,
       who: { verified: this.world.root },
@@ -299,11 +296,11 @@ export class WatchClient implements SocketClient {
   }
 
   over(why: string): void {
-    this.trace('watch over', why)
+    this.trace('watch stream ended', why)
     this.disconnected()
   }
 
-  /** All that was open goes on elsewhere, from where it was heard whole. */
+  /** Reconnects to another member, and resumes each watch after its last complete revision. */
   private disconnected(): void {
     const before = this.socket?.node ?? null
     this.socket = null
@@ -333,7 +330,7 @@ export class WatchClient implements SocketClient {
     })
   }
 
-  // ---- what it hears ----
+  // ---- responses ----
 
   heard(data: string | Uint8Array): void {
     this.taken += data.length
@@ -347,7 +344,7 @@ export class WatchClient implements SocketClient {
       error?: { message: string }
     }
     if (error !== undefined) this.failed(error.message)
-    else if (result === undefined) this.wrong(`an empty message: ${message}`)
+    else if (result === undefined) this.wrong(`received an empty message: ${message}`)
     else if (result.created) this.created(result)
     else if (result.canceled) this.canceled(result)
     else if (result.events === undefined) this.progressed(result)
@@ -356,16 +353,16 @@ export class WatchClient implements SocketClient {
 
   private failed(message: string): void {
     const known = ERRORS.find(([words]) => message.includes(words))
-    if (known === undefined) this.wrong(`the stream ends with: ${message}`)
+    if (known === undefined) this.wrong(`the stream ended with an unexpected error: ${message}`)
     if (known[1] !== null) this.hit(known[1])
   }
 
   private created(result: WireResult): void {
     const told = this.creating.shift()
     const id = result.watch_id ?? '0'
-    if (told === undefined) this.wrong(`watch ${id} is created, and nobody asked for it`)
-    if (result.canceled) this.wrong(`a watch is refused: ${result.cancel_reason}`)
-    if (this.open.has(id)) this.wrong(`watch ${id} is created, and is open`)
+    if (told === undefined) this.wrong(`watch ${id} was created without a request`)
+    if (result.canceled) this.wrong(`a watch was rejected: ${result.cancel_reason}`)
+    if (this.open.has(id)) this.wrong(`watch ${id} was created while it was already open`)
     this.hit('watch made anew')
     told.from = told.start > 0 ? told.start : Number(result.header.revision ?? 0) + 1
     told.upTo = told.from - 1
@@ -377,27 +374,27 @@ export class WatchClient implements SocketClient {
     const id = result.watch_id ?? '0'
     const told = this.open.get(id)
     if (result.compact_revision === undefined) {
-      // Begun at a member that did not know yet that auth is on, when nobody was asked who he is.
+      // A watch is denied later if a member created it anonymously before applying the auth switch.
       const unnamed =
         this.world.authEnabled && result.cancel_reason === DENIED && told !== undefined
       if (!this.cancelling.delete(id) && !unnamed)
-        this.wrong(`watch ${id} is cancelled, and nobody asked for that`)
+        this.wrong(`watch ${id} was canceled without a request`)
       this.open.delete(id)
       if (unnamed) this.create([{ spec: told.spec, start: told.upTo + 1 }])
       return
     }
     const compacted = Number(result.compact_revision)
     this.trace('watch compacted', id, compacted)
-    if (told === undefined) this.wrong(`watch ${id} is cancelled as compacted, and is not open`)
+    if (told === undefined) this.wrong(`watch ${id} was canceled as compacted, but is not open`)
     if (told.upTo + 1 >= compacted)
       this.wrong(
-        `watch ${id} has heard all up to ${told.upTo} and is cancelled as compacted at ${compacted}`,
+        `watch ${id} was canceled as compacted at ${compacted}, but had received all events through ${told.upTo}`,
       )
     told.compacted = compacted
     this.open.delete(id)
     this.hit('watch cancelled as compacted')
     if (this.cancelling.has(id)) return
-    // It counts as a watch of its stream until it is cancelled.
+    // A compacted watch stays on its stream until the client cancels it.
     this.cancel(id)
     this.hit('watch gap after a compaction')
     this.create([{ spec: told.spec, start: compacted }])
@@ -410,9 +407,11 @@ export class WatchClient implements SocketClient {
     this.trace('watch progress', id, revision)
     for (const [name, told] of id === ALL_WATCHES ? [...this.open] : [[id, this.at(id)] as const]) {
       if (id !== ALL_WATCHES && !told.spec.progress)
-        this.wrong(`watch ${name} hears of progress unasked`)
+        this.wrong(`watch ${name} received a progress notification that it did not request`)
       if (revision < told.upTo || told.partial.length > 0)
-        this.wrong(`watch ${name} has heard all up to ${told.upTo}, and that it is at ${revision}`)
+        this.wrong(
+          `watch ${name} received progress at ${revision}, out of order with its events through ${told.upTo}`,
+        )
       told.upTo = revision
     }
   }
@@ -425,15 +424,17 @@ export class WatchClient implements SocketClient {
     this.trace('watch events', id, events.length)
     for (const { revision } of events) {
       if (revision <= told.upTo)
-        this.wrong(`watch ${id} hears of revision ${revision} behind all up to ${told.upTo}`)
-      if (revision < last) this.wrong(`watch ${id} hears of revision ${revision} behind ${last}`)
+        this.wrong(
+          `watch ${id} received revision ${revision} after it was complete through ${told.upTo}`,
+        )
+      if (revision < last) this.wrong(`watch ${id} received revision ${revision} after ${last}`)
       last = revision
     }
     if (events.length === 0 || last > Number(result.header.revision))
-      this.wrong(`watch ${id}: ${JSON.stringify(result)}`)
+      this.wrong(`watch ${id} received an invalid response: ${JSON.stringify(result)}`)
     told.partial.push(...events)
     if (result.fragment) {
-      if (!told.spec.fragment) this.wrong(`watch ${id} hears a fragment unasked`)
+      if (!told.spec.fragment) this.wrong(`watch ${id} received a fragment that it did not request`)
       this.hit('watch response in fragments')
       return
     }
@@ -446,7 +447,7 @@ export class WatchClient implements SocketClient {
   }
 
   private at(id: string): Told {
-    return this.open.get(id) ?? this.wrong(`watch ${id} hears something, and is not open`)
+    return this.open.get(id) ?? this.wrong(`watch ${id} received a response, but is not open`)
   }
 
   private wrong(what: string): never {
@@ -470,7 +471,7 @@ function eventOf(event: NonNullable<WireResult['events']>[number]): ToldEvent {
   if (event.type !== 'DELETE')
     return { revision: mod, key, kv: told, prev: event.prev_kv ? kvOf(event.prev_kv) : null }
   if (Object.keys(kv).length !== 2)
-    violated(`a delete tells more than its key and revision: ${JSON.stringify(event)}`)
+    violated(`a delete event has more than a key and revision: ${JSON.stringify(event)}`)
   return { revision: mod, key, kv: null, prev: event.prev_kv ? kvOf(event.prev_kv) : null }
 }
 

@@ -1,6 +1,6 @@
 /**
- * All who watch in a run: what they watch, and that they come to be level and hear what happens
- * after a sleep.
+ * A run's watch clients. Chooses their watches, and checks that they catch up and that they receive
+ * events after the cluster has slept.
  */
 
 import { violated } from '../harness/faults.ts'
@@ -8,15 +8,15 @@ import { Prng } from '../harness/prng.ts'
 import type { ClientWorld } from './client.ts'
 import { type Told, WatchClient, type WatchSpec } from './watcher.ts'
 
-/** Virtual milliseconds. */
+/** In virtual milliseconds. */
 const SETTLE_WITHIN = 30_000
 const LEVEL_WITHIN = 120_000
 const ASK_EVERY = 300
 
-/** A key that is watched all the same. */
+/** A key that is watched but never written. */
 const NOBODY_WRITES = 'nobody writes it'
 
-/** Every stream watches it at the end of a run. */
+/** The key that every stream watches at the end of a run. */
 export const WOKEN_KEY = 'woken'
 
 const WOKEN: WatchSpec = {
@@ -36,7 +36,7 @@ export class Watching {
   private readonly world: ClientWorld
   private readonly clients: WatchClient[] = []
   private readonly prng: Prng
-  /** The highest revision that any client has heard of. */
+  /** Returns the highest revision that any client has observed. */
   private readonly seen: () => number
 
   constructor(world: ClientWorld, seed: bigint, seen: () => number) {
@@ -96,8 +96,8 @@ export class Watching {
   }
 
   /**
-   * All is well and nobody writes: every stream comes to have what it asked for, and watches one
-   * key more.
+   * Adds a watch on WOKEN_KEY to every stream, and waits until no requests are pending. Call after
+   * healing, with no writes in progress.
    */
   settle(revision: number): void {
     const { loop } = this.world
@@ -124,7 +124,7 @@ export class Watching {
     }
   }
 
-  /** Every watch hears, within a bounded time, that it is level with this revision. */
+  /** Checks that every watch reaches `revision` within a bounded time. */
   level(revision: number): void {
     const behind = (): WatchClient[] =>
       this.clients.filter(
@@ -136,11 +136,13 @@ export class Watching {
       return late.length === 0
     }
     this.until(LEVEL_WITHIN, ask, () =>
-      violated(`watches are not level with revision ${revision}\n${this.where()}`),
+      violated(`watches did not catch up to revision ${revision}\n${this.where()}`),
     )
   }
 
-  /** Every stream has heard of a change of the key that all watch. */
+  /**
+   * Reports whether every stream has received a put or delete of WOKEN_KEY at or after `revision`.
+   */
   heard(revision: number, deleted: boolean): boolean {
     return this.clients.every((client) =>
       [...client.watches].some((told) =>

@@ -1,4 +1,4 @@
-/** What the clients of a run ask for. Each seed mixes differently. */
+/** The client workload. Each seed draws a different mix of operations. */
 
 import type { Prng } from '../harness/prng.ts'
 import { Client, type ClientWorld, type Invocation } from './client.ts'
@@ -44,7 +44,7 @@ export class Workload {
   private values = 0
   private leases = 0
   private stopped = false
-  /** Nobody asks anything before this time: a long idle. */
+  /** Clients stay idle until this time. */
   quietUntil = 0
   running = 0
   finished = 0
@@ -138,7 +138,7 @@ export class Workload {
     return `b${String(this.prng.int(this.mix.bulkKeys)).padStart(4, '0')}`
   }
 
-  /** A value nobody wrote before. */
+  /** Returns a unique value. */
   private value(): string {
     const tag = `v${++this.values}`
     return this.prng.chance(this.mix.bigValues)
@@ -245,7 +245,7 @@ export class Workload {
     return { kind: 'txn', compare: [], success: [...keys].map((key) => this.put(key)), failure: [] }
   }
 
-  /** A delete of many keys among other changes, all at one revision. */
+  /** A transaction with a large range delete and other changes, all at one revision. */
   private sweep(): KvOp {
     const { prng } = this
     const all = [
@@ -270,7 +270,7 @@ export class Workload {
     }
   }
 
-  /** Mostly of a lease that was granted lately. */
+  /** Usually picks a recently granted lease. */
   private keepAlive(): Invocation {
     const back = Math.min(Math.floor(this.prng.exponential(2)), this.leases - 1)
     return {

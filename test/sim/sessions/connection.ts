@@ -1,4 +1,7 @@
-/** The client's end of one session (docs/reference/session-protocol.md). It speaks only the wire protocol. */
+/**
+ * The client's end of one session. It uses only the wire protocol
+ * (docs/reference/session-protocol.md).
+ */
 import { quorate } from '../../../packages/grpc/src/generated/session.js'
 import { type FaultCounts, violated } from '../../harness/faults.ts'
 import type { Loop } from '../../harness/loop.ts'
@@ -9,13 +12,13 @@ const { ClientMessage, ServerMessage } = quorate.session
 export type Call = Omit<quorate.session.Call.$Properties, 'id'>
 export type CallResponse = quorate.session.CallResponse.$Properties
 
-/** Milliseconds for which calls are collected into one message. */
+/** How long calls are batched into one message, in milliseconds. */
 const BATCH_MS = 4
 
 export interface ConnectionWorld {
   readonly loop: Loop
   readonly faults: FaultCounts
-  /** One way between the client and the edge, in milliseconds. */
+  /** The one-way latency between the client and the edge, in milliseconds. */
   latency(): number
 }
 
@@ -32,7 +35,7 @@ function emptyMessage() {
 }
 
 export class Connection {
-  /** The edge has announced the end, so new calls belong on another session. */
+  /** Set once the edge has sent a drain notice. New calls must then use another session. */
   isDraining = false
   isClosed = false
   private readonly world: ConnectionWorld
@@ -41,15 +44,15 @@ export class Connection {
   private socket: EdgeSocket | null = null
   private nextId = 1
   private nextMessage: ReturnType<typeof emptyMessage> | null = null
-  /** Messages that wait for the WebSocket to open. */
+  /** Messages queued until the WebSocket opens. */
   private readonly unsent: Uint8Array[]
-  /** Messages that have arrived and were not read. Null is the end of the connection. */
+  /** Messages that have arrived but have not been read. Null marks the end of the connection. */
   private readonly unread: (Uint8Array | null)[] = []
   private pausedUntil = 0
   /** When the latest message in each direction arrives. Later ones must not overtake it. */
   private readonly arrival = { edge: 0, client: 0 }
 
-  /** `window` is that of `Hello`: unacknowledged bytes per call, or 0 for no limit. */
+  /** `window` is sent in `Hello`: the maximum unacknowledged bytes per call, or 0 for no limit. */
   constructor(world: ConnectionWorld, window: number) {
     this.world = world
     this.window = window
@@ -60,7 +63,7 @@ export class Connection {
     return this.listeners.size
   }
 
-  /** Takes the result of the upgrade request. Null means that it failed. */
+  /** Handles the result of the upgrade request. Null means that it failed. */
   onUpgrade(socket: EdgeSocket | null): void {
     const arrive = (message: Uint8Array | null): void =>
       this.travel('client', () => {

@@ -1,8 +1,8 @@
 /**
- * Sessions through the real edge, as a transport for some clients and watchers of a run. Faults:
- * sessions are cut, drained or not read, isolates restart, calls are cancelled, and a write is sent
- * on two sessions at once. Clients retry under the same request ID, and the usual checkers judge
- * their history.
+ * Sessions through the real edge, which some of a run's clients and watchers use as their
+ * transport. Sessions are cut, drained or stalled, isolates restart, calls are canceled, and writes
+ * are sent on two sessions at once. Clients retry with the same request ID, and the usual checkers
+ * verify their history.
  */
 import { Code } from '../../../src/errors.ts'
 import { RPCS, type Rpc } from '../../../src/etcd/generated/rpcs.ts'
@@ -21,18 +21,18 @@ import { type Call, Connection } from './connection.ts'
 import { SessionWatchStream } from './watch-stream.ts'
 
 const ISOLATES = 2
-/** Virtual milliseconds in which every call must end once the faults have stopped. */
+/** Every call must finish within this many virtual milliseconds after the faults stop. */
 const FINISH_WITHIN = 60_000
 const POLL_MS = 200
 
-/** A client certificate of root, as Cloudflare reports it. */
+/** A client certificate for root, as Cloudflare reports it. */
 const ROOT = {
   tlsClientAuth: { certVerified: 'SUCCESS', certRevoked: '0', certSubjectDNRFC2253: 'CN=root' },
 }
 
 /**
- * Whether a run uses sessions: one seed in five, unless its request window is shortened. A write
- * that waits at the edge while its retry leaves that window may be applied twice
+ * Reports whether a run uses sessions: one seed in five, unless its request window is shortened. A
+ * write that waits at the edge while its retry leaves that window may be applied twice
  * (docs/internals/reads-and-writes.md).
  */
 export function hasSessions(seed: bigint, { requestWindow }: Limits): boolean {
@@ -40,7 +40,7 @@ export function hasSessions(seed: bigint, { requestWindow }: Limits): boolean {
 }
 
 export class Sessions {
-  /** New operations may use sessions, and faults are injected. */
+  /** While set, new operations may use sessions and faults are injected. */
   isActive = true
   /** Operations that started on a session and may still retry. */
   running = 0
@@ -49,7 +49,7 @@ export class Sessions {
   private readonly prng: Prng
   private readonly edgeWorld: IsolateWorld
   private readonly isolates: (Isolate | undefined)[] = []
-  /** The session that takes new calls, by isolate and path. */
+  /** The session for new calls, by isolate and path. */
   private readonly current = new Map<string, Connection>()
   /** Calls other than watches that have no final response yet. */
   private unanswered = 0
@@ -88,7 +88,7 @@ export class Sessions {
       object: (name) => net.nodes.get(name),
       log: ({ event, error }) =>
         time.verify(() => {
-          if (event === 'internal error') violated(`an internal error at the edge: ${error}`)
+          if (event === 'internal error') violated(`internal error at the edge: ${error}`)
         }),
     }
   }
@@ -99,7 +99,7 @@ export class Sessions {
   }
 
   /**
-   * Sends one attempt of a call. `done` gets the response, or null if the session ended first.
+   * Sends one attempt of a call. `done` receives the response, or null if the session ended first.
    * `node` matters only if the session is bound to a member.
    */
   call(node: SimNode, call: ICall, done: (response: ICallResponse | null) => void): void {
@@ -129,8 +129,8 @@ export class Sessions {
   }
 
   /**
-   * Stops the faults, waits for every call to end, and shuts the edge down. Watchers then resume
-   * directly at members. `silentWatcher` describes a watcher that still waits for its session.
+   * Stops the faults, waits for every call to finish, and shuts down the edge. Watchers then resume
+   * directly at members. `silentWatcher` describes a watcher that is still waiting for its session.
    */
   async finish(silentWatcher: () => string | null): Promise<void> {
     this.isActive = false
@@ -168,7 +168,7 @@ export class Sessions {
         response && {
           code: response.code ?? 0,
           message: response.text ?? '',
-          // A cancelled write may have been applied.
+          // A canceled write may have been applied.
           unknown: Boolean(response.unknown) || response.code === Code.Canceled,
           body: Buffer.concat(chunks),
         },

@@ -6,11 +6,13 @@ import { violated } from '../../harness/faults.ts'
 import type { SocketClient, SocketOptions } from '../sockets.ts'
 import type { CallResponse, Connection } from './connection.ts'
 
-/** Codes that may end a stream. NotFound: the session is bound to a member that is unknown. */
+/**
+ * The codes that may end a stream. NotFound means that the session is bound to an unknown member.
+ */
 const EXPECTED: readonly number[] = [Code.Unavailable, Code.ResourceExhausted, Code.NotFound]
 
 export class SessionWatchStream {
-  /** The edge chooses the member. */
+  /** Always null, because the edge chooses the member. */
   readonly node = null
   readonly options: SocketOptions
   private readonly connection: Connection
@@ -42,7 +44,7 @@ export class SessionWatchStream {
     this.connection.cancel(this.id)
   }
 
-  /** Delivers what has arrived, for as long as the client reads. */
+  /** Delivers buffered responses while the client is reading. */
   pump(): void {
     while (!this.isClosed && this.client.reading) {
       const response = this.unread.shift()
@@ -65,6 +67,6 @@ export class SessionWatchStream {
     this.isClosed = true
     if (response !== null && !EXPECTED.includes(response.code ?? Code.OK))
       violated(`a watch stream in a session ended with code ${response.code}: ${response.text}`)
-    this.client.over(response?.text ?? 'cut')
+    this.client.over(response?.text ?? 'connection cut')
   }
 }
