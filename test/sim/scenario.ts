@@ -35,7 +35,7 @@ import { loseSender } from './quorum-loss.ts'
 import { buildSnapshotFile, RestoreScenario } from './restore.ts'
 import { describeFailure, type RunOptions, type RunResult } from './result.ts'
 import { hasSessions, Sessions } from './sessions/sessions.ts'
-import { Watching, WOKEN_KEY } from './watching.ts'
+import { Watchers, WOKEN_KEY } from './watching.ts'
 import { drawMix, Workload } from './workload.ts'
 
 /**
@@ -129,7 +129,7 @@ class World {
   private readonly clientWorld: ClientWorld
   private readonly chaos: Chaos
   private readonly workload: Workload
-  private readonly watching: Watching
+  private readonly watchers: Watchers
   private readonly authChanges: AuthChanges
   private readonly alarms: Alarms
   private readonly memberChanges: MemberChanges | null
@@ -226,7 +226,7 @@ class World {
     this.memberChanges = changes
       ? new MemberChanges(this.clientWorld, checker, shape, replaces)
       : null
-    this.watching = new Watching(this.clientWorld, seed, () =>
+    this.watchers = new Watchers(this.clientWorld, seed, () =>
       Math.max(1, ...this.workload.clients.map((c) => c.maxRevision)),
     )
   }
@@ -258,7 +258,7 @@ class World {
     this.create(bootstrapUnderFaults)
     if (this.clientWorld.authEnabled) this.enableAuth()
     this.workload.start()
-    this.watching.start()
+    this.watchers.start()
     this.authChanges.start()
     this.alarms.start()
     this.idempotent.start()
@@ -284,7 +284,7 @@ class World {
     this.memberChanges?.stop()
     this.chaos.heal()
     // The edge runs on promises, which the rest of the run does not wait for.
-    await this.clientWorld.sessions?.finish(this.watching.probeSessions())
+    await this.clientWorld.sessions?.finish(this.watchers.probeSessions())
     const pauseClients = () => {
       this.workload.quietUntil = loop.now + 15_000
     }
@@ -466,7 +466,7 @@ class World {
     loop.run(loop.now + LOAD_MS, () => waiting.size === 0)
     // Stop the load. With such short logs, the log may be truncated before a snapshot finishes.
     workload.stop()
-    this.watching.stop()
+    this.watchers.stop()
     loop.run(until, () => waiting.size === 0)
     if (waiting.size > 0) {
       violated(
@@ -581,9 +581,9 @@ class World {
 
   /** Checks that every watch catches up. */
   private checkWatchesCatchUp(): void {
-    const { watching, nodes } = this
-    watching.settle(Math.max(...nodes.map((n) => n.incarnation?.member?.inspect().revision ?? 0)))
-    watching.level(this.write(WOKEN_KEY, '0', 'everybody is level'))
+    const { watchers, nodes } = this
+    watchers.settle(Math.max(...nodes.map((n) => n.incarnation?.member?.inspect().revision ?? 0)))
+    watchers.catchUp(this.write(WOKEN_KEY, '0', 'everybody is level'))
   }
 
   /**
@@ -591,7 +591,7 @@ class World {
    * write and deliver it to its watch streams, even after an eviction.
    */
   private checkSleep(): void {
-    const { loop, net, prng, workload, watching, healthy } = this
+    const { loop, net, prng, workload, watchers, healthy } = this
     this.waitForSleep()
     const { messages } = net
     loop.run(loop.now + 600_000)
@@ -608,10 +608,10 @@ class World {
       violated(`an idle cluster sent messages or kept timers\n${this.describe()}`)
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
     const woken = this.write(WOKEN_KEY, '0', 'woken')
-    loop.run(loop.now + WATCH_TIMEOUT_MS, () => watching.heard(woken, false))
-    if (!watching.heard(woken, false))
+    loop.run(loop.now + WATCH_TIMEOUT_MS, () => watchers.allReceived(woken, false))
+    if (!watchers.allReceived(woken, false))
       violated(
-        `some streams missed the write that woke the cluster\n${this.describe()}\n${watching.where()}`,
+        `some streams missed the write that woke the cluster\n${this.describe()}\n${watchers.describe()}`,
       )
     // Let a lease expire while the cluster sleeps. One member's alarm must wake the others.
     const [client] = workload.clients
@@ -632,15 +632,15 @@ class World {
     const leased = this.write(WOKEN_KEY, request.id, 'leased')
     this.waitForSleep()
     for (const node of healthy) if (prng.chance(0.5)) node.terminate('eviction')
-    loop.run(loop.now + LEASE_TIMEOUT_MS, () => watching.heard(leased, true))
-    if (!watching.heard(leased, true))
+    loop.run(loop.now + LEASE_TIMEOUT_MS, () => watchers.allReceived(leased, true))
+    if (!watchers.allReceived(leased, true))
       violated(
-        `some streams missed a lease expiry during sleep\n${this.describe()}\n${watching.where()}`,
+        `some streams missed a lease expiry during sleep\n${this.describe()}\n${watchers.describe()}`,
       )
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
-    watching.level(this.write(WOKEN_KEY, '0', 'the end'))
+    watchers.catchUp(this.write(WOKEN_KEY, '0', 'the end'))
     loop.run(loop.now + CONVERGE_TIMEOUT_MS, () =>
       healthy.every((n) => this.checker.last(n).applied === this.checker.lastCommit),
     )
@@ -733,7 +733,7 @@ class World {
     )
     checkLogins(this.idempotent.logins, checker.committed)
     const { model } = checkLinear([...history, ...expiries, ...idempotent], witness)
-    this.watchEvents = checkWatches(this.watching.told, model)
+    this.watchEvents = checkWatches(this.watchers.records, model)
     const revoked = new Map(
       history
         .filter((op) => op.request.kind === 'revoke' && op.outcome === 'ok')

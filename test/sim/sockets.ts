@@ -21,16 +21,16 @@ export interface SocketOptions {
 export interface SocketClient {
   /** Whether the client is reading messages. */
   readonly reading: boolean
-  heard(data: string | Uint8Array): void
+  onMessage(data: string | Uint8Array): void
   /** Called once, after the last message. */
-  over(why: string): void
+  closed(reason: string): void
 }
 
 /** In the 'closing' state, the member has closed the socket but the client has not noticed yet. */
 type State = 'opening' | 'open' | 'closing' | 'closed'
 
 /** An item that has arrived at the client: a message or the close. */
-type Arrived = { readonly data: string | Uint8Array } | { readonly over: string }
+type Delivery = { readonly data: string | Uint8Array } | { readonly closed: string }
 
 export class SimSocket {
   readonly node: SimNode
@@ -47,36 +47,36 @@ export class SimSocket {
   private bytes = 0
   private handle: { readonly incarnation: NodeIncarnation; readonly socket: ClientSocket } | null =
     null
-  private lastDown = 0
-  private lastUp = 0
-  private arrived: Arrived[] = []
+  private lastToClient = 0
+  private lastToMember = 0
+  private arrived: Delivery[] = []
   /** Whether messages in flight to the client are dropped. */
-  private broken = false
+  private dropsMessages = false
   /** Whether the network has cut the connection. */
-  private torn = false
+  private isSevered = false
   /** Whether the client has disconnected or has seen the close. */
-  private deaf = false
+  private isClientClosed = false
 
   constructor(node: SimNode, options: SocketOptions, client: SocketClient) {
     this.node = node
     this.options = options
     this.client = client
-    this.up(
+    this.toMember(
       'watch opens',
       (member) => {
-        if (this.deaf) return
+        if (this.isClientClosed) return
         this.state = 'open'
         node.sockets.add(this)
         member.openWatch(this.end(node.incarnation as NodeIncarnation), options)
       },
-      () => this.toClient({ over: 'connection refused' }),
+      () => this.toClient({ closed: 'connection refused' }),
     )
   }
 
   // ---- the client's end ----
 
   send(data: string | Uint8Array): void {
-    this.up(
+    this.toMember(
       'watch message',
       (member) => {
         if (this.state === 'open')
@@ -87,34 +87,38 @@ export class SimSocket {
   }
 
   /** Disconnects the client abruptly. The member notices later. */
-  leave(): void {
-    this.deaf = true
-    this.endMember(this.node.latency())
+  disconnect(): void {
+    this.isClientClosed = true
+    this.notifyMember(this.node.latency())
   }
 
   /** Delivers buffered items while the client is reading. */
   pump(): void {
-    while (!this.deaf && this.client.reading) {
+    while (!this.isClientClosed && this.client.reading) {
       const item = this.arrived.shift()
       if (item === undefined) return
       if ('closed' in item) {
-        this.deaf = true
-        this.client.over(item.over)
-        this.endMember(this.node.latency())
+        this.isClientClosed = true
+        this.client.closed(item.closed)
+        this.notifyMember(this.node.latency())
       } else {
         this.bytes -= item.data.length
-        this.client.heard(item.data)
+        this.client.onMessage(item.data)
       }
     }
   }
 
-  private up(what: string, fn: Parameters<SimNode['event']>[1], gone: () => void): void {
+  private toMember(
+    label: string,
+    fn: Parameters<SimNode['event']>[1],
+    onUnreachable: () => void,
+  ): void {
     const { loop } = this.node
-    this.lastUp = Math.max(this.lastUp, loop.now + this.node.latency())
-    loop.at(this.lastUp, () => {
-      if (this.state === 'closed' || this.torn) return
+    this.lastToMember = Math.max(this.lastToMember, loop.now + this.node.latency())
+    loop.at(this.lastToMember, () => {
+      if (this.state === 'closed' || this.isSevered) return
       if (this.state === 'open' && !this.node.alive) this.node.hit('woken by a client of watches')
-      this.node.event(what, fn, gone)
+      this.node.event(label, fn, onUnreachable)
     })
   }
 
@@ -127,12 +131,12 @@ export class SimSocket {
   /** Returns the member's end of the socket, which is the same object throughout an incarnation. */
   end(incarnation: NodeIncarnation): ClientSocket {
     if (this.handle?.incarnation === incarnation) return this.handle.socket
-    const socket = this.endOf(incarnation)
+    const socket = this.createHandle(incarnation)
     this.handle = { incarnation, socket }
     return socket
   }
 
-  private endOf(incarnation: NodeIncarnation): ClientSocket {
+  private createHandle(incarnation: NodeIncarnation): ClientSocket {
     const sim = this
     const usable = (): boolean => {
       if (sim.node.incarnation !== incarnation)
@@ -156,7 +160,7 @@ export class SimSocket {
       close(_, reason) {
         if (!usable()) return
         sim.state = 'closing'
-        sim.node.whenDurable(incarnation, () => sim.toClient({ over: reason }))
+        sim.node.whenDurable(incarnation, () => sim.toClient({ closed: reason }))
       },
       get attachment() {
         return sim.attached
@@ -169,21 +173,21 @@ export class SimSocket {
     }
   }
 
-  private toClient(item: Arrived): void {
+  private toClient(item: Delivery): void {
     const { loop } = this.node
-    this.lastDown = Math.max(this.lastDown, loop.now + this.node.latency())
-    loop.at(this.lastDown, () => {
-      if (this.broken && 'data' in item) return
+    this.lastToClient = Math.max(this.lastToClient, loop.now + this.node.latency())
+    loop.at(this.lastToClient, () => {
+      if (this.dropsMessages && 'data' in item) return
       this.arrived.push(item)
       this.pump()
     })
   }
 
   /** Notifies the member of the close after `ms`, if it still has the socket. */
-  private endMember(ms: number): void {
+  private notifyMember(ms: number): void {
     const { node } = this
-    this.lastUp = Math.max(this.lastUp, node.loop.now + ms)
-    node.loop.at(this.lastUp, () => {
+    this.lastToMember = Math.max(this.lastToMember, node.loop.now + ms)
+    node.loop.at(this.lastToMember, () => {
       if (this.state === 'closed') return
       this.state = 'closed'
       if (!node.sockets.delete(this)) return
@@ -201,21 +205,21 @@ export class SimSocket {
     if (this.state === 'closed') return
     this.state = 'closed'
     this.node.sockets.delete(this)
-    this.breakDown()
+    this.abortClient()
   }
 
   /** Injects a network failure. The client notices immediately, and the member after a delay. */
   breakConnection(): void {
-    if (this.torn) return
-    this.torn = true
-    this.breakDown()
-    this.endMember(this.node.prng.exponential(1000))
+    if (this.isSevered) return
+    this.isSevered = true
+    this.abortClient()
+    this.notifyMember(this.node.prng.exponential(1000))
   }
 
-  private breakDown(): void {
+  private abortClient(): void {
     // This may run twice. Once a message has been lost, no later message may arrive.
-    if (this.node.prng.chance(0.5)) this.broken = true
-    if (this.broken) this.arrived = []
-    this.toClient({ over: 'connection cut' })
+    if (this.node.prng.chance(0.5)) this.dropsMessages = true
+    if (this.dropsMessages) this.arrived = []
+    this.toClient({ closed: 'connection cut' })
   }
 }

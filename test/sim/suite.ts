@@ -26,33 +26,33 @@ export interface SuiteOptions {
 await loadEdge()
 
 export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
-  const figures = new RunStats()
+  const stats = new RunStats()
   for (let i = 0; i < options.seeds; i++) {
     const seed = options.from + BigInt(i * options.every)
-    const result = await one(seed, options)
+    const result = await runSeed(seed, options)
     let { failure } = result
     if (failure === null && options.twice) {
-      const again = await one(seed, { ...options, trace: false })
-      if (again.hash !== result.hash)
-        failure = `two runs of the same seed differ: ${result.hash} and ${again.hash}`
+      const rerun = await runSeed(seed, { ...options, trace: false })
+      if (rerun.hash !== result.hash)
+        failure = `two runs of the same seed differ: ${result.hash} and ${rerun.hash}`
     }
-    figures.add(result, failure === null)
+    stats.add(result, failure === null)
     if (failure === null) continue
     console.log(`seed ${seed}: ${failure}`)
     console.log(
       `  at ${(result.virtualMs / 1000).toFixed(3)} virtual seconds, event ${result.steps}, trace ${result.hash}`,
     )
-    console.log(`  replay: ${replayOf(seed, options)}`)
+    console.log(`  replay: ${replayCommand(seed, options)}`)
     if (!options.keepGoing) break
   }
-  return figures
+  return stats
 }
 
-function one(seed: bigint, options: SuiteOptions): Promise<RunResult> {
+function runSeed(seed: bigint, options: SuiteOptions): Promise<RunResult> {
   const nodes = options.nodes > 0 ? options.nodes : seed % 3n === 0n ? 5 : 3
   const print = options.trace ? (line: string) => process.stdout.write(`${line}\n`) : null
-  const course = isDeploymentSeed(seed) ? runDeployment : run
-  return course({
+  const scenario = isDeploymentSeed(seed) ? runDeployment : run
+  return scenario({
     seed,
     nodes,
     seconds: options.seconds,
@@ -62,7 +62,7 @@ function one(seed: bigint, options: SuiteOptions): Promise<RunResult> {
   })
 }
 
-function replayOf(seed: bigint, options: SuiteOptions): string {
+function replayCommand(seed: bigint, options: SuiteOptions): string {
   const nodes = options.nodes > 0 ? ` --nodes ${options.nodes}` : ''
   const seconds = options.seconds > 0 ? ` --seconds ${options.seconds}` : ''
   return `node test/sim/run.ts --seeds 1 --from ${seed}${nodes}${seconds} --trace${options.replay}`

@@ -26,7 +26,7 @@ export interface WatchSpec {
 }
 
 /** An event as the client received it. */
-export interface ToldEvent {
+export interface ReceivedEvent {
   readonly revision: number
   readonly key: string
   /** Null for a delete. */
@@ -35,7 +35,7 @@ export interface ToldEvent {
 }
 
 /** One watch on one stream, and everything that it received. */
-export interface Told {
+export interface WatchRecord {
   readonly spec: WatchSpec
   /** The requested start revision, or 0 to start after the current one. */
   readonly start: number
@@ -45,14 +45,14 @@ export interface Told {
   from: number
   /** The watch has received all of its events through this revision. */
   upTo: number
-  readonly events: ToldEvent[]
+  readonly events: ReceivedEvent[]
   /** The events of a fragmented response whose last fragment has not arrived. */
-  partial: ToldEvent[]
+  partial: ReceivedEvent[]
   /** The compacted revision, if the watch was canceled because of compaction. */
   compacted: number | null
 }
 
-interface Wanted {
+interface WatchRequest {
   readonly spec: WatchSpec
   readonly start: number
 }
@@ -99,26 +99,30 @@ export class WatchClient implements SocketClient {
   readonly id: number
   reading = true
   /** Once set, the client takes no random actions and only stays connected. */
-  private calm = false
+  private stopped = false
   private readonly world: ClientWorld
   private readonly prng: Prng
-  private readonly log: Told[]
-  private readonly draw: () => Wanted
+  private readonly log: WatchRecord[]
+  private readonly draw: () => WatchRequest
   private readonly thinkMs: number
   private socket: SimSocket | SessionWatchStream | null = null
-  private readonly open = new Map<string, Told>()
-  private readonly creating: Told[] = []
-  private readonly cancelling = new Set<string>()
+  private readonly open = new Map<string, WatchRecord>()
+  private readonly creating: WatchRecord[] = []
+  private readonly canceling = new Set<string>()
   /** The watches to create on the next stream. */
-  private wanted: Wanted[] = []
-  private taken = 0
+  private queued: WatchRequest[] = []
+  private bytesRead = 0
   private acknowledging = false
 
   constructor(
     id: number,
     world: ClientWorld,
     prng: Prng,
-    options: { readonly log: Told[]; readonly draw: () => Wanted; readonly thinkMs: number },
+    options: {
+      readonly log: WatchRecord[]
+      readonly draw: () => WatchRequest
+      readonly thinkMs: number
+    },
   ) {
     this.id = id
     this.world = world
@@ -129,26 +133,26 @@ export class WatchClient implements SocketClient {
   }
 
   start(): void {
-    this.wanted.push(this.draw())
+    this.queued.push(this.draw())
     this.connect(null)
     this.actLater()
   }
 
   /** Stops the random actions and resumes reading. */
   stop(): void {
-    this.calm = true
+    this.stopped = true
     this.read()
   }
 
   /** The open watches. */
-  get watches(): Iterable<Told> {
+  get watches(): Iterable<WatchRecord> {
     return this.open.values()
   }
 
   /** Whether the client is connected and has no pending create or cancel requests. */
   get settled(): boolean {
     return (
-      this.socket !== null && this.creating.length + this.wanted.length + this.cancelling.size === 0
+      this.socket !== null && this.creating.length + this.queued.length + this.canceling.size === 0
     )
   }
 
@@ -161,18 +165,18 @@ export class WatchClient implements SocketClient {
     return this.isInSession ? 'the edge' : (this.socket?.node?.object ?? '')
   }
 
-  get where(): string {
-    const { creating, wanted, cancelling, open } = this
-    const at = [...open.values()].map((told) => told.upTo)
-    const waits = `creating ${creating.length}, queued ${wanted.length}, canceling ${cancelling.size}`
-    return `watcher ${this.id} at ${this.peer || 'no member'}: ${waits}, open up to ${at.join(' ')}`
+  get status(): string {
+    const { creating, queued, canceling, open } = this
+    const at = [...open.values()].map((record) => record.upTo)
+    const pending = `creating ${creating.length}, queued ${queued.length}, canceling ${canceling.size}`
+    return `watcher ${this.id} at ${this.peer || 'no member'}: ${pending}, open up to ${at.join(' ')}`
   }
 
   // ---- actions ----
 
   private actLater(): void {
     this.world.loop.after(this.prng.exponential(this.thinkMs), () => {
-      if (this.calm) return
+      if (this.stopped) return
       this.act()
       this.actLater()
     })
@@ -188,19 +192,19 @@ export class WatchClient implements SocketClient {
       this.create(Array.from({ length: prng.between(4, 9) }, () => this.draw()))
     else if (roll < (this.open.size > 5 ? 0.6 : 0.45) && this.open.size > 1)
       this.cancel(prng.pick([...this.open.keys()]))
-    else if (roll < 0.7) this.askProgress()
+    else if (roll < 0.7) this.requestProgress()
     else if (roll < 0.8) this.stall()
     else if (roll < 0.85) this.reconnect()
   }
 
-  create(wanted: readonly Wanted[]): void {
+  create(watches: readonly WatchRequest[]): void {
     const { socket } = this
     if (socket === null) {
-      this.wanted.push(...wanted)
+      this.queued.push(...watches)
       return
     }
     const requests: object[] = []
-    for (const { spec, start } of wanted) {
+    for (const { spec, start } of watches) {
       const filters = [...(spec.noPut ? ['NOPUT'] : []), ...(spec.noDelete ? ['NODELETE'] : [])]
       requests.push({
         create_request: {
@@ -214,7 +218,7 @@ export class WatchClient implements SocketClient {
         },
       })
       const member = this.peer
-      const told: Told = {
+      const record: WatchRecord = {
         spec,
         start,
         member,
@@ -225,8 +229,8 @@ export class WatchClient implements SocketClient {
         partial: [],
         compacted: null,
       }
-      this.creating.push(told)
-      this.log.push(told)
+      this.creating.push(record)
+      this.log.push(record)
     }
     // Requests may share a message.
     if (this.prng.chance(0.5)) this.send(...requests)
@@ -238,17 +242,17 @@ export class WatchClient implements SocketClient {
   }
 
   cancel(id: string): void {
-    this.cancelling.add(id)
+    this.canceling.add(id)
     this.send({ cancel_request: { watch_id: id } })
   }
 
   /** Cancels watches that start in the future, since they block the stream's progress responses. */
   cancelFuture(revision: number): void {
-    for (const [id, told] of this.open)
-      if (told.from > revision + 1 && !this.cancelling.has(id)) this.cancel(id)
+    for (const [id, record] of this.open)
+      if (record.from > revision + 1 && !this.canceling.has(id)) this.cancel(id)
   }
 
-  askProgress(): void {
+  requestProgress(): void {
     this.send({ progress_request: {} })
   }
 
@@ -266,7 +270,7 @@ export class WatchClient implements SocketClient {
   }
 
   private reconnect(): void {
-    this.socket?.leave()
+    this.socket?.disconnect()
     this.disconnected()
   }
 
@@ -284,19 +288,19 @@ export class WatchClient implements SocketClient {
       acks,
       who: { verified: this.world.root },
     }
-    this.taken = 0
+    this.bytesRead = 0
     const node = this.prng.pick(nodes)
     const { sessions } = this.world
     this.socket = sessions?.isChosen()
       ? sessions.watch(node, options.requireLeader, this)
       : new SimSocket(node, options, this)
-    const { wanted } = this
-    this.wanted = []
-    if (wanted.length > 0) this.create(wanted)
+    const { queued } = this
+    this.queued = []
+    if (queued.length > 0) this.create(queued)
   }
 
-  over(why: string): void {
-    this.trace('watch stream ended', why)
+  onClose(reason: string): void {
+    this.trace('watch stream ended', reason)
     this.disconnected()
   }
 
@@ -304,15 +308,15 @@ export class WatchClient implements SocketClient {
   private disconnected(): void {
     const before = this.socket?.node ?? null
     this.socket = null
-    for (const [id, told] of this.open) {
-      if (this.cancelling.has(id)) continue
+    for (const [id, record] of this.open) {
+      if (this.canceling.has(id)) continue
       this.hit('watch resumed')
-      this.wanted.push({ spec: told.spec, start: told.upTo + 1 })
+      this.queued.push({ spec: record.spec, start: record.upTo + 1 })
     }
-    for (const { spec, start } of this.creating) this.wanted.push({ spec, start })
+    for (const { spec, start } of this.creating) this.queued.push({ spec, start })
     this.open.clear()
     this.creating.length = 0
-    this.cancelling.clear()
+    this.canceling.clear()
     this.world.loop.after(200 + this.prng.exponential(500), () => this.connect(before))
   }
 
@@ -326,150 +330,153 @@ export class WatchClient implements SocketClient {
         this.acknowledgeLater()
         return
       }
-      socket.send(String(this.taken))
+      socket.send(String(this.bytesRead))
     })
   }
 
   // ---- responses ----
 
-  heard(data: string | Uint8Array): void {
-    this.taken += data.length
+  onMessage(data: string | Uint8Array): void {
+    this.bytesRead += data.length
     this.acknowledgeLater()
-    for (const message of asJSON(data)) this.heardResponse(message)
+    for (const message of asJSON(data)) this.onResponse(message)
   }
 
-  private heardResponse(message: string): void {
+  private onResponse(message: string): void {
     const { result, error } = JSON.parse(message) as {
       result?: WireResult
       error?: { message: string }
     }
-    if (error !== undefined) this.failed(error.message)
-    else if (result === undefined) this.wrong(`received an empty message: ${message}`)
-    else if (result.created) this.created(result)
-    else if (result.canceled) this.canceled(result)
-    else if (result.events === undefined) this.progressed(result)
-    else this.told(result)
+    if (error !== undefined) this.onError(error.message)
+    else if (result === undefined) this.fail(`received an empty message: ${message}`)
+    else if (result.created) this.onCreated(result)
+    else if (result.canceled) this.onCanceled(result)
+    else if (result.events === undefined) this.onProgress(result)
+    else this.onEvents(result)
   }
 
-  private failed(message: string): void {
-    const known = ERRORS.find(([words]) => message.includes(words))
-    if (known === undefined) this.wrong(`the stream ended with an unexpected error: ${message}`)
+  private onError(message: string): void {
+    const known = ERRORS.find(([expected]) => message.includes(expected))
+    if (known === undefined) this.fail(`the stream ended with an unexpected error: ${message}`)
     if (known[1] !== null) this.hit(known[1])
   }
 
-  private created(result: WireResult): void {
-    const told = this.creating.shift()
+  private onCreated(result: WireResult): void {
+    const record = this.creating.shift()
     const id = result.watch_id ?? '0'
-    if (told === undefined) this.wrong(`watch ${id} was created without a request`)
-    if (result.canceled) this.wrong(`a watch was rejected: ${result.cancel_reason}`)
-    if (this.open.has(id)) this.wrong(`watch ${id} was created while it was already open`)
+    if (record === undefined) this.fail(`watch ${id} was created without a request`)
+    if (result.canceled) this.fail(`a watch was rejected: ${result.cancel_reason}`)
+    if (this.open.has(id)) this.fail(`watch ${id} was created while it was already open`)
     this.hit('watch made anew')
-    told.from = told.start > 0 ? told.start : Number(result.header.revision ?? 0) + 1
-    told.upTo = told.from - 1
-    this.open.set(id, told)
-    this.trace('watch created', id, told.from)
+    record.from = record.start > 0 ? record.start : Number(result.header.revision ?? 0) + 1
+    record.upTo = record.from - 1
+    this.open.set(id, record)
+    this.trace('watch created', id, record.from)
   }
 
-  private canceled(result: WireResult): void {
+  private onCanceled(result: WireResult): void {
     const id = result.watch_id ?? '0'
-    const told = this.open.get(id)
+    const record = this.open.get(id)
     if (result.compact_revision === undefined) {
       // A watch is denied later if a member created it anonymously before applying the auth switch.
-      const unnamed =
-        this.world.authEnabled && result.cancel_reason === DENIED && told !== undefined
-      if (!this.cancelling.delete(id) && !unnamed)
-        this.wrong(`watch ${id} was canceled without a request`)
+      const wasAnonymous =
+        this.world.authEnabled && result.cancel_reason === DENIED && record !== undefined
+      if (!this.canceling.delete(id) && !wasAnonymous)
+        this.fail(`watch ${id} was canceled without a request`)
       this.open.delete(id)
-      if (unnamed) this.create([{ spec: told.spec, start: told.upTo + 1 }])
+      if (wasAnonymous) this.create([{ spec: record.spec, start: record.upTo + 1 }])
       return
     }
     const compacted = Number(result.compact_revision)
     this.trace('watch compacted', id, compacted)
-    if (told === undefined) this.wrong(`watch ${id} was canceled as compacted, but is not open`)
-    if (told.upTo + 1 >= compacted)
-      this.wrong(
-        `watch ${id} was canceled as compacted at ${compacted}, but had received all events through ${told.upTo}`,
+    if (record === undefined) this.fail(`watch ${id} was canceled as compacted, but is not open`)
+    if (record.upTo + 1 >= compacted)
+      this.fail(
+        `watch ${id} was canceled as compacted at ${compacted}, but had received all events through ${record.upTo}`,
       )
-    told.compacted = compacted
+    record.compacted = compacted
     this.open.delete(id)
     this.hit('watch cancelled as compacted')
-    if (this.cancelling.has(id)) return
+    if (this.canceling.has(id)) return
     // A compacted watch stays on its stream until the client cancels it.
     this.cancel(id)
     this.hit('watch gap after a compaction')
-    this.create([{ spec: told.spec, start: compacted }])
+    this.create([{ spec: record.spec, start: compacted }])
   }
 
-  private progressed(result: WireResult): void {
+  private onProgress(result: WireResult): void {
     const id = result.watch_id ?? '0'
     const revision = Number(result.header.revision ?? 0)
     this.hit('watch progress heard')
     this.trace('watch progress', id, revision)
-    for (const [name, told] of id === ALL_WATCHES ? [...this.open] : [[id, this.at(id)] as const]) {
-      if (id !== ALL_WATCHES && !told.spec.progress)
-        this.wrong(`watch ${name} received a progress notification that it did not request`)
-      if (revision < told.upTo || told.partial.length > 0)
-        this.wrong(
-          `watch ${name} received progress at ${revision}, out of order with its events through ${told.upTo}`,
+    for (const [name, record] of id === ALL_WATCHES
+      ? [...this.open]
+      : [[id, this.recordOf(id)] as const]) {
+      if (id !== ALL_WATCHES && !record.spec.progress)
+        this.fail(`watch ${name} received a progress notification that it did not request`)
+      if (revision < record.upTo || record.partial.length > 0)
+        this.fail(
+          `watch ${name} received progress at ${revision}, out of order with its events through ${record.upTo}`,
         )
-      told.upTo = revision
+      record.upTo = revision
     }
   }
 
-  private told(result: WireResult): void {
+  private onEvents(result: WireResult): void {
     const id = result.watch_id ?? '0'
-    const told = this.at(id)
+    const record = this.recordOf(id)
     const events = (result.events ?? []).map(eventOf)
-    let last = told.partial.at(-1)?.revision ?? 0
+    let last = record.partial.at(-1)?.revision ?? 0
     this.trace('watch events', id, events.length)
     for (const { revision } of events) {
-      if (revision <= told.upTo)
-        this.wrong(
-          `watch ${id} received revision ${revision} after it was complete through ${told.upTo}`,
+      if (revision <= record.upTo)
+        this.fail(
+          `watch ${id} received revision ${revision} after it was complete through ${record.upTo}`,
         )
-      if (revision < last) this.wrong(`watch ${id} received revision ${revision} after ${last}`)
+      if (revision < last) this.fail(`watch ${id} received revision ${revision} after ${last}`)
       last = revision
     }
     if (events.length === 0 || last > Number(result.header.revision))
-      this.wrong(`watch ${id} received an invalid response: ${JSON.stringify(result)}`)
-    told.partial.push(...events)
+      this.fail(`watch ${id} received an invalid response: ${JSON.stringify(result)}`)
+    record.partial.push(...events)
     if (result.fragment) {
-      if (!told.spec.fragment) this.wrong(`watch ${id} received a fragment that it did not request`)
+      if (!record.spec.fragment)
+        this.fail(`watch ${id} received a fragment that it did not request`)
       this.hit('watch response in fragments')
       return
     }
-    for (const event of told.partial) {
-      told.events.push(event)
+    for (const event of record.partial) {
+      record.events.push(event)
       this.hit('watch event heard')
     }
-    told.partial = []
-    told.upTo = last
+    record.partial = []
+    record.upTo = last
   }
 
-  private at(id: string): Told {
-    return this.open.get(id) ?? this.wrong(`watch ${id} received a response, but is not open`)
+  private recordOf(id: string): WatchRecord {
+    return this.open.get(id) ?? this.fail(`watch ${id} received a response, but is not open`)
   }
 
-  private wrong(what: string): never {
-    violated(`watcher ${this.id} at ${this.peer}: ${what}`)
+  private fail(problem: string): never {
+    violated(`watcher ${this.id} at ${this.peer}: ${problem}`)
   }
 
   private hit(fault: Fault): void {
     this.world.faults.hit(fault)
   }
 
-  private trace(what: string, ...parts: (string | number)[]): void {
+  private trace(label: string, ...parts: (string | number)[]): void {
     const { trace, loop } = this.world
-    trace.event(loop.now, what, `watcher ${this.id}`, this.peer, ...parts)
+    trace.event(loop.now, label, `watcher ${this.id}`, this.peer, ...parts)
   }
 }
 
-function eventOf(event: NonNullable<WireResult['events']>[number]): ToldEvent {
+function eventOf(event: NonNullable<WireResult['events']>[number]): ReceivedEvent {
   const { kv } = event
-  const told = kvOf(kv)
-  const { key, mod } = told
+  const decoded = kvOf(kv)
+  const { key, mod } = decoded
   if (event.type !== 'DELETE')
-    return { revision: mod, key, kv: told, prev: event.prev_kv ? kvOf(event.prev_kv) : null }
+    return { revision: mod, key, kv: decoded, prev: event.prev_kv ? kvOf(event.prev_kv) : null }
   if (Object.keys(kv).length !== 2)
     violated(`a delete event has more than a key and revision: ${JSON.stringify(event)}`)
   return { revision: mod, key, kv: null, prev: event.prev_kv ? kvOf(event.prev_kv) : null }

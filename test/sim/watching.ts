@@ -6,15 +6,15 @@
 import { violated } from '../harness/faults.ts'
 import { Prng } from '../harness/prng.ts'
 import type { ClientWorld } from './client.ts'
-import { type Told, WatchClient, type WatchSpec } from './watcher.ts'
+import { WatchClient, type WatchRecord, type WatchSpec } from './watcher.ts'
 
 /** In virtual milliseconds. */
-const SETTLE_WITHIN = 30_000
-const LEVEL_WITHIN = 120_000
-const ASK_EVERY = 300
+const SETTLE_TIMEOUT_MS = 30_000
+const CATCH_UP_TIMEOUT_MS = 120_000
+const POLL_MS = 300
 
 /** A key that is watched but never written. */
-const NOBODY_WRITES = 'nobody writes it'
+const UNWRITTEN_KEY = 'nobody writes it'
 
 /** The key that every stream watches at the end of a run. */
 export const WOKEN_KEY = 'woken'
@@ -29,31 +29,39 @@ const WOKEN: WatchSpec = {
   progress: false,
 }
 
-const NO_EVENTS = { spec: { ...WOKEN, key: NOBODY_WRITES }, start: 0 }
+const NO_EVENTS = { spec: { ...WOKEN, key: UNWRITTEN_KEY }, start: 0 }
 
-export class Watching {
-  readonly told: Told[] = []
+export class Watchers {
+  readonly records: WatchRecord[] = []
   private readonly world: ClientWorld
   private readonly clients: WatchClient[] = []
   private readonly prng: Prng
   /** Returns the highest revision that any client has observed. */
-  private readonly seen: () => number
+  private readonly maxRevision: () => number
 
-  constructor(world: ClientWorld, seed: bigint, seen: () => number) {
+  constructor(world: ClientWorld, seed: bigint, maxRevision: () => number) {
     this.world = world
-    this.seen = seen
+    this.maxRevision = maxRevision
     this.prng = new Prng(seed, 'watching')
     const thinkMs = this.prng.pick([400, 1000, 3000])
     for (let id = this.prng.between(2, 4); id > 0; id--) {
       const prng = new Prng(seed, `watcher ${id}`)
       this.clients.push(
-        new WatchClient(id, world, prng, { log: this.told, draw: () => this.draw(prng), thinkMs }),
+        new WatchClient(id, world, prng, {
+          log: this.records,
+          draw: () => this.draw(prng),
+          thinkMs,
+        }),
       )
     }
     if (this.prng.chance(0.5)) {
       const prng = new Prng(seed, 'quiet watcher')
       this.clients.push(
-        new WatchClient(0, world, prng, { log: this.told, draw: () => NO_EVENTS, thinkMs: 30_000 }),
+        new WatchClient(0, world, prng, {
+          log: this.records,
+          draw: () => NO_EVENTS,
+          thinkMs: 30_000,
+        }),
       )
     }
   }
@@ -70,7 +78,7 @@ export class Watching {
     const [key, end] = prng.pick([
       [`k${prng.int(4)}`, ''],
       ['b0003', ''],
-      [NOBODY_WRITES, ''],
+      [UNWRITTEN_KEY, ''],
       ['k', 'l'],
       ['b', 'c'],
       ['b0002', 'b0009'],
@@ -89,9 +97,13 @@ export class Watching {
       progress: prng.chance(0.2),
     }
     const roll = prng.float()
-    const seen = this.seen()
+    const maxRevision = this.maxRevision()
     const start =
-      roll < 0.5 ? 0 : roll < 0.9 ? Math.max(1, seen - prng.int(60)) : seen + prng.between(1, 5)
+      roll < 0.5
+        ? 0
+        : roll < 0.9
+          ? Math.max(1, maxRevision - prng.int(60))
+          : maxRevision + prng.between(1, 5)
     return { spec, start }
   }
 
@@ -106,8 +118,8 @@ export class Watching {
       for (const client of this.clients) client.cancelFuture(revision)
       return this.clients.every((client) => client.settled)
     }
-    this.until(SETTLE_WITHIN, settled, () =>
-      violated(`streams did not settle at ${loop.now}\n${this.where()}`),
+    this.until(SETTLE_TIMEOUT_MS, settled, () =>
+      violated(`streams did not settle at ${loop.now}\n${this.describe()}`),
     )
   }
 
@@ -120,49 +132,49 @@ export class Watching {
     for (const client of waiting) client.create([NO_EVENTS])
     return () => {
       waiting = waiting.filter((client) => client.isInSession && !client.settled)
-      return waiting[0]?.where ?? null
+      return waiting[0]?.status ?? null
     }
   }
 
   /** Checks that every watch reaches `revision` within a bounded time. */
-  level(revision: number): void {
+  catchUp(revision: number): void {
     const behind = (): WatchClient[] =>
       this.clients.filter(
-        (client) => !client.settled || [...client.watches].some((told) => told.upTo < revision),
+        (client) => !client.settled || [...client.watches].some((record) => record.upTo < revision),
       )
-    const ask = (): boolean => {
-      const late = behind()
-      for (const client of late) client.askProgress()
-      return late.length === 0
+    const poll = (): boolean => {
+      const lagging = behind()
+      for (const client of lagging) client.requestProgress()
+      return lagging.length === 0
     }
-    this.until(LEVEL_WITHIN, ask, () =>
-      violated(`watches did not catch up to revision ${revision}\n${this.where()}`),
+    this.until(CATCH_UP_TIMEOUT_MS, poll, () =>
+      violated(`watches did not catch up to revision ${revision}\n${this.describe()}`),
     )
   }
 
   /**
    * Reports whether every stream has received a put or delete of WOKEN_KEY at or after `revision`.
    */
-  heard(revision: number, deleted: boolean): boolean {
+  allReceived(revision: number, deleted: boolean): boolean {
     return this.clients.every((client) =>
-      [...client.watches].some((told) =>
-        told.events.some(
+      [...client.watches].some((record) =>
+        record.events.some(
           (e) => e.key === WOKEN_KEY && e.revision >= revision && (e.kv === null) === deleted,
         ),
       ),
     )
   }
 
-  private until(ms: number, done: () => boolean, late: () => never): void {
+  private until(ms: number, done: () => boolean, onTimeout: () => never): void {
     const { loop } = this.world
     const end = loop.now + ms
     while (!done()) {
-      if (loop.now >= end) late()
-      loop.run(loop.now + ASK_EVERY)
+      if (loop.now >= end) onTimeout()
+      loop.run(loop.now + POLL_MS)
     }
   }
 
-  where(): string {
-    return this.clients.map((client) => `  ${client.where}`).join('\n')
+  describe(): string {
+    return this.clients.map((client) => `  ${client.status}`).join('\n')
   }
 }

@@ -123,9 +123,9 @@ export class Workload {
       [this.leases > 0 ? mix.leases * 2 : 0, () => this.keepAlive()],
     ]
     let roll = prng.float() * table.reduce((sum, [w]) => sum + w, 0)
-    for (const [w, make] of table) {
+    for (const [w, create] of table) {
       roll -= w
-      if (roll < 0) return make()
+      if (roll < 0) return create()
     }
     return this.read(client)
   }
@@ -248,7 +248,7 @@ export class Workload {
   /** A transaction with a large range delete and other changes, all at one revision. */
   private sweep(): KvOp {
     const { prng } = this
-    const all = [
+    const ops = [
       this.put('k0'),
       { kind: 'delete', key: 'b', end: 'c', prevKv: prng.chance(0.3) } as const,
       this.put('k9'),
@@ -256,7 +256,7 @@ export class Workload {
     return {
       kind: 'txn',
       compare: [],
-      success: prng.chance(0.5) ? all : prng.shuffle(all),
+      success: prng.chance(0.5) ? ops : prng.shuffle(ops),
       failure: [],
     }
   }

@@ -4,11 +4,11 @@
  */
 import { violated } from '../../harness/faults.ts'
 import type { Model } from '../model.ts'
-import type { Told, ToldEvent, WatchSpec } from '../watcher.ts'
+import type { ReceivedEvent, WatchRecord, WatchSpec } from '../watcher.ts'
 import { deepEqual } from './deep-equal.ts'
 
 /** Returns the number of events compared. */
-export function checkWatches(records: readonly Told[], model: Model): number {
+export function checkWatches(records: readonly WatchRecord[], model: Model): number {
   let compared = 0
   for (const record of records) {
     if (record.from === 0) continue
@@ -25,7 +25,7 @@ export function checkWatches(records: readonly Told[], model: Model): number {
   return compared
 }
 
-function checkWatch(record: Told, model: Model): void {
+function checkWatch(record: WatchRecord, model: Model): void {
   const { changes } = model
   let n = 0
   for (let i = firstFrom(model, record.from); i < changes.length; i++) {
@@ -50,7 +50,7 @@ function checkWatch(record: Told, model: Model): void {
 }
 
 /** Checks an event's previous value, which may be missing if it has been compacted. */
-function checkPrevious(record: Told, event: ToldEvent, model: Model): void {
+function checkPrevious(record: WatchRecord, event: ReceivedEvent, model: Model): void {
   const before = record.spec.prevKv ? model.get(event.key, event.revision - 1) : null
   if (deepEqual(event.prev, before)) return
   if (event.prev === null && event.revision - 1 < model.compacted) return
@@ -82,7 +82,7 @@ function firstFrom({ changes }: Model, revision: number): number {
   return lo
 }
 
-function fail({ spec, client, member, start, from, upTo }: Told, problem: string): never {
+function fail({ spec, client, member, start, from, upTo }: WatchRecord, problem: string): never {
   const text = JSON.stringify({ spec, start, from, upTo })
   violated(`watcher ${client} at ${member}, ${text}: ${problem}`)
 }

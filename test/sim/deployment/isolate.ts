@@ -249,15 +249,15 @@ export class Isolate {
     const webSocket = this.newSocket()
     const link = new SimSocket(node, options, {
       reading: true,
-      heard: (data) => webSocket.receive(data),
-      over: () => webSocket.hangUp(),
+      onMessage: (data) => webSocket.receive(data),
+      onClose: () => webSocket.hangUp(),
     })
     webSocket.connect({
       send(data) {
         webSocket.bufferedAmount -= data.length
         link.send(data)
       },
-      close: () => link.leave(),
+      close: () => link.disconnect(),
     })
     return new EdgeResponse(null, { webSocket })
   }

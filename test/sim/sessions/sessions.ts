@@ -22,7 +22,7 @@ import { SessionWatchStream } from './watch-stream.ts'
 
 const ISOLATES = 2
 /** Every call must finish within this many virtual milliseconds after the faults stop. */
-const FINISH_WITHIN = 60_000
+const FINISH_TIMEOUT_MS = 60_000
 const POLL_MS = 200
 
 /** A client certificate for root, as Cloudflare reports it. */
@@ -52,7 +52,7 @@ export class Sessions {
   /** The session for new calls, by isolate and path. */
   private readonly current = new Map<string, Connection>()
   /** Calls other than watches that have no final response yet. */
-  private unanswered = 0
+  private pending = 0
   /** The fraction of calls that use a session bound to one member, which has no failover. */
   private readonly bound: number
 
@@ -135,13 +135,13 @@ export class Sessions {
   async finish(silentWatcher: () => string | null): Promise<void> {
     this.isActive = false
     const { loop } = this.world
-    const deadline = loop.now + FINISH_WITHIN
+    const deadline = loop.now + FINISH_TIMEOUT_MS
     for (;;) {
-      const calls = this.unanswered + this.running
-      const waiting = silentWatcher() ?? (calls > 0 ? `${this.unanswered} calls` : null)
+      const calls = this.pending + this.running
+      const waiting = silentWatcher() ?? (calls > 0 ? `${this.pending} calls` : null)
       if (waiting === null) break
       if (loop.now >= deadline)
-        violated(`no response in a session ${FINISH_WITHIN / 1000} s after healing: ${waiting}`)
+        violated(`no response in a session ${FINISH_TIMEOUT_MS / 1000} s after healing: ${waiting}`)
       await this.time.run(POLL_MS)
     }
     for (const isolate of this.isolates) isolate?.evict()
@@ -151,11 +151,11 @@ export class Sessions {
   private send(
     connection: Connection,
     call: ICall,
-    done: (a: ICallResponse | null) => void,
+    done: (response: ICallResponse | null) => void,
   ): number {
     const chunks: Uint8Array[] = []
     const wire = callOf(call)
-    this.unanswered++
+    this.pending++
     const id = connection.call(wire, (response) => {
       if (response?.message) chunks.push(response.message)
       if (response?.partial) this.world.faults.hit('session response in chunks')
@@ -163,7 +163,7 @@ export class Sessions {
         connection.acknowledge(id, response.message?.length ?? 0)
         return
       }
-      this.unanswered--
+      this.pending--
       done(
         response && {
           code: response.code ?? 0,
@@ -201,7 +201,7 @@ export class Sessions {
 
   private connection(slot: number, node: SimNode): Connection {
     const { prng, time } = this
-    const { loop, faults, net, authEnabled: secured } = this.world
+    const { loop, faults, net, authEnabled } = this.world
     const path = prng.chance(this.bound) ? `/members/${nameOf(node)}/v3/session` : '/v3/session'
     const key = `${slot}${path}`
     const known = this.current.get(key)
@@ -211,7 +211,9 @@ export class Sessions {
     this.current.set(key, connection)
     const isolate = this.isolate(slot)
     time.wake()
-    time.spawn(async () => connection.onUpgrade(await isolate.upgrade(path, secured ? ROOT : {})))
+    time.spawn(async () =>
+      connection.onUpgrade(await isolate.upgrade(path, authEnabled ? ROOT : {})),
+    )
     return connection
   }
 

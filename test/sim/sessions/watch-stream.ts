@@ -39,7 +39,7 @@ export class SessionWatchStream {
       this.connection.request({ call: this.id, request })
   }
 
-  leave(): void {
+  disconnect(): void {
     this.isClosed = true
     this.connection.cancel(this.id)
   }
@@ -60,13 +60,13 @@ export class SessionWatchStream {
     if (partial) return
     const response = Buffer.concat(this.chunks)
     this.chunks = []
-    this.client.heard(frame(response))
+    this.client.onMessage(frame(response))
   }
 
   private onEnd(response: CallResponse | null): void {
     this.isClosed = true
     if (response !== null && !EXPECTED.includes(response.code ?? Code.OK))
       violated(`a watch stream in a session ended with code ${response.code}: ${response.text}`)
-    this.client.over(response?.text ?? 'connection cut')
+    this.client.onClose(response?.text ?? 'connection cut')
   }
 }
