@@ -35,7 +35,7 @@ import { loseSender } from './quorum-loss.ts'
 import { buildSnapshotFile, RestoreScenario } from './restore.ts'
 import { describeFailure, type RunOptions, type RunResult } from './result.ts'
 import { hasSessions, Sessions } from './sessions/sessions.ts'
-import { Watchers, WOKEN_KEY } from './watching.ts'
+import { Watchers, WOKEN_KEY } from './watchers.ts'
 import { drawMix, Workload } from './workload.ts'
 
 /**
