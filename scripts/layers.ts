@@ -32,7 +32,7 @@ export const MODULES: Readonly<Record<string, readonly (readonly string[])[]>> =
     ['.'],
     ['binding'],
     ['session'],
-    ['owner', 'gateway'],
+    ['admin', 'gateway'],
     ['http'],
     ['service'],
     ['routing'],

@@ -40,7 +40,7 @@ test('the check reports that nothing is installed', () => {
   for (const typeScript of [true, false])
     expect(run({ modules: false, typeScript })).toEqual({
       status: 1,
-      stderr: 'quorate: nothing is installed here yet: run npm install first.\n',
+      stderr: 'quorate: dependencies are not installed. Run npm install first.\n',
     })
 })
 
@@ -48,6 +48,6 @@ test('the check reports a Node that cannot run TypeScript', () => {
   const { status, stderr } = run({ modules: true, typeScript: false })
   expect(status).toBe(1)
   expect(stderr).toMatch(
-    /^quorate: this Node \(v\S+\) does not run TypeScript\. npm install brings one .*\n$/,
+    /^quorate: Node v\S+ cannot run TypeScript\. Use Node 22\.18 or newer, .*\n$/,
   )
 })

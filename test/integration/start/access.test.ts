@@ -102,7 +102,7 @@ describe('with a password', () => {
     }
     expect(
       (await ask(`${url}/v3/auth/authenticate`, { body: '{"name":"root","password":"x"}' })).text,
-    ).toMatch(/has not been made yet/)
+    ).toMatch(/has not been created/)
     // What it says to do first, with the password that is asked for.
     const banner = run.output().replaceAll(/\\\n +/g, '')
     const calls = [...banner.matchAll(/^ {2}npx quorate (.*)$/gm)].map(([, args = '']) =>

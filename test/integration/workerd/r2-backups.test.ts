@@ -32,7 +32,7 @@ test('backups into R2: one a change, the oldest go, and a cluster of the newest 
   const none = await fetch(`${url}/clusters/third/restore?from=default/none.db`, { method: 'POST' })
   expect([none.status, ((await none.json()) as { message: string }).message]).toEqual([
     404,
-    'quorate: there is no backup default/none.db',
+    'quorate: backup default/none.db does not exist',
   ])
   // A cluster that is not there is no reason to lose the backup of one that is.
   await put('more')
@@ -40,7 +40,7 @@ test('backups into R2: one a change, the oldest go, and a cluster of the newest 
     `${url}/scheduled?time=${night + 9 * 86_400_000}&clusters=nowhere,default`,
     { method: 'POST' },
   )
-  expect([failed.status, await failed.text()]).toEqual([500, 'Error: no backup of nowhere'])
+  expect([failed.status, await failed.text()]).toEqual([500, 'Error: backup failed for nowhere'])
   const after = (await (await fetch(`${url}/clusters/default/backups`)).json()) as {
     backups: string[]
   }

@@ -142,11 +142,17 @@ describe('a cluster', () => {
 describe('what is refused', () => {
   const long = 'a'.repeat(64)
   test.each([
-    ['POST', '/clusters/UPPER', {}, 400, 'the name of a cluster is 1 to 63 of a-z, 0-9 and -'],
-    ['POST', `/clusters/${long}`, {}, 400, 'the name of a cluster'],
-    ['POST', '/clusters/a%2fb', {}, 400, 'the name of a cluster'],
-    ['GET', '/clusters/A', undefined, 400, 'the name of a cluster'],
-    ['DELETE', '/clusters/..%2f', undefined, 400, 'the name of a cluster'],
+    [
+      'POST',
+      '/clusters/UPPER',
+      {},
+      400,
+      'a cluster name must be 1 to 63 characters of a-z, 0-9 and -',
+    ],
+    ['POST', `/clusters/${long}`, {}, 400, 'a cluster name must be'],
+    ['POST', '/clusters/a%2fb', {}, 400, 'a cluster name must be'],
+    ['GET', '/clusters/A', undefined, 400, 'a cluster name must be'],
+    ['DELETE', '/clusters/..%2f', undefined, 400, 'a cluster name must be'],
     [
       'POST',
       '/clusters/x',
@@ -159,11 +165,11 @@ describe('what is refused', () => {
       '/clusters/x',
       { regions: ['wnam'], members: ['a', 'b'] },
       400,
-      'as many regions as members',
+      'members and regions must have the same length',
     ],
-    ['POST', '/clusters/x', { members: ['a', 'a'] }, 400, 'two members share a name'],
-    ['POST', '/clusters/x', { members: ['A'] }, 400, 'the name of a member'],
-    ['POST', '/clusters/x', { members: [''] }, 400, 'the name of a member'],
+    ['POST', '/clusters/x', { members: ['a', 'a'] }, 400, 'member names must be unique'],
+    ['POST', '/clusters/x', { members: ['A'] }, 400, 'a member name must be'],
+    ['POST', '/clusters/x', { members: [''] }, 400, 'a member name must be'],
     ['POST', '/clusters/x', { members: [] }, 400, 'one to 9 members'],
     [
       'POST',
@@ -172,18 +178,18 @@ describe('what is refused', () => {
       400,
       `one to ${MAX_INITIAL_MEMBERS} members`,
     ],
-    ['POST', '/clusters/x', { members: [1] }, 400, 'members is a list of names'],
-    ['POST', '/clusters/x', { members: 'm1' }, 400, 'members is a list of names'],
-    ['POST', '/clusters/x', { region: ['wnam'] }, 400, 'nothing else: region'],
-    ['POST', '/clusters/x', [], 400, 'a cluster is made by'],
+    ['POST', '/clusters/x', { members: [1] }, 400, 'members must be an array of strings'],
+    ['POST', '/clusters/x', { members: 'm1' }, 400, 'members must be an array of strings'],
+    ['POST', '/clusters/x', { region: ['wnam'] }, 400, 'unknown field "region"'],
+    ['POST', '/clusters/x', [], 400, 'the body must be empty or a JSON object'],
     [
       'POST',
       '/clusters/default',
       { regions: ['weur'] },
       400,
-      'the default cluster is made as it is configured',
+      'must match QUORATE_MEMBERS and QUORATE_REGIONS',
     ],
-    ['DELETE', '/clusters/default', undefined, 400, "can't be deleted"],
+    ['DELETE', '/clusters/default', undefined, 400, 'cannot be deleted'],
     ['GET', '/clusters/nowhere', undefined, 404, 'cluster nowhere does not exist'],
     ['DELETE', '/clusters/nowhere', undefined, 404, 'cluster nowhere does not exist'],
     [
@@ -251,7 +257,7 @@ describe('what is refused', () => {
     const [status, { message }] = await d.json('POST', `/clusters/${fresh()}`)
     expect([status, message]).toEqual([
       503,
-      'quorate: cluster default has not been made yet: POST /clusters/default makes it',
+      'quorate: cluster default has not been created. Create it with POST /clusters/default',
     ])
     expect(await d.refused(`/clusters/${fresh()}/v3/kv/range`, key('k'))).toContain(
       'POST /clusters/default makes it',
@@ -284,7 +290,7 @@ describe('the edge remembers where a cluster is', () => {
     const [status, { message }] = await d.json('POST', `/clusters/${cold}/v3/kv/put`, key('k'))
     expect([status, message]).toEqual([
       503,
-      `quorate: cluster ${cold} can't be found now: etcdserver: request timed out`,
+      `quorate: failed to look up cluster ${cold}: etcdserver: request timed out`,
     ])
     d.lost.clear()
     await d.ok(`/clusters/${cold}/v3/kv/put`, key('k'))
@@ -364,7 +370,7 @@ describe('the edge remembers where a cluster is', () => {
     const d = new Deployment()
     const name = fresh()
     const record = register(d.cluster, name)
-    const making = `quorate: cluster ${name} is being made: POST /clusters/${name} once more goes on with it`
+    const making = `quorate: cluster ${name} is being created. Repeat POST /clusters/${name} to resume`
     expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
     bootstrap(d.cluster, record)
     expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)

@@ -129,7 +129,7 @@ describe('backups', () => {
     expect(first).toEqual(new Set(['default', a, b]))
     await d.ok(`/clusters/${b}`, {}, OWNER, 'DELETE')
     await expect(scheduledBackups(env, (target) => d.client(target), now)).rejects.toThrow(
-      `no backup of ${b}`,
+      `backup failed for ${b}`,
     )
   })
 })
@@ -263,7 +263,7 @@ describe('a backup', () => {
     failures = Number.POSITIVE_INFINITY
     expect(await d.json('POST', `/clusters/${name}/backup`)).toMatchObject([
       503,
-      { message: 'quorate: the bucket for backups failed: we encountered an internal error' },
+      { message: 'quorate: backup bucket error: we encountered an internal error' },
     ])
     expect(files.size).toBe(1)
   })

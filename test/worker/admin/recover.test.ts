@@ -44,7 +44,7 @@ describe('recover', () => {
       unsure_entries: '2',
       lost_members: ['m1'],
     })
-    expect(body.warning).toMatch(/is lost/)
+    expect(body.warning).toMatch(/are lost/)
     const target = { cluster: 'shop', member: 'm2' }
     expect(asked.map((call) => [call.method, call.target])).toEqual([
       [Method.MEMBER_ADDRESSES, target],

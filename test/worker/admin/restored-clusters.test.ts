@@ -141,9 +141,9 @@ describe('a restore into a cluster of its own', () => {
 
   test.each([
     ['?regions=mars', 'unknown region "mars"'],
-    ['?members=', 'the name of a member'],
-    ['?members=a,b&regions=wnam', 'as many regions as members'],
-    ['?bump-revision=5', 'go together'],
+    ['?members=', 'a member name must be'],
+    ['?members=a,b&regions=wnam', 'members and regions must have the same length'],
+    ['?bump-revision=5', 'must be used together'],
     ['?from=nowhere/x.db', 'bucket'],
   ])('%s is refused, and nothing is on record', async (query, message) => {
     const d = new Deployment()
@@ -164,7 +164,7 @@ describe('a restore into a cluster of its own', () => {
     'of %s is refused as no snapshot, by any name and however it is sent, and nothing is on record',
     async (_, file) => {
       const d = new Deployment({ BACKUP_FILES: filesOf({ 'x/page.db': file }) })
-      const message = 'quorate: this file is no snapshot: it is no database of etcd (bbolt)'
+      const message = 'quorate: invalid snapshot: it is not an etcd (bbolt) database'
       for (const query of ['', '?skip-hash-check=true']) {
         const name = fresh()
         expect(await restore(d, `/clusters/${name}/restore${query}`, file)).toMatchObject([
@@ -175,7 +175,7 @@ describe('a restore into a cluster of its own', () => {
         const from = `/clusters/${name}/restore?from=x/page.db${query.replace('?', '&')}`
         const kept =
           file.length === 0
-            ? [404, { message: 'quorate: there is no backup x/page.db' }]
+            ? [404, { message: 'quorate: backup x/page.db does not exist' }]
             : [400, { message }]
         expect(await restore(d, from, new Uint8Array(1))).toMatchObject(kept)
         expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
@@ -195,14 +195,14 @@ describe('a restore into a cluster of its own', () => {
     )
     expect(response).toMatchObject([
       404,
-      { message: 'quorate: there is no backup default/typo.db' },
+      { message: 'quorate: backup default/typo.db does not exist' },
     ])
     expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
   })
 
   test.each([
-    [32, 100, 'quorate: this file is no snapshot: it was cut off'],
-    [32, 0, 'quorate: the snapshot has no hash; skip-hash-check=true takes it without'],
+    [32, 100, 'quorate: invalid snapshot: it is truncated'],
+    [32, 0, 'quorate: the snapshot has no hash. Set skip-hash-check=true to restore it anyway'],
   ])(
     'of a file that says it is %d + %d bytes short is refused before any of it is read',
     async (sum, more, message) => {
@@ -234,7 +234,7 @@ describe('a restore that is interrupted', () => {
       `POST /clusters/${name}/restore to resume`,
     )
     expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toContain(
-      `is being restored: POST /clusters/${name}/restore`,
+      `is being restored. Repeat POST /clusters/${name}/restore`,
     )
     expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
@@ -291,7 +291,7 @@ describe('a restore that is interrupted', () => {
       d.fault = () => null
       expect(await ask('other')).toMatchObject([
         409,
-        { message: expect.stringContaining('has begun with another file') },
+        { message: expect.stringContaining('is being restored from a different snapshot') },
       ])
       expect((await ask('file'))[0]).toBe(200)
       expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])

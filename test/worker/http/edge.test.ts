@@ -230,27 +230,27 @@ describe('headers', () => {
     [
       { 'quorate-request-id': 'abc' },
       400,
-      'quorate: Quorate-Request-Id must be 16 random bytes in 32 hexadecimal digits',
+      'quorate: Quorate-Request-Id must be 32 hexadecimal digits (16 random bytes)',
     ],
     [
       { 'quorate-request-id': 'g'.repeat(32) },
       400,
-      'quorate: Quorate-Request-Id must be 16 random bytes in 32 hexadecimal digits',
+      'quorate: Quorate-Request-Id must be 32 hexadecimal digits (16 random bytes)',
     ],
     [
       { 'quorate-min-revision': '-1' },
       400,
-      'quorate: Quorate-Min-Revision must be a revision, in decimal digits',
+      'quorate: Quorate-Min-Revision must be a non-negative decimal integer',
     ],
     [
       { 'quorate-min-revision': '1e3' },
       400,
-      'quorate: Quorate-Min-Revision must be a revision, in decimal digits',
+      'quorate: Quorate-Min-Revision must be a non-negative decimal integer',
     ],
     [
       { 'quorate-min-revision': '9007199254740992' },
       400,
-      'quorate: Quorate-Min-Revision must be a revision, in decimal digits',
+      'quorate: Quorate-Min-Revision must be a non-negative decimal integer',
     ],
     [{ 'grpc-timeout': '5x' }, 400, 'invalid grpc-timeout: 5x'],
     [{ 'grpc-timeout': 'abc' }, 400, 'invalid grpc-timeout: abc'],

@@ -63,7 +63,7 @@ it.each(NONE)('a request for %j, which is no host, is refused as such, wherever'
       checkHostAccess({ method: 'GET', headers: request.headers, request }, authority, env),
     ).toMatchObject({
       code: 3,
-      message: 'quorate: the Host header names no host',
+      message: 'quorate: invalid Host header',
     })
   }
 })

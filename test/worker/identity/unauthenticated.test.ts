@@ -124,7 +124,7 @@ describe('a name that is longer than any user has', () => {
       d.refused('/v3/auth/user/add', { name: 'n'.repeat(bytes), password: 'x' }, from(home, root))
     expect(await add(MAX_USER_NAME_BYTES)).toBe('')
     expect(await add(MAX_USER_NAME_BYTES + 1)).toBe(
-      `quorate: the name of a user is longer than ${MAX_USER_NAME_BYTES} bytes`,
+      `quorate: the user name exceeds ${MAX_USER_NAME_BYTES} bytes`,
     )
   })
 
@@ -677,7 +677,7 @@ describe('a hash', () => {
     const hashedPassword = 'aaaa'.repeat(MAX_HASH_CHARS / 4 + 1)
     expect(
       await d.refused('/v3/auth/user/changepw', { name, hashedPassword }, from(home, root)),
-    ).toBe(`quorate: the hash of a password is longer than ${MAX_HASH_CHARS} characters`)
+    ).toBe(`quorate: the password hash exceeds ${MAX_HASH_CHARS} characters`)
   })
 })
 
@@ -697,7 +697,7 @@ describe('a bcrypt hash', () => {
     expect(await change(MAX_BCRYPT_COST)).toBe('')
     for (const cost of [MAX_BCRYPT_COST + 1, 14, 31]) {
       expect(await change(cost)).toBe(
-        `quorate: a bcrypt hash of cost ${cost} takes too long to check: up to ${MAX_BCRYPT_COST} is taken`,
+        `quorate: bcrypt cost ${cost} is too slow to verify. The maximum is ${MAX_BCRYPT_COST}`,
       )
     }
   })

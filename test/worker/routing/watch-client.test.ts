@@ -52,7 +52,7 @@ test.each<[Readonly<Record<string, Kind>>, string]>([
 
 test.each<[string, Readonly<Record<string, Kind>>, string]>([
   ['nobody can be reached', { a: 'lost', b: 'lost' }, 'etcdserver: request timed out'],
-  ['all are blank', { a: 'uninitialized', b: 'uninitialized' }, 'have lost all they had'],
+  ['all are blank', { a: 'uninitialized', b: 'uninitialized' }, 'have lost their data'],
   ['some are blank and none takes it', { a: 'uninitialized', b: 'restoring' }, 'later'],
   ['a refusal is final', { a: 'full', b: 'takes' }, 'full'],
 ])('no stream where %s', async (what, kinds, message) => {

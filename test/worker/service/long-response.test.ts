@@ -101,7 +101,7 @@ test('a source that fails breaks it off, as a connection that is lost', async ()
   }).getReader()
   await expect(drain(reader)).rejects.toMatchObject({
     retryable: true,
-    message: 'the answer was broken off: gone',
+    message: 'the response was aborted: gone',
   })
 })
 

@@ -282,7 +282,7 @@ describe('calls', () => {
     })
     await soon()
     expect(session.rejections().sort()).toEqual([
-      '1: 12 quorate: no method 999',
+      '1: 12 quorate: unknown method 999',
       '2: 3 etcdserver: key is not provided',
       '3: 3 quorate: request_id must be 16 random bytes',
       '4: 16 etcdserver: invalid auth token',
@@ -330,7 +330,7 @@ describe('calls', () => {
     expect(refused.map(({ code, text }) => [code, text])).toEqual([
       [3, 'unexpected EOF'],
       [3, 'etcdserver: key is not provided'],
-      [12, 'quorate: this method has no JSON in a session'],
+      [12, 'quorate: this method does not support JSON in a session. Use protobuf'],
     ])
     expect(refused.map(({ timing }) => /^trace;desc=\w{32}$/.test(timing ?? ''))).toEqual([
       true,

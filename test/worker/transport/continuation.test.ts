@@ -51,9 +51,9 @@ afterEach(() => void vi.useRealTimers())
 async function send(call: Call = { method: Method.RANGE }): Promise<CallResponse> {
   const deadline = Date.now() + 7000
   const first = await batcher.send(call, deadline, sender)
-  const isDeferred = first.kind === 'answered' && first.response.deferred
+  const isDeferred = first.kind === 'responded' && first.response.deferred
   const outcome = isDeferred ? await fetchDeferred(call, first, deadline, sender) : first
-  if (outcome.kind !== 'answered') throw new Error(outcome.kind)
+  if (outcome.kind !== 'responded') throw new Error(outcome.kind)
   return outcome.response
 }
 

@@ -111,7 +111,7 @@ test('a binding with a prefix reaches no other keys', async () => {
   expect(await ask('SHOP/watch/shop/b')).toEqual({ result: '1' })
   expect(await ask('SHOP/lock/shop/l')).toEqual({ result: 0 })
   expect(await ask('SHOP/etcdLock/shop/m')).toEqual({ result: true })
-  const refused = denied(/reaches only keys that begin with "shop\/"/)
+  const refused = denied(/can only access keys with the prefix "shop\/"/)
   for (const path of [
     ...['get/bank/a', 'get/shop', 'put/bank/b', 'delete/', 'delete/sh', 'all/', 'all/bank/'],
     ...['from/shop/a', 'from/', 'txn/bank/c', 'nested/bank/c', 'compare/bank/a'],
@@ -133,7 +133,7 @@ test('an answer brings nothing of what others are answered at the same time', as
 test('a binding with a prefix neither ends nor sees a lease of other keys', async () => {
   const { result: others } = (await ask('OPEN/leased/bank/l')) as { result: string }
   const { result: own } = (await ask('SHOP/leased/shop/l')) as { result: string }
-  const refused = denied(/reaches only keys that begin with "shop\/"/)
+  const refused = denied(/can only access keys with the prefix "shop\/"/)
   expect(await ask(`SHOP/revoke/${others}`)).toEqual(refused)
   expect(await ask(`SHOP/keysOf/${others}`)).toEqual(refused)
   expect(await ask('OPEN/get/bank/l')).toEqual({ result: 'on' })
@@ -145,14 +145,16 @@ test('a binding with a prefix neither ends nor sees a lease of other keys', asyn
 test('a binding with a prefix cannot attach keys to a foreign lease or renew it', async () => {
   const { result: foreign } = (await ask('OPEN/leased/bank/m')) as { result: string }
   const { result: own } = (await ask('SHOP/leased/shop/n')) as { result: string }
-  const rejected = expect.stringMatching(/reaches only keys that begin with "shop\/"/)
+  const rejected = expect.stringMatching(/can only access keys with the prefix "shop\/"/)
   expect(await ask(`SHOP/useLease/${foreign}`)).toEqual({ result: Array(7).fill(rejected) })
   expect(await ask(`OPEN/keysOf/${foreign}`)).toEqual({ result: ['bank/m'] })
   expect(await ask(`SHOP/useLease/${own}`)).toEqual({ result: Array(7).fill('done') })
 })
 
 test('a binding without a user gets nothing from a closed deployment', async () => {
-  const refused = denied(/this deployment is closed, and its props name no user/)
+  const refused = denied(
+    /this deployment requires authentication\. Set user in the binding's props/,
+  )
   for (const path of ['get/a', 'put/a', 'watch/a', 'etcdLock/a', 'members'])
     expect([path, await ask(`NOBODY/${path}`)]).toEqual([path, refused])
 })
@@ -195,7 +197,7 @@ test('what a Worker sends by a binding says neither who it is nor what it may', 
   expect(await ask('NOBODY/forged')).toEqual({
     result: Array.from({ length: 8 }, () => ({
       code: 7,
-      text: expect.stringMatching(/its props name no user/),
+      text: expect.stringMatching(/Set user in the binding's props/),
       reason: 'forbidden',
       unknown: false,
     })),
@@ -245,6 +247,6 @@ props = { prefix = "app/" }
   expect(responses).toEqual([
     { result: 'on' },
     { result: '1' },
-    denied(/reaches only keys that begin with "app\/"/),
+    denied(/can only access keys with the prefix "app\/"/),
   ])
 })

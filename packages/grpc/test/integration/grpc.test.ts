@@ -254,7 +254,7 @@ describe.each(kinds)('$name', (kind) => {
       expect(await ask('127.0.0.1')).toMatchObject({ code: 0 })
       const refused = await ask('127.0.0.1, 203.0.113.9')
       expect(refused).toMatchObject({ code: 7 })
-      expect(refused.text).toContain('a call from elsewhere may not be passed on')
+      expect(refused.text).toContain('does not accept requests forwarded from other machines')
     })
 
   test('health is answered as etcd does', async () => {
