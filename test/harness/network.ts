@@ -42,7 +42,7 @@ export const NO_FAULTS: FaultRates = {
 
 /** Observes every message that is sent, for invariant checks. */
 export interface Tap {
-  onSend(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void
+  onSend(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'response' | 'stream'): void
 }
 
 /** The cap on an ordinary delay, which should rarely exceed the caller's timeout. */
@@ -154,7 +154,7 @@ export class Network {
     for (const node of this.nodes.values()) {
       const other = node.incarnation?.member?.inspect()
       if (other?.role === LEADER && other.term > state.term) {
-        this.faults.hit('held up to a deposed leader')
+        this.faults.hit('late message to old leader')
         return
       }
     }
@@ -232,7 +232,7 @@ export class Network {
     const deliver = (first: boolean) => {
       // The request is dropped silently, and the caller times out.
       if (this.isBlocked(from.object, to)) return
-      this.countLongDelay('request held up', loop.now - sentAt, target)
+      this.countLongDelay('request long-delayed', loop.now - sentAt, target)
       const respond = first ? finish : () => {}
       const onRefused = () => {
         if (first) faults.hit('connection refused')
@@ -280,16 +280,16 @@ export class Network {
     target.whenDurable(incarnation, () => {
       incarnation.terminationListeners.delete(cut)
       this.messages++
-      this.tap?.onSend(target, from.object, response, 'answer')
+      this.tap?.onSend(target, from.object, response, 'response')
       if (this.isBlocked(target.object, from.object)) return
       if (prng.chance(faultRates.drop)) {
-        faults.hit('answer lost')
+        faults.hit('response lost')
         return
       }
       const sentAt = loop.now
       loop.after(this.transitTime(target.object, from.object), () => {
         if (this.isBlocked(target.object, from.object)) return
-        this.countLongDelay('answer held up', loop.now - sentAt, from)
+        this.countLongDelay('response long-delayed', loop.now - sentAt, from)
         finish({ ok: true, body: response })
       })
     })

@@ -141,7 +141,7 @@ export class SimNode {
 
   /** Checks that an automatic leadership transfer does not interrupt work in progress. */
   private checkLeaderTransfer(): void {
-    this.env.faults.hit('leader moved to its place')
+    this.env.faults.hit('leader moved by placement')
     const state = this.incarnation?.member?.inspect()
     const work = state?.longWork ?? null
     if (
@@ -285,7 +285,7 @@ export class SimNode {
     }
     const cause = this.pendingTermination
     if (cause === null) return
-    if (this.disk.threw) this.env.faults.hit('throw in mid-turn')
+    if (this.disk.threw) this.env.faults.hit('exception during a turn')
     else if (cause === 'abort') violated(`${this.object} aborted itself: ${this.abortReason}`)
     this.pendingTermination = null
     this.terminate(cause)
@@ -507,7 +507,7 @@ export class SimNode {
       (member) => {
         if (this.disk.alarm === null) return
         this.alarms++
-        if (twice) faults.hit('alarm twice')
+        if (twice) faults.hit('duplicate alarm')
         else this.disk.fireAlarm()
         member.alarm()
       },

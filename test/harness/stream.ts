@@ -191,7 +191,7 @@ export class SimStream {
     if (head !== undefined) {
       const receiver = isNear ? net.nodes.get(this.toObject) : this.node
       if (receiver !== undefined)
-        net.countLongDelay('stream message held up', net.loop.now - head.sent, receiver)
+        net.countLongDelay('stream message long-delayed', net.loop.now - head.sent, receiver)
       if (isNear) this.toFar('message', (events) => events.message(this.far, head.body))
       else this.toNear('message', (events) => events.message(this.near, head.body))
     }
@@ -226,7 +226,7 @@ export class SimStream {
   private breaksSilently(): boolean {
     const { faultRates: weather, prng, faults } = this.net
     if (weather.silentBreak === 0 || !prng.chance(weather.silentBreak)) return false
-    faults.hit('stream dead and nobody told')
+    faults.hit('stream broken silently')
     return true
   }
 

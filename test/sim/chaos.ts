@@ -133,10 +133,10 @@ export class Chaos {
     if (!node.alive) return
     const work = node.incarnation?.member?.inspect().longWork ?? null
     if (work !== null)
-      faults.hit(work.includes('snapshot') ? 'snapshot cut by a crash' : 'long work cut by a crash')
+      faults.hit(work.includes('snapshot') ? 'crash during a snapshot' : 'crash during sliced work')
     if (node.incarnation?.member?.inspect().role === 2) faults.hit('leader crashed')
     faults.hit(cause === 'eviction' ? 'eviction' : cause === 'wipe' ? 'storage wiped' : 'crash')
-    if (node.alive && node.timers === 0) faults.hit('killed asleep')
+    if (node.alive && node.timers === 0) faults.hit('killed while asleep')
     node.terminate(cause)
     if (cause !== 'eviction')
       node.downUntil = loop.now + (this.prng.chance(0.4) ? 0 : this.prng.exponential(1500))
@@ -157,7 +157,7 @@ export class Chaos {
   private crashAll(): void {
     if (!this.prng.chance(0.3)) return
     for (const node of this.world.nodes) this.kill(node, 'crash')
-    this.world.faults.hit('everyone crashed')
+    this.world.faults.hit('all members crashed')
   }
 
   /** Waits until a member is doing sliced work, then crashes it. */
@@ -201,7 +201,7 @@ export class Chaos {
         (n) => n.sockets.size > 0 && n.incarnation?.member?.inspect().watchesSynced === false,
       )
       if (behind !== undefined) {
-        faults.hit('eviction with a watch behind')
+        faults.hit('eviction with unsynced watch')
         this.kill(behind, 'eviction')
       } else loop.after(10, poll)
     }
@@ -318,14 +318,14 @@ export class Chaos {
     const ms = this.prng.pick(clockJumps)
     const forwards = this.prng.chance(0.5)
     node.jump(forwards ? ms : -ms)
-    this.world.faults.hit(forwards ? 'clock jump forwards' : 'clock jump backwards')
+    this.world.faults.hit(forwards ? 'clock jump forward' : 'clock jump backward')
   }
 
   private freezeClock(): void {
     if (this.world.clockJumps.length === 0) return
     const node = this.randomNode()
     node.clockFrozen = node.now()
-    this.world.faults.hit('clock stand-still')
+    this.world.faults.hit('clock frozen')
     this.world.loop.after(this.prng.exponential(3000), () => {
       node.clockFrozen = null
     })
@@ -336,7 +336,7 @@ export class Chaos {
     for (const node of this.world.nodes) {
       for (const socket of [...node.sockets]) {
         if (!this.prng.chance(0.5)) continue
-        this.world.faults.hit('socket of watches cut')
+        this.world.faults.hit('watch socket cut')
         socket.breakConnection()
       }
     }

@@ -151,8 +151,8 @@ export class Client {
           return
         }
         if (write && !isUncertain) {
-          op.outcome = 'refused'
-          op.response = { kind: 'refused', message: error }
+          op.outcome = 'rejected'
+          op.response = { kind: 'rejected', message: error }
           op.member = member
         }
         finish()
@@ -167,14 +167,14 @@ export class Client {
           unknown: response.unknown ?? false,
         }
         if (code !== 0 && STATE_ERRORS.has(message)) {
-          op.outcome = 'refused'
-          op.response = { kind: 'refused', message }
+          op.outcome = 'rejected'
+          op.response = { kind: 'rejected', message }
           op.member = member
           settled = true
           return finish()
         }
         if (code !== 0) {
-          world.trace.event(world.loop.now, 'refused', node.object, code, message)
+          world.trace.event(world.loop.now, 'rejected', node.object, code, message)
           // The edge must flag every write whose outcome is unknown.
           const mayBeApplied = sessions === null && /timed out|leader changed/.test(message)
           return next(unknown || mayBeApplied ? 'unknown' : 'not applied', message)
@@ -298,7 +298,7 @@ export function send(
   const deliver = () =>
     node.call([sent], (_, response) => {
       if (prng.chance(world.loss)) {
-        faults.hit('client answer lost')
+        faults.hit('client response lost')
         return
       }
       loop.after(net.latency() * 0.4, () => onResponse(response))

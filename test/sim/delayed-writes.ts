@@ -37,7 +37,7 @@ export class DelayedWrites {
       deliver()
       return
     }
-    this.faults.hit('write delayed before its member')
+    this.faults.hit('write delayed in transit')
     this.waiting.add(deliver)
     this.loop.after(this.prng.float() * LONGEST_DELAY, () => {
       if (this.waiting.delete(deliver)) deliver()

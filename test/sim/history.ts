@@ -14,7 +14,7 @@ export interface Op {
   readonly invoked: number
   returned: number
   /** An 'unknown' operation may have taken effect, or may do so later. */
-  outcome: 'ok' | 'refused' | 'unknown'
+  outcome: 'ok' | 'rejected' | 'unknown'
   /** The response or error, or null if the outcome is unknown. */
   response: ModelResponse | null
   /** The revision in the response header. */

@@ -38,7 +38,7 @@ export interface IdempotentOp {
   readonly appliedAnywhere: number
   /** The commit index at the time of the response, or Infinity if there was none. */
   committed: number
-  outcome: 'ok' | 'refused' | 'unknown'
+  outcome: 'ok' | 'rejected' | 'unknown'
   message: string
   decoded: Decoded | null
 }
@@ -227,7 +227,7 @@ export class IdempotentCalls {
         // The body of a paged response is not recorded, but its outcome is still checked.
         if (code)
           op.outcome =
-            response.unknown || /timed out|leader changed/.test(op.message) ? 'unknown' : 'refused'
+            response.unknown || /timed out|leader changed/.test(op.message) ? 'unknown' : 'rejected'
         else op.outcome = 'ok'
         if (!code && request.kind !== 'auth' && !response.next?.length)
           op.decoded = decode(request, response.body ?? EMPTY)

@@ -148,7 +148,7 @@ export class MemberChanges {
       !checker.keepsStateDuringSnapshot
     )
       return
-    world.faults.hit('newcomer wiped')
+    world.faults.hit('new member wiped')
     node.terminate('wipe')
     node.wiped = false
     checker.forget(node)

@@ -74,7 +74,7 @@ export type ModelResponse =
   | { readonly kind: 'grant'; readonly id: string }
   | { readonly kind: 'revoke' }
   | { readonly kind: 'keepalive'; readonly ttl: number }
-  | { readonly kind: 'refused'; readonly message: string }
+  | { readonly kind: 'rejected'; readonly message: string }
 
 interface Version {
   readonly main: number
@@ -117,13 +117,13 @@ export class Model {
   apply(op: ModelOp): ModelResponse {
     switch (op.kind) {
       case 'compact':
-        if (op.revision <= this.compacted) return { kind: 'refused', message: COMPACTED }
-        if (op.revision > this.revision) return { kind: 'refused', message: FUTURE }
+        if (op.revision <= this.compacted) return { kind: 'rejected', message: COMPACTED }
+        if (op.revision > this.revision) return { kind: 'rejected', message: FUTURE }
         this.compacted = op.revision
         this.compactions.add(op.revision)
         return { kind: 'compact' }
       case 'grant':
-        if (this.leases.has(op.id)) return { kind: 'refused', message: LEASE_EXISTS }
+        if (this.leases.has(op.id)) return { kind: 'rejected', message: LEASE_EXISTS }
         this.leases.set(op.id, op.ttl)
         return { kind: 'grant', id: op.id }
       case 'revoke':
@@ -177,7 +177,7 @@ export class Model {
   }
 
   private revoke(id: string): ModelResponse {
-    if (!this.leases.delete(id)) return { kind: 'refused', message: NO_LEASE }
+    if (!this.leases.delete(id)) return { kind: 'rejected', message: NO_LEASE }
     const attached = this.keys.filter((key) => this.get(key, this.revision)?.lease === id)
     if (attached.length > 0) {
       this.revision++
@@ -188,7 +188,7 @@ export class Model {
 
   private write(op: KvOp): ModelResponse {
     const bad = this.unknownLease(op)
-    if (bad) return { kind: 'refused', message: NO_LEASE }
+    if (bad) return { kind: 'rejected', message: NO_LEASE }
     const before = this.revision
     const branches = op.kind === 'txn' ? this.branches(op, before) : new Map<TxnOp, boolean>()
     const { response, wrote } = this.execute(op, before, branches)

@@ -65,7 +65,7 @@ export function loseSender(world: QuorumLossWorld): void {
     write(world, leader, put, isReceiving)
   }
   if (!isReceiving()) return
-  faults.hit('sender lost for ever')
+  faults.hit('snapshot sender lost')
   // Forcing a new cluster breaks Raft's invariants on purpose.
   checker.disabled = true
   for (const node of others) takeDown(node)
@@ -114,7 +114,7 @@ function checkRecovery(
   const [found, expected] = [response, model.range(EVERYTHING, model.revision)].map(serializeKeys)
   if (found !== expected)
     violated(`${receiver.object} recovered with ${found?.slice(0, 600)}\n  expected ${expected}`)
-  faults.hit('lost members came back')
+  faults.hit('lost members returned')
   for (const node of others) {
     node.downUntil = 0
     node.event('look', () => {})

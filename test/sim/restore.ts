@@ -188,7 +188,7 @@ export class RestoreScenario {
         this.killsLeft--
         this.world.loop.after(this.prng.float() * 20, () => {
           if (node.incarnation?.member?.inspect().restoring !== true || node.running) return
-          this.world.faults.hit('died while the state came')
+          this.world.faults.hit('crash during restore')
           node.terminate('crash')
           node.scheduleAlarm()
         })
@@ -231,7 +231,7 @@ export class RestoreScenario {
       trace.event(loop.now, 'restore', this.initialMember.object, this.attempt, result)
       if (this.isCreated()) return
       if (result === 'done') violated('a restore reported success, but the cluster does not exist')
-      faults.hit('restore cut')
+      faults.hit('restore aborted')
       if (this.attempt >= FAULT_FREE_ATTEMPT) {
         this.chaos.heal()
         if (this.attempt > FAULT_FREE_ATTEMPT + 2)
@@ -271,7 +271,7 @@ export class RestoreScenario {
       violated(
         `${object} still has ${tables.length} tables and alarm ${disk.alarm} from an abandoned restore`,
       )
-    faults.hit('restore removed')
+    faults.hit('abandoned restore deleted')
   }
 
   private async create(restored: quorate.member.IRestored): Promise<ICallResponse> {
@@ -308,7 +308,7 @@ export class RestoreScenario {
         continue
       }
       if (drawFault() && !create) {
-        faults.hit('restore step twice')
+        faults.hit('restore step duplicated')
         this.sendOnce(call, () => {})
       }
       if (drawFault(0.4) && stragglers.length > 0) {
@@ -328,7 +328,8 @@ export class RestoreScenario {
         continue
       }
       if (response) {
-        if (initialMember.incarnationCount > incarnationCount) faults.hit('restore outlived memory')
+        if (initialMember.incarnationCount > incarnationCount)
+          faults.hit('restore survived restart')
         if (stragglers.length < MAX_STRAGGLERS || create) stragglers.push(call)
         return response
       }

@@ -252,7 +252,7 @@ class World {
     const { loop, prng, options } = this
     const bootstrapUnderFaults = prng.chance(0.3)
     if (bootstrapUnderFaults) {
-      this.faults.hit('creation under faults')
+      this.faults.hit('bootstrap under faults')
       this.chaos.start()
     }
     this.create(bootstrapUnderFaults)
@@ -291,7 +291,7 @@ class World {
     this.alarms.disarm(pauseClients)
     this.healthy = this.memberChanges?.settle(pauseClients) ?? this.nodes.filter((n) => !n.wiped)
     if (this.memberChanges !== null && this.memberChanges.changes > 0)
-      this.faults.hit('members changed')
+      this.faults.hit('membership changed')
     this.checkProgress()
     this.checkConvergence()
     if (this.restores) this.backups.takeWhenHealed(prng.pick(this.healthy))

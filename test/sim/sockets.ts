@@ -23,7 +23,7 @@ export interface SocketClient {
   readonly reading: boolean
   onMessage(data: string | Uint8Array): void
   /** Called once, after the last message. */
-  closed(reason: string): void
+  onClose(reason: string): void
 }
 
 /** In the 'closing' state, the member has closed the socket but the client has not noticed yet. */
@@ -99,7 +99,7 @@ export class SimSocket {
       if (item === undefined) return
       if ('closed' in item) {
         this.isClientClosed = true
-        this.client.closed(item.closed)
+        this.client.onClose(item.closed)
         this.notifyMember(this.node.latency())
       } else {
         this.bytes -= item.data.length
@@ -117,7 +117,7 @@ export class SimSocket {
     this.lastToMember = Math.max(this.lastToMember, loop.now + this.node.latency())
     loop.at(this.lastToMember, () => {
       if (this.state === 'closed' || this.isSevered) return
-      if (this.state === 'open' && !this.node.alive) this.node.hit('woken by a client of watches')
+      if (this.state === 'open' && !this.node.alive) this.node.hit('woken by a watch client')
       this.node.event(label, fn, onUnreachable)
     })
   }

@@ -76,7 +76,7 @@ export class RunStats {
         `${sums.leasesExpired} leases expired, ${sums.watchEvents} watch events compared, ${sums.hashesCompared} hashes compared, ${sums.undecided} register searches undecided; last trace ${this.lastTrace}`,
     )
     for (const fault of FAULTS)
-      console.log(`  ${fault.padEnd(28)} ${faults.counts.get(fault) ?? 0}`)
+      console.log(`  ${fault.padEnd(30)} ${faults.counts.get(fault) ?? 0}`)
     const missing = faults.missing()
     if (requireAllFaults && n >= SEEDS_FOR_ALL_FAULTS && missing.length > 0) {
       sums.failed++

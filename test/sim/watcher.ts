@@ -85,10 +85,10 @@ interface WireResult {
 const ERRORS: readonly (readonly [message: string, fault: Fault | null])[] = [
   ['etcdserver: no leader', 'watch cut without a leader'],
   ['the client stopped reading events', 'watch cut as stalled'],
-  ['being restored from a snapshot', 'watch refused during a restore'],
+  ['being restored from a snapshot', 'watch rejected: restoring'],
   ['it does not belong to a cluster yet', null],
   ['this member is still catching up with the leader', null],
-  ['server stopped', 'watch refused by a removed member'],
+  ['server stopped', 'watch rejected: removed'],
 ]
 const ALL_WATCHES = '-1'
 const base64 = (text: string): string => Buffer.from(text, 'latin1').toString('base64')
@@ -258,7 +258,7 @@ export class WatchClient implements SocketClient {
 
   private stall(): void {
     if (!this.reading) return
-    this.hit('client of watches stalled')
+    this.hit('watch client stalled')
     this.reading = false
     const ms = this.prng.chance(0.15) ? this.prng.between(3000, 12_000) : this.prng.exponential(600)
     this.world.loop.after(ms, () => this.read())
@@ -367,7 +367,7 @@ export class WatchClient implements SocketClient {
     if (record === undefined) this.fail(`watch ${id} was created without a request`)
     if (result.canceled) this.fail(`a watch was rejected: ${result.cancel_reason}`)
     if (this.open.has(id)) this.fail(`watch ${id} was created while it was already open`)
-    this.hit('watch made anew')
+    this.hit('watch created')
     record.from = record.start > 0 ? record.start : Number(result.header.revision ?? 0) + 1
     record.upTo = record.from - 1
     this.open.set(id, record)
@@ -396,7 +396,7 @@ export class WatchClient implements SocketClient {
       )
     record.compacted = compacted
     this.open.delete(id)
-    this.hit('watch cancelled as compacted')
+    this.hit('watch canceled as compacted')
     if (this.canceling.has(id)) return
     // A compacted watch stays on its stream until the client cancels it.
     this.cancel(id)
@@ -407,7 +407,7 @@ export class WatchClient implements SocketClient {
   private onProgress(result: WireResult): void {
     const id = result.watch_id ?? '0'
     const revision = Number(result.header.revision ?? 0)
-    this.hit('watch progress heard')
+    this.hit('watch progress received')
     this.trace('watch progress', id, revision)
     for (const [name, record] of id === ALL_WATCHES
       ? [...this.open]
@@ -447,7 +447,7 @@ export class WatchClient implements SocketClient {
     }
     for (const event of record.partial) {
       record.events.push(event)
-      this.hit('watch event heard')
+      this.hit('watch event received')
     }
     record.partial = []
     record.upTo = last

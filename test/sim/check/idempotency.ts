@@ -114,10 +114,10 @@ function checkCall(
       violated(
         `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(result.response).slice(0, 600)}`,
       )
-  } else if (outcome === 'refused' && STATE_ERRORS.includes(message)) {
-    if (result === null || !deepEqual(result.response, { kind: 'refused', why: message }))
+  } else if (outcome === 'rejected' && STATE_ERRORS.includes(message)) {
+    if (result === null || !deepEqual(result.response, { kind: 'rejected', why: message }))
       violated(`rejected a write that the model does not reject with this error\n  ${show(op)}`)
-  } else if (outcome === 'refused' && AUTH_ERRORS.includes(message)) {
+  } else if (outcome === 'rejected' && AUTH_ERRORS.includes(message)) {
     // The receiving member authorizes these requests itself, before they reach the log.
     if (CHECKED_BEFORE_LOG.includes(op.request.kind)) return
     if (

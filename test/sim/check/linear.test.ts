@@ -23,7 +23,7 @@ function op(
     minRevision: 0,
     invoked: at[0],
     returned: unknown ? Number.POSITIVE_INFINITY : at[1],
-    outcome: unknown ? 'unknown' : response.kind === 'refused' ? 'refused' : 'ok',
+    outcome: unknown ? 'unknown' : response.kind === 'rejected' ? 'rejected' : 'ok',
     response,
     revision,
     headerOnly: false,
@@ -319,7 +319,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     'a rejected write that took effect',
     () => [
       op([1, 2], { kind: 'put', key: 'x', value: 'a', lease: '0', prevKv: false }, 0, {
-        kind: 'refused',
+        kind: 'rejected',
         message: 'no leader',
       }),
       get([3, 4], 'x', 2, kv('x', 'a', 2)),
@@ -330,7 +330,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     'a future revision error for a revision that was already observed',
     () => [
       put([1, 2], 'x', 'a', 2),
-      op([3, 4], range('x', '', 2), 0, { kind: 'refused', message: FUTURE }),
+      op([3, 4], range('x', '', 2), 0, { kind: 'rejected', message: FUTURE }),
     ],
     /future revision/,
   ],
@@ -338,7 +338,7 @@ const bad: readonly (readonly [string, () => Op[], RegExp])[] = [
     'a compacted error without a compaction',
     () => [
       put([1, 2], 'x', 'a', 2),
-      op([3, 4], range('x', '', 1), 0, { kind: 'refused', message: COMPACTED }),
+      op([3, 4], range('x', '', 1), 0, { kind: 'rejected', message: COMPACTED }),
     ],
     /compacted/,
   ],

@@ -69,7 +69,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
     ordered.add(op)
     const before = model.revision
     const expected: ModelResponse =
-      refused === null ? model.apply(op.request) : { kind: 'refused', message: refused }
+      refused === null ? model.apply(op.request) : { kind: 'rejected', message: refused }
     if (model.revision !== before) writerOf.set(model.revision, op)
     if (op.request.kind === 'compact' && expected.kind === 'compact')
       compactions.push({ op, revision: op.request.revision })
@@ -96,7 +96,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
     checkBounds(op, bounds, writerOf)
     if (ordered.has(op)) continue
     checked++
-    if (op.outcome === 'refused') checkRejection(op, bounds, compactions)
+    if (op.outcome === 'rejected') checkRejection(op, bounds, compactions)
     else if (isWrite(op.request))
       violated(`acknowledged write is not in the log\n  ${formatOp(op)}`)
     // check/leases.ts checks keepalives.
@@ -114,7 +114,7 @@ function checkWrite(
 ): void {
   const actual = op.response
   if (actual === null) return
-  if (expected.kind === 'refused' || op.outcome === 'refused') {
+  if (expected.kind === 'rejected' || op.outcome === 'rejected') {
     if (!deepEqual(actual, expected))
       violated(
         `wrong response\n  ${formatOp(op)}\n    expected ${JSON.stringify(expected).slice(0, 600)}`,
@@ -179,7 +179,7 @@ function checkBounds(op: Op, bounds: Bounds, writerOf: Map<number, Op>): void {
 
 function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
   const { request, response } = op
-  if (response?.kind !== 'refused') return
+  if (response?.kind !== 'rejected') return
   const requested = request.kind === 'range' || request.kind === 'compact' ? request.revision : 0
   if (response.message === FUTURE) {
     const minimum = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)

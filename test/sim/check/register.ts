@@ -133,7 +133,7 @@ type Choice = { seen?: Value; set?: Value }
 
 /** Projects an operation onto one key. Returns null if it does not constrain the key. */
 export function project(op: Op, key: string): RegisterOp | null {
-  if (op.outcome === 'refused') return null
+  if (op.outcome === 'rejected') return null
   const choices = op.outcome === 'unknown' ? possibleEffects(op, key) : knownEffects(op, key)
   if (choices === null) return null
   return {

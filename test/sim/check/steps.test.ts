@@ -91,7 +91,7 @@ test.each([
         removed,
         recipient,
         quorate.member.PeerResponse.encode({ removedMember: { index, term } }).finish(),
-        'answer',
+        'response',
       )
     leader.show(3, LEADER)
     const commit = () => checker.afterEvent(leader.node)

@@ -289,9 +289,14 @@ export class StepChecker {
   }
 
   /** Checks that an outgoing message depends only on durable state. */
-  onSend(from: SimNode, to: string, body: Uint8Array, kind: 'request' | 'answer' | 'stream'): void {
+  onSend(
+    from: SimNode,
+    to: string,
+    body: Uint8Array,
+    kind: 'request' | 'response' | 'stream',
+  ): void {
     const batch =
-      kind === 'answer'
+      kind === 'response'
         ? quorate.member.PeerResponse.decode(body)
         : quorate.member.PeerBatch.decode(body)
     const removedMember = 'removedMember' in batch ? batch.removedMember : null

@@ -139,7 +139,7 @@ export class Callers {
   async create(name: string): Promise<void> {
     const reply = await this.callWithRetries('POST', `/clusters/${name}`, {})
     this.presence.set(name, reply?.status === 200 ? 'present' : 'unknown')
-    if (reply?.status === 200) this.world.faults.hit('cluster made')
+    if (reply?.status === 200) this.world.faults.hit('cluster created')
   }
 
   async delete(name: string): Promise<void> {

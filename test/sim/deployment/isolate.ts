@@ -285,7 +285,7 @@ export class Isolate {
       const onResponse = (i: number, response: ICallResponse | null): void => {
         responses[i] = response
         if (--remaining > 0) return
-        if (prng.chance(loss)) faults.hit('client answer lost')
+        if (prng.chance(loss)) faults.hit('client response lost')
         else if (!responses.includes(null)) {
           const list = { responses: responses as ICallResponse[], boot: fromU64(1n) }
           const body = ResponseBatch.encode(list).finish() as Uint8Array<ArrayBuffer>

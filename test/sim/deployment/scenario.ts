@@ -148,7 +148,7 @@ class Deployment {
     const isolate = prng.pick(isolates)
     if (!prng.chance(callers.stopped ? 0 : 0.02)) return isolate
     // The eviction aborts all of the isolate's calls and background work.
-    world.faults.hit('isolate gone')
+    world.faults.hit('isolate evicted')
     world.loop.after(prng.exponential(50), () => isolate.evict())
     isolates.splice(isolates.indexOf(isolate), 1)
     return isolate

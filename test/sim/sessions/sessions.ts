@@ -188,13 +188,13 @@ export class Sessions {
       faults.hit('session cut')
       connection.close()
     } else if (roll < 0.07) {
-      faults.hit('session call cancelled')
+      faults.hit('session call canceled')
       connection.cancel(id)
     } else if (roll < 0.085) {
-      faults.hit('session not read')
+      faults.hit('session client stalled')
       connection.pause(prng.exponential(500))
     } else if (roll < 0.095) {
-      faults.hit('isolate with sessions gone')
+      faults.hit('session isolate evicted')
       this.isolates[slot]?.evict()
     }
   }
