@@ -92,7 +92,7 @@ interface RunningWrite {
   readonly job: JobState
   readonly work: Work<ExecutionResult>
   /** The keys created or deleted so far, or null once the changes span more than one slice. */
-  countChanges: { readonly key: Uint8Array; readonly by: 1 | -1 }[] | null
+  countChanges: { readonly key: Uint8Array; readonly delta: 1 | -1 }[] | null
   /** The net change in the number of keys, or null if the write was resumed after a restart. */
   keyDelta: number | null
   /** The result, once all slices are written. */
@@ -161,8 +161,7 @@ export class SlicedWrite {
     }
     this.#running = null
     if (running.countChanges === null) this.#store.counts.clearCurrent()
-    else
-      for (const { key, by: delta } of running.countChanges) this.#store.counts.adjust(key, delta)
+    else for (const { key, delta } of running.countChanges) this.#store.counts.adjust(key, delta)
     this.#store.addKeys(running.keyDelta)
     return running.executed
   }
@@ -181,7 +180,7 @@ export class SlicedWrite {
     const sink = {
       change: (version: Version) => this.#collect(version),
       countChanged: (key: Uint8Array, delta: 1 | -1) => {
-        running.countChanges?.push({ key, by: delta })
+        running.countChanges?.push({ key, delta })
         if (running.keyDelta !== null) running.keyDelta += delta
       },
     }
