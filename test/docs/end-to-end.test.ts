@@ -1,4 +1,4 @@
-/** The page that walks through the code names files and functions that are there. */
+/** Checks that the files and functions named in the code walkthrough exist. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 
@@ -7,9 +7,10 @@ const stations = [...page.matchAll(/`([\w/-]+\.ts)`\s`([#\w]+)`/g)].map(
   ([, file = '', name = '']) => [file, name] as const,
 )
 
-test('it has its stations', () => expect(stations.length).toBeGreaterThan(45))
+test('the walkthrough references more than 45 functions', () =>
+  expect(stations.length).toBeGreaterThan(45))
 
-test.each(stations)('%s has %s', (file, name) => {
+test.each(stations)('%s declares %s', (file, name) => {
   const path = file.startsWith('packages/') ? file : `src/${file}`
   const source = readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
   const called = name.replace(/^#/, '\\#')

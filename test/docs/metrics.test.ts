@@ -1,6 +1,6 @@
 /**
- * docs/alerts.yml, docs/dashboard.json and docs/reference/metrics.md speak of metrics: they must be those
- * that `/metrics` prints.
+ * Checks that docs/alerts.yml, docs/dashboard.json and docs/reference/metrics.md match the metrics
+ * that `/metrics` exports.
  */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -9,10 +9,10 @@ import { Cluster } from '../harness/cluster.ts'
 import type { Family } from '../harness/prometheus.ts'
 
 const NAME = /\b(?:quorate|etcd|grpc|os|process|promhttp|go)_[a-z0-9_]+\b/g
-/** Prometheus' own labels, beside those of the metric. */
+/** The target labels that Prometheus adds to every series. */
 const TARGET = ['job', 'instance']
 
-/** A member that has done a little of everything, so that every label is there. */
+/** Returns the metric families after a workload that populates every label. */
 function families(): Map<string, Family> {
   const cluster = Cluster.alwaysAwake(7, { log: { tailRows: 4 } })
   try {
@@ -37,7 +37,7 @@ const printed = families()
 const read = (file: string): string =>
   readFileSync(new URL(`../../docs/${file}`, import.meta.url), 'utf8')
 
-/** Metrics of an expression, without its labels. */
+/** Returns the metric names in a PromQL expression, ignoring labels. */
 function namesIn(expression: string): string[] {
   return expression.replace(/\{[^}]*\}|\b(?:by|without) \([^)]*\)/g, ' ').match(NAME) ?? []
 }
@@ -56,14 +56,14 @@ function expressionsOf(file: string): string[] {
     })
     return found
   }
-  // One line, or a folded block that ends where the next key begins.
+  // An expression is either one line or a folded block that ends at the next key.
   return [...text.matchAll(/^ +expr: (?:>-\n((?: {10}.*\n)+)|(.*))/gm)].map(
     ([, block, line]) => block ?? line ?? '',
   )
 }
 
 test.each(['alerts.yml', 'dashboard.json'])(
-  'every metric and every label in %s is one that a member prints',
+  '%s uses only metrics and labels that a member exports',
   (file) => {
     const expressions = expressionsOf(file)
     expect(expressions.length).toBeGreaterThan(15)
@@ -79,7 +79,7 @@ test.each(['alerts.yml', 'dashboard.json'])(
             unknown.push(`${name}{${label}}`)
         }
       }
-      // What is summed by must be there to be told apart by.
+      // Every label in an aggregation clause must exist on one of the expression's metrics.
       for (const [, list = ''] of text.matchAll(/\b(?:by|without) \(([^)]*)\)/g)) {
         const within = new Set(
           namesIn(text).flatMap(
@@ -94,14 +94,14 @@ test.each(['alerts.yml', 'dashboard.json'])(
   },
 )
 
-test('what is printed is described, each name once, and nothing is described as printed that is not', () => {
+test('the reference lists exactly the exported metrics, each once', () => {
   const text = read('reference/metrics.md')
   const ours = text.slice(0, text.indexOf('## Unsupported etcd metrics'))
   const described = [...ours.matchAll(/^\| `([a-z0-9_]+)`/gm)].map(([, name]) => name)
   expect(described.toSorted()).toEqual([...printed.keys()].toSorted())
 })
 
-test('what etcd prints and a member does not is listed with why', () => {
+test('no metric listed as unsupported is exported', () => {
   const text = read('reference/metrics.md')
   const left = text.slice(text.indexOf('## Unsupported etcd metrics'))
   const names = [...left.matchAll(/^\| (`[^|]*) \|/gm)].flatMap(
@@ -111,7 +111,7 @@ test('what etcd prints and a member does not is listed with why', () => {
   expect(names.filter((name) => printed.has(name))).toEqual([])
 })
 
-test('a member prints no more lines for more keys, calls, watches or leases', () => {
+test('the number of series does not grow with keys, calls or leases', () => {
   const cluster = Cluster.alwaysAwake(9)
   try {
     const { m1 } = cluster
@@ -123,7 +123,7 @@ test('a member prints no more lines for more keys, calls, watches or leases', ()
       }
     }
     some(3)
-    cluster.run(5000) // until the format has been raised, which has lines of its own
+    cluster.run(5000) // Wait for the storage format upgrade, which adds series.
     const before = lines()
     some(50)
     expect(lines()).toBe(before)

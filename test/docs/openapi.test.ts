@@ -8,11 +8,13 @@ import { root } from '../harness/processes.ts'
 
 const read = (name: string) => readFileSync(join(root, 'docs', name), 'utf8')
 
-test('docs/openapi.json is OpenAPI 3.1, and current', async () => {
+test('docs/openapi.json is valid OpenAPI 3.1 and up to date', async () => {
   const text = read('openapi.json')
   expect(await new Validator().validate(JSON.parse(text))).toMatchObject({ valid: true })
   const bare = JSON.parse(text, (key, value) => (key === 'example' ? undefined : value))
-  expect(bare, 'npm run openapi makes it anew').toEqual(buildDocument({}))
+  expect(bare, 'run npm run openapi to regenerate it').toEqual(buildDocument({}))
   const page = read('reference/http.md')
-  expect(page, 'npm run openapi makes it anew').toBe(renderHttpReference(page, JSON.parse(text)))
+  expect(page, 'run npm run openapi to regenerate it').toBe(
+    renderHttpReference(page, JSON.parse(text)),
+  )
 })

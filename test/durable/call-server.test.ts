@@ -77,7 +77,7 @@ test('a slow call is deferred, and leaves no timer that would keep the object aw
   expect([vi.getTimerCount(), budget.used]).toEqual([0, 0])
 })
 
-test('NEXT reports again and again that the member is working, until the response is ready', async () => {
+test('NEXT keeps reporting that the member is working until the response is ready', async () => {
   const both = send([{ method: Method.HASH_KV }, PUT])
   batch.working(0)
   const [hash, put] = await both
@@ -122,7 +122,7 @@ test('a response that the edge never fetches is dropped', async () => {
   expect((await next(deferred, MiB))?.unknown).toBe(true)
 })
 
-test('it is dropped sooner if other callers need the memory', async () => {
+test('an unfetched response is dropped early if other callers need the memory', async () => {
   const deferred = await deferLarge(10 * MiB)
   await vi.advanceTimersByTimeAsync(STALLED_MS)
   expect(budget.open(OWNER).tryResize(60 * MiB)).toBe(true)

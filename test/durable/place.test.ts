@@ -18,7 +18,10 @@ afterEach(() => {
   }
 })
 
-/** A server that answers so, or, with null, never. */
+/**
+ * Starts a server with a fixed response and returns its URL. If `body` is null, the server never
+ * responds.
+ */
 async function serving(status: number, body: string | null): Promise<string> {
   const server = createServer((_, response) => {
     if (body !== null) response.writeHead(status).end(body)
@@ -34,26 +37,26 @@ function ask(url: string, slots = new ConnectionLimiter()): Promise<string | nul
 
 test.each([
   ['a trace', TRACE, 'AMS'],
-  ['a trace with other ends of lines', TRACE.replaceAll('\n', '\r\n'), 'AMS'],
-  ['a trace without one', TRACE.replace('colo=AMS\n', ''), null],
-  ['something longer', 'colo=AMSTERDAM\n', null],
-  ['a page', '<html>colo=AMS</html>', null],
+  ['a trace with CRLF line endings', TRACE.replaceAll('\n', '\r\n'), 'AMS'],
+  ['a trace without a colo field', TRACE.replace('colo=AMS\n', ''), null],
+  ['a colo field that is too long', 'colo=AMSTERDAM\n', null],
+  ['an HTML page', '<html>colo=AMS</html>', null],
   ['nothing', '', null],
-])('the data centre in %s', (_, text, colo) => {
+])('parses the data center from %s', (_, text, colo) => {
   expect(parseColo(text)).toBe(colo)
 })
 
-test('is asked for, and null is all that comes of trouble', async () => {
-  // Nobody is given up here, however slow the machine is.
+test('fetches the data center, and returns null on any failure', async () => {
+  // Disable the timeout, which could fire on a slow machine.
   vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal)
   expect(await ask(await serving(200, TRACE))).toBe('AMS')
   expect(await ask(await serving(500, TRACE))).toBeNull()
   expect(await ask('http://127.0.0.1:1/')).toBeNull()
-  expect(await ask('no address')).toBeNull()
+  expect(await ask('not a URL')).toBeNull()
   expect(await ask('')).toBeNull()
 })
 
-test('who never answers is given up, and the slot it took is free again', async () => {
+test('times out if the server never responds, and releases the connection slot', async () => {
   const slots = new ConnectionLimiter()
   const deadline = new AbortController()
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal)

@@ -1,4 +1,4 @@
-/** Whatever comes in at the client's door is answered, and the member behind it lives on. */
+/** Fuzzes the client API. Every input must get a response, and none may crash a member. */
 
 import { afterEach, beforeEach, expect, vi } from 'vitest'
 import { httpStatus } from '../../src/base/status.ts'
@@ -16,9 +16,12 @@ import { shown } from './mutate.ts'
 useCheapHashing()
 useJumpingClock()
 
-/** A cluster that auth has closed, or whose space is used up, is no use for long. */
+/**
+ * The number of requests after which the deployment is replaced. Random requests eventually enable
+ * auth or raise the NOSPACE alarm, and little can be tested after that.
+ */
 const NEW_AFTER = 400
-/** Of these etcd says 500: its own texts, by which a client knows them. */
+/** The error messages for which etcd also returns HTTP 500. */
 const UNKNOWN = [
   /^etcdserver: (too many requests|unknown method|request timed out, leader transfer took too long)$/,
   /^auth: /,
@@ -27,14 +30,14 @@ const UNKNOWN = [
   /^"leader" field must be provided$/,
   /^crypto\/bcrypt: /,
   /^illegal base64 data/,
-  // Lock and election have lost the codes of what etcd's client said.
+  // etcd's lock and election services drop the status codes of the errors that they forward.
   /^etcdserver: /,
 ]
 
 const mistakes: unknown[] = []
 beforeEach(() => {
   vi.spyOn(console, 'info').mockImplementation(() => {})
-  vi.spyOn(console, 'error').mockImplementation((...said) => mistakes.push(said))
+  vi.spyOn(console, 'error').mockImplementation((...args) => mistakes.push(args))
 })
 afterEach(() => {
   vi.restoreAllMocks()
@@ -44,7 +47,7 @@ afterEach(() => {
 async function expectResponse(response: Response, what: string): Promise<void> {
   const text = await response.text()
   if (response.status === 200) {
-    // A stream's answer is one document a line.
+    // A streamed response has one JSON document per line.
     for (const line of text.split('\n'))
       if (line !== '') expect(() => JSON.parse(line), what).not.toThrow()
     return
@@ -68,7 +71,7 @@ async function expectResponse(response: Response, what: string): Promise<void> {
 
 /** If a member crashes, `Deployment.fetch` rejects. */
 fuzz(
-  'every request of the JSON API has an answer that etcd could give, and costs no member its life',
+  'every JSON API request gets a response that etcd could send, and crashes no member',
   1200,
   150_000,
   async (mutator, times, seed) => {
@@ -98,7 +101,7 @@ fuzz(
 )
 
 fuzz(
-  'every message of a stream of watches is answered or ends the stream, and costs no member its life',
+  'every watch stream message gets a response or ends the stream, and crashes no member',
   3000,
   300_000,
   (mutator, times, seed) => {
@@ -135,7 +138,7 @@ fuzz(
 )
 
 fuzz(
-  'every message of a stream of keepalives is answered or ends the stream',
+  'every keepalive stream message gets a response or ends the stream',
   1000,
   100_000,
   async (mutator, times, seed) => {

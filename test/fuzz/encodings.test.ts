@@ -1,4 +1,6 @@
-/** Valid but unusual input fails its own call at most: not the batch, and not the member. */
+/**
+ * Valid but unusual input may fail its own call, but must not fail the batch or crash the member.
+ */
 
 import { expect, test } from 'vitest'
 import { concat } from '../../src/base/bytes.ts'
@@ -45,7 +47,9 @@ const TEXTS = [
   '😀'.repeat(300),
 ]
 
-/** A message with fields repeated, out of order, unknown, or of another wire type. */
+/**
+ * Returns a message whose fields are repeated, out of order, unknown, or of the wrong wire type.
+ */
 function unusual(name: MessageName, prng: Prng, depth = 0): Uint8Array {
   const { fields } = message(name)
   const parts = Array.from({ length: depth > 4 ? 0 : prng.int(6) }, () => {

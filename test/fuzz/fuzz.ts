@@ -1,9 +1,12 @@
-/** Fuzz tests. */
+/** The helper that defines a seeded fuzz test. */
 import { test } from 'vitest'
 import { rounds, SEED } from '../harness/seed.ts'
 import { Mutator } from './mutate.ts'
 
-/** A fuzz test with its seed in its name: `few` rounds, or `many` in `npm run test:long`. */
+/**
+ * Defines a fuzz test with the seed in its title. It runs `few` rounds, or `many` in `npm run
+ * test:long`.
+ */
 export function fuzz(
   name: string,
   few: number,

@@ -1,7 +1,6 @@
 /**
- * The doors of a member, which nobody but the Worker and the other members reaches: should they
- * bring what they never would (another version, a mistake, bytes torn on their way), it is refused,
- * and nothing has changed.
+ * Fuzzes a member's internal API, which only the edge and peers can reach. Unexpected input (from
+ * another version, a bug, or corruption in transit) must be rejected without changing any state.
  */
 
 import { expect, test } from 'vitest'
@@ -24,7 +23,7 @@ const { ResponseBatch, CallBatch, Method, PeerBatch } = quorate.member
 type Call = quorate.member.ICall
 
 const NO_BATCH = 'malformed batch'
-/** What the edge would send for the recorded requests. */
+/** The calls that the edge would send for the recorded requests. */
 const CALLS: readonly Call[] = SEEDS.flatMap(([path, body]) => {
   const rpc = Object.values<Rpc>(RPCS).find(({ paths }) => paths.includes(path))
   return rpc?.member == null
@@ -40,59 +39,52 @@ const METHODS = Object.values(Method).filter(
   (m): m is quorate.member.Method => typeof m === 'number' && m !== Method.CREATE,
 )
 
-fuzz(
-  'calls whose bodies are no requests are answered, by the hundred thousand',
-  2500,
-  400_000,
-  (mutator, times, seed) => {
-    const { int, chance, pick } = mutator.random
-    let cluster = Cluster.single()
-    const codes = new Map<number, number>()
-    for (let i = 0; i < times; i++) {
-      if (i % 500 === 499) cluster = Cluster.single()
-      const { m1 } = cluster
-      const call = CALLS[int(CALLS.length)] ?? {}
-      const made: Call = {
-        method: chance(80)
-          ? (call.method ?? 0)
-          : pick<quorate.member.Method>(0, 200 as quorate.member.Method, ...METHODS),
-        body: chance(80) ? mutator.bytes(call.body ?? new Uint8Array(0)) : (call.body ?? null),
-        ...(chance(90)
-          ? { requestId: Uint8Array.from({ length: chance(95) ? 16 : int(40) }, () => int(256)) }
-          : {}),
-        ...(chance(5) ? { minRevision: pick(0, 1, 2 ** 40) } : {}),
-        ...(chance(5)
-          ? {
-              token: pick(
-                '',
-                'x',
-                'aaaaaaaaaaaaaaaa.1',
-                `${'a'.repeat(16)}.99999999999999999999`,
-                'a.-1',
-              ),
-            }
-          : {}),
-        ...(chance(5)
-          ? { verified: { user: pick('', 'root', 'x'), revision: pick(0, 1, 99) } }
-          : {}),
-        ...(chance(5) ? { authRequired: true } : {}),
-        timeoutMs: pick(0, 1, 50, 2 ** 32 - 1),
-      }
-      const what = `seed ${seed}, call ${i}: ${JSON.stringify({ ...made, body: Buffer.from(made.body ?? []).toString('hex'), requestId: Buffer.from(made.requestId ?? []).toString('hex') })}`
-      let code = -1
-      m1.instance.calls([made], (_, response) => {
-        code = response.code ?? 0
-      })
-      expect(m1.aborts, what).toEqual([])
-      for (let ms = 0; code === -1 && ms < 70_000; ms += 50) cluster.run(50)
-      expect(code, what).not.toBe(-1)
-      codes.set(code, (codes.get(code) ?? 0) + 1)
+fuzz('responds to every call with a malformed body', 2500, 400_000, (mutator, times, seed) => {
+  const { int, chance, pick } = mutator.random
+  let cluster = Cluster.single()
+  const codes = new Map<number, number>()
+  for (let i = 0; i < times; i++) {
+    if (i % 500 === 499) cluster = Cluster.single()
+    const { m1 } = cluster
+    const call = CALLS[int(CALLS.length)] ?? {}
+    const made: Call = {
+      method: chance(80)
+        ? (call.method ?? 0)
+        : pick<quorate.member.Method>(0, 200 as quorate.member.Method, ...METHODS),
+      body: chance(80) ? mutator.bytes(call.body ?? new Uint8Array(0)) : (call.body ?? null),
+      ...(chance(90)
+        ? { requestId: Uint8Array.from({ length: chance(95) ? 16 : int(40) }, () => int(256)) }
+        : {}),
+      ...(chance(5) ? { minRevision: pick(0, 1, 2 ** 40) } : {}),
+      ...(chance(5)
+        ? {
+            token: pick(
+              '',
+              'x',
+              'aaaaaaaaaaaaaaaa.1',
+              `${'a'.repeat(16)}.99999999999999999999`,
+              'a.-1',
+            ),
+          }
+        : {}),
+      ...(chance(5) ? { verified: { user: pick('', 'root', 'x'), revision: pick(0, 1, 99) } } : {}),
+      ...(chance(5) ? { authRequired: true } : {}),
+      timeoutMs: pick(0, 1, 50, 2 ** 32 - 1),
     }
-    expect(codes.size).toBeGreaterThan(4)
-  },
-)
+    const what = `seed ${seed}, call ${i}: ${JSON.stringify({ ...made, body: Buffer.from(made.body ?? []).toString('hex'), requestId: Buffer.from(made.requestId ?? []).toString('hex') })}`
+    let code = -1
+    m1.instance.calls([made], (_, response) => {
+      code = response.code ?? 0
+    })
+    expect(m1.aborts, what).toEqual([])
+    for (let ms = 0; code === -1 && ms < 70_000; ms += 50) cluster.run(50)
+    expect(code, what).not.toBe(-1)
+    codes.set(code, (codes.get(code) ?? 0) + 1)
+  }
+  expect(codes.size).toBeGreaterThan(4)
+})
 
-test('what changes something without an id of 16 bytes is refused', () => {
+test('rejects a write without a 16-byte request ID', () => {
   const cluster = Cluster.single()
   const { m1 } = cluster
   cluster.run(1000)
@@ -116,7 +108,7 @@ test('what changes something without an id of 16 bytes is refused', () => {
   }
 })
 
-fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator, times, seed) => {
+fuzz('rejects malformed call batches', 1000, 50_000, async (mutator, times, seed) => {
   const cluster = Cluster.single()
   const { m1 } = cluster
   const server = new CallServer(m1.instance)
@@ -138,13 +130,13 @@ fuzz('lists that are none are refused at the door', 1000, 50_000, async (mutator
       ])) === null
     )
       refused++
-    expect(m1.aborts, `seed ${seed}, list ${i}: ${Buffer.from(body).toString('hex')}`).toEqual([])
+    expect(m1.aborts, `seed ${seed}, batch ${i}: ${Buffer.from(body).toString('hex')}`).toEqual([])
   }
   expect(refused).toBeGreaterThan(times / 20)
 })
 
 fuzz(
-  'what peers say that is no batch, or of others than it should, is refused and changes nothing',
+  'rejects malformed or misaddressed peer batches without changing state',
   2500,
   200_000,
   (mutator, times, seed) => {

@@ -1,14 +1,14 @@
 /**
- * Valid requests, recorded of etcd's own clients, and what becomes of them by chance: fields that
- * go, come twice, change their names, their types, their way of being written; text that is cut,
- * torn and garbled. A seed is a run.
+ * Mutates valid requests that were recorded from etcd's own clients. Fields are randomly removed,
+ * duplicated, renamed, retyped or respelled, and the resulting text is truncated or corrupted. The
+ * seed determines the whole run.
  */
 import { readFileSync } from 'node:fs'
 import { createRandom, type RandomSource } from '../etcd/compare.ts'
 
 /**
- * A JSON value that remembers how it is written: numbers as their text, objects with fields that
- * may come twice.
+ * A JSON value that preserves its source form: numbers are kept as text, and objects may have
+ * duplicate fields.
  */
 export type Tree =
   | { readonly kind: 'raw'; readonly text: string }
@@ -20,7 +20,7 @@ export interface Request {
   readonly body: Uint8Array<ArrayBuffer>
 }
 
-/** Recorded requests: path and body. */
+/** The recorded requests, as pairs of path and body. */
 export const SEEDS: readonly (readonly [path: string, body: unknown])[] = readFileSync(
   new URL('seeds.ndjson', import.meta.url).pathname,
   'utf8',
@@ -44,7 +44,7 @@ export function textOf(tree: Tree): string {
   return `{${tree.fields.map(([name, value]) => `${name}:${textOf(value)}`).join(',')}}`
 }
 
-/** Values that somebody once wrote where another was meant. */
+/** Edge cases and malformed JSON values to substitute for valid ones. */
 const ODD: readonly string[] = [
   ...[
     'null',
@@ -236,7 +236,7 @@ function deep(open: string, close: string, levels: number): string {
   return `${open.repeat(levels)}1${close.repeat(levels)}`
 }
 
-/** All places in a tree where a value stands. */
+/** Returns a getter and a setter for every value nested in `tree`. */
 function places(tree: Tree): { get: () => Tree; set: (t: Tree) => void }[] {
   const found: { get: () => Tree; set: (t: Tree) => void }[] = []
   const visit = (t: Tree): void => {
@@ -266,7 +266,7 @@ function objects(tree: Tree): { fields: [string, Tree][] }[] {
   return [...(tree.kind === 'object' ? [tree] : []), ...inner.flatMap(objects)]
 }
 
-/** Guards one run. */
+/** A deterministic source of mutated requests and messages. */
 export class Mutator {
   readonly random: RandomSource
 
@@ -288,7 +288,7 @@ export class Mutator {
     return NAMES[this.random.int(NAMES.length)] ?? '"x"'
   }
 
-  /** Changes a tree in place. */
+  /** Applies one random mutation, in place if possible, and returns the root. */
   #bend(root: Tree): Tree {
     const { int, pick, chance } = this.random
     const all = places(root)
@@ -337,7 +337,7 @@ export class Mutator {
           )
         return root
       case 8: {
-        // Many of a kind.
+        // Repeat an item to make a long list.
         const lists = all
           .map((p) => p.get())
           .filter((t): t is Tree & { kind: 'list' } => t.kind === 'list' && t.items.length > 0)
@@ -352,7 +352,7 @@ export class Mutator {
       case 9:
         if (place !== undefined && place.get().kind === 'raw') {
           const { text } = place.get() as { text: string }
-          // As text, or as a number.
+          // Add or remove the quotes.
           place.set({
             kind: 'raw',
             text: text.startsWith('"') ? text.slice(1, -1) || '0' : `"${text}"`,
@@ -371,7 +371,7 @@ export class Mutator {
     }
   }
 
-  /** Changes bytes. */
+  /** Returns a copy of `bytes` with one random corruption. */
   #tear(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
     const { int, pick } = this.random
     const at = int(bytes.length + 1)
@@ -409,7 +409,7 @@ export class Mutator {
     }
   }
 
-  /** A request that may be anything, at the path of one that was right. */
+  /** Returns a recorded request with a randomly mutated body. */
   next(): Request {
     const { int, chance, pick } = this.random
     const [path, json] = SEEDS[int(SEEDS.length)] ?? ['/v3/kv/range', {}]
@@ -420,7 +420,7 @@ export class Mutator {
     return { path, body }
   }
 
-  /** Bytes of a message that was right, changed. */
+  /** Returns a corrupted copy of a valid binary message. */
   bytes(message: Uint8Array): Uint8Array<ArrayBuffer> {
     const { int, pick, chance } = this.random
     let out = Uint8Array.from(message)
@@ -448,7 +448,7 @@ export class Mutator {
   }
 }
 
-/** Where a failure is found again. */
+/** Formats a request for an assertion message. */
 export function shown({ path, body }: Request): string {
   return `${path} ${JSON.stringify(Buffer.from(body).toString('latin1').slice(0, 400))}`
 }

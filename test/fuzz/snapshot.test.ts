@@ -1,6 +1,6 @@
 /**
- * Pieces of a snapshot that were torn on their way: whatever they do to a turn, the turn is taken
- * back, and the right piece still fits.
+ * Fuzzes snapshot import. Whatever a corrupted chunk does, rolling back the turn must undo it, and
+ * the intact chunk must still import afterwards.
  */
 import { expect } from 'vitest'
 import { decodeSnapshotHeader, encodeSnapshotHeader } from '../../src/mvcc/index.ts'
@@ -10,7 +10,7 @@ import { fuzz } from './fuzz.ts'
 
 class TakenBack extends Error {}
 
-fuzz('torn pieces leave nothing behind', 60, 3000, (mutator, times, seed) => {
+fuzz('corrupted snapshot chunks leave no state behind', 60, 3000, (mutator, times, seed) => {
   const sender = new Replica()
   sender.apply(grant(7n))
   for (let i = 0; i < 40; i++) sender.apply(put(`k${i % 9}`, 'x'.repeat(mutator.random.int(200))))
@@ -18,7 +18,7 @@ fuzz('torn pieces leave nothing behind', 60, 3000, (mutator, times, seed) => {
   const state = sender.store.beginExport(null, NOW + 1)
   const header = encodeSnapshotHeader(state.header)
   for (let i = 0; i < times; i++) {
-    // Whoever reads a header that is none says so.
+    // Decoding a corrupted header may throw, but only an Error.
     try {
       decodeSnapshotHeader(mutator.bytes(header))
     } catch (e) {
@@ -48,12 +48,12 @@ fuzz('torn pieces leave nothing behind', 60, 3000, (mutator, times, seed) => {
       } catch (e) {
         if (!(e instanceof TakenBack)) thrown++
       }
-      // The member's life ends with such a turn; the next one finds its disk.
+      // A failed turn restarts the member, which then reloads its state from disk.
       receiver.crash()
       if (i % 20 === 0)
         expect(
           dump(receiver),
-          `seed ${seed}, piece ${i}: ${Buffer.from(torn).toString('hex')}`,
+          `seed ${seed}, chunk ${i}: ${Buffer.from(torn).toString('hex')}`,
         ).toBe(before)
     }
     expect(dump(receiver)).toBe(before)

@@ -1,4 +1,4 @@
-/** The figures that the worst-case sum and the load test share. */
+/** Constants shared by the worst-case memory calculation and the load test. */
 
 /** Cloudflare's memory limit for one isolate. */
 export const ISOLATE_BYTES = 128_000_000

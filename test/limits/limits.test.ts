@@ -1,6 +1,6 @@
 /**
- * docs/reference/limits.md: that it says what the code does, and that each limit a caller can meet is where
- * it says: exactly so much passes, one more does not.
+ * Checks that docs/reference/limits.md matches the code, and that client-visible limits are exact:
+ * a request at the limit succeeds, and a request one over it fails.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
@@ -23,16 +23,16 @@ const source = limitsSource()
 const all = parseLimits(source)
 
 describe('docs/reference/limits.md', () => {
-  it('says of every limit what its comment says, and its value', () => {
+  it('lists every limit with its doc comment and value', () => {
     const names = [...source.matchAll(/^export const (\w+)/gm)].map((m) => m[1])
     expect(all.map(({ name }) => name)).toEqual(names)
     expect(new Set(names).size).toBe(names.length)
-    expect(doc, 'node scripts/limits.ts writes it').toBe(renderPage(doc))
+    expect(doc, 'run node scripts/limits.ts to regenerate it').toBe(renderPage(doc))
     for (const name of names)
       expect(doc.split('\n').filter((line) => line.startsWith(`| \`${name}\` `))).toHaveLength(1)
   })
 
-  it('does not take a limit without words', () => {
+  it('rejects a limit without a proper doc comment', () => {
     expect(() =>
       parseLimits('/** The maximum size of a request. */\nexport const A = 1\nexport const B = 2'),
     ).toThrow('B needs')
@@ -43,25 +43,27 @@ describe('docs/reference/limits.md', () => {
     all
       .filter(({ test }) => test !== '')
       .map(({ name, test }) => [name, test.replaceAll('`', '')] as const),
-  )('%s is tested where it says: %s', (name, cell) => {
+  )('%s appears in the test that it references: %s', (name, cell) => {
     const [file = '', title = name] = cell.split(': ')
     expect(existsSync(file)).toBe(true)
     expect(readFileSync(file, 'utf8')).toContain(title)
   })
 })
 
-/** The base64 form of a value of so many bytes. */
+/** Returns a base64-encoded value of `length` bytes. */
 const filler = (length: number): string => b64(Buffer.alloc(length, 'x'))
-/** What one byte more or less of a value makes of the encoded put of key `a`. */
+/** The size of an encoded put of key `a`, excluding the value's bytes. */
 const PUT_BYTES = 3 + 4
 const ENVELOPE = 18
 
 interface Edge {
   readonly limit: keyof typeof limits
-  /** Status and message of the answer to what is `n` long, deep or many. */
+  /**
+   * Sends a request whose length, depth or count is `n`. Returns the response's status and message.
+   */
   readonly at: (n: number) => Promise<readonly [status: number, message: string]>
   readonly beyond: readonly [status: number, message: string | RegExp]
-  /** Of exactly as much; without it, 200. */
+  /** The expected status exactly at the limit. Defaults to 200. */
   readonly within?: number
 }
 
@@ -130,9 +132,9 @@ const EDGES: readonly Edge[] = [
   },
 ]
 
-describe('at its edge', () => {
+describe('limit boundaries', () => {
   it.each(EDGES.map((e) => [e.limit, known[e.limit] ?? 0, e] as const))(
-    '%s: %i passes, one more is refused',
+    '%s: accepts %i and rejects one more',
     async (_, limit, e) => {
       expect(await e.at(limit)).toEqual([e.within ?? 200, ''])
       const [status, message] = await e.at(limit + 1)
@@ -142,7 +144,7 @@ describe('at its edge', () => {
     },
   )
 
-  it('MIN_LEASE_TTL: less is raised to it', async () => {
+  it('MIN_LEASE_TTL: a shorter TTL is raised to the minimum', async () => {
     for (const [asked, granted] of [
       [limits.MIN_LEASE_TTL - 1, limits.MIN_LEASE_TTL],
       [limits.MIN_LEASE_TTL, limits.MIN_LEASE_TTL],
@@ -154,7 +156,7 @@ describe('at its edge', () => {
     }
   })
 
-  it('BODY_TIMEOUT_MS: so long a body may take, not a millisecond more', async () => {
+  it('BODY_TIMEOUT_MS: a stalled body times out exactly at the limit', async () => {
     vi.useFakeTimers()
     try {
       const body = new ReadableStream({
@@ -217,7 +219,7 @@ describe('at its edge', () => {
     const [more, elsewhere] = [open('2001:db8::ffff'), open('2001:db8:1::1')]
     await settled()
     expect([more.status, elsewhere.status]).toEqual([503, 0])
-    // A caller who is gone gives its share back at once.
+    // A client's reservation is released as soon as it disconnects.
     for (const ending of ends) ending.abort()
     await settled()
     const again = open('2001:db8::1')
@@ -226,7 +228,7 @@ describe('at its edge', () => {
     ends.at(-1)?.abort()
   })
 
-  it('MIN_REVISION_WAIT_MS: so long a read waits for its revision', () => {
+  it('MIN_REVISION_WAIT_MS: a read waits this long for its minimum revision', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
     const ask = (): { code?: number | null; message?: string | null } | null => {
@@ -279,7 +281,7 @@ describe('at its edge', () => {
   }
   const REFUSED = 'etcdserver: too many requests'
 
-  it('MAX_WATCH_KEY_BYTES: exactly so much one stream watches, not a byte more', () => {
+  it('MAX_WATCH_KEY_BYTES: a stream can watch exactly this many key bytes', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     for (let n = 0; n < 7; n++)
@@ -291,7 +293,7 @@ describe('at its edge', () => {
   })
 })
 
-it('the limits that etcd has too are etcd’s', () => {
+it("limits shared with etcd have etcd's values", () => {
   expect([
     limits.MAX_REQUEST_BYTES,
     limits.MAX_BODY_BYTES,

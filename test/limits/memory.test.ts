@@ -12,8 +12,9 @@ const largestResponse = limits.MAX_RESPONSE_SHARE * limits.MEMORY_BUDGET_BYTES
 const largestWatchMessage = limits.MEMORY_BUDGET_BYTES / limits.WATCH_BUDGET_DIVISOR
 
 /**
- * What a member of a cluster of three takes even if the budget is full, so that clients cannot stop
- * replication (member/replica/working-memory.ts). No caller is admitted while it is overdrawn.
+ * The memory that a member of a three-member cluster reserves even if the budget is full, so that
+ * clients cannot stall replication (member/replica/working-memory.ts). No caller is admitted while
+ * the budget is overdrawn.
  */
 const OVERDRAFT = {
   MEMBER_OVERHEAD_BYTES: limits.MEMBER_OVERHEAD_BYTES,
