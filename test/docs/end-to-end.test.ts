@@ -3,20 +3,20 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 
 const page = readFileSync(new URL('../../docs/internals/end-to-end.md', import.meta.url), 'utf8')
-const stations = [...page.matchAll(/`([\w/-]+\.ts)`\s`([#\w]+)`/g)].map(
+const references = [...page.matchAll(/`([\w/-]+\.ts)`\s`([#\w]+)`/g)].map(
   ([, file = '', name = '']) => [file, name] as const,
 )
 
 test('the walkthrough references more than 45 functions', () =>
-  expect(stations.length).toBeGreaterThan(45))
+  expect(references.length).toBeGreaterThan(45))
 
-test.each(stations)('%s declares %s', (file, name) => {
+test.each(references)('%s declares %s', (file, name) => {
   const path = file.startsWith('packages/') ? file : `src/${file}`
   const source = readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')
-  const called = name.replace(/^#/, '\\#')
+  const escapedName = name.replace(/^#/, '\\#')
   expect(source).toMatch(
     new RegExp(
-      `^(?:export )?(?:async )?function\\*? ${called}\\b|^ +(?:override )?(?:async )?${called}(?:<[^>]*>)?\\(.*\\{$|^ +(?:async )?${called}\\(\\n`,
+      `^(?:export )?(?:async )?function\\*? ${escapedName}\\b|^ +(?:override )?(?:async )?${escapedName}(?:<[^>]*>)?\\(.*\\{$|^ +(?:async )?${escapedName}\\(\\n`,
       'm',
     ),
   )

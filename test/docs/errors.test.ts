@@ -12,8 +12,8 @@ test('docs/reference/errors.md lists every reason once', () => {
 })
 
 test('docs/reference/errors.md has the code of every named error', () => {
-  for (const [name, make] of Object.entries(Errors)) {
-    const { code, reason } = (make as () => EtcdError)()
+  for (const [name, createError] of Object.entries(Errors)) {
+    const { code, reason } = (createError as () => EtcdError)()
     const listed = documented.get(reason)
     if (name === reason) expect([reason, listed && Code[listed]]).toEqual([reason, code])
   }

@@ -16,34 +16,34 @@ const TARGET = ['job', 'instance']
 function families(): Map<string, Family> {
   const cluster = Cluster.alwaysAwake(7, { log: { tailRows: 4 } })
   try {
-    const [behind, other] = cluster.bothFollowers
-    behind.partition()
-    for (let i = 0; i < 40; i++) other.put(`k${i}`)
-    behind.heal()
+    const [lagging, follower] = cluster.bothFollowers
+    lagging.partition()
+    for (let i = 0; i < 40; i++) follower.put(`k${i}`)
+    lagging.heal()
     cluster.run(3000)
     const { leader } = cluster
     leader.put('', '')
     leader.alarm(AlarmAction.Activate, AlarmType.NoSpace, 1n)
     leader.incarnation?.member.onEdgeCounts([{ path: '/v3/kv/put', status: 200, count: 1 }], 0)
     const all = leader.metrics()
-    for (const [name, family] of behind.metrics()) all.get(name)?.series.push(...family.series)
+    for (const [name, family] of lagging.metrics()) all.get(name)?.series.push(...family.series)
     return all
   } finally {
     cluster.dispose()
   }
 }
 
-const printed = families()
+const exported = families()
 const read = (file: string): string =>
   readFileSync(new URL(`../../docs/${file}`, import.meta.url), 'utf8')
 
 /** Returns the metric names in a PromQL expression, ignoring labels. */
-function namesIn(expression: string): string[] {
+function metricNamesIn(expression: string): string[] {
   return expression.replace(/\{[^}]*\}|\b(?:by|without) \([^)]*\)/g, ' ').match(NAME) ?? []
 }
 
 function familyOf(name: string): Family | undefined {
-  return printed.get(name) ?? printed.get(name.replace(/_(?:bucket|sum|count)$/, ''))
+  return exported.get(name) ?? exported.get(name.replace(/_(?:bucket|sum|count)$/, ''))
 }
 
 function expressionsOf(file: string): string[] {
@@ -67,7 +67,7 @@ test.each(['alerts.yml', 'dashboard.json'])(
   (file) => {
     const expressions = expressionsOf(file)
     expect(expressions.length).toBeGreaterThan(15)
-    const names = expressions.flatMap(namesIn)
+    const names = expressions.flatMap(metricNamesIn)
     expect(new Set(names).size).toBeGreaterThan(10)
     expect(names.filter((name) => familyOf(name) === undefined)).toEqual([])
     const unknown: string[] = []
@@ -81,13 +81,13 @@ test.each(['alerts.yml', 'dashboard.json'])(
       }
       // Every label in an aggregation clause must exist on one of the expression's metrics.
       for (const [, list = ''] of text.matchAll(/\b(?:by|without) \(([^)]*)\)/g)) {
-        const within = new Set(
-          namesIn(text).flatMap(
+        const available = new Set(
+          metricNamesIn(text).flatMap(
             (name) => familyOf(name)?.series.flatMap((s) => [...s.labels.keys()]) ?? [],
           ),
         )
         for (const label of list.split(',').map((l) => l.trim()))
-          if (!within.has(label) && !TARGET.includes(label)) unknown.push(label)
+          if (!available.has(label) && !TARGET.includes(label)) unknown.push(label)
       }
     }
     expect(unknown).toEqual([])
@@ -96,19 +96,19 @@ test.each(['alerts.yml', 'dashboard.json'])(
 
 test('the reference lists exactly the exported metrics, each once', () => {
   const text = read('reference/metrics.md')
-  const ours = text.slice(0, text.indexOf('## Unsupported etcd metrics'))
-  const described = [...ours.matchAll(/^\| `([a-z0-9_]+)`/gm)].map(([, name]) => name)
-  expect(described.toSorted()).toEqual([...printed.keys()].toSorted())
+  const supported = text.slice(0, text.indexOf('## Unsupported etcd metrics'))
+  const described = [...supported.matchAll(/^\| `([a-z0-9_]+)`/gm)].map(([, name]) => name)
+  expect(described.toSorted()).toEqual([...exported.keys()].toSorted())
 })
 
 test('no metric listed as unsupported is exported', () => {
   const text = read('reference/metrics.md')
-  const left = text.slice(text.indexOf('## Unsupported etcd metrics'))
-  const names = [...left.matchAll(/^\| (`[^|]*) \|/gm)].flatMap(
+  const unsupported = text.slice(text.indexOf('## Unsupported etcd metrics'))
+  const names = [...unsupported.matchAll(/^\| (`[^|]*) \|/gm)].flatMap(
     ([, cell = '']) => cell.match(NAME) ?? [],
   )
   expect(names.length).toBeGreaterThan(40)
-  expect(names.filter((name) => printed.has(name))).toEqual([])
+  expect(names.filter((name) => exported.has(name))).toEqual([])
 })
 
 test('the number of series does not grow with keys, calls or leases', () => {
@@ -116,16 +116,16 @@ test('the number of series does not grow with keys, calls or leases', () => {
   try {
     const { m1 } = cluster
     const lines = () => m1.metricsText().split('\n').length
-    const some = (n: number): void => {
+    const addLoad = (n: number): void => {
       for (let i = 0; i < n; i++) {
         m1.put(`${n}/${i}`)
         m1.grant(1000 * n + i + 1, 60)
       }
     }
-    some(3)
+    addLoad(3)
     cluster.run(5000) // Wait for the storage format upgrade, which adds series.
     const before = lines()
-    some(50)
+    addLoad(50)
     expect(lines()).toBe(before)
   } finally {
     cluster.dispose()

@@ -22,7 +22,7 @@ afterEach(() => {
  * Starts a server with a fixed response and returns its URL. If `body` is null, the server never
  * responds.
  */
-async function serving(status: number, body: string | null): Promise<string> {
+async function startServer(status: number, body: string | null): Promise<string> {
   const server = createServer((_, response) => {
     if (body !== null) response.writeHead(status).end(body)
   })
@@ -31,7 +31,7 @@ async function serving(status: number, body: string | null): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}/cdn-cgi/trace`
 }
 
-function ask(url: string, slots = new ConnectionLimiter()): Promise<string | null> {
+function fetchColo(url: string, slots = new ConnectionLimiter()): Promise<string | null> {
   return new Promise((resolve) => durableLocator(url, slots).colo(resolve))
 }
 
@@ -49,18 +49,18 @@ test.each([
 test('fetches the data center, and returns null on any failure', async () => {
   // Disable the timeout, which could fire on a slow machine.
   vi.spyOn(AbortSignal, 'timeout').mockReturnValue(new AbortController().signal)
-  expect(await ask(await serving(200, TRACE))).toBe('AMS')
-  expect(await ask(await serving(500, TRACE))).toBeNull()
-  expect(await ask('http://127.0.0.1:1/')).toBeNull()
-  expect(await ask('not a URL')).toBeNull()
-  expect(await ask('')).toBeNull()
+  expect(await fetchColo(await startServer(200, TRACE))).toBe('AMS')
+  expect(await fetchColo(await startServer(500, TRACE))).toBeNull()
+  expect(await fetchColo('http://127.0.0.1:1/')).toBeNull()
+  expect(await fetchColo('not a URL')).toBeNull()
+  expect(await fetchColo('')).toBeNull()
 })
 
 test('times out if the server never responds, and releases the connection slot', async () => {
   const slots = new ConnectionLimiter()
   const deadline = new AbortController()
   const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(deadline.signal)
-  const colo = ask(await serving(200, null), slots)
+  const colo = fetchColo(await startServer(200, null), slots)
   const received = once(servers[0] as Server, 'request').then(() => 'pending')
   expect(await Promise.race([colo, received])).toBe('pending')
   expect(timeout).toHaveBeenCalledExactlyOnceWith(COLO_TIMEOUT_MS)

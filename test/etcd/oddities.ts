@@ -8,7 +8,7 @@
 import { request } from 'node:http'
 import { parseArgs } from 'node:util'
 import { MAX_JSON_BYTES } from '../../src/limits.ts'
-import { Mutator, shown } from '../fuzz/mutate.ts'
+import { formatRequest, Mutator } from '../fuzz/mutate.ts'
 import { canon, type Json, strip } from './compare.ts'
 
 const { values, positionals } = parseArgs({
@@ -116,7 +116,7 @@ for (let step = 0; step < Number(values.steps); step++) {
   if (want === got || isKnownDifference(mutant.path, want ?? '', got ?? '')) passed++
   else if (failed++ < MAX_REPORTED)
     console.log(
-      `--- step ${step} ${type} ${shown(mutant)}\n  etcd     ${want?.slice(0, 500)}\n  quorate  ${got?.slice(0, 500)}`,
+      `--- step ${step} ${type} ${formatRequest(mutant)}\n  etcd     ${want?.slice(0, 500)}\n  quorate  ${got?.slice(0, 500)}`,
     )
 }
 console.log(

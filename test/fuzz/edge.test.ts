@@ -11,7 +11,7 @@ import { useCheapHashing } from '../harness/hashing.ts'
 import { useJumpingClock } from '../harness/timers.ts'
 import { Deployment, secured, withToken } from '../worker/deployment.ts'
 import { fuzz } from './fuzz.ts'
-import { shown } from './mutate.ts'
+import { formatRequest } from './mutate.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -20,9 +20,9 @@ useJumpingClock()
  * The number of requests after which the deployment is replaced. Random requests eventually enable
  * auth or raise the NOSPACE alarm, and little can be tested after that.
  */
-const NEW_AFTER = 400
+const REQUESTS_PER_DEPLOYMENT = 400
 /** The error messages for which etcd also returns HTTP 500. */
-const UNKNOWN = [
+const HTTP_500_MESSAGES = [
   /^etcdserver: (too many requests|unknown method|request timed out, leader transfer took too long)$/,
   /^auth: /,
   /^bcrypt: password length exceeds 72 bytes$/,
@@ -34,22 +34,22 @@ const UNKNOWN = [
   /^etcdserver: /,
 ]
 
-const mistakes: unknown[] = []
+const loggedErrors: unknown[] = []
 beforeEach(() => {
   vi.spyOn(console, 'info').mockImplementation(() => {})
-  vi.spyOn(console, 'error').mockImplementation((...args) => mistakes.push(args))
+  vi.spyOn(console, 'error').mockImplementation((...args) => loggedErrors.push(args))
 })
 afterEach(() => {
   vi.restoreAllMocks()
-  mistakes.length = 0
+  loggedErrors.length = 0
 })
 
-async function expectResponse(response: Response, what: string): Promise<void> {
+async function expectResponse(response: Response, label: string): Promise<void> {
   const text = await response.text()
   if (response.status === 200) {
     // A streamed response has one JSON document per line.
     for (const line of text.split('\n'))
-      if (line !== '') expect(() => JSON.parse(line), what).not.toThrow()
+      if (line !== '') expect(() => JSON.parse(line), label).not.toThrow()
     return
   }
   if (response.status === 404 && text === '404 page not found\n') return
@@ -58,14 +58,14 @@ async function expectResponse(response: Response, what: string): Promise<void> {
     message?: string
     error?: { code: number; message: string }
   }
-  const [is, says] =
+  const [errorCode, errorMessage] =
     code === undefined ? [error?.code ?? -1, error?.message ?? ''] : [code, message ?? '']
-  expect(response.status, what).toBe(httpStatus(is as never))
-  expect([is, mistakes], what).not.toEqual([13, expect.anything()])
+  expect(response.status, label).toBe(httpStatus(errorCode as never))
+  expect([errorCode, loggedErrors], label).not.toEqual([13, expect.anything()])
   if (response.status === 500)
     expect(
-      UNKNOWN.some((known) => known.test(says)),
-      `${what} -> ${says}`,
+      HTTP_500_MESSAGES.some((known) => known.test(errorMessage)),
+      `${label} -> ${errorMessage}`,
     ).toBe(true)
 }
 
@@ -75,27 +75,29 @@ fuzz(
   1200,
   150_000,
   async (mutator, times, seed) => {
-    let w: { d: Deployment; root?: string } = { d: Deployment.single() }
+    let target: { d: Deployment; root?: string } = { d: Deployment.single() }
     for (let i = 0; i < times; i++) {
-      if (i > 0 && i % NEW_AFTER === 0)
-        w = i % (2 * NEW_AFTER) === 0 ? { d: Deployment.single() } : await secured()
+      if (i > 0 && i % REQUESTS_PER_DEPLOYMENT === 0)
+        target =
+          i % (2 * REQUESTS_PER_DEPLOYMENT) === 0 ? { d: Deployment.single() } : await secured()
       const request = mutator.next()
       if (request.path === '/v3/watch') continue
-      const what = `seed ${seed}, request ${i}: ${shown(request)}`
-      const token = w.root !== undefined && mutator.random.chance(80) ? withToken(w.root) : {}
-      const wait =
+      const label = `seed ${seed}, request ${i}: ${formatRequest(request)}`
+      const token =
+        target.root !== undefined && mutator.random.chance(80) ? withToken(target.root) : {}
+      const timeoutHeader =
         request.path.startsWith('/v3/lock') || request.path.startsWith('/v3/election')
           ? { 'grpc-timeout': '5m' }
           : {}
-      const headers = { ...token, ...wait }
-      const response = await w.d.fetch(request.path, {
+      const headers = { ...token, ...timeoutHeader }
+      const response = await target.d.fetch(request.path, {
         method: 'POST',
         headers,
         body: request.body,
       })
-      if (request.path !== '/v3/election/observe') await expectResponse(response, what)
+      if (request.path !== '/v3/election/observe') await expectResponse(response, label)
       else await response.body?.cancel()
-      expect(mistakes, what).toEqual([])
+      expect(loggedErrors, label).toEqual([])
     }
   },
 )
@@ -112,7 +114,7 @@ fuzz(
     for (let i = 0; i < times; i++) {
       const { path, body } = mutator.next()
       if (path !== '/v3/watch' && mutator.random.chance(80)) continue
-      const what = `seed ${seed}, message ${i}: ${shown({ path, body })}`
+      const label = `seed ${seed}, message ${i}: ${formatRequest({ path, body })}`
       const acks = mutator.random.chance(10)
       if (socket.closed !== null || mutator.random.chance(2)) {
         m1.instance.onSocketClose(socket)
@@ -128,10 +130,10 @@ fuzz(
       for (const text of socket.received.splice(0)) {
         responses++
         const { result, error } = JSON.parse(text) as { result?: object; error?: { code: number } }
-        expect(result ?? error, what).toBeDefined()
-        if (error !== undefined) expect([3, 2, 8], what).toContain(error.code)
+        expect(result ?? error, label).toBeDefined()
+        if (error !== undefined) expect([3, 2, 8], label).toContain(error.code)
       }
-      expect(m1.aborts, what).toEqual([])
+      expect(m1.aborts, label).toEqual([])
     }
     expect(responses).toBeGreaterThan(times / 50)
   },
@@ -144,7 +146,7 @@ fuzz(
   async (mutator, times, seed) => {
     const cluster = Cluster.single()
     const { m1 } = cluster
-    const door = {
+    const memberClient = {
       call: (call: object) =>
         new Promise<object>((resolve) => {
           m1.instance.calls([call], (_, response) => resolve(response))
@@ -153,15 +155,15 @@ fuzz(
     }
     for (let i = 0; i < times; i++) {
       const request = mutator.next()
-      const what = `seed ${seed}, message ${i}: ${shown(request)}`
-      const said: string[] = []
+      const label = `seed ${seed}, message ${i}: ${formatRequest(request)}`
+      const sent: string[] = []
       const socket = {
-        send: (text: string | Uint8Array) => said.push(String(text)),
-        close: () => said.push('{"closed":true}'),
+        send: (text: string | Uint8Array) => sent.push(String(text)),
+        close: () => sent.push('{"closed":true}'),
       }
       const stream = new SocketStream(
         RPCS.LeaseKeepAlive,
-        testContext({ client: () => door } as never),
+        testContext({ client: () => memberClient } as never),
       )
       const sending = stream.sendResponses(socket)
       stream.onMessage(
@@ -170,8 +172,8 @@ fuzz(
       await new Promise(setImmediate)
       stream.cancel()
       await sending
-      for (const text of said) expect(() => JSON.parse(text), what).not.toThrow()
-      expect(m1.aborts, what).toEqual([])
+      for (const text of sent) expect(() => JSON.parse(text), label).not.toThrow()
+      expect(m1.aborts, label).toEqual([])
     }
   },
 )

@@ -50,7 +50,7 @@ const TEXTS = [
 /**
  * Returns a message whose fields are repeated, out of order, unknown, or of the wrong wire type.
  */
-function unusual(name: MessageName, prng: Prng, depth = 0): Uint8Array {
+function unusualMessage(name: MessageName, prng: Prng, depth = 0): Uint8Array {
   const { fields } = message(name)
   const parts = Array.from({ length: depth > 4 ? 0 : prng.int(6) }, () => {
     const w = new ReverseWriter()
@@ -58,7 +58,8 @@ function unusual(name: MessageName, prng: Prng, depth = 0): Uint8Array {
     const number = field?.number ?? 100 + prng.int(5000)
     const isDelimited = field !== null && (field.kind <= Kind.string || field.kind === Kind.message)
     if (isDelimited === prng.chance(0.1)) w.bigintPresent(number, prng.pick(NUMBERS))
-    else if (field?.messageName) w.bytesPresent(number, unusual(field.messageName, prng, depth + 1))
+    else if (field?.messageName)
+      w.bytesPresent(number, unusualMessage(field.messageName, prng, depth + 1))
     else w.bytesPresent(number, isDelimited ? bytes(prng.pick(TEXTS)) : Uint8Array.of(1))
     return w.finish()
   })
@@ -73,7 +74,7 @@ fuzz('every unary call that the edge accepts gets a response', 20, 1000, (_, tim
     const { m1 } = new Cluster({ size: 1, seed })
     m1.put('a')
     for (let i = 0; i < times; i++) {
-      const body = unusual(rpc.request, prng)
+      const body = unusualMessage(rpc.request, prng)
       try {
         checkEncoded(rpc.request, body)
         validate(rpc, body)
@@ -82,10 +83,10 @@ fuzz('every unary call that the edge accepts gets a response', 20, 1000, (_, tim
         if (e instanceof EtcdError) continue
         throw e
       }
-      const named = rpc.write
+      const idFields = rpc.write
         ? { requestId: numberedId(++id), clientAssignedId: prng.chance(0.5) }
         : {}
-      const response = m1.relay({ method: rpc.member, body, ...named })
+      const response = m1.relay({ method: rpc.member, body, ...idFields })
       expect(response, `${rpc.name} ${Buffer.from(body).toString('hex')}`).not.toBeNull()
       ResponseBatch.decode(ResponseBatch.encode({ responses: [response ?? {}] }).finish())
     }
@@ -98,7 +99,7 @@ fuzz('a member can read every watch request of a session', 300, 20_000, (_, time
   cluster.m1.put('a')
   for (let i = 0; i < times; i++) {
     const socket = cluster.m1.watchWith({ encoding: 'protobuf' })
-    const request = frame(unusual('WatchRequest', prng))
+    const request = frame(unusualMessage('WatchRequest', prng))
     cluster.m1.node.event('watch', (member) => member.onSocketMessage(socket, request))
     cluster.run(1)
     expect(socket.closed).toBeNull()

@@ -22,7 +22,7 @@ useJumpingClock()
 const { ResponseBatch, CallBatch, Method, PeerBatch } = quorate.member
 type Call = quorate.member.ICall
 
-const NO_BATCH = 'malformed batch'
+const MALFORMED_BATCH = 'malformed batch'
 /** The calls that the edge would send for the recorded requests. */
 const CALLS: readonly Call[] = SEEDS.flatMap(([path, body]) => {
   const rpc = Object.values<Rpc>(RPCS).find(({ paths }) => paths.includes(path))
@@ -47,7 +47,7 @@ fuzz('responds to every call with a malformed body', 2500, 400_000, (mutator, ti
     if (i % 500 === 499) cluster = Cluster.single()
     const { m1 } = cluster
     const call = CALLS[int(CALLS.length)] ?? {}
-    const made: Call = {
+    const mutated: Call = {
       method: chance(80)
         ? (call.method ?? 0)
         : pick<quorate.member.Method>(0, 200 as quorate.member.Method, ...METHODS),
@@ -71,14 +71,14 @@ fuzz('responds to every call with a malformed body', 2500, 400_000, (mutator, ti
       ...(chance(5) ? { authRequired: true } : {}),
       timeoutMs: pick(0, 1, 50, 2 ** 32 - 1),
     }
-    const what = `seed ${seed}, call ${i}: ${JSON.stringify({ ...made, body: Buffer.from(made.body ?? []).toString('hex'), requestId: Buffer.from(made.requestId ?? []).toString('hex') })}`
+    const label = `seed ${seed}, call ${i}: ${JSON.stringify({ ...mutated, body: Buffer.from(mutated.body ?? []).toString('hex'), requestId: Buffer.from(mutated.requestId ?? []).toString('hex') })}`
     let code = -1
-    m1.instance.calls([made], (_, response) => {
+    m1.instance.calls([mutated], (_, response) => {
       code = response.code ?? 0
     })
-    expect(m1.aborts, what).toEqual([])
+    expect(m1.aborts, label).toEqual([])
     for (let ms = 0; code === -1 && ms < 70_000; ms += 50) cluster.run(50)
-    expect(code, what).not.toBe(-1)
+    expect(code, label).not.toBe(-1)
     codes.set(code, (codes.get(code) ?? 0) + 1)
   }
   expect(codes.size).toBeGreaterThan(4)
@@ -112,12 +112,12 @@ fuzz('rejects malformed call batches', 1000, 50_000, async (mutator, times, seed
   const cluster = Cluster.single()
   const { m1 } = cluster
   const server = new CallServer(m1.instance)
-  const list = CallBatch.encode({
+  const validBatch = CallBatch.encode({
     calls: CALLS.slice(0, 5).map((call) => ({ ...call, requestId: new Uint8Array(16) })),
   }).finish()
-  let refused = 0
+  let rejected = 0
   for (let i = 0; i < times; i++) {
-    const body = mutator.bytes(list)
+    const body = mutator.bytes(validBatch)
     const response = server.handleBatch(body).then(
       async (response) => ResponseBatch.decode(new Uint8Array(await response.arrayBuffer())),
       () => null,
@@ -129,10 +129,10 @@ fuzz('rejects malformed call batches', 1000, 50_000, async (mutator, times, seed
         new Promise((resolve) => setTimeout(resolve, 300, undefined)),
       ])) === null
     )
-      refused++
+      rejected++
     expect(m1.aborts, `seed ${seed}, batch ${i}: ${Buffer.from(body).toString('hex')}`).toEqual([])
   }
-  expect(refused).toBeGreaterThan(times / 20)
+  expect(rejected).toBeGreaterThan(times / 20)
 })
 
 fuzz(
@@ -176,8 +176,8 @@ fuzz(
         },
       },
     ]
-    let torn = 0
-    let refused = 0
+    let malformed = 0
+    let rejected = 0
     for (let i = 0; i < times; i++) {
       const id = (): number => (chance(50) ? 0 : 1 + int(1000))
       const envelope = {
@@ -190,21 +190,21 @@ fuzz(
       const batch = PeerBatch.encode({ ...envelope, ...shapes[int(shapes.length)] }).finish()
       const body = chance(40) ? batch : mutator.bytes(batch)
       const response = quorate.member.PeerResponse.decode(m1.instance.peer(body))
-      if (response.rejection === NO_BATCH) torn++
-      else if (response.rejection !== '') refused++
-      const what = `seed ${seed}, batch ${i}: ${Buffer.from(body).toString('hex')}`
-      expect(m1.aborts, what).toEqual([])
+      if (response.rejection === MALFORMED_BATCH) malformed++
+      else if (response.rejection !== '') rejected++
+      const label = `seed ${seed}, batch ${i}: ${Buffer.from(body).toString('hex')}`
+      expect(m1.aborts, label).toEqual([])
     }
-    expect(refused).toBeGreaterThan(times / 4)
-    expect(torn).toBeGreaterThan(0)
+    expect(rejected).toBeGreaterThan(times / 4)
+    expect(malformed).toBeGreaterThan(0)
     cluster.run(1000)
     expect(JSON.stringify(state(m1))).toBe(before)
   },
 )
 
 function state(m1: ClusterMember): unknown {
-  const seen = m1.instance.inspect()
-  if (seen.uninitialized) return 'uninitialized'
-  const { term, role, commit, applied, lastIndex, revision, compactRevision, restoring } = seen
+  const inspected = m1.instance.inspect()
+  if (inspected.uninitialized) return 'uninitialized'
+  const { term, role, commit, applied, lastIndex, revision, compactRevision, restoring } = inspected
   return { term, role, commit, applied, lastIndex, revision, compactRevision, restoring }
 }

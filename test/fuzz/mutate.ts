@@ -29,23 +29,23 @@ export const SEEDS: readonly (readonly [path: string, body: unknown])[] = readFi
   .split('\n')
   .map((line) => JSON.parse(line) as [string, unknown])
 
-export function treeOf(json: unknown): Tree {
-  if (Array.isArray(json)) return { kind: 'list', items: json.map(treeOf) }
+export function toTree(json: unknown): Tree {
+  if (Array.isArray(json)) return { kind: 'list', items: json.map(toTree) }
   if (typeof json !== 'object' || json === null) return { kind: 'raw', text: JSON.stringify(json) }
   return {
     kind: 'object',
-    fields: Object.entries(json).map(([name, value]) => [JSON.stringify(name), treeOf(value)]),
+    fields: Object.entries(json).map(([name, value]) => [JSON.stringify(name), toTree(value)]),
   }
 }
 
-export function textOf(tree: Tree): string {
+export function stringifyTree(tree: Tree): string {
   if (tree.kind === 'raw') return tree.text
-  if (tree.kind === 'list') return `[${tree.items.map(textOf).join(',')}]`
-  return `{${tree.fields.map(([name, value]) => `${name}:${textOf(value)}`).join(',')}}`
+  if (tree.kind === 'list') return `[${tree.items.map(stringifyTree).join(',')}]`
+  return `{${tree.fields.map(([name, value]) => `${name}:${stringifyTree(value)}`).join(',')}}`
 }
 
 /** Edge cases and malformed JSON values to substitute for valid ones. */
-const ODD: readonly string[] = [
+const ODD_VALUES: readonly string[] = [
   ...[
     'null',
     'true',
@@ -161,7 +161,7 @@ const ODD: readonly string[] = [
   ],
 ]
 
-const NAMES: readonly string[] = [
+const FIELD_NAMES: readonly string[] = [
   ...[
     'key',
     'range_end',
@@ -232,12 +232,12 @@ const NAMES: readonly string[] = [
 
 const DEPTHS = [5, 50, 99, 101, 3000] as const
 
-function deep(open: string, close: string, levels: number): string {
+function nested(open: string, close: string, levels: number): string {
   return `${open.repeat(levels)}1${close.repeat(levels)}`
 }
 
 /** Returns a getter and a setter for every value nested in `tree`. */
-function places(tree: Tree): { get: () => Tree; set: (t: Tree) => void }[] {
+function valueSlots(tree: Tree): { get: () => Tree; set: (t: Tree) => void }[] {
   const found: { get: () => Tree; set: (t: Tree) => void }[] = []
   const visit = (t: Tree): void => {
     if (t.kind === 'list') {
@@ -274,37 +274,39 @@ export class Mutator {
     this.random = createRandom(seed)
   }
 
-  #raw(): Tree {
+  #randomValue(): Tree {
     const { pick, int, chance } = this.random
     if (chance(3))
       return {
         kind: 'raw',
-        text: chance(50) ? deep('[', ']', pick(...DEPTHS)) : deep('{"a":', '}', pick(...DEPTHS)),
+        text: chance(50)
+          ? nested('[', ']', pick(...DEPTHS))
+          : nested('{"a":', '}', pick(...DEPTHS)),
       }
-    return { kind: 'raw', text: ODD[int(ODD.length)] ?? 'null' }
+    return { kind: 'raw', text: ODD_VALUES[int(ODD_VALUES.length)] ?? 'null' }
   }
 
-  #name(): string {
-    return NAMES[this.random.int(NAMES.length)] ?? '"x"'
+  #randomName(): string {
+    return FIELD_NAMES[this.random.int(FIELD_NAMES.length)] ?? '"x"'
   }
 
   /** Applies one random mutation, in place if possible, and returns the root. */
-  #bend(root: Tree): Tree {
+  #mutateTree(root: Tree): Tree {
     const { int, pick, chance } = this.random
-    const all = places(root)
-    const place = all[int(all.length)]
+    const slots = valueSlots(root)
+    const slot = slots[int(slots.length)]
     const holders = objects(root)
     const holder = holders[int(holders.length)]
     switch (int(12)) {
       case 0:
       case 1:
       case 2:
-        if (place === undefined) return this.#raw()
-        place.set(this.#raw())
+        if (slot === undefined) return this.#randomValue()
+        slot.set(this.#randomValue())
         return root
       case 3: {
         const field = holder?.fields[int(holder.fields.length)]
-        if (holder === undefined || field === undefined) return this.#raw()
+        if (holder === undefined || field === undefined) return this.#randomValue()
         holder.fields.splice(holder.fields.indexOf(field), 1)
         return root
       }
@@ -313,32 +315,35 @@ export class Mutator {
         if (field !== undefined)
           holder?.fields.splice(int(holder.fields.length + 1), 0, [
             field[0],
-            chance(50) ? field[1] : this.#raw(),
+            chance(50) ? field[1] : this.#randomValue(),
           ])
         return root
       }
       case 5:
-        holder?.fields.splice(int(holder.fields.length + 1), 0, [this.#name(), this.#raw()])
+        holder?.fields.splice(int(holder.fields.length + 1), 0, [
+          this.#randomName(),
+          this.#randomValue(),
+        ])
         return root
       case 6: {
         const field = holder?.fields[int(holder.fields.length)]
         if (field !== undefined)
           field[0] = chance(50)
-            ? this.#name()
+            ? this.#randomName()
             : field[0].replace(/_(\w)/, (_, c: string) => c.toUpperCase())
         return root
       }
       case 7:
-        if (place !== undefined)
-          place.set(
+        if (slot !== undefined)
+          slot.set(
             chance(50)
-              ? { kind: 'list', items: [place.get()] }
-              : { kind: 'object', fields: [[this.#name(), place.get()]] },
+              ? { kind: 'list', items: [slot.get()] }
+              : { kind: 'object', fields: [[this.#randomName(), slot.get()]] },
           )
         return root
       case 8: {
         // Repeat an item to make a long list.
-        const lists = all
+        const lists = slots
           .map((p) => p.get())
           .filter((t): t is Tree & { kind: 'list' } => t.kind === 'list' && t.items.length > 0)
         const list = lists[int(lists.length)]
@@ -350,10 +355,10 @@ export class Mutator {
         return root
       }
       case 9:
-        if (place !== undefined && place.get().kind === 'raw') {
-          const { text } = place.get() as { text: string }
+        if (slot !== undefined && slot.get().kind === 'raw') {
+          const { text } = slot.get() as { text: string }
           // Add or remove the quotes.
-          place.set({
+          slot.set({
             kind: 'raw',
             text: text.startsWith('"') ? text.slice(1, -1) || '0' : `"${text}"`,
           })
@@ -364,15 +369,15 @@ export class Mutator {
         return root
       default: {
         const other = SEEDS[int(SEEDS.length)]?.[1]
-        if (place === undefined) return treeOf(other)
-        place.set(treeOf(other))
+        if (slot === undefined) return toTree(other)
+        slot.set(toTree(other))
         return root
       }
     }
   }
 
   /** Returns a copy of `bytes` with one random corruption. */
-  #tear(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
+  #corrupt(bytes: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBuffer> {
     const { int, pick } = this.random
     const at = int(bytes.length + 1)
     const join = (...parts: (Uint8Array | string)[]): Uint8Array<ArrayBuffer> =>
@@ -402,9 +407,9 @@ export class Mutator {
           bytes.subarray(at),
         )
       default: {
-        const torn = bytes.slice()
-        if (torn.length > 0) torn[int(torn.length)] = int(256)
-        return torn
+        const corrupted = bytes.slice()
+        if (corrupted.length > 0) corrupted[int(corrupted.length)] = int(256)
+        return corrupted
       }
     }
   }
@@ -413,10 +418,10 @@ export class Mutator {
   next(): Request {
     const { int, chance, pick } = this.random
     const [path, json] = SEEDS[int(SEEDS.length)] ?? ['/v3/kv/range', {}]
-    let tree = treeOf(json)
-    for (let n = pick(0, 1, 1, 1, 2, 3); n > 0; n--) tree = this.#bend(tree)
-    let body = Uint8Array.from(Buffer.from(textOf(tree)))
-    while (chance(25)) body = this.#tear(body)
+    let tree = toTree(json)
+    for (let n = pick(0, 1, 1, 1, 2, 3); n > 0; n--) tree = this.#mutateTree(tree)
+    let body = Uint8Array.from(Buffer.from(stringifyTree(tree)))
+    while (chance(25)) body = this.#corrupt(body)
     return { path, body }
   }
 
@@ -449,6 +454,6 @@ export class Mutator {
 }
 
 /** Formats a request for an assertion message. */
-export function shown({ path, body }: Request): string {
+export function formatRequest({ path, body }: Request): string {
   return `${path} ${JSON.stringify(Buffer.from(body).toString('latin1').slice(0, 400))}`
 }

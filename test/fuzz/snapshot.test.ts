@@ -8,7 +8,7 @@ import { finish, NOW, Replica } from '../mvcc/replica.ts'
 import { grant, put, range } from '../mvcc/requests.ts'
 import { fuzz } from './fuzz.ts'
 
-class TakenBack extends Error {}
+class Rollback extends Error {}
 
 fuzz('corrupted snapshot chunks leave no state behind', 60, 3000, (mutator, times, seed) => {
   const sender = new Replica()
@@ -39,21 +39,21 @@ fuzz('corrupted snapshot chunks leave no state behind', 60, 3000, (mutator, time
     const { data } = state.chunk(importing.cursor, 10, 500)
     const before = dump(receiver)
     for (let i = 0; i < times; i++) {
-      const torn = mutator.bytes(data)
+      const corrupted = mutator.bytes(data)
       try {
         receiver.sql.transaction(() => {
-          receiver.store.importChunk(torn)
-          throw new TakenBack()
+          receiver.store.importChunk(corrupted)
+          throw new Rollback()
         })
       } catch (e) {
-        if (!(e instanceof TakenBack)) thrown++
+        if (!(e instanceof Rollback)) thrown++
       }
       // A failed turn restarts the member, which then reloads its state from disk.
       receiver.crash()
       if (i % 20 === 0)
         expect(
           dump(receiver),
-          `seed ${seed}, chunk ${i}: ${Buffer.from(torn).toString('hex')}`,
+          `seed ${seed}, chunk ${i}: ${Buffer.from(corrupted).toString('hex')}`,
         ).toBe(before)
     }
     expect(dump(receiver)).toBe(before)

@@ -17,15 +17,15 @@ import { edge } from '../worker/fake.ts'
 
 const KiB = 1024
 const MiB = 1024 * KiB
-const known: Record<string, number> = { ...limits }
+const limitValues: Record<string, number> = { ...limits }
 const doc = readFileSync('docs/reference/limits.md', 'utf8')
 const source = limitsSource()
-const all = parseLimits(source)
+const parsedLimits = parseLimits(source)
 
 describe('docs/reference/limits.md', () => {
   it('lists every limit with its doc comment and value', () => {
     const names = [...source.matchAll(/^export const (\w+)/gm)].map((m) => m[1])
-    expect(all.map(({ name }) => name)).toEqual(names)
+    expect(parsedLimits.map(({ name }) => name)).toEqual(names)
     expect(new Set(names).size).toBe(names.length)
     expect(doc, 'run node scripts/limits.ts to regenerate it').toBe(renderPage(doc))
     for (const name of names)
@@ -40,7 +40,7 @@ describe('docs/reference/limits.md', () => {
   })
 
   it.each(
-    all
+    parsedLimits
       .filter(({ test }) => test !== '')
       .map(({ name, test }) => [name, test.replaceAll('`', '')] as const),
   )('%s appears in the test that it references: %s', (name, cell) => {
@@ -56,15 +56,15 @@ const filler = (length: number): string => b64(Buffer.alloc(length, 'x'))
 const PUT_BYTES = 3 + 4
 const ENVELOPE = 18
 
-interface Edge {
+interface Boundary {
   readonly limit: keyof typeof limits
   /**
    * Sends a request whose length, depth or count is `n`. Returns the response's status and message.
    */
-  readonly at: (n: number) => Promise<readonly [status: number, message: string]>
-  readonly beyond: readonly [status: number, message: string | RegExp]
+  readonly send: (n: number) => Promise<readonly [status: number, message: string]>
+  readonly overLimit: readonly [status: number, message: string | RegExp]
   /** The expected status exactly at the limit. Defaults to 200. */
-  readonly within?: number
+  readonly statusAtLimit?: number
 }
 
 async function post(
@@ -77,7 +77,7 @@ async function post(
   return [response.status, json.message ?? '']
 }
 
-async function member(path: string, body: object): Promise<readonly [number, string]> {
+async function postToMember(path: string, body: object): Promise<readonly [number, string]> {
   const response = await Deployment.single().post(path, body)
   return [
     response.status,
@@ -86,72 +86,74 @@ async function member(path: string, body: object): Promise<readonly [number, str
 }
 
 const op = '{"request_range":{"key":"YQ=="}}'
-const EDGES: readonly Edge[] = [
+const BOUNDARIES: readonly Boundary[] = [
   {
     limit: 'MAX_REQUEST_BYTES',
-    at: (n) => post('/v3/kv/put', `{"key":"YQ==","value":"${filler(n - ENVELOPE - PUT_BYTES)}"}`),
-    beyond: [400, 'etcdserver: request is too large'],
+    send: (n) => post('/v3/kv/put', `{"key":"YQ==","value":"${filler(n - ENVELOPE - PUT_BYTES)}"}`),
+    overLimit: [400, 'etcdserver: request is too large'],
   },
   {
     limit: 'MAX_BODY_BYTES',
-    at: (n) => post('/v3/kv/range', `{"key":"${filler(n - 4)}"}`),
-    beyond: [
+    send: (n) => post('/v3/kv/range', `{"key":"${filler(n - 4)}"}`),
+    overLimit: [
       429,
       `grpc: received message larger than max (${limits.MAX_BODY_BYTES + 1} vs. ${limits.MAX_BODY_BYTES})`,
     ],
   },
   {
     limit: 'MAX_JSON_DEPTH',
-    at: (n) => post('/v3/kv/range', `{"key":"YQ==","x":${'['.repeat(n - 1)}${']'.repeat(n - 1)}}`),
-    beyond: [400, /exceeded max depth/],
+    send: (n) =>
+      post('/v3/kv/range', `{"key":"YQ==","x":${'['.repeat(n - 1)}${']'.repeat(n - 1)}}`),
+    overLimit: [400, /exceeded max depth/],
   },
   {
     limit: 'MAX_TXN_OPS',
-    at: (n) => post('/v3/kv/txn', `{"success":[${new Array(n).fill(op).join(',')}]}`),
-    beyond: [400, 'etcdserver: too many operations in txn request'],
+    send: (n) => post('/v3/kv/txn', `{"success":[${new Array(n).fill(op).join(',')}]}`),
+    overLimit: [400, 'etcdserver: too many operations in txn request'],
   },
   {
     limit: 'MAX_TXN_OPS',
-    at: (n) => post('/v3/kv/txn', `{"compare":[${new Array(n).fill('{"key":"YQ=="}').join(',')}]}`),
-    beyond: [400, 'etcdserver: too many operations in txn request'],
+    send: (n) =>
+      post('/v3/kv/txn', `{"compare":[${new Array(n).fill('{"key":"YQ=="}').join(',')}]}`),
+    overLimit: [400, 'etcdserver: too many operations in txn request'],
   },
   {
     limit: 'MAX_TOKEN_CHARS',
-    at: (n) => post('/v3/kv/range', '{"key":"YQ=="}', { authorization: 'x'.repeat(n) }),
-    beyond: [401, 'etcdserver: invalid auth token'],
+    send: (n) => post('/v3/kv/range', '{"key":"YQ=="}', { authorization: 'x'.repeat(n) }),
+    overLimit: [401, 'etcdserver: invalid auth token'],
   },
   {
     limit: 'MAX_PASSWORD_BYTES',
-    at: (n) => member('/v3/auth/user/add', { name: 'u', password: 'x'.repeat(n) }),
-    beyond: [500, 'bcrypt: password length exceeds 72 bytes'],
+    send: (n) => postToMember('/v3/auth/user/add', { name: 'u', password: 'x'.repeat(n) }),
+    overLimit: [500, 'bcrypt: password length exceeds 72 bytes'],
   },
   {
     limit: 'MAX_LEASE_TTL',
-    at: (n) => member('/v3/lease/grant', { ID: '7', TTL: String(n) }),
-    beyond: [400, 'etcdserver: too large lease TTL'],
+    send: (n) => postToMember('/v3/lease/grant', { ID: '7', TTL: String(n) }),
+    overLimit: [400, 'etcdserver: too large lease TTL'],
   },
 ]
 
 describe('limit boundaries', () => {
-  it.each(EDGES.map((e) => [e.limit, known[e.limit] ?? 0, e] as const))(
+  it.each(BOUNDARIES.map((e) => [e.limit, limitValues[e.limit] ?? 0, e] as const))(
     '%s: accepts %i and rejects one more',
     async (_, limit, e) => {
-      expect(await e.at(limit)).toEqual([e.within ?? 200, ''])
-      const [status, message] = await e.at(limit + 1)
-      expect(status).toBe(e.beyond[0])
-      if (typeof e.beyond[1] === 'string') expect(message).toBe(e.beyond[1])
-      else expect(message).toMatch(e.beyond[1])
+      expect(await e.send(limit)).toEqual([e.statusAtLimit ?? 200, ''])
+      const [status, message] = await e.send(limit + 1)
+      expect(status).toBe(e.overLimit[0])
+      if (typeof e.overLimit[1] === 'string') expect(message).toBe(e.overLimit[1])
+      else expect(message).toMatch(e.overLimit[1])
     },
   )
 
   it('MIN_LEASE_TTL: a shorter TTL is raised to the minimum', async () => {
-    for (const [asked, granted] of [
+    for (const [requested, granted] of [
       [limits.MIN_LEASE_TTL - 1, limits.MIN_LEASE_TTL],
       [limits.MIN_LEASE_TTL, limits.MIN_LEASE_TTL],
       [limits.MIN_LEASE_TTL + 1, limits.MIN_LEASE_TTL + 1],
     ]) {
       expect(
-        (await Deployment.single().ok('/v3/lease/grant', { ID: '7', TTL: String(asked) })).TTL,
+        (await Deployment.single().ok('/v3/lease/grant', { ID: '7', TTL: String(requested) })).TTL,
       ).toBe(String(granted))
     }
   })
@@ -184,10 +186,10 @@ describe('limit boundaries', () => {
     const env = { QUORATE_OPEN: 'true' }
     const { app } = edge()
     const chunk = 64 * KiB
-    const ends: AbortController[] = []
+    const controllers: AbortController[] = []
     const open = (address: string) => {
-      const ending = new AbortController()
-      ends.push(ending)
+      const abortController = new AbortController()
+      controllers.push(abortController)
       const body = new ReadableStream<Uint8Array>({
         start(controller) {
           for (let n = 0; n < MiB / chunk; n++) controller.enqueue(new Uint8Array(chunk).fill(0x20))
@@ -198,7 +200,7 @@ describe('limit boundaries', () => {
         body,
         duplex: 'half',
         headers: { 'cf-connecting-ip': address },
-        signal: ending.signal,
+        signal: abortController.signal,
       }
       const state = { status: 0 }
       app
@@ -211,43 +213,43 @@ describe('limit boundaries', () => {
     vi.useFakeTimers()
     onTestFinished(() => void vi.useRealTimers())
     const settled = () => vi.advanceTimersByTimeAsync(100)
-    const held = Array.from({ length: (0.8 * limits.MEMORY_BUDGET_BYTES) / MiB }, (_, i) =>
+    const pending = Array.from({ length: (0.8 * limits.MEMORY_BUDGET_BYTES) / MiB }, (_, i) =>
       open(`2001:db8::${i}`),
     )
     await settled()
-    expect(held.map((one) => one.status)).toEqual(held.map(() => 0))
-    const [more, elsewhere] = [open('2001:db8::ffff'), open('2001:db8:1::1')]
+    expect(pending.map((upload) => upload.status)).toEqual(pending.map(() => 0))
+    const [sameNetwork, otherNetwork] = [open('2001:db8::ffff'), open('2001:db8:1::1')]
     await settled()
-    expect([more.status, elsewhere.status]).toEqual([503, 0])
+    expect([sameNetwork.status, otherNetwork.status]).toEqual([503, 0])
     // A client's reservation is released as soon as it disconnects.
-    for (const ending of ends) ending.abort()
+    for (const abortController of controllers) abortController.abort()
     await settled()
     const again = open('2001:db8::1')
     await settled()
     expect(again.status).toBe(0)
-    ends.at(-1)?.abort()
+    controllers.at(-1)?.abort()
   })
 
   it('MIN_REVISION_WAIT_MS: a read waits this long for its minimum revision', () => {
     const cluster = Cluster.single()
     const { m1 } = cluster
-    const ask = (): { code?: number | null; message?: string | null } | null => {
-      let said: { code?: number | null; message?: string | null } | null = null
+    const readAhead = (): { code?: number | null; message?: string | null } | null => {
+      let result: { code?: number | null; message?: string | null } | null = null
       const body = convert.encodeRangeRequest(
         rangeRequest({ key: new Uint8Array([97]), serializable: true }),
       )
       m1.instance.calls(
         [{ method: quorate.member.Method.RANGE, body, minRevision: 2 }],
         (_, response) => {
-          said = response
+          result = response
         },
       )
       cluster.run(limits.MIN_REVISION_WAIT_MS - 2 * limits.TICK_MS)
-      expect(said).toBeNull()
+      expect(result).toBeNull()
       cluster.run(4 * limits.TICK_MS)
-      return said
+      return result
     }
-    expect(ask()).toMatchObject({
+    expect(readAhead()).toMatchObject({
       code: 14,
       message: expect.stringContaining('applied index took too long'),
     })
@@ -267,7 +269,7 @@ describe('limit boundaries', () => {
 
   const create = (bytes: number): string =>
     JSON.stringify({ create_request: { key: filler(bytes) } })
-  const last = (
+  const lastResponse = (
     m1: ClusterMember,
     text: string,
     socket = m1.watch(),
@@ -279,17 +281,17 @@ describe('limit boundaries', () => {
     }
     return { ...result, ...(error === undefined ? {} : { error: error.message }) }
   }
-  const REFUSED = 'etcdserver: too many requests'
+  const TOO_MANY_REQUESTS = 'etcdserver: too many requests'
 
   it('MAX_WATCH_KEY_BYTES: a stream can watch exactly this many key bytes', () => {
     const { m1 } = Cluster.single()
     const socket = m1.watch()
     for (let n = 0; n < 7; n++)
-      expect(last(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
+      expect(lastResponse(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
     expect(7 * MiB).toBe(limits.MAX_WATCH_KEY_BYTES - 1 * MiB)
-    expect(last(m1, create(1 * MiB + 1), socket).cancel_reason).toBe(REFUSED)
-    expect(last(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
-    expect(last(m1, create(1), socket).cancel_reason).toBe(REFUSED)
+    expect(lastResponse(m1, create(1 * MiB + 1), socket).cancel_reason).toBe(TOO_MANY_REQUESTS)
+    expect(lastResponse(m1, create(1 * MiB), socket).cancel_reason).toBeUndefined()
+    expect(lastResponse(m1, create(1), socket).cancel_reason).toBe(TOO_MANY_REQUESTS)
   })
 })
 

@@ -5,7 +5,7 @@ import * as storeLimits from '../../src/mvcc/model/limits.ts'
 import { testBudget } from '../worker/scope.ts'
 import { BASELINE_BYTES, ISOLATE_BYTES } from './isolate.ts'
 
-const all: Readonly<Record<string, number>> = { ...limits, ...storeLimits }
+const allLimits: Readonly<Record<string, number>> = { ...limits, ...storeLimits }
 type Name = keyof typeof limits | keyof typeof storeLimits
 
 const largestResponse = limits.MAX_RESPONSE_SHARE * limits.MEMORY_BUDGET_BYTES
@@ -114,7 +114,7 @@ const NOT_HEAP: readonly Name[] = [
 
 test('every limit in bytes is accounted for', () => {
   const counted = [...Object.keys({ ...OVERDRAFT, ...TRANSIENT }), ...IN_THE_BUDGET, ...NOT_HEAP]
-  const missing = Object.keys(all).filter((n) => n.endsWith('_BYTES') && !counted.includes(n))
+  const missing = Object.keys(allLimits).filter((n) => n.endsWith('_BYTES') && !counted.includes(n))
   expect(missing, 'charge these to the budget or add them to the sum, and list them').toEqual([])
 })
 
