@@ -224,8 +224,8 @@ export class SimStream {
 
   /** Randomly decides whether a break goes unnoticed, as after a power loss or a NAT timeout. */
   private breaksSilently(): boolean {
-    const { faultRates: weather, prng, faults } = this.net
-    if (weather.silentBreak === 0 || !prng.chance(weather.silentBreak)) return false
+    const { faultRates, prng, faults } = this.net
+    if (faultRates.silentBreak === 0 || !prng.chance(faultRates.silentBreak)) return false
     faults.hit('stream broken silently')
     return true
   }
