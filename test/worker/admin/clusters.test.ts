@@ -260,7 +260,7 @@ describe('what is refused', () => {
       'quorate: cluster default has not been created. Create it with POST /clusters/default',
     ])
     expect(await d.refused(`/clusters/${fresh()}/v3/kv/range`, key('k'))).toContain(
-      'POST /clusters/default makes it',
+      'Create it with POST /clusters/default',
     )
   })
 })

@@ -74,7 +74,7 @@ const REQUESTS: readonly (readonly [
       [
         ['kv/put', '{"key":"YQ=="}', 401, INVALID],
         // Quorate checks sizes before the token. etcd checks the token first.
-        ['auth/user/add', login(LONG, 'x'), 400, 'longer than 1024 bytes'],
+        ['auth/user/add', login(LONG, 'x'), 400, 'exceeds 1024 bytes'],
         ['auth/user/add', login('n', 'x'), 401, INVALID],
         ['auth/role/grant', JSON.stringify({ name: LONG, perm: { key: 'YQ==' } }), 401, INVALID],
         [
