@@ -364,11 +364,11 @@ async function main(): Promise<void> {
     )
     count[succeeded ? 'passed' : 'failed']++
   }
-  for (const { description: what, alerts, inject: harm } of SCENARIOS) {
+  for (const { description, alerts, inject } of SCENARIOS) {
     if (only.length > 0 && !alerts.some((alert) => only.includes(alert))) continue
-    console.log(what)
+    console.log(description)
     await put('a')
-    const heal = await harm()
+    const heal = await inject()
     await Promise.all(alerts.map((alert) => expectAlert(alert, true)))
     await heal()
     await Promise.all(alerts.map((alert) => expectAlert(alert, false)))

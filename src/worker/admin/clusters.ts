@@ -94,11 +94,11 @@ async function post<E extends ClustersEnv>(
   context: RequestContext<E>,
   admin: Admin,
 ): Promise<Response> {
-  const wish = specFromJSON(await readBody(context))
+  const spec = specFromJSON(await readBody(context))
   const { record } = await provisionCluster(context, {
     method: Method.CREATE,
     admin,
-    spec: wish,
+    spec,
     async create(pending) {
       throwIfError(await context.ports.create(pending, context))
     },
