@@ -25,7 +25,7 @@ export interface LeaderMoverHost {
   readonly log: Pick<SqlLog, 'lastIndex'>
   readonly writes: { readonly received: number }
   readonly transfers: { readonly busy: boolean }
-  readonly catchUp: { readonly sends: boolean }
+  readonly catchUp: { readonly isSending: boolean }
   readonly liveness: Pick<Liveness, 'isAlive'>
   readonly sleeper: { readonly meter: { readonly wakes: number } }
   readonly events: { onPlacement(to: MemberId): void }
@@ -110,7 +110,7 @@ export class LeaderMover {
       conf.votersOutgoing.length === 0 &&
       store.pendingJob === null &&
       store.appliedIndex === commit &&
-      !this.#host.catchUp.sends
+      !this.#host.catchUp.isSending
     return {
       self: identity.id,
       stable,

@@ -18,7 +18,7 @@ export interface AbsentMembersHost {
   readonly identity: { readonly id: MemberId }
   readonly role: Role
   readonly leader: MemberId
-  readonly liveness: { isHeardLately(id: MemberId): boolean }
+  readonly liveness: { hasRecentContact(id: MemberId): boolean }
   readonly raft: Raft
   readonly log: { lastIndex(): LogIndex }
   readonly deadlines: Deadlines
@@ -91,7 +91,7 @@ export class AbsentMembers {
     if (role !== Role.Leader) return leader === NO_MEMBER
     const last = log.lastIndex()
     for (const [id, { match }] of raft.status().progress)
-      if (id !== identity.id && (match < last || !liveness.isHeardLately(id))) return true
+      if (id !== identity.id && (match < last || !liveness.hasRecentContact(id))) return true
     return false
   }
 
