@@ -1,6 +1,6 @@
 /**
- * Errors are known by code and reason. Their texts are for people, and nothing in src/ or packages/
- * depends on one.
+ * Errors are identified by code and reason. Their messages are for humans, and no code in src/ or
+ * packages/ may depend on them.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -8,12 +8,12 @@ import { ETCD_TEXTS as CLI_TEXTS } from '../../packages/cli/src/reason.ts'
 import { ETCD_TEXTS } from '../../packages/client/src/etcd-texts.ts'
 import { Errors, type EtcdError } from '../../src/errors.ts'
 
-/** Where a text means something, because nothing else is said. */
+/** Files that may match on a message because no code or reason is available. */
 const EXEMPT: Readonly<Record<string, string>> = {
-  'src/errors.ts': "etcd's client knows its own errors by the beginning of their text",
+  'src/errors.ts': "etcd's client identifies its own errors by message prefix",
 }
 
-/** The text of an error: a field `message`, or a local variable of that name. */
+/** Matches an error message: a `message` field or local variable. */
 const TEXT = String.raw`\bmessage\b(?:\(\))?(?:\s*\?\?\s*'')?\)?`
 const TEXT_COMPARED = new RegExp(
   [
@@ -22,12 +22,12 @@ const TEXT_COMPARED = new RegExp(
     String.raw`${TEXT}\??\.(?:startsWith|endsWith|includes|match|search|indexOf)\(`,
     String.raw`\.(?:test|exec|has|get|includes)\([^()]*\bmessage\b(?!\??\.)`,
     String.raw`switch \([^)]*\bmessage\b`,
-    // A text kept to be compared with.
+    // A message that is stored for a later comparison.
     String.raw`const \w+ = Errors\.\w+\([^()]*\)\.message\s*$`,
   ].join('|'),
 )
 
-/** Lines of a file that depend on the text of an error. */
+/** Returns the lines of `source` that depend on an error message. */
 function comparisons(source: string): string[] {
   return source
     .split('\n')
@@ -37,14 +37,14 @@ function comparisons(source: string): string[] {
 test.each([
   'if (e instanceof EtcdError && e.message === GONE) return',
   "if (error?.message !== 'etcdserver: no leader') return",
-  'return REASONS.find(([, make]) => make().message === error.message)',
-  'if (GONE === answer.message) return',
-  'const blank = result.message.startsWith(PREFIX)',
-  'const blank = answer.message?.startsWith(PREFIX) ?? false',
-  "const limit = LIMITS.get(answer.message ?? '')",
-  "return LET_IN.has(message ?? '')",
+  'return REASONS.find(([, create]) => create().message === error.message)',
+  'if (GONE === response.message) return',
+  'const matches = result.message.startsWith(PREFIX)',
+  'const matches = response.message?.startsWith(PREFIX) ?? false',
+  "const limit = LIMITS.get(response.message ?? '')",
+  "return ALLOWED.has(message ?? '')",
   'return code === Code.Unavailable && /^quorate: cluster/.test(message)',
-  "const stopped = (answer.message ?? '').includes('stopped')",
+  "const stopped = (response.message ?? '').includes('stopped')",
   'const STOPPED = Errors.stopped().message',
   'switch (error.message) {',
 ])('%s is a comparison', (line) => expect(comparisons(line)).toEqual([line]))
@@ -55,10 +55,10 @@ test.each([
   "const data = typeof message === 'string' ? encode(message) : message",
   'if (message === undefined) return',
   'const known = this.#peers.get(message.from)',
-  '// `error.message === GONE` is what nobody writes.',
-])('%s is none', (line) => expect(comparisons(line)).toEqual([]))
+  '// Never write `error.message === GONE`.',
+])('%s is not a comparison', (line) => expect(comparisons(line)).toEqual([]))
 
-test('nothing in src/ is known by the text of an error', () => {
+test('no code in src/ identifies an error by its message', () => {
   const found = globSync('src/**/*.ts')
     .filter((file) => !file.includes('/generated/') && !(file in EXEMPT))
     .flatMap((file) =>
@@ -67,7 +67,10 @@ test('nothing in src/ is known by the text of an error', () => {
   expect(found).toEqual([])
 })
 
-/** Returns the lines of code of the product's hand-written files, each with its file. */
+/**
+ * Returns the non-comment lines of the hand-written files that match `pattern`, each with its file
+ * name.
+ */
 function linesOf(pattern: string): (readonly [file: string, line: string])[] {
   return globSync(pattern)
     .filter((file) => !file.includes('/generated/'))
@@ -91,14 +94,17 @@ function searchedPhrases(line: string): string[] {
 }
 
 test.each([
-  ['const DONE = /^quorate: it was done/', ['quorate: it was done']],
-  ['if (/no bucket|for the owner/.test(String(error))) return', ['no bucket', 'for the owner']],
+  ['const APPLIED = /^quorate: write was applied/', ['quorate: write was applied']],
+  [
+    'if (/no bucket|admin token required/.test(String(error))) return',
+    ['no bucket', 'admin token required'],
+  ],
   ["if (!error.message.includes('root role')) throw error", ['root role']],
   ["return error.message === 'too many clusters'", ['too many clusters']],
   ['const half = all / 2 + some / 3', []],
 ])('%s searches for %j', (line, phrases) => expect(searchedPhrases(line)).toEqual(phrases))
 
-test('no package searches for a text that we wrote', () => {
+test('no package matches on one of our own messages', () => {
   const packages = linesOf('packages/*/src/**/*.{ts,tsx}')
   const written = [...linesOf('src/**/*.ts'), ...packages].flatMap(
     ([, line]) => (searchedPhrases(line).length > 0 ? [] : line.match(/'[^']+'|`[^`]+`/g)) ?? [],

@@ -1,6 +1,6 @@
 /**
- * package-lock.json is whole: a fresh clone installs the same on Linux, macOS and Windows, by npm
- * 10 and by npm 11, and stays as it is.
+ * Checks that package-lock.json is complete. A fresh clone must install the same packages on Linux,
+ * macOS and Windows, with npm 10 or 11, without modifying the lock file.
  */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -23,12 +23,12 @@ const read = (name: string) =>
 const { packages } = read('package-lock.json') as {
   readonly packages: Readonly<Record<string, Locked>>
 }
-/** What comes from a registry: the workspaces do not, nor do the links to them. */
+/** The packages that come from a registry, which excludes workspaces and their links. */
 const installed = Object.entries(packages).filter(
   ([path, { link }]) => path.startsWith('node_modules/') && !link,
 )
 
-/** As Node looks for it: beside the package, then further and further up. */
+/** Resolves a dependency as Node does, searching `node_modules` from the package upward. */
 function found(from: string, name: string): Locked | undefined {
   for (let at = from; ; at = at.slice(0, Math.max(0, at.lastIndexOf('/node_modules/')))) {
     const locked = packages[`${at === '' ? '' : `${at}/`}node_modules/${name}`]
@@ -36,7 +36,7 @@ function found(from: string, name: string): Locked | undefined {
   }
 }
 
-test('every dependency of every package is in the lock, those of other machines too', () => {
+test('the lock file has every dependency, including those for other platforms', () => {
   const missing = Object.entries(packages).flatMap(
     ([path, { dependencies, optionalDependencies }]) =>
       Object.keys({ ...dependencies, ...optionalDependencies })
@@ -52,7 +52,7 @@ test.each([
   ['darwin', 'x64'],
   ['darwin', 'arm64'],
   ['win32', 'x64'],
-])('workerd, esbuild, Biome and TypeScript are there for %s on %s', (os, cpu) => {
+])('workerd, esbuild, Biome and TypeScript have binaries for %s on %s', (os, cpu) => {
   const here = installed
     .filter(([, locked]) => locked.os?.includes(os) && locked.cpu?.includes(cpu))
     .map(([path]) => path)
@@ -63,7 +63,7 @@ test.each([
     ).toBe(true)
 })
 
-test('each has its sum and no address: whichever registry is asked, it must be the same', () => {
+test('every package has an integrity hash and no registry URL', () => {
   expect(
     installed
       .filter(([, { integrity }]) => !integrity?.startsWith('sha512-'))
@@ -74,8 +74,9 @@ test('each has its sum and no address: whichever registry is asked, it must be t
   ).toEqual([])
 })
 
-// npm 11 writes it for what it adds, npm 10 takes it out; left out, either leaves the lock alone.
-test('no package says which libc it is for', () => {
+// npm 11 writes `libc` for the packages that it adds, and npm 10 removes it. If the field is
+// absent, neither version modifies the lock file.
+test('no package has a libc field', () => {
   expect(installed.filter(([, { libc }]) => libc !== undefined).map(([path]) => path)).toEqual([])
 })
 

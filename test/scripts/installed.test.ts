@@ -1,5 +1,5 @@
 /**
- * Before anything is installed, or where what was installed can't run, each script says what to do.
+ * Each npm script explains what to do if dependencies are missing or Node cannot run TypeScript.
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync } from 'node:fs'
@@ -26,7 +26,7 @@ function run({ modules, typeScript }: { modules: boolean; typeScript: boolean })
   return { status, stderr }
 }
 
-test('all scripts are looked at', () => {
+test('the main scripts are covered', () => {
   expect(ours.map(([name]) => name)).toEqual(
     expect.arrayContaining(['start', 'test', 'sim', 'bench', 'proto', 'layers']),
   )

@@ -1,6 +1,6 @@
 /**
- * A whole deployment on virtual time: the edge and its doors as they are, over members that spring
- * up by name.
+ * A complete deployment on virtual time: the real edge in front of members that are created on
+ * demand by name.
  */
 
 import { bytesOfBase64 } from '../../src/base/base64.ts'
@@ -35,46 +35,46 @@ export type Json = Record<string, unknown>
 export const AWAY = 'https://quorate.example.workers.dev'
 export const HERE = 'http://localhost:2379'
 
-/** Virtual milliseconds in which a committed write reaches the watches of every member. */
+/** The time for a committed write to reach the watches on every member, in virtual milliseconds. */
 const WATCH_DELIVERY_MS = 100
 
 let names = 0
 
-/** A name for a user or a cluster that no other test uses. The edge caches state by name. */
+/** Returns a user or cluster name that no other test uses. The edge caches state by name. */
 export function fresh(): string {
   return `name${++names}`
 }
 
-/** The header that carries a token. */
+/** Returns the headers that authenticate a request with `token`. */
 export function withToken(token: string): Record<string, string> {
   return { authorization: token }
 }
 
-/** A call of the edge to an object, about to leave. */
+/** A batch of calls that the edge is about to send to a Durable Object. */
 export interface Leaving {
   readonly object: string
   readonly methods: readonly number[]
 }
 
-/** Guards the members, and what the edge has sent them. */
+/** An edge and its members. Records the calls between them and can inject faults. */
 export class Deployment {
-  /** The default cluster, and the members of all others. */
+  /** The default cluster, which also hosts the members of all other clusters. */
   readonly cluster: Cluster
   readonly sent: Leaving[] = []
   readonly env: EdgeEnv
   readonly host: string
-  /** Objects that the edge can't reach. */
+  /** The names of the Durable Objects that the edge cannot reach. */
   readonly lost = new Set<string>()
-  /** 'before': it is not delivered; 'after': its answer is lost. */
+  /** Injects a fault: 'before' drops the batch, and 'after' delivers it but drops the response. */
   fault: (leaving: Leaving) => 'before' | 'after' | null = () => null
   /** Replaces the delivery of a batch. By default, each call completes before the next starts. */
   deliver: ((member: ClusterMember, calls: ICall[]) => Promise<(ICallResponse | null)[]>) | null =
     null
-  /** What Cloudflare says of who calls. */
+  /** The value of `request.cf` on incoming requests. */
   cf: object | undefined
-  /** The edge's calls before routing, so without lookups and retries. */
+  /** The edge's calls before routing, which excludes lookups and retries. */
   readonly calls: ClientCall[] = []
-  /** Wraps each of `calls`. `route` sends it to the members. */
+  /** Intercepts each call in `calls`. Calling `route` sends it on to the members. */
   intercept: (call: ClientCall, route: () => Promise<CallResponse>) => Promise<CallResponse> = (
     _,
     route,
@@ -97,7 +97,7 @@ export class Deployment {
           'locationHint' in options &&
           !(REGIONS as readonly unknown[]).includes(options.locationHint)
         )
-          throw new TypeError('the platform knows no such region')
+          throw new TypeError('invalid locationHint')
         const post = this.#fetcher(object)
         const fetch = async (url: string, init: RequestInit) =>
           init.body instanceof Uint8Array
@@ -126,7 +126,7 @@ export class Deployment {
     this.#app = new App(this.ports)
   }
 
-  /** A deployment whose clusters have one member, which is several times faster. */
+  /** Creates a deployment whose clusters have one member, which is several times faster. */
   static single(env: EdgeEnv = {}, host = HERE): Deployment {
     const initialMember = { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'wnam' }
     return new Deployment({ ...initialMember, ...env }, host, Cluster.single())
@@ -142,7 +142,7 @@ export class Deployment {
   }
 
   #openWatch(object: string, { searchParams }: URL, headers: Headers): WatchSocket {
-    if (this.lost.has(object)) throw new Error('it never arrived')
+    if (this.lost.has(object)) throw new Error('injected fault: object unreachable')
     if (!searchParams.has('watch')) throw new Error('only watch streams are supported')
     const options = {
       requireLeader: searchParams.has('leader'),
@@ -174,17 +174,17 @@ export class Deployment {
       const leaving = { object, methods: calls.map((c) => c.method ?? 0) }
       this.sent.push(leaving)
       const fault = this.lost.has(object) ? 'before' : this.fault(leaving)
-      if (fault === 'before') throw new Error('it never arrived')
+      if (fault === 'before') throw new Error('injected fault: request dropped')
       const member = this.cluster.object(object)
       const responses: ICallResponse[] = []
       const delivered = this.deliver && (await this.deliver(member, calls))
       for (const [i, call] of calls.entries()) {
         const response = delivered ? (delivered[i] ?? null) : member.relay(call)
-        if (response === null) throw new Error('the connection was cut')
+        if (response === null) throw new Error('connection closed without a response')
         responses.push(response)
       }
       this.deliverEvents()
-      if (fault === 'after') throw new Error('its answer is lost')
+      if (fault === 'after') throw new Error('injected fault: response dropped')
       const list = ResponseBatch.encode({ responses, boot: fromU64(1n) }).finish()
       return new Response(list as Uint8Array<ArrayBuffer>)
     }
@@ -195,7 +195,10 @@ export class Deployment {
       })
   }
 
-  /** Rejects if a member has crashed by itself, which the edge would take for a lost connection. */
+  /**
+   * Sends a request to the edge. Rejects if a member crashed unexpectedly, which the edge would
+   * otherwise treat as a lost connection.
+   */
   async fetch(path: string, init: RequestInit = {}): Promise<Response> {
     const request = new Request(path.startsWith('http') ? path : `${this.host}${path}`, init)
     if (this.cf !== undefined) Object.defineProperty(request, 'cf', { value: this.cf })
@@ -204,7 +207,7 @@ export class Deployment {
     return response
   }
 
-  /** As what is scheduled has it: nobody asked. */
+  /** Returns a client that is not tied to a request, like the one that scheduled jobs use. */
   client(target: Target): MemberClient {
     return clusterClient(target, this.#callerOf(testContext(this.ports)))
   }
@@ -228,7 +231,7 @@ export class Deployment {
     return this.fetch(path, { method: 'POST', headers, body: JSON.stringify(body) })
   }
 
-  /** The JSON body of the response to a POST, whatever its status. */
+  /** Sends a POST and returns the JSON response body, whatever the status. */
   async call(path: string, body: object = {}, headers: Record<string, string> = {}): Promise<Json> {
     return (await this.json('POST', path, body, headers))[1]
   }
@@ -242,7 +245,7 @@ export class Deployment {
     return String((await this.ok('/v3/auth/authenticate', { name, password }, headers)).token)
   }
 
-  /** What a call answers that must not be refused. */
+  /** Returns the JSON response body. Throws unless the status is 200. */
   async ok(
     path: string,
     body: object = {},
@@ -259,7 +262,7 @@ export class Deployment {
     return json
   }
 
-  /** Why a call is refused; empty: it is not. */
+  /** Sends a POST and returns the error message, or an empty string if the call succeeded. */
   async refused(
     path: string,
     body: object = {},
@@ -268,7 +271,7 @@ export class Deployment {
     return String((await this.json('POST', path, body, headers))[1].message ?? '')
   }
 
-  /** All keys below `k` of a cluster, at `prefix`. */
+  /** Returns the keys that start with `k` in the cluster at the URL path `prefix`. */
   async keys(prefix: string, headers: Record<string, string> = {}): Promise<string[]> {
     const json = await this.ok(
       `${prefix}/v3/kv/range`,
@@ -280,7 +283,7 @@ export class Deployment {
   }
 }
 
-/** A one-member deployment with auth enabled, and a token of root (password `rootpw`). */
+/** Returns a one-member deployment with auth enabled, and a token for root (password `rootpw`). */
 export async function secured(env: EdgeEnv = {}, host = HERE) {
   const d = Deployment.single(env, host)
   await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })

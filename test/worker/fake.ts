@@ -44,7 +44,7 @@ export const HEADER_JSON = {
   raft_term: '2',
 }
 
-/** What a healthy member with an empty store says. */
+/** Returns the response of a healthy member with an empty store. */
 export function healthy(call: ClientCall): CallResponse {
   switch (call.method) {
     case Method.RANGE:
@@ -82,7 +82,7 @@ export function healthy(call: ClientCall): CallResponse {
   }
 }
 
-/** A cluster that was made with these members. */
+/** Returns the record of a cluster with the given initial members. */
 export function recordOf(
   name: string,
   members: readonly string[] = ['m1', 'm2', 'm3'],
@@ -96,7 +96,7 @@ export function recordOf(
   return { name, generation, id: clusterId(1n), ready: true, restored: false, initialMembers }
 }
 
-/** What the default cluster says of one. */
+/** Returns the default cluster's response to a lookup that finds `records`. */
 export function foundAt(...records: readonly ClusterRecord[]): CallResponse {
   return { body: encodeList({ lastGeneration: 0, clusters: records, deleted: [] }) }
 }
@@ -130,13 +130,13 @@ export interface Sent {
   readonly calls: readonly Call[]
 }
 
-/** What a member does with a list: answers, or throws. */
+/** Handles a batch as a member would: returns the responses or throws. */
 export type Behaviour = (
   calls: readonly Call[],
   object: string,
 ) => CallResponse[] | Promise<CallResponse[]>
 
-/** The response to one call. */
+/** Returns the response to one call. */
 type Script = (call: ClientCall) => CallResponse | Promise<CallResponse>
 
 export interface Asked extends ClientCall {
@@ -146,7 +146,7 @@ export interface Asked extends ClientCall {
 export type Env = EdgeEnv
 
 /**
- * The edge's end of a protobuf watch socket. The test plays the member, and reads and writes the
+ * The edge's end of a protobuf watch socket. The test acts as the member, and reads and writes the
  * messages as JSON.
  */
 export class FakeSocket implements MemberSocket {
@@ -210,7 +210,7 @@ export class Fake {
   accept: (object: string) => FakeSocket | CallResponse = () => new FakeSocket()
   leader = ''
   boot = 1n
-  /** The members' clock. 0: they do not report it. */
+  /** Returns the members' clock, or 0 if they do not report it. */
   now = (): number => 0
 
   /** Batches, metrics and WebSocket upgrades that arrived through the binding. */
@@ -287,12 +287,12 @@ export class Fake {
   }
 }
 
-/** Members that send an empty successful response to every call. */
+/** Returns members that send an empty successful response to every call. */
 export function fakeMembers(caller: Partial<Caller> = {}): Fake {
   return new Fake(() => ({}), caller)
 }
 
-/** The HTTP API over scripted members. Every watch stream gets `socket`. */
+/** Returns the HTTP API backed by scripted members. Every watch stream uses `socket`. */
 export function edge(script: Script = healthy, socket = new FakeSocket()) {
   const fake = new Fake(script)
   fake.accept = () => socket

@@ -1,4 +1,4 @@
-/** Mistakes in a binding's props or in the options of createQuorate never widen its access. */
+/** Invalid binding props or `createQuorate` options must never widen access. */
 import { expect, test, vi } from 'vitest'
 import { Code } from '../../../src/errors.ts'
 import { callByBinding } from '../../../src/worker/binding/binding.ts'

@@ -12,7 +12,7 @@ const encoder = new TextEncoder()
 const CREATE = '{"create_request":{"key":"Zm9v"}}'
 const CREATED = '{"result":{"created":true}}'
 
-/** A body that is written by hand. */
+/** Returns a request body that the test writes to incrementally. */
 function openBody() {
   let control: ReadableStreamDefaultController<Uint8Array> | undefined
   let cancelled = false
@@ -33,7 +33,7 @@ function openBody() {
   }
 }
 
-/** Chunks of an answer, one by one. */
+/** Returns a reader that yields the response body one chunk at a time. */
 function chunksOf(response: Response) {
   const reader = response.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
   return {
@@ -48,7 +48,7 @@ function chunksOf(response: Response) {
 const settled = () => pause(5)
 
 describe('requests', () => {
-  test('each document of the body is one message to the member, however the body comes in pieces', async () => {
+  test('sends each JSON document as one message, however the body is chunked', async () => {
     const text = `${CREATE}  {"create_request":{"key":"Zm9v","range_end":"\\u0041A=="}}\n${'{"cancel_request":{"watch_id":"0"}}'}{}`
     for (const size of [1, 2, 7, 1000]) {
       const { post, socket } = edge()
@@ -71,7 +71,7 @@ describe('requests', () => {
     }
   })
 
-  test('the answer begins with the first request, and later ones are taken as they come', async () => {
+  test('starts the response after the first request, and forwards later requests as they arrive', async () => {
     const { post, socket } = edge()
     const { body, write, end, cancelled } = openBody()
     write(CREATE.slice(0, 9))
@@ -90,14 +90,14 @@ describe('requests', () => {
     expect(socket.sent).toHaveLength(2)
     end()
     await settled()
-    expect(socket.closed, 'the end of the body ends no watch').toBe(false)
+    expect(socket.closed, 'the end of the body must not close the watches').toBe(false)
     const chunks = chunksOf(response)
     socket.say(CREATED)
     expect(await chunks.next()).toBe(`${CREATED}\n`)
     expect(cancelled()).toBe(false)
   })
 
-  test('requests wait in the body while the member does not take those before', async () => {
+  test("stops reading the body while the member's socket is backed up", async () => {
     const { post, socket } = edge()
     const { body, write } = openBody()
     write(CREATE)
@@ -119,7 +119,7 @@ describe('requests', () => {
     ['null', 'unexpected token null'],
     ['{"create_request":{"key":5}}', 'invalid value for bytes field key: 5'],
     ['{"create_request":', 'unexpected EOF'],
-  ])('a first request that is none is refused: %s', async (body, why) => {
+  ])('rejects a malformed first request: %s', async (body, why) => {
     const { post, watched } = edge()
     const response = await post('/v3/watch', body)
     expect(response.status).toBe(400)
@@ -129,14 +129,14 @@ describe('requests', () => {
     expect(watched).toEqual([])
   })
 
-  test('an empty body is answered by an empty stream', async () => {
+  test('responds to an empty body with an empty stream', async () => {
     const { post, watched } = edge()
     const response = await post('/v3/watch', '')
     expect([response.status, await response.text(), watched.length]).toEqual([200, '', 0])
   })
 
   test.each(['xx', '{"create_request":{"key":5}}', '{"create_request":'])(
-    'a later request that is none is the last that is heard; the watches go on: %s',
+    'ignores all input from a later malformed request on, but keeps the watches open: %s',
     async (later) => {
       const { post, socket } = edge()
       const chunks = chunksOf(await post('/v3/watch', `${CREATE} ${later} ${CREATE}`))
@@ -149,13 +149,13 @@ describe('requests', () => {
     },
   )
 
-  test('a client that goes away after such a request is heard to', async () => {
+  test('still detects a client disconnect after a malformed request', async () => {
     const { post, socket } = edge()
     const { body, write, cut } = openBody()
     write(`${CREATE} xx`)
     await post('/v3/watch', body)
     await settled()
-    write('more of it')
+    write('more data')
     await settled()
     expect(socket.closed).toBe(false)
     cut()
@@ -163,7 +163,7 @@ describe('requests', () => {
     expect(socket.closed).toBe(true)
   })
 
-  test('a later request that is too large ends the stream, which says why', async () => {
+  test('ends the stream with an error if a later request is too large', async () => {
     const { post, socket } = edge()
     const { body, write } = openBody()
     write(CREATE)
@@ -176,7 +176,7 @@ describe('requests', () => {
     expect(socket.closed).toBe(true)
   })
 
-  test('a body that is cut off ends the watches', async () => {
+  test('closes the watches if the body is aborted', async () => {
     const { post, socket } = edge()
     const { body, write, cut } = openBody()
     write(CREATE)
@@ -186,7 +186,7 @@ describe('requests', () => {
     expect(socket.closed).toBe(true)
   })
 
-  test('target, leader and token are passed on', async () => {
+  test('forwards the target, the leader requirement and the token', async () => {
     const { post, watched } = edge()
     await post('/clusters/c/members/m2/v3/watch', CREATE, {
       'grpc-metadata-hasleader': 'true',
@@ -205,7 +205,7 @@ describe('requests', () => {
     ])
   })
 
-  test('GET without an upgrade is refused as etcd does', async () => {
+  test('rejects a GET without an upgrade, as etcd does', async () => {
     const response = await edge().fetch('/v3/watch')
     expect([response.status, await response.json()]).toEqual([
       501,
@@ -214,8 +214,8 @@ describe('requests', () => {
   })
 })
 
-describe('answers', () => {
-  test('each message of the member is one chunk with its newline', async () => {
+describe('responses', () => {
+  test('sends each message from the member as one newline-terminated chunk', async () => {
     const { post, socket } = edge()
     const chunks = chunksOf(await post('/v3/watch', CREATE))
     for (let i = 0; i < 5; i++) socket.say(`{"result":{"watch_id":"${i + 1}"}}`)
@@ -223,7 +223,7 @@ describe('answers', () => {
       expect(await chunks.next()).toBe(`{"result":{"watch_id":"${i + 1}"}}\n`)
   })
 
-  test('the member hears what the client has taken: after each batch', async () => {
+  test('acknowledges to the member after each batch that the client reads', async () => {
     const { post, socket } = edge()
     const chunks = chunksOf(await post('/v3/watch', CREATE))
     const message = `{"result":{"cancel_reason":"${'x'.repeat(100_000)}"}}`
@@ -231,7 +231,7 @@ describe('answers', () => {
     for (let i = 0; i < 20; i++) bytes += socket.say(message)
     await chunks.next()
     await settled()
-    expect(socket.acks, 'the first is not taken before the second is asked for').toEqual([])
+    expect(socket.acks, 'a chunk counts as read only once the client requests the next').toEqual([])
     for (let i = 1; i < 20; i++) await chunks.next()
     expect(socket.acks.length).toBeGreaterThan(1)
     expect(socket.acks[0]).toBeLessThanOrEqual(STREAM_BATCH_BYTES)
@@ -242,7 +242,7 @@ describe('answers', () => {
     await last
   })
 
-  test('a member that ends the stream says why, and the response ends after it', async () => {
+  test("forwards the member's error and then ends the response", async () => {
     const { post, socket } = edge()
     const chunks = chunksOf(await post('/v3/watch', CREATE))
     socket.say(CREATED)
@@ -253,7 +253,7 @@ describe('answers', () => {
     expect(await chunks.next()).toBe(null)
   })
 
-  test('a member that is gone without a word leaves an error, after all it has sent', async () => {
+  test('sends the remaining messages and then an error if the member disconnects', async () => {
     const { post, socket } = edge()
     const chunks = chunksOf(await post('/v3/watch', CREATE))
     socket.say(CREATED)
@@ -283,7 +283,7 @@ describe('answers', () => {
     expect(socket.closed).toBe(true)
   })
 
-  test('a member that sends on and on to a client who takes nothing is cut off', async () => {
+  test('closes the socket if the member keeps sending to a client that is not reading', async () => {
     const { post, socket } = edge()
     const response = await post('/v3/watch', CREATE)
     const message = new Uint8Array(1 << 20)
@@ -293,7 +293,7 @@ describe('answers', () => {
   })
 
   test.each(['cancel', 'abort'] as const)(
-    'a client that is gone leaves nothing behind: %s',
+    'cleans up after a client disconnects: %s',
     async (how) => {
       const socket = new FakeSocket()
       const { app } = edge(undefined, socket)
@@ -316,7 +316,7 @@ describe('answers', () => {
 })
 
 describe('documents', () => {
-  test('a document that grows beyond what a request may be is refused', () => {
+  test('rejects a document that exceeds the request size limit', () => {
     const documents = new JsonSplitter(MAX_JSON_BYTES, jsonTooLarge)
     expect(() => {
       for (let i = 0; i < 10; i++)
@@ -324,7 +324,7 @@ describe('documents', () => {
     }).toThrow('grpc: received message larger than max')
   })
 
-  test('braces within strings end nothing', () => {
+  test('ignores braces inside strings', () => {
     const documents = new JsonSplitter(MAX_JSON_BYTES, jsonTooLarge)
     expect(documents.push(encoder.encode('{"a":"}\\"}"} '))).toHaveLength(1)
     expect(documents.waiting).toBe(0)
