@@ -9,7 +9,7 @@ import { testContext } from '../worker/scope.ts'
 import '../harness/digest.ts'
 import { useCheapHashing } from '../harness/hashing.ts'
 import { useJumpingClock } from '../harness/timers.ts'
-import { Deployment, secured, withToken } from '../worker/deployment.ts'
+import { authDeployment, Deployment, withToken } from '../worker/deployment.ts'
 import { fuzz } from './fuzz.ts'
 import { formatRequest } from './mutate.ts'
 
@@ -79,7 +79,9 @@ fuzz(
     for (let i = 0; i < times; i++) {
       if (i > 0 && i % REQUESTS_PER_DEPLOYMENT === 0)
         target =
-          i % (2 * REQUESTS_PER_DEPLOYMENT) === 0 ? { d: Deployment.single() } : await secured()
+          i % (2 * REQUESTS_PER_DEPLOYMENT) === 0
+            ? { d: Deployment.single() }
+            : await authDeployment()
       const request = mutator.next()
       if (request.path === '/v3/watch') continue
       const label = `seed ${seed}, request ${i}: ${formatRequest(request)}`

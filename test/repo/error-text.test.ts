@@ -71,7 +71,7 @@ test('no code in src/ identifies an error by its message', () => {
  * Returns the non-comment lines of the hand-written files that match `pattern`, each with its file
  * name.
  */
-function linesOf(pattern: string): (readonly [file: string, line: string])[] {
+function codeLines(pattern: string): (readonly [file: string, line: string])[] {
   return globSync(pattern)
     .filter((file) => !file.includes('/generated/'))
     .flatMap((file) =>
@@ -105,8 +105,8 @@ test.each([
 ])('%s searches for %j', (line, phrases) => expect(searchedPhrases(line)).toEqual(phrases))
 
 test('no package matches on one of our own messages', () => {
-  const packages = linesOf('packages/*/src/**/*.{ts,tsx}')
-  const written = [...linesOf('src/**/*.ts'), ...packages].flatMap(
+  const packages = codeLines('packages/*/src/**/*.{ts,tsx}')
+  const written = [...codeLines('src/**/*.ts'), ...packages].flatMap(
     ([, line]) => (searchedPhrases(line).length > 0 ? [] : line.match(/'[^']+'|`[^`]+`/g)) ?? [],
   )
   const found = packages.flatMap(([file, line]) =>
@@ -121,7 +121,7 @@ test.each(Object.entries({ ...ETCD_TEXTS, ...CLI_TEXTS }))(
   "the text listed for %s is etcd's",
   (reason, text) => {
     const matching = Object.values(Errors)
-      .map((make) => (make as () => EtcdError)())
+      .map((createError) => (createError as () => EtcdError)())
       .filter(({ message }) => message.includes(text))
     expect(matching.map((error) => error.reason)).toEqual([reason])
     expect(matching[0]?.message).not.toMatch(/^quorate:/)

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 
-interface Locked {
+interface LockEntry {
   readonly integrity?: string
   readonly resolved?: string
   readonly link?: boolean
@@ -21,7 +21,7 @@ interface Locked {
 const read = (name: string) =>
   JSON.parse(readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8')) as object
 const { packages } = read('package-lock.json') as {
-  readonly packages: Readonly<Record<string, Locked>>
+  readonly packages: Readonly<Record<string, LockEntry>>
 }
 /** The packages that come from a registry, which excludes workspaces and their links. */
 const installed = Object.entries(packages).filter(
@@ -29,7 +29,7 @@ const installed = Object.entries(packages).filter(
 )
 
 /** Resolves a dependency as Node does, searching `node_modules` from the package upward. */
-function found(from: string, name: string): Locked | undefined {
+function resolveDependency(from: string, name: string): LockEntry | undefined {
   for (let at = from; ; at = at.slice(0, Math.max(0, at.lastIndexOf('/node_modules/')))) {
     const locked = packages[`${at === '' ? '' : `${at}/`}node_modules/${name}`]
     if (locked !== undefined || at === '') return locked
@@ -40,7 +40,7 @@ test('the lock file has every dependency, including those for other platforms', 
   const missing = Object.entries(packages).flatMap(
     ([path, { dependencies, optionalDependencies }]) =>
       Object.keys({ ...dependencies, ...optionalDependencies })
-        .filter((name) => found(path, name) === undefined)
+        .filter((name) => resolveDependency(path, name) === undefined)
         .map((name) => `${path || 'quorate'} needs ${name}`),
   )
   expect(missing).toEqual([])
@@ -53,13 +53,13 @@ test.each([
   ['darwin', 'arm64'],
   ['win32', 'x64'],
 ])('workerd, esbuild, Biome and TypeScript have binaries for %s on %s', (os, cpu) => {
-  const here = installed
+  const binaries = installed
     .filter(([, locked]) => locked.os?.includes(os) && locked.cpu?.includes(cpu))
     .map(([path]) => path)
-  for (const of of [/@cloudflare\/workerd-/, /@esbuild\//, /@biomejs\/cli-/, /@typescript\//])
+  for (const pattern of [/@cloudflare\/workerd-/, /@esbuild\//, /@biomejs\/cli-/, /@typescript\//])
     expect(
-      here.some((path) => of.test(path)),
-      `${of}`,
+      binaries.some((path) => pattern.test(path)),
+      `${pattern}`,
     ).toBe(true)
 })
 
@@ -102,7 +102,7 @@ test('npm install prints no engine warnings on Node 20', () => {
 test('the lock file omits the engines of dev tools only', () => {
   const omitted = installed.filter(([path, { dev, optional, engines }]) => {
     if (dev || optional || engines !== undefined) return false
-    return (read(`${path}/package.json`) as Locked).engines?.node !== undefined
+    return (read(`${path}/package.json`) as LockEntry).engines?.node !== undefined
   })
   expect(omitted.map(([path]) => path)).toEqual([])
 })

@@ -11,7 +11,9 @@ const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   scripts: Record<string, string>
 }
 /** The scripts that run TypeScript in Node. */
-const ours = Object.entries(scripts).filter(([, command]) => /\bnode\b.*\.ts\b/.test(command))
+const typeScriptCommands = Object.entries(scripts).filter(([, command]) =>
+  /\bnode\b.*\.ts\b/.test(command),
+)
 const CHECK = './scripts/installed.cjs'
 
 /** Runs the command of `npm start` in a directory with only the check and an entry point. */
@@ -27,12 +29,12 @@ function run({ modules, typeScript }: { modules: boolean; typeScript: boolean })
 }
 
 test('the main scripts are covered', () => {
-  expect(ours.map(([name]) => name)).toEqual(
+  expect(typeScriptCommands.map(([name]) => name)).toEqual(
     expect.arrayContaining(['start', 'test', 'sim', 'bench', 'proto', 'layers']),
   )
 })
 
-test.each(ours)('npm run %s loads the check before anything else', (_, command) => {
+test.each(typeScriptCommands)('npm run %s loads the check before anything else', (_, command) => {
   expect(command.replace(/^exec /, '').split(' ', 3)).toEqual(['node', '-r', CHECK])
 })
 

@@ -32,17 +32,17 @@ import { WatchSocket } from './watch-socket.ts'
 const { ResponseBatch, CallBatch } = quorate.member
 
 export type Json = Record<string, unknown>
-export const AWAY = 'https://quorate.example.workers.dev'
-export const HERE = 'http://localhost:2379'
+export const REMOTE_ORIGIN = 'https://quorate.example.workers.dev'
+export const LOCAL_ORIGIN = 'http://localhost:2379'
 
 /** The time for a committed write to reach the watches on every member, in virtual milliseconds. */
 const WATCH_DELIVERY_MS = 100
 
-let names = 0
+let nameCount = 0
 
 /** Returns a user or cluster name that no other test uses. The edge caches state by name. */
-export function fresh(): string {
-  return `name${++names}`
+export function uniqueName(): string {
+  return `name${++nameCount}`
 }
 
 /** Returns the headers that authenticate a request with `token`. */
@@ -51,7 +51,7 @@ export function withToken(token: string): Record<string, string> {
 }
 
 /** A batch of calls that the edge is about to send to a Durable Object. */
-export interface Leaving {
+export interface OutgoingBatch {
   readonly object: string
   readonly methods: readonly number[]
 }
@@ -60,13 +60,13 @@ export interface Leaving {
 export class Deployment {
   /** The default cluster, which also hosts the members of all other clusters. */
   readonly cluster: Cluster
-  readonly sent: Leaving[] = []
+  readonly sent: OutgoingBatch[] = []
   readonly env: EdgeEnv
   readonly host: string
   /** The names of the Durable Objects that the edge cannot reach. */
-  readonly lost = new Set<string>()
+  readonly unreachable = new Set<string>()
   /** Injects a fault: 'before' drops the batch, and 'after' delivers it but drops the response. */
-  fault: (leaving: Leaving) => 'before' | 'after' | null = () => null
+  fault: (batch: OutgoingBatch) => 'before' | 'after' | null = () => null
   /** Replaces the delivery of a batch. By default, each call completes before the next starts. */
   deliver: ((member: ClusterMember, calls: ICall[]) => Promise<(ICallResponse | null)[]>) | null =
     null
@@ -86,7 +86,7 @@ export class Deployment {
   readonly #app
   readonly #callerOf: (scope: RequestScope) => Caller
 
-  constructor(env: EdgeEnv = {}, host = HERE, cluster = new Cluster()) {
+  constructor(env: EdgeEnv = {}, host = LOCAL_ORIGIN, cluster = new Cluster()) {
     this.cluster = cluster
     this.env = env
     this.host = host
@@ -127,7 +127,7 @@ export class Deployment {
   }
 
   /** Creates a deployment whose clusters have one member, which is several times faster. */
-  static single(env: EdgeEnv = {}, host = HERE): Deployment {
+  static single(env: EdgeEnv = {}, host = LOCAL_ORIGIN): Deployment {
     const initialMember = { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'wnam' }
     return new Deployment({ ...initialMember, ...env }, host, Cluster.single())
   }
@@ -142,7 +142,7 @@ export class Deployment {
   }
 
   #openWatch(object: string, { searchParams }: URL, headers: Headers): WatchSocket {
-    if (this.lost.has(object)) throw new Error('injected fault: object unreachable')
+    if (this.unreachable.has(object)) throw new Error('injected fault: object unreachable')
     if (!searchParams.has('watch')) throw new Error('only watch streams are supported')
     const options = {
       requireLeader: searchParams.has('leader'),
@@ -171,9 +171,9 @@ export class Deployment {
   #fetcher(object: string) {
     const deliver = async (body: Uint8Array): Promise<Response> => {
       const { calls } = CallBatch.decode(body)
-      const leaving = { object, methods: calls.map((c) => c.method ?? 0) }
-      this.sent.push(leaving)
-      const fault = this.lost.has(object) ? 'before' : this.fault(leaving)
+      const batch = { object, methods: calls.map((c) => c.method ?? 0) }
+      this.sent.push(batch)
+      const fault = this.unreachable.has(object) ? 'before' : this.fault(batch)
       if (fault === 'before') throw new Error('injected fault: request dropped')
       const member = this.cluster.object(object)
       const responses: ICallResponse[] = []
@@ -185,8 +185,8 @@ export class Deployment {
       }
       this.deliverEvents()
       if (fault === 'after') throw new Error('injected fault: response dropped')
-      const list = ResponseBatch.encode({ responses, boot: fromU64(1n) }).finish()
-      return new Response(list as Uint8Array<ArrayBuffer>)
+      const encoded = ResponseBatch.encode({ responses, boot: fromU64(1n) }).finish()
+      return new Response(encoded as Uint8Array<ArrayBuffer>)
     }
     return (_: string, { body }: { body: Uint8Array }) =>
       deliver(body).catch((error: unknown) => {
@@ -263,7 +263,7 @@ export class Deployment {
   }
 
   /** Sends a POST and returns the error message, or an empty string if the call succeeded. */
-  async refused(
+  async errorMessage(
     path: string,
     body: object = {},
     headers: Record<string, string> = {},
@@ -284,7 +284,7 @@ export class Deployment {
 }
 
 /** Returns a one-member deployment with auth enabled, and a token for root (password `rootpw`). */
-export async function secured(env: EdgeEnv = {}, host = HERE) {
+export async function authDeployment(env: EdgeEnv = {}, host = LOCAL_ORIGIN) {
   const d = Deployment.single(env, host)
   await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
   await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })

@@ -83,7 +83,7 @@ export function healthy(call: ClientCall): CallResponse {
 }
 
 /** Returns the record of a cluster with the given initial members. */
-export function recordOf(
+export function clusterRecord(
   name: string,
   members: readonly string[] = ['m1', 'm2', 'm3'],
   generation = 0,
@@ -97,7 +97,7 @@ export function recordOf(
 }
 
 /** Returns the default cluster's response to a lookup that finds `records`. */
-export function foundAt(...records: readonly ClusterRecord[]): CallResponse {
+export function lookupResponse(...records: readonly ClusterRecord[]): CallResponse {
   return { body: encodeList({ lastGeneration: 0, clusters: records, deleted: [] }) }
 }
 
@@ -116,22 +116,22 @@ export const read = (method: Method, timeoutMs = 3000) => ({
   minRevision: 0,
 })
 
-export const broken: Behaviour = () => {
+export const broken: BatchHandler = () => {
   throw new Error('this object was reset')
 }
-export const silent: Behaviour = () => new Promise(() => {})
-export const answering =
-  (response: CallResponse): Behaviour =>
+export const silent: BatchHandler = () => new Promise(() => {})
+export const respondWith =
+  (response: CallResponse): BatchHandler =>
   (calls) =>
     calls.map(() => response)
 
-export interface Sent {
+export interface SentBatch {
   readonly object: string
   readonly calls: readonly Call[]
 }
 
 /** Handles a batch as a member would: returns the responses or throws. */
-export type Behaviour = (
+export type BatchHandler = (
   calls: readonly Call[],
   object: string,
 ) => CallResponse[] | Promise<CallResponse[]>
@@ -139,7 +139,7 @@ export type Behaviour = (
 /** Returns the response to one call. */
 type Script = (call: ClientCall) => CallResponse | Promise<CallResponse>
 
-export interface Asked extends ClientCall {
+export interface RecordedCall extends ClientCall {
   readonly target: Target
 }
 
@@ -179,7 +179,7 @@ export class FakeSocket implements MemberSocket {
   }
 
   /** Sends a line of a JSON stream as a member would on this socket. Returns its size in bytes. */
-  say(line: string): number {
+  sendLine(line: string): number {
     const { result } = JSON.parse(line) as { result?: object }
     const data = result
       ? frame(requestFromJSON('WatchResponse', Buffer.from(JSON.stringify(result))))
@@ -193,7 +193,7 @@ export class FakeSocket implements MemberSocket {
     for (const listener of this.#listeners.get('message') ?? []) listener({ data })
   }
 
-  hangUp(): void {
+  disconnect(): void {
     for (const listener of this.#listeners.get('close') ?? []) listener({ data: undefined })
   }
 }
@@ -205,7 +205,7 @@ export class FakeSocket implements MemberSocket {
  */
 export class Fake {
   /** Overrides the script for batches that arrive through the binding, by object name. */
-  readonly members = new Map<string, Behaviour>()
+  readonly members = new Map<string, BatchHandler>()
   /** Returns the socket for a watch stream, or the error that rejects it. */
   accept: (object: string) => FakeSocket | CallResponse = () => new FakeSocket()
   leader = ''
@@ -214,12 +214,12 @@ export class Fake {
   now = (): number => 0
 
   /** Batches, metrics and WebSocket upgrades that arrived through the binding. */
-  readonly sent: Sent[] = []
-  readonly told: { readonly counts: object[]; readonly limited: number }[] = []
+  readonly sent: SentBatch[] = []
+  readonly reportedCounts: { readonly counts: object[]; readonly limited: number }[] = []
   readonly upgrades: Request[] = []
   /** Calls and watch streams that arrived through the ports. */
-  readonly asked: Asked[] = []
-  readonly watched: (WatchCall & { readonly target: Target })[] = []
+  readonly calls: RecordedCall[] = []
+  readonly watches: (WatchCall & { readonly target: Target })[] = []
 
   readonly caller: Caller
   readonly ports: EdgePorts<Env> = {
@@ -229,7 +229,7 @@ export class Fake {
     }),
     create: ({ name }) => this.#call({ cluster: name, member: null }, read(Method.CREATE, 0)),
     watch: async (target, _, call) => {
-      this.watched.push({ ...call, target })
+      this.watches.push({ ...call, target })
       const accepted = this.accept(`${target.cluster}/${target.member ?? 'm1'}`)
       if (accepted instanceof FakeSocket) return accepted
       throw errorFromResponse(accepted)
@@ -258,7 +258,7 @@ export class Fake {
   }
 
   async #call(target: Target, call: ClientCall): Promise<CallResponse> {
-    this.asked.push({ ...call, target })
+    this.calls.push({ ...call, target })
     return this.#script(call)
   }
 
@@ -269,13 +269,13 @@ export class Fake {
     const isLookup = calls[0]?.method === Method.CLUSTER_FIND && override === undefined
     if (!isLookup) this.sent.push({ object, calls })
     if (counts.length > 0 || limited > 0)
-      this.told.push({ counts: counts.map((count) => ({ ...count })), limited })
+      this.reportedCounts.push({ counts: counts.map((count) => ({ ...count })), limited })
     const respond = (call: Call) =>
-      isLookup ? foundAt(recordOf(text(call.body))) : this.#script(call as ClientCall)
+      isLookup ? lookupResponse(clusterRecord(text(call.body))) : this.#script(call as ClientCall)
     const responses = await (override?.(calls, object) ?? Promise.all(calls.map(respond)))
-    const about = { leader: this.leader, boot: fromU64(this.boot), now: this.now() }
+    const metadata = { leader: this.leader, boot: fromU64(this.boot), now: this.now() }
     return new Response(
-      ResponseBatch.encode({ responses, ...about }).finish() as Uint8Array<ArrayBuffer>,
+      ResponseBatch.encode({ responses, ...metadata }).finish() as Uint8Array<ArrayBuffer>,
     )
   }
 
@@ -296,7 +296,7 @@ export function fakeMembers(caller: Partial<Caller> = {}): Fake {
 export function edge(script: Script = healthy, socket = new FakeSocket()) {
   const fake = new Fake(script)
   fake.accept = () => socket
-  const { asked, watched, ports } = fake
+  const { calls, watches, ports } = fake
   const app = new App<Env>(ports)
   const fetch = (path: string, init: RequestInit = {}, env: Env = {}) =>
     app.fetch(
@@ -305,7 +305,7 @@ export function edge(script: Script = healthy, socket = new FakeSocket()) {
     )
   const post = (path: string, body: BodyInit | object = {}, headers: Record<string, string> = {}) =>
     fetch(path, { method: 'POST', headers, ...bodyInit(body) })
-  return { app, asked, watched, socket, fetch, post }
+  return { app, asked: calls, watched: watches, socket, fetch, post }
 }
 
 function bodyInit(body: BodyInit | object): RequestInit {

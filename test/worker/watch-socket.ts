@@ -40,9 +40,9 @@ export class WatchSocket extends FakeSocket {
   }
 
   /** Breaks the connection for both ends. */
-  override hangUp(): void {
+  override disconnect(): void {
     this.close()
-    super.hangUp()
+    super.disconnect()
   }
 
   /** Passes the member's pending messages to the edge. */
@@ -54,6 +54,6 @@ export class WatchSocket extends FakeSocket {
       this.receive(message)
     }
     for (const message of this.#memberEnd.received.splice(0)) this.receive(message)
-    if (this.#memberEnd.closed !== null) this.hangUp()
+    if (this.#memberEnd.closed !== null) this.disconnect()
   }
 }

@@ -7,7 +7,7 @@ import { Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { AWAY, Deployment, fresh, HERE } from '../deployment.ts'
+import { Deployment, LOCAL_ORIGIN, REMOTE_ORIGIN, uniqueName } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -38,9 +38,9 @@ async function secure(
 }
 
 /** The default cluster, and one more. */
-async function deployed(env: object = {}, host = AWAY) {
+async function deployed(env: object = {}, host = REMOTE_ORIGIN) {
   const d = new Deployment({ QUORATE_OPEN: 'true', ...env }, host)
-  const name = fresh()
+  const name = uniqueName()
   await d.ok('/clusters/default')
   await d.ok(`/clusters/${name}`)
   const call = async (method: string, path: string, headers: Headers = {}): Promise<number> =>
@@ -51,9 +51,9 @@ async function deployed(env: object = {}, host = AWAY) {
 /** Every call of the owner's, with a name that is not taken and one that is. */
 const ofHome = (): [string, string][] => [
   ['GET', '/clusters'],
-  ['POST', `/clusters/${fresh()}`],
-  ['POST', `/clusters/${fresh()}/restore?from=x%2Fy.db`],
-  ['POST', `/clusters/${fresh()}/restore`],
+  ['POST', `/clusters/${uniqueName()}`],
+  ['POST', `/clusters/${uniqueName()}/restore?from=x%2Fy.db`],
+  ['POST', `/clusters/${uniqueName()}/restore`],
   ['GET', '/backups'],
   ['GET', '/clusters/default'],
   ['POST', '/clusters/default'],
@@ -66,8 +66,8 @@ const ofEither = (name: string): [string, string][] => [
 ]
 
 describe.each([
-  ['a deployment that is open', AWAY],
-  ['a developer’s machine', HERE],
+  ['a deployment that is open', REMOTE_ORIGIN],
+  ['a developer’s machine', LOCAL_ORIGIN],
 ])('where auth is on, on %s', (_, host) => {
   it('in the default cluster, nobody else lists, makes, restores or deletes clusters', async () => {
     const { d, name, call } = await deployed({}, host)
@@ -85,7 +85,7 @@ describe.each([
     }
     expect(await d.ok(`/clusters/${name}`, {}, root, 'GET')).toMatchObject({ state: 'ready' })
     expect(await call('GET', '/clusters', root)).toBe(200)
-    expect(await call('POST', `/clusters/${fresh()}`, root)).toBe(200)
+    expect(await call('POST', `/clusters/${uniqueName()}`, root)).toBe(200)
     expect(await call('DELETE', `/clusters/${name}`, root)).toBe(200)
   })
 
@@ -188,12 +188,12 @@ it('where auth is off, everybody is the owner of an open deployment, as before',
 
 it('a cluster that can’t be asked, for it is not made yet or has lost all it had, can be deleted', async () => {
   const { d, name, call } = await deployed()
-  const made = fresh()
+  const made = uniqueName()
   d.fault = ({ methods }) => (methods.includes(15) ? 'before' : null)
-  d.lost.add(`${made}/m1`)
+  d.unreachable.add(`${made}/m1`)
   await d.json('POST', `/clusters/${made}`, {})
   d.fault = () => null
-  d.lost.clear()
+  d.unreachable.clear()
   expect(await call('DELETE', `/clusters/${made}`)).toBe(200)
   expect(await call('DELETE', `/clusters/${name}`)).toBe(200)
   expect(await call('DELETE', `/clusters/${name}`)).toBeLessThan(405)
@@ -215,8 +215,10 @@ describe('where a password is set, a loopback name', () => {
   const owner = { authorization: `Basic ${b64('root:of the owner')}` }
 
   it('lets nobody in', async () => {
-    const d = new Deployment(env, HERE)
-    expect(await d.refused('/v3/kv/put', { key: b64('k') })).toBe('etcdserver: user name is empty')
+    const d = new Deployment(env, LOCAL_ORIGIN)
+    expect(await d.errorMessage('/v3/kv/put', { key: b64('k') })).toBe(
+      'etcdserver: user name is empty',
+    )
     for (const path of ['/clusters', '/metrics', '/health', '/readyz', '/backups']) {
       expect([path, (await d.json('GET', path))[0]]).toEqual([path, 401])
     }
@@ -224,7 +226,7 @@ describe('where a password is set, a loopback name', () => {
 
   it('tells root by its token what members count and which backups there are, and no other user', async () => {
     const empty = { list: async () => ({ objects: [], truncated: false }) }
-    const d = new Deployment({ ...env, BACKUPS: empty as unknown as R2Bucket }, HERE)
+    const d = new Deployment({ ...env, BACKUPS: empty as unknown as R2Bucket }, LOCAL_ORIGIN)
     await d.json('POST', '/clusters/default', {}, owner)
     const login = async (name: string) => {
       const { token } = await d.ok('/v3/auth/authenticate', { name, password: 'of the owner' })
@@ -242,7 +244,7 @@ describe('where a password is set, a loopback name', () => {
   })
 
   it('is closed to what a proxy passes on, whatever that says, and open to the owner', async () => {
-    const d = new Deployment(env, HERE)
+    const d = new Deployment(env, LOCAL_ORIGIN)
     const passed = { 'x-forwarded-for': '203.0.113.5', 'cf-connecting-ip': '203.0.113.5' }
     expect((await d.json('POST', '/clusters/default', {}, passed))[0]).toBe(401)
     expect((await d.json('POST', '/clusters/default', {}, { ...passed, ...owner }))[0]).toBe(200)

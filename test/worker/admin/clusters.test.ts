@@ -12,7 +12,7 @@ import {
   membersOf,
   register,
 } from '../../member/api/clusters.ts'
-import { AWAY, Deployment, fresh, type Json } from '../deployment.ts'
+import { Deployment, type Json, REMOTE_ORIGIN, uniqueName } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -25,7 +25,7 @@ const toDefault = (d: Deployment) => d.sent.filter(({ object }) => object.starts
 describe('a cluster', () => {
   test('is made, listed, looked at and deleted', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const made = await d.ok(`/clusters/${name}`, { regions: ['weur', 'eeur', 'auto'] })
     const members = [
       { name: 'm1', region: 'weur' },
@@ -49,7 +49,7 @@ describe('a cluster', () => {
     const { header } = (await d.ok(`/clusters/${name}/v3/kv/put`, key('k1'))) as { header: Json }
     expect(header.cluster_id).toBe(made.id)
     expect(await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')).toEqual({ name, state: 'deleted' })
-    expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k1'))).toBe(
+    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k1'))).toBe(
       `quorate: cluster ${name} does not exist. Create it with POST /clusters/${name}`,
     )
     expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
@@ -59,7 +59,7 @@ describe('a cluster', () => {
   test('has the members that are asked for, in the regions that are asked for', async () => {
     const d = new Deployment({ QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_REGIONS: 'sam,oc,me' })
     const regions = async (body: object) => {
-      const { members } = (await d.ok(`/clusters/${fresh()}`, body)) as {
+      const { members } = (await d.ok(`/clusters/${uniqueName()}`, body)) as {
         members: { name: string; region: string }[]
       }
       return members.map((m) => `${m.name}@${m.region}`).join(' ')
@@ -83,7 +83,7 @@ describe('a cluster', () => {
   test('may have members anywhere, and the platform is told of no region then', async () => {
     const d = new Deployment({ QUORATE_MEMBERS: 'm1,m2', QUORATE_REGIONS: 'auto,auto' })
     const regions = ['auto', 'weur', 'auto']
-    const { members } = await d.ok(`/clusters/${fresh()}`, { regions })
+    const { members } = await d.ok(`/clusters/${uniqueName()}`, { regions })
     expect((members as Json[]).map(({ region }) => region)).toEqual(regions)
     expect(await d.ok('/clusters/default', { regions: ['auto', 'auto'] })).toMatchObject({
       state: 'ready',
@@ -92,7 +92,7 @@ describe('a cluster', () => {
 
   test('is found by path and by header, with every alias, and each has its own keys, leases and ids', async () => {
     const d = new Deployment()
-    const [a, b] = [fresh(), fresh()]
+    const [a, b] = [uniqueName(), uniqueName()]
     await d.ok(`/clusters/${a}`)
     await d.ok(`/clusters/${b}`)
     await d.ok(`/clusters/${a}/v3/kv/put`, key('k-a1'))
@@ -108,7 +108,7 @@ describe('a cluster', () => {
       (await d.json('POST', `/clusters/${a}/v3/kv/put`, key('k'), { 'quorate-cluster': b }))[0],
     ).toBe(400)
     await d.ok(`/clusters/${a}/v3/lease/grant`, { ID: 7, TTL: 600 })
-    expect(await d.refused(`/clusters/${b}/v3/lease/revoke`, { ID: 7 })).toBe(
+    expect(await d.errorMessage(`/clusters/${b}/v3/lease/revoke`, { ID: 7 })).toBe(
       'etcdserver: requested lease not found',
     )
     // The same request id in two clusters is two requests.
@@ -130,7 +130,7 @@ describe('a cluster', () => {
     ['/members/m2/readyz/non_learner', 'ok'],
   ])('answers %s', async (path, text) => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     const response = await d.fetch(`/clusters/${name}${path}`)
     expect([response.status, (await response.text()).trim()]).toEqual([200, text])
@@ -210,24 +210,26 @@ describe('what is refused', () => {
   test('a region that is none, where the configuration or a peer URL names it', async () => {
     const d = new Deployment(
       { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'mars', QUORATE_OPEN: 'true' },
-      AWAY,
+      REMOTE_ORIGIN,
     )
     const why = 'quorate: unknown region "mars". Valid regions: wnam, enam'
     const open = new Deployment()
     await open.ok('/v3/kv/put', key('k'))
-    expect(await d.refused('/clusters/default')).toContain(why)
+    expect(await d.errorMessage('/clusters/default')).toContain(why)
     const body = { peerURLs: ['http://m4.mars:2380'] }
-    expect(await open.refused('/v3/cluster/member/add', body)).toContain(why)
+    expect(await open.errorMessage('/v3/cluster/member/add', body)).toContain(why)
   })
 
   test('as many members as there may be are not', async () => {
     const members = Array.from({ length: MAX_INITIAL_MEMBERS }, (_, i) => `a${i}`)
-    expect((await new Deployment().ok(`/clusters/${fresh()}`, { members })).state).toBe('ready')
+    expect((await new Deployment().ok(`/clusters/${uniqueName()}`, { members })).state).toBe(
+      'ready',
+    )
   })
 
   test('nobody who asks for the same at the same time', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const responses = await Promise.all(
       Array.from({ length: 4 }, () => d.json('POST', `/clusters/${name}`)),
     )
@@ -242,7 +244,7 @@ describe('what is refused', () => {
 
   test('a name that is taken; not to the very request that took it', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const id = { 'quorate-request-id': '01'.repeat(16) }
     const made = await d.ok(`/clusters/${name}`, {}, id)
     expect(await d.ok(`/clusters/${name}`, {}, id)).toEqual(made)
@@ -253,13 +255,13 @@ describe('what is refused', () => {
   })
 
   test('everything, before there is a default cluster; the caller is told how to make one', async () => {
-    const d = new Deployment({ QUORATE_OPEN: 'true', QUORATE_MEMBERS: 'x1,x2' }, AWAY)
-    const [status, { message }] = await d.json('POST', `/clusters/${fresh()}`)
+    const d = new Deployment({ QUORATE_OPEN: 'true', QUORATE_MEMBERS: 'x1,x2' }, REMOTE_ORIGIN)
+    const [status, { message }] = await d.json('POST', `/clusters/${uniqueName()}`)
     expect([status, message]).toEqual([
       503,
       'quorate: cluster default has not been created. Create it with POST /clusters/default',
     ])
-    expect(await d.refused(`/clusters/${fresh()}/v3/kv/range`, key('k'))).toContain(
+    expect(await d.errorMessage(`/clusters/${uniqueName()}/v3/kv/range`, key('k'))).toContain(
       'Create it with POST /clusters/default',
     )
   })
@@ -268,7 +270,7 @@ describe('what is refused', () => {
 describe('the edge remembers where a cluster is', () => {
   test('so that only the first call asks, and wakes nobody for that', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     addCluster(d.cluster, name)
     d.cluster.run(20_000)
     const { wakes } = d.cluster
@@ -281,24 +283,24 @@ describe('the edge remembers where a cluster is', () => {
 
   test('so that the default cluster may be out of reach; a cold one says what is', async () => {
     const d = new Deployment()
-    const [warm, cold] = [fresh(), fresh()]
+    const [warm, cold] = [uniqueName(), uniqueName()]
     addCluster(d.cluster, warm)
     addCluster(d.cluster, cold)
     await d.ok(`/clusters/${warm}/v3/kv/put`, key('k'))
-    for (const { object } of defaultMembers(d.cluster)) d.lost.add(object)
+    for (const { object } of defaultMembers(d.cluster)) d.unreachable.add(object)
     await d.ok(`/clusters/${warm}/v3/kv/put`, key('k'))
     const [status, { message }] = await d.json('POST', `/clusters/${cold}/v3/kv/put`, key('k'))
     expect([status, message]).toEqual([
       503,
       `quorate: failed to look up cluster ${cold}: etcdserver: request timed out`,
     ])
-    d.lost.clear()
+    d.unreachable.clear()
     await d.ok(`/clusters/${cold}/v3/kv/put`, key('k'))
   })
 
   test('and learns from its members that another has its name now', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const old = addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
     // Elsewhere:
@@ -313,7 +315,7 @@ describe('the edge remembers where a cluster is', () => {
 
   test('a write that the old one may have done is not done once more in the new one', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
     let puts = 0
@@ -343,23 +345,23 @@ describe('the edge remembers where a cluster is', () => {
 
   test('and finds the new one although nobody is left of the old one to tell', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const old = addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
     for (const member of membersOf(d.cluster, old)) {
-      d.lost.add(member.object)
+      d.unreachable.add(member.object)
       member.partition()
     }
     deleteCluster(d.cluster, name)
     addCluster(d.cluster, name)
-    expect(await d.refused(`/clusters/${name}/v3/kv/range`, key('k'))).toContain('timed out')
+    expect(await d.errorMessage(`/clusters/${name}/v3/kv/range`, key('k'))).toContain('timed out')
     await vi.advanceTimersByTimeAsync(50)
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
   })
 
   test('a cluster that is deleted and not made again is not there', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
     deleteCluster(d.cluster, name)
@@ -368,12 +370,12 @@ describe('the edge remembers where a cluster is', () => {
 
   test('one that is being made is not there yet', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const record = register(d.cluster, name)
     const making = `quorate: cluster ${name} is being created. Repeat POST /clusters/${name} to resume`
-    expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
+    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
     bootstrap(d.cluster, record)
-    expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
+    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
     expect((await d.ok(`/clusters/${name}`, {}, {}, 'GET')).state).toBe('creating')
     await d.ok(`/clusters/${name}`)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
@@ -386,9 +388,9 @@ describe('cut off on the way, at whichever call', () => {
     'a creation can be asked for again, and ends well (%s it is delivered)',
     async (fault) => {
       for (let at = 1; ; at++) {
-        const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, AWAY)
+        const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
         await d.ok('/clusters/default', {}, OWNER)
-        const name = fresh()
+        const name = uniqueName()
         let calls = 0
         let cut = false
         d.fault = () => {
@@ -427,7 +429,7 @@ describe('cut off on the way, at whichever call', () => {
 
   test.each(when)('a deletion too (%s it is delivered)', async (fault) => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     d.fault = () => fault
     const [status] = await d.json('DELETE', `/clusters/${name}`)
@@ -442,7 +444,7 @@ describe('cut off on the way, at whichever call', () => {
 
   test('a deletion that can not reach a member says whom, and the list remembers', async () => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const record = addCluster(d.cluster, name)
     const [, m2] = membersOf(d.cluster, record)
     if (m2 === undefined) throw new Error('three members')
@@ -465,8 +467,8 @@ describe('in a deployment that is closed to strangers', () => {
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
 
   async function two(extra = {}) {
-    const d = new Deployment({ ...env, ...extra }, AWAY)
-    const [a, b] = [fresh(), fresh()]
+    const d = new Deployment({ ...env, ...extra }, REMOTE_ORIGIN)
+    const [a, b] = [uniqueName(), uniqueName()]
     for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, OWNER)
     const login = async (prefix: string) => {
       const { token } = await d.ok(`${prefix}/v3/auth/authenticate`, {
@@ -479,7 +481,7 @@ describe('in a deployment that is closed to strangers', () => {
   }
 
   test('only its owner makes, lists and deletes clusters', async () => {
-    const d = new Deployment(env, AWAY)
+    const d = new Deployment(env, REMOTE_ORIGIN)
     for (const headers of [
       {},
       { authorization: `Basic ${b64('root:wrong')}` },
@@ -502,7 +504,7 @@ describe('in a deployment that is closed to strangers', () => {
   test('whether a cluster lives is told to everybody of the default one alone', async () => {
     const { d, a } = await two()
     const { length } = d.sent
-    for (const name of [a, fresh()])
+    for (const name of [a, uniqueName()])
       expect((await d.fetch(`/clusters/${name}/livez`)).status).toBe(401)
     expect(d.sent).toHaveLength(length)
     expect((await d.fetch('/livez')).status).toBe(200)
@@ -549,7 +551,7 @@ describe('in a deployment that is closed to strangers', () => {
       const before = await login(`/clusters/${a}`)
       await d.ok(`/clusters/${a}`, {}, OWNER, 'DELETE')
       await d.ok(`/clusters/${a}`, {}, OWNER)
-      expect(await d.refused(`/clusters/${a}/v3/kv/put`, key('k'), before)).toBe(
+      expect(await d.errorMessage(`/clusters/${a}/v3/kv/put`, key('k'), before)).toBe(
         'etcdserver: invalid auth token',
       )
       expect(await users(`/clusters/${a}`, await login(`/clusters/${a}`))).toEqual(['root'])
@@ -558,15 +560,17 @@ describe('in a deployment that is closed to strangers', () => {
 
   test('who has no token that is good learns of no name whether there is a cluster', async () => {
     const { d, a } = await two()
-    for (const name of [a, fresh()]) {
-      expect(await d.refused(`/clusters/${name}/v3/kv/range`, key('k'))).toBe(
+    for (const name of [a, uniqueName()]) {
+      expect(await d.errorMessage(`/clusters/${name}/v3/kv/range`, key('k'))).toBe(
         'etcdserver: user name is empty',
       )
       expect(
-        await d.refused(`/clusters/${name}/v3/kv/range`, key('k'), { authorization: 'made.7' }),
+        await d.errorMessage(`/clusters/${name}/v3/kv/range`, key('k'), {
+          authorization: 'made.7',
+        }),
       ).toBe('etcdserver: invalid auth token')
       expect(
-        await d.refused(`/clusters/${name}/v3/auth/authenticate`, {
+        await d.errorMessage(`/clusters/${name}/v3/auth/authenticate`, {
           name: 'root',
           password: 'guess',
         }),
@@ -576,7 +580,7 @@ describe('in a deployment that is closed to strangers', () => {
 
   test('who guesses at a user of one keeps nobody of that name out of another', async () => {
     const { d, a, b, login } = await two()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(
       `/clusters/${b}/v3/auth/user/add`,
       { name, password: 'right' },
@@ -597,12 +601,12 @@ describe('in a deployment that is closed to strangers', () => {
     const token = await login(`/clusters/${a}`)
     await d.ok(`/clusters/${a}/v3/auth/disable`, {}, token)
     // In the words that a cluster has which is not there; the default one says what it is.
-    expect(await d.refused(`/clusters/${a}/v3/kv/put`, key('k'), token)).toBe(
+    expect(await d.errorMessage(`/clusters/${a}/v3/kv/put`, key('k'), token)).toBe(
       'etcdserver: invalid auth token',
     )
     const home = await login('')
     await d.ok('/v3/auth/disable', {}, home)
-    expect(await d.refused('/v3/kv/put', key('k'), home)).toContain('requires authentication')
+    expect(await d.errorMessage('/v3/kv/put', key('k'), home)).toContain('requires authentication')
     await d.ok(`/clusters/${a}`, {}, OWNER)
     await d.ok(`/clusters/${a}/v3/kv/put`, key('k'), await login(`/clusters/${a}`))
     expect((await d.json('POST', `/clusters/${a}`, {}, OWNER))[0]).toBe(409)

@@ -8,7 +8,7 @@ import '../../harness/digest.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { AWAY, Deployment, HERE, type Json } from '../deployment.ts'
+import { Deployment, type Json, LOCAL_ORIGIN, REMOTE_ORIGIN } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -47,7 +47,9 @@ async function corrupt(d: Deployment, closed: boolean) {
     token,
   )
   d.cluster.run(TOKEN_TTL_MS + 60_000)
-  expect(await d.refused(`${at}/v3/kv/range`, key, token)).toBe('etcdserver: invalid auth token')
+  expect(await d.errorMessage(`${at}/v3/kv/range`, key, token)).toBe(
+    'etcdserver: invalid auth token',
+  )
   return { at, third }
 }
 
@@ -57,8 +59,8 @@ async function members(d: Deployment, at: string, token: Record<string, string>)
 }
 
 describe.each([
-  ['closed', true, { QUORATE_ROOT_PASSWORD: PASSWORD }, AWAY],
-  ['open', false, {}, HERE],
+  ['closed', true, { QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN],
+  ['open', false, {}, LOCAL_ORIGIN],
 ] as const)(
   'a cluster that is CORRUPT, with auth on and every token ended, in a deployment that is %s',
   (_, closed, env, host) => {
@@ -70,7 +72,7 @@ describe.each([
         alarms: [{ memberID: third, alarm: 'CORRUPT' }],
       })
       expect(await d.ok(`${at}/v3/kv/range`, key, root)).toMatchObject({ count: '1' })
-      expect(await d.refused(`${at}/v3/kv/put`, key, root)).toBe(CORRUPT)
+      expect(await d.errorMessage(`${at}/v3/kv/put`, key, root)).toBe(CORRUPT)
       const snapshot = await d.fetch(`${at}/snapshot`, { headers: root })
       expect(snapshot.status).toBe(200)
       expect((await snapshot.arrayBuffer()).byteLength % 512).toBe(32)
@@ -104,7 +106,7 @@ describe.each([
       const ann = { authorization: String(token) }
       expect(await d.ok(`${at}/v3/kv/range`, key, ann)).toMatchObject({ count: '1' })
       // Why is the alarm's matter, not hers: as in etcd.
-      expect(await d.refused(`${at}/v3/kv/put`, key, ann)).toBe(CORRUPT)
+      expect(await d.errorMessage(`${at}/v3/kv/put`, key, ann)).toBe(CORRUPT)
       for (const [call, body] of [
         ['user/revoke', { name: 'ann', role: 'r' }],
         ['role/revoke', { role: 'r', ...key }],

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { Deployment, HERE } from '../deployment.ts'
+import { Deployment, LOCAL_ORIGIN } from '../deployment.ts'
 
 useCheapHashing()
 
@@ -15,7 +15,7 @@ type Headers = Record<string, string>
 
 test('root is told who has changed what, and nobody else is', async () => {
   const password = 'of the owner'
-  const d = new Deployment({ QUORATE_ROOT_PASSWORD: password }, HERE)
+  const d = new Deployment({ QUORATE_ROOT_PASSWORD: password }, LOCAL_ORIGIN)
   const owner = { authorization: `Basic ${b64(`root:${password}`)}` }
   await d.json('POST', '/clusters/default', {}, owner)
   const login = async (name: string): Promise<Headers> => {

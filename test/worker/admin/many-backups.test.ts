@@ -10,7 +10,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { cheapPbkdf2, useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { membersOf, readList } from '../../member/api/clusters.ts'
-import { AWAY, Deployment, fresh, type Json } from '../deployment.ts'
+import { Deployment, type Json, REMOTE_ORIGIN, uniqueName } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -80,7 +80,7 @@ describe('backups', () => {
   test('are each cluster’s own, and one may begin with that of another', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
-    const [a, b, c] = [fresh(), fresh(), fresh()]
+    const [a, b, c] = [uniqueName(), uniqueName(), uniqueName()]
     for (const name of [a, b]) {
       await d.ok(`/clusters/${name}`)
       await d.ok(`/clusters/${name}/v3/kv/put`, key(`k-${name}`))
@@ -109,8 +109,8 @@ describe('backups', () => {
 
   test('by schedule are made of every cluster that is named, also where auth is on', async () => {
     const { BACKUPS, files } = bucket()
-    const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, AWAY)
-    const [a, b] = [fresh(), fresh()]
+    const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
+    const [a, b] = [uniqueName(), uniqueName()]
     for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, OWNER)
     const now = new Date('2026-11-21T10:00:00Z')
     const env = { BACKUPS, QUORATE_BACKUP_CLUSTERS: `default, ${a},${b}` }
@@ -138,7 +138,7 @@ describe('a backup', () => {
   test('has all that was answered before, though a member that is behind is asked for it', async () => {
     const { BACKUPS } = bucket()
     const d = new Deployment({ BACKUPS })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k1'))
     const first = await d.ok(`/clusters/${name}/backup`)
@@ -159,7 +159,7 @@ describe('a backup', () => {
   test('wakes nobody where nothing has happened since the last one', async () => {
     const { BACKUPS } = bucket()
     const d = new Deployment({ BACKUPS })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     const { key: made } = await d.ok(`/clusters/${name}/backup`)
     d.cluster.sleep(30_000)
@@ -172,7 +172,7 @@ describe('a backup', () => {
   test('is the one that stays, though another was made in the same second', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     // As text, r10 comes before r9.
     for (let i = 2; i <= 9; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
@@ -186,7 +186,7 @@ describe('a backup', () => {
   test('with the latest state stays, though one that was asked for later is older', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     const { key: made } = await d.ok(`/clusters/${name}/backup`)
     // Its quorum round took long: by then another had been asked for.
@@ -208,7 +208,7 @@ describe('a backup', () => {
   ])('stays where QUORATE_BACKUP_KEEP is "%s", and %i in all', async (keep, kept) => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: keep })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     for (let day = 10; day < 30; day++)
       files.set(`${name}/200001${day}T030000Z-r1-i1-a.db`, new Uint8Array(32))
@@ -219,7 +219,7 @@ describe('a backup', () => {
   test('is the last on the list if it is the newest, whatever else lies there', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     const keys = ['notes.txt', '20000110T030000Z-r9-i9-a.db', '20000110T030000Z-r10-i10-a.db']
     for (const key of keys.toReversed()) files.set(`${name}/${key}`, new Uint8Array(32))
@@ -230,7 +230,7 @@ describe('a backup', () => {
   test('that was cut off with the machine takes the place of none, and goes', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     const { key: cut } = await d.ok(`/clusters/${name}/backup`)
     const later = String(cut).replace(/\d{8}T/, '20990101T')
@@ -242,7 +242,7 @@ describe('a backup', () => {
   test('is made though its bucket fails now and then; one that goes on failing is named', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
-    const name = fresh()
+    const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     let failures = 2
     const { list, put } = BACKUPS
@@ -273,9 +273,9 @@ describe('who shows a certificate', () => {
   test('is that user in every cluster that has one of the name', async () => {
     const d = new Deployment(
       { QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_CLIENT_CERT_AUTH: 'true' },
-      AWAY,
+      REMOTE_ORIGIN,
     )
-    const [a, b] = [fresh(), fresh()]
+    const [a, b] = [uniqueName(), uniqueName()]
     for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, OWNER)
     await d.ok(`/clusters/${a}/v3/auth/user/add`, { name: 'ann', password: 'x' }, await login(d, a))
     const shown = (CN: string): object => ({
@@ -309,8 +309,8 @@ describe("a tenant's admin", () => {
   async function tenant(keep = '') {
     const { BACKUPS, files } = bucket()
     const env = { BACKUPS, QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_BACKUP_KEEP: keep }
-    const d = new Deployment(env, AWAY)
-    const name = fresh()
+    const d = new Deployment(env, REMOTE_ORIGIN)
+    const name = uniqueName()
     for (const one of ['default', name]) await d.ok(`/clusters/${one}`, {}, OWNER)
     const admin = await login(d, name)
     const path = `/clusters/${name}`
@@ -339,7 +339,7 @@ describe("a tenant's admin", () => {
     expect(await hasOwnersHash(d, name)).toBe(false)
     for (const source of ['default', name]) {
       const { key: from } = await d.ok(`/clusters/${source}/backup`, {}, await login(d, source))
-      const copy = fresh()
+      const copy = uniqueName()
       await d.ok(`/clusters/${copy}/restore?from=${from}`, {}, OWNER)
       expect(await hasOwnersHash(d, copy)).toBe(false)
     }
@@ -354,7 +354,9 @@ describe("a tenant's admin", () => {
       { name: 'ann', password: PASSWORD },
       { name: 'root', password: 'x' },
     ])
-      expect(await d.refused(`${path}/v3/auth/authenticate`, body)).toMatch('authentication failed')
+      expect(await d.errorMessage(`${path}/v3/auth/authenticate`, body)).toMatch(
+        'authentication failed',
+      )
   })
 
   test.each(['2', '0'])('cannot push out or pile up backups if %s are kept', async (keep) => {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { AWAY, Deployment, fresh } from '../deployment.ts'
+import { Deployment, REMOTE_ORIGIN, uniqueName } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -13,14 +13,14 @@ async function reasonOf(response: Promise<Response>): Promise<string | null> {
 
 test('clusterExists', async () => {
   const d = new Deployment()
-  const path = `/clusters/${fresh()}`
+  const path = `/clusters/${uniqueName()}`
   expect(await reasonOf(d.post(path))).toBeNull()
   expect(await reasonOf(d.post(path))).toBe('clusterExists')
 })
 
 test('clusterNotCreated', async () => {
-  const d = new Deployment({ QUORATE_OPEN: 'true', QUORATE_MEMBERS: 'y1,y2' }, AWAY)
-  expect(await reasonOf(d.post(`/clusters/${fresh()}`))).toBe('clusterNotCreated')
+  const d = new Deployment({ QUORATE_OPEN: 'true', QUORATE_MEMBERS: 'y1,y2' }, REMOTE_ORIGIN)
+  expect(await reasonOf(d.post(`/clusters/${uniqueName()}`))).toBe('clusterNotCreated')
 })
 
 test('noBackupBucket', async () => {
@@ -29,6 +29,6 @@ test('noBackupBucket', async () => {
 })
 
 test('ownerRequired', async () => {
-  const d = new Deployment({ QUORATE_ROOT_PASSWORD: 'a long enough password' }, AWAY)
+  const d = new Deployment({ QUORATE_ROOT_PASSWORD: 'a long enough password' }, REMOTE_ORIGIN)
   expect(await reasonOf(d.fetch('/clusters'))).toBe('ownerRequired')
 })

@@ -12,7 +12,7 @@ import { useCheapHashing } from '../../harness/hashing.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import { membersOf, readList, storedNames } from '../../member/api/clusters.ts'
-import { AWAY, Deployment, fresh, type Json } from '../deployment.ts'
+import { Deployment, type Json, REMOTE_ORIGIN, uniqueName } from '../deployment.ts'
 
 useCheapHashing()
 useJumpingClock()
@@ -27,7 +27,7 @@ async function fileOf(
   owner?: Record<string, string>,
   keys: readonly string[] = ['k1', 'k2'],
 ): Promise<Uint8Array> {
-  const name = fresh()
+  const name = uniqueName()
   await d.ok(`/clusters/${name}`, {}, owner)
   const headers = owner === undefined ? {} : await login(d, name)
   for (const k of keys) await d.ok(`/clusters/${name}/v3/kv/put`, key(k), headers)
@@ -83,7 +83,7 @@ describe('a restore into a cluster of its own', () => {
   test('is listed as any other, with the members and regions that are asked for', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
-    const name = fresh()
+    const name = uniqueName()
     const at = `/clusters/${name}/restore?members=a,b,c&regions=weur,eeur,auto`
     expect(await restore(d, at, file)).toEqual([
       200,
@@ -107,12 +107,12 @@ describe('a restore into a cluster of its own', () => {
 
   test('tells how far it is, where that is asked for, and is answered last', async () => {
     const d = new Deployment()
-    const large = fresh()
+    const large = uniqueName()
     await d.ok(`/clusters/${large}`)
     for (const k of ['k1', 'k2', 'k3'])
       await d.ok(`/clusters/${large}/v3/kv/put`, { ...key(k), value: b64(k.repeat(200_000)) })
     const file = await (await d.fetch(`/clusters/${large}/snapshot`)).arrayBuffer()
-    const name = fresh()
+    const name = uniqueName()
     const path = `/clusters/${name}/restore?progress=true`
     const response = await d.fetch(path, { method: 'POST', body: file })
     const lines = (await response.text())
@@ -147,7 +147,7 @@ describe('a restore into a cluster of its own', () => {
     ['?from=nowhere/x.db', 'bucket'],
   ])('%s is refused, and nothing is on record', async (query, message) => {
     const d = new Deployment()
-    const name = fresh()
+    const name = uniqueName()
     const [status, json] = await restore(d, `/clusters/${name}/restore${query}`, new Uint8Array(1))
     expect(status).toBeGreaterThanOrEqual(400)
     expect(json.message).toContain(message)
@@ -166,7 +166,7 @@ describe('a restore into a cluster of its own', () => {
       const d = new Deployment({ BACKUP_FILES: filesOf({ 'x/page.db': file }) })
       const message = 'quorate: invalid snapshot: it is not an etcd (bbolt) database'
       for (const query of ['', '?skip-hash-check=true']) {
-        const name = fresh()
+        const name = uniqueName()
         expect(await restore(d, `/clusters/${name}/restore${query}`, file)).toMatchObject([
           400,
           { message },
@@ -187,7 +187,7 @@ describe('a restore into a cluster of its own', () => {
 
   test('from a key that is none is refused, and nothing is on record', async () => {
     const d = new Deployment({ BACKUP_FILES: filesOf({}) })
-    const name = fresh()
+    const name = uniqueName()
     const response = await restore(
       d,
       `/clusters/${name}/restore?from=default/typo.db`,
@@ -209,7 +209,7 @@ describe('a restore into a cluster of its own', () => {
       const d = new Deployment()
       const file = await fileOf(d)
       const short = file.slice(0, file.length - sum - more)
-      const name = fresh()
+      const name = uniqueName()
       const headers = { 'content-length': String(short.length) }
       expect(await restore(d, `/clusters/${name}/restore`, short, { headers })).toMatchObject([
         400,
@@ -226,14 +226,14 @@ describe('a restore that is interrupted', () => {
   test('of a file that turns out to be damaged is on record until it is deleted, or restored after all', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
-    const name = fresh()
+    const name = uniqueName()
     const damaged = file.with(file.length - 40, 1 ^ (file.at(-40) ?? 0))
     expect((await restore(d, `/clusters/${name}/restore`, damaged))[0]).toBe(500)
     expect(await shown(d, name)).toMatchObject({ state: 'creating' })
-    expect(await d.refused(`/clusters/${name}`)).toContain(
+    expect(await d.errorMessage(`/clusters/${name}`)).toContain(
       `POST /clusters/${name}/restore to resume`,
     )
-    expect(await d.refused(`/clusters/${name}/v3/kv/put`, key('k'))).toContain(
+    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k'))).toContain(
       `is being restored. Repeat POST /clusters/${name}/restore`,
     )
     expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
@@ -256,7 +256,7 @@ describe('a restore that is interrupted', () => {
       ['', other],
     ]
     for (const [first, brought] of ways.slice(0, -1)) {
-      const path = `/clusters/${fresh()}/restore`
+      const path = `/clusters/${uniqueName()}/restore`
       const told = await restore(d, path + first, brought, { headers })
       expect([first, told[0]]).toEqual([first, 200])
       for (const [query, upload] of ways) {
@@ -276,7 +276,7 @@ describe('a restore that is interrupted', () => {
       const d = new Deployment({ BACKUP_FILES: filesOf(files) })
       const [file, other] = [await fileOf(d), await fileOf(d, undefined, ['k1', 'k3'])]
       Object.assign(files, { 'x/file.db': file, 'x/other.db': other })
-      const name = fresh()
+      const name = uniqueName()
       const ask = (from: 'file' | 'other') =>
         way === 'upload'
           ? restore(d, `/clusters/${name}/restore`, from === 'file' ? file : other)
@@ -301,7 +301,7 @@ describe('a restore that is interrupted', () => {
   test('does not go on with one that is being made without a state', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
-    const name = fresh()
+    const name = uniqueName()
     d.fault = ({ methods }) => (methods.includes(Method.CREATE) ? 'before' : null)
     expect((await d.json('POST', `/clusters/${name}`))[0]).toBe(503)
     d.fault = () => null
@@ -316,11 +316,11 @@ describe('a restore that is interrupted', () => {
   test.each(['before', 'after'] as const)(
     'goes on wherever it was cut off, %s a call is delivered',
     async (fault) => {
-      const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, AWAY)
+      const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
       await d.ok('/clusters/default', {}, OWNER)
       const file = await fileOf(d, OWNER)
       for (let at = 1; ; at++) {
-        const name = fresh()
+        const name = uniqueName()
         const path = `/clusters/${name}/restore`
         const caller = new AbortController()
         let calls = 0
@@ -363,7 +363,7 @@ describe('a restore that is interrupted', () => {
       },
     })
     const cut = { body: upload, duplex: 'half' } as RequestInit
-    expect(await restore(d, `/clusters/${fresh()}/restore`, file, cut)).toMatchObject([
+    expect(await restore(d, `/clusters/${uniqueName()}/restore`, file, cut)).toMatchObject([
       400,
       { message: 'unexpected EOF' },
     ])
@@ -373,7 +373,7 @@ describe('a restore that is interrupted', () => {
       return null
     }
     const { signal } = caller
-    expect((await restore(d, `/clusters/${fresh()}/restore`, file, { signal }))[0]).toBe(499)
+    expect((await restore(d, `/clusters/${uniqueName()}/restore`, file, { signal }))[0]).toBe(499)
     expect(logged.mock.calls).toEqual([])
   })
 
@@ -382,7 +382,7 @@ describe('a restore that is interrupted', () => {
     const file = await fileOf(d)
     const left: number[] = []
     for (let stop = 1; ; stop++) {
-      const name = fresh()
+      const name = uniqueName()
       const caller = new AbortController()
       let steps = 0
       d.fault = ({ methods }) => {
@@ -411,7 +411,7 @@ describe('a restore that is interrupted', () => {
   test('of which nobody hears any more is removed by an alarm, and may be made again', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
-    const name = fresh()
+    const name = uniqueName()
     let calls = 0
     d.fault = ({ methods }) => (methods.includes(Method.RESTORE) && ++calls >= 4 ? 'before' : null)
     await restore(d, `/clusters/${name}/restore`, file)

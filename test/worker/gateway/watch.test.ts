@@ -34,7 +34,7 @@ function openBody() {
 }
 
 /** Returns a reader that yields the response body one chunk at a time. */
-function chunksOf(response: Response) {
+function chunkReader(response: Response) {
   const reader = response.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
   return {
     cancel: () => reader.cancel(),
@@ -75,15 +75,15 @@ describe('requests', () => {
     const { post, socket } = edge()
     const { body, write, end, cancelled } = openBody()
     write(CREATE.slice(0, 9))
-    let begun = false
-    const answering = post('/v3/watch', body).then((response) => {
-      begun = true
+    let started = false
+    const pending = post('/v3/watch', body).then((response) => {
+      started = true
       return response
     })
     await settled()
-    expect(begun).toBe(false)
+    expect(started).toBe(false)
     write(CREATE.slice(9))
-    const response = await answering
+    const response = await pending
     expect(socket.sent).toEqual([CREATE])
     write('{"cancel_request":{"watch_id":"0"}}')
     await settled()
@@ -91,8 +91,8 @@ describe('requests', () => {
     end()
     await settled()
     expect(socket.closed, 'the end of the body must not close the watches').toBe(false)
-    const chunks = chunksOf(response)
-    socket.say(CREATED)
+    const chunks = chunkReader(response)
+    socket.sendLine(CREATED)
     expect(await chunks.next()).toBe(`${CREATED}\n`)
     expect(cancelled()).toBe(false)
   })
@@ -119,13 +119,13 @@ describe('requests', () => {
     ['null', 'unexpected token null'],
     ['{"create_request":{"key":5}}', 'invalid value for bytes field key: 5'],
     ['{"create_request":', 'unexpected EOF'],
-  ])('rejects a malformed first request: %s', async (body, why) => {
+  ])('rejects a malformed first request: %s', async (body, message) => {
     const { post, watched } = edge()
     const response = await post('/v3/watch', body)
     expect(response.status).toBe(400)
     const { error } = (await response.json()) as { error: { code: number; message: string } }
     expect(error.code).toBe(3)
-    expect(error.message).toContain(why)
+    expect(error.message).toContain(message)
     expect(watched).toEqual([])
   })
 
@@ -139,10 +139,10 @@ describe('requests', () => {
     'ignores all input from a later malformed request on, but keeps the watches open: %s',
     async (later) => {
       const { post, socket } = edge()
-      const chunks = chunksOf(await post('/v3/watch', `${CREATE} ${later} ${CREATE}`))
+      const chunks = chunkReader(await post('/v3/watch', `${CREATE} ${later} ${CREATE}`))
       await settled()
       expect([socket.sent, socket.closed]).toEqual([[CREATE], false])
-      socket.say(CREATED)
+      socket.sendLine(CREATED)
       expect(await chunks.next()).toBe(`${CREATED}\n`)
       await chunks.cancel()
       expect(socket.closed).toBe(true)
@@ -151,14 +151,14 @@ describe('requests', () => {
 
   test('still detects a client disconnect after a malformed request', async () => {
     const { post, socket } = edge()
-    const { body, write, cut } = openBody()
+    const { body, write, cut: abort } = openBody()
     write(`${CREATE} xx`)
     await post('/v3/watch', body)
     await settled()
     write('more data')
     await settled()
     expect(socket.closed).toBe(false)
-    cut()
+    abort()
     await settled()
     expect(socket.closed).toBe(true)
   })
@@ -167,7 +167,7 @@ describe('requests', () => {
     const { post, socket } = edge()
     const { body, write } = openBody()
     write(CREATE)
-    const chunks = chunksOf(await post('/v3/watch', body))
+    const chunks = chunkReader(await post('/v3/watch', body))
     write(`{"create_request":{"key":"${'A'.repeat(MAX_JSON_BYTES)}`)
     expect(JSON.parse((await chunks.next()) ?? '')).toMatchObject({
       error: { code: 8, grpc_code: 8 },
@@ -178,10 +178,10 @@ describe('requests', () => {
 
   test('closes the watches if the body is aborted', async () => {
     const { post, socket } = edge()
-    const { body, write, cut } = openBody()
+    const { body, write, cut: abort } = openBody()
     write(CREATE)
     await post('/v3/watch', body)
-    cut()
+    abort()
     await settled()
     expect(socket.closed).toBe(true)
   })
@@ -217,18 +217,18 @@ describe('requests', () => {
 describe('responses', () => {
   test('sends each message from the member as one newline-terminated chunk', async () => {
     const { post, socket } = edge()
-    const chunks = chunksOf(await post('/v3/watch', CREATE))
-    for (let i = 0; i < 5; i++) socket.say(`{"result":{"watch_id":"${i + 1}"}}`)
+    const chunks = chunkReader(await post('/v3/watch', CREATE))
+    for (let i = 0; i < 5; i++) socket.sendLine(`{"result":{"watch_id":"${i + 1}"}}`)
     for (let i = 0; i < 5; i++)
       expect(await chunks.next()).toBe(`{"result":{"watch_id":"${i + 1}"}}\n`)
   })
 
   test('acknowledges to the member after each batch that the client reads', async () => {
     const { post, socket } = edge()
-    const chunks = chunksOf(await post('/v3/watch', CREATE))
+    const chunks = chunkReader(await post('/v3/watch', CREATE))
     const message = `{"result":{"cancel_reason":"${'x'.repeat(100_000)}"}}`
     let bytes = 0
-    for (let i = 0; i < 20; i++) bytes += socket.say(message)
+    for (let i = 0; i < 20; i++) bytes += socket.sendLine(message)
     await chunks.next()
     await settled()
     expect(socket.acks, 'a chunk counts as read only once the client requests the next').toEqual([])
@@ -238,16 +238,16 @@ describe('responses', () => {
     const last = chunks.next()
     await settled()
     expect(socket.acks.at(-1)).toBe(bytes)
-    socket.say(CREATED)
+    socket.sendLine(CREATED)
     await last
   })
 
   test("forwards the member's error and then ends the response", async () => {
     const { post, socket } = edge()
-    const chunks = chunksOf(await post('/v3/watch', CREATE))
-    socket.say(CREATED)
-    socket.say('{"error":{"code":14,"message":"etcdserver: no leader"}}')
-    socket.hangUp()
+    const chunks = chunkReader(await post('/v3/watch', CREATE))
+    socket.sendLine(CREATED)
+    socket.sendLine('{"error":{"code":14,"message":"etcdserver: no leader"}}')
+    socket.disconnect()
     expect(await chunks.next()).toBe(`${CREATED}\n`)
     expect(await chunks.next()).toContain('no leader')
     expect(await chunks.next()).toBe(null)
@@ -255,9 +255,9 @@ describe('responses', () => {
 
   test('sends the remaining messages and then an error if the member disconnects', async () => {
     const { post, socket } = edge()
-    const chunks = chunksOf(await post('/v3/watch', CREATE))
-    socket.say(CREATED)
-    socket.hangUp()
+    const chunks = chunkReader(await post('/v3/watch', CREATE))
+    socket.sendLine(CREATED)
+    socket.disconnect()
     expect(await chunks.next()).toBe(`${CREATED}\n`)
     expect(JSON.parse((await chunks.next()) ?? '')).toEqual({
       error: {
@@ -274,7 +274,7 @@ describe('responses', () => {
 
   test('Grpc-Timeout ends the stream as etcd does', async () => {
     const { post, socket } = edge()
-    const chunks = chunksOf(await post('/v3/watch', CREATE, { 'grpc-timeout': '20m' }))
+    const chunks = chunkReader(await post('/v3/watch', CREATE, { 'grpc-timeout': '20m' }))
     expect(JSON.parse((await chunks.next()) ?? '').error).toMatchObject({
       code: 4,
       message: 'context deadline exceeded',
@@ -299,14 +299,19 @@ describe('responses', () => {
       const { app } = edge(undefined, socket)
       const { body, write, cancelled } = openBody()
       write(CREATE)
-      const gone = new AbortController()
-      const init = { method: 'POST', body, duplex: 'half', signal: gone.signal } as RequestInit
+      const abortController = new AbortController()
+      const init = {
+        method: 'POST',
+        body,
+        duplex: 'half',
+        signal: abortController.signal,
+      } as RequestInit
       const response = await app.fetch(new Request('http://localhost:2379/v3/watch', init), {})
-      const chunks = chunksOf(response)
+      const chunks = chunkReader(response)
       const reading = chunks.next()
       await settled()
       if (how === 'cancel') await chunks.cancel()
-      else gone.abort()
+      else abortController.abort()
       await settled()
       expect(socket.closed).toBe(true)
       expect(cancelled() || how === 'abort').toBe(true)

@@ -627,7 +627,7 @@ describe('keepalive by WebSocket', () => {
     response: (call: ClientCall) => CallResponse | Promise<CallResponse> = healthy,
     memory = testBudget(),
   ) => {
-    const { asked, ports } = new Fake(response)
+    const { calls: asked, ports } = new Fake(response)
     const said: unknown[] = []
     const stream = new SocketStream(RPCS.LeaseKeepAlive, testContext(ports, { memory }))
     void stream.sendResponses({

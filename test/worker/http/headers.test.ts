@@ -2,14 +2,14 @@
 import { expect, it } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { AWAY, Deployment, secured } from '../deployment.ts'
+import { authDeployment, Deployment, REMOTE_ORIGIN } from '../deployment.ts'
 import { edge } from '../fake.ts'
 import { HEADERS } from './recorded-headers.ts'
 
 useCheapHashing()
 
 it('are taken, and refused, as etcd does with them', async () => {
-  const { d, root } = await secured()
+  const { d, root } = await authDeployment()
   const got: unknown[] = []
   for (const [said] of HEADERS) {
     const headers = new Headers()
@@ -30,7 +30,7 @@ it.each([
   { 'grpc-metadata-token': '' },
   { 'grpc-metadata-authorization': '' },
 ])('a token that is empty lets nobody into a closed deployment: %j', async (headers) => {
-  const d = Deployment.single({ QUORATE_ROOT_PASSWORD: 'of the owner' }, AWAY)
+  const d = Deployment.single({ QUORATE_ROOT_PASSWORD: 'of the owner' }, REMOTE_ORIGIN)
   await d.ok('/clusters/default', {}, { authorization: `Basic ${b64('root:of the owner')}` })
   expect(await d.login('root', 'of the owner')).not.toBe('')
   const response = await d.fetch('/v3/kv/range', {

@@ -6,7 +6,14 @@ import { checkPassword, hashPassword } from '../../../src/worker/identity/passwo
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { AWAY, Deployment, fresh, type Json, secured, withToken } from '../deployment.ts'
+import {
+  authDeployment,
+  Deployment,
+  type Json,
+  REMOTE_ORIGIN,
+  uniqueName,
+  withToken,
+} from '../deployment.ts'
 import type { Env } from '../fake.ts'
 
 const SECRET = 'a secret of at least thirty-two characters'
@@ -19,8 +26,8 @@ describe('passwords', () => {
   useCheapHashing()
 
   it('open the door to who has the right one, and say no more to who has not', async () => {
-    const { d, root } = await secured()
-    const [name, nobody] = [fresh(), fresh()]
+    const { d, root } = await authDeployment()
+    const [name, nobody] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'päss' }, withToken(root))
     await d.ok(
       '/v3/auth/user/add',
@@ -59,8 +66,8 @@ describe('passwords', () => {
   })
 
   it('are checked at the same cost whether or not there is such a user', async () => {
-    const { d, root } = await secured()
-    const [name, nobody] = [fresh(), fresh()]
+    const { d, root } = await authDeployment()
+    const [name, nobody] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     await d.ok('/v3/auth/user/changepw', { name: name, password: '' }, withToken(root))
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
@@ -78,8 +85,8 @@ describe('passwords', () => {
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
       vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
     }
-    const { d, root } = await secured()
-    const name = fresh()
+    const { d, root } = await authDeployment()
+    const name = uniqueName()
     const secrets = ['opensesame-1', 'opensesame-2', 'opensesame-3', 'opensesame-4']
     await d.ok('/v3/auth/user/add', { name, password: secrets[0] }, withToken(root))
     await d.ok('/v3/auth/user/changepw', { name, password: secrets[1] }, withToken(root))
@@ -121,14 +128,14 @@ describe('passwords', () => {
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
       vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
     }
-    const { d, root } = await secured(env)
+    const { d, root } = await authDeployment(env)
     let owner = root
     // A JWT of root's ends with each change that root makes.
     const change = async (path: string, message: object, token: string) => {
       await d.ok(path, message, withToken(token))
       if (token === owner && 'QUORATE_JWT_METHOD' in env) owner = await d.login('root', 'rootpw')
     }
-    const name = fresh()
+    const name = uniqueName()
     const hash = await bcrypt.hash('opensesame-3', 4)
     await change('/v3/auth/user/add', { name, password: 'opensesame-1' }, owner)
     const token = await d.login(name, 'opensesame-1')
@@ -149,7 +156,7 @@ describe('passwords', () => {
       await d.call('/v3/kv/range', { key: b64('a') }, withToken(bad))
     }
     await d.call('/v3/auth/authenticate', { name, password: 'opensesame-6' })
-    await d.fetch(`${AWAY}/clusters/prod`, {
+    await d.fetch(`${REMOTE_ORIGIN}/clusters/prod`, {
       method: 'POST',
       headers: { authorization: `Basic ${b64(`root:${SECRET}`)}` },
     })
@@ -202,7 +209,7 @@ describe('passwords', () => {
   })
 
   it('are checked again where auth changes meanwhile, under a request id of its own each time', async () => {
-    const { d, root } = await secured()
+    const { d, root } = await authDeployment()
     let changes = 3
     d.intercept = async (call, route) => {
       if (call.method === Method.AUTHENTICATE && changes-- > 0)
@@ -227,8 +234,8 @@ describe('passwords', () => {
 
 describe('passwords as hashes', () => {
   it('of etcd are brought over by their hashes, and fit', async () => {
-    const { d, root } = await secured()
-    const name = fresh()
+    const { d, root } = await authDeployment()
+    const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'before' }, withToken(root))
     const hash = await bcrypt.hash('of etcd', 4)
     // Go's library writes 2a where this one writes 2b.
@@ -301,8 +308,8 @@ describe('a password in a request that its caller named', () => {
   it.each([{}, { QUORATE_PASSWORD_SCHEME: 'bcrypt' }])(
     'is the same content on every try, and another’s is another: %j',
     async (env) => {
-      const { d, root } = await secured(env)
-      const name = fresh()
+      const { d, root } = await authDeployment(env)
+      const name = uniqueName()
       await d.ok('/v3/auth/user/add', { name, password: 'zero' }, withToken(root))
       d.calls.length = 0
       for (const password of ['one', 'one', 'two', 'one'])
@@ -316,7 +323,7 @@ describe('a password in a request that its caller named', () => {
   )
 
   it('has another salt for another user, and by chance where nothing is named', async () => {
-    const { d, root } = await secured({})
+    const { d, root } = await authDeployment({})
     d.calls.length = 0
     for (const name of ['ann', 'bob'])
       await d.ok('/v3/auth/user/add', { name, password: 'x' }, { ...withToken(root), ...NAMED })
@@ -333,7 +340,7 @@ describe('a password in a request that its caller named', () => {
   })
 
   it('makes a token of its own at each login, and leaves the name unsaid', async () => {
-    const { d } = await secured({})
+    const { d } = await authDeployment({})
     d.calls.length = 0
     const tokens = [await d.login('root', 'rootpw', NAMED), await d.login('root', 'rootpw', NAMED)]
     expect(new Set(tokens).size).toBe(2)
@@ -364,7 +371,7 @@ describe('JSON Web Tokens', () => {
     '%s: made for the right password, good at any member, void when auth changes',
     async (method) => {
       const { key, pub } = (await pairs[method]?.()) ?? { key: '', pub: '' }
-      const { d, root } = await secured({
+      const { d, root } = await authDeployment({
         QUORATE_JWT_METHOD: method,
         QUORATE_JWT_KEY: key,
       })
@@ -414,7 +421,7 @@ describe('JSON Web Tokens', () => {
         .setProtectedHeader({ alg: 'HS256' })
         .sign(new TextEncoder().encode(secret))
     const token = await sign(old, { username: 'root', revision: 3 })
-    const { d: both, root } = await secured({
+    const { d: both, root } = await authDeployment({
       ...hs,
       QUORATE_JWT_KEY: young,
       QUORATE_JWT_METHOD_2: 'HS256',
@@ -422,7 +429,7 @@ describe('JSON Web Tokens', () => {
     })
     await both.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
     await both.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
-    const { d: one } = await secured({ ...hs, QUORATE_JWT_KEY: young })
+    const { d: one } = await authDeployment({ ...hs, QUORATE_JWT_KEY: young })
     expect(await one.call('/v3/kv/put', { key: b64('a') }, withToken(token))).toMatchObject({
       code: 16,
       message: 'etcdserver: invalid auth token',
@@ -431,7 +438,7 @@ describe('JSON Web Tokens', () => {
 
   it('that are forged, old or odd are none', async () => {
     const { key, pub } = (await pairs.RS256?.()) ?? { key: '', pub: '' }
-    const { d, root } = await secured({ QUORATE_JWT_METHOD: 'RS256', QUORATE_JWT_KEY: key })
+    const { d, root } = await authDeployment({ QUORATE_JWT_METHOD: 'RS256', QUORATE_JWT_KEY: key })
     const claims = { username: 'root', revision: 3 }
     const hs = (secret: string, payload: Json = claims) =>
       new SignJWT(payload)
@@ -454,7 +461,10 @@ describe('JSON Web Tokens', () => {
         code: 16,
       })
     await d.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
-    const { d: plain } = await secured({ QUORATE_JWT_METHOD: 'HS256', QUORATE_JWT_KEY: SECRET })
+    const { d: plain } = await authDeployment({
+      QUORATE_JWT_METHOD: 'HS256',
+      QUORATE_JWT_KEY: SECRET,
+    })
     const odd: Json[] = [
       { username: 'root' },
       { revision: 3 },
@@ -498,7 +508,7 @@ describe('a deployment whose owner has set a password', () => {
   })
 
   it('makes a cluster for its owner, whose user is root from the first moment on', async () => {
-    const d = Deployment.single(env, AWAY)
+    const d = Deployment.single(env, REMOTE_ORIGIN)
     expect((await d.post('/clusters/default', {}, basic('root', PASSWORD))).status).toBe(200)
     expect(d.sent.flatMap(({ methods }) => methods)).toEqual([Method.CREATE, Method.AUTH_BOOTSTRAP])
     const token = await d.login('root', PASSWORD)
@@ -531,7 +541,7 @@ describe('a deployment whose owner has set a password', () => {
     { 'quorate-root-password': PASSWORD },
   ]
   it.each(strangers)('is closed to %j', async (headers) => {
-    const d = Deployment.single(env, AWAY)
+    const d = Deployment.single(env, REMOTE_ORIGIN)
     const tries: [string, string, number][] = [
       ['POST', '/clusters/default', 401],
       ['GET', '/health', 401],
@@ -567,21 +577,21 @@ describe('a deployment whose owner has set a password', () => {
   })
 
   it('tells everybody its version, and that a member lives', async () => {
-    const d = Deployment.single(env, AWAY)
+    const d = Deployment.single(env, REMOTE_ORIGIN)
     for (const path of ['/version', '/livez', '/livez/serializable_read']) {
       expect((await d.fetch(path)).status).toBe(200)
     }
   })
 
   it('tells its owner the rest', async () => {
-    const d = Deployment.single(env, AWAY)
+    const d = Deployment.single(env, REMOTE_ORIGIN)
     const headers = basic('root', PASSWORD)
     for (const path of ['/health', '/readyz', '/metrics'])
       expect((await d.fetch(path, { headers })).status).toBe(200)
   })
 
   it('is open where it says so, and nowhere else: not on loopback either', async () => {
-    const open = Deployment.single({ ...env, QUORATE_OPEN: 'true' }, AWAY)
+    const open = Deployment.single({ ...env, QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
     await open.ok('/v3/kv/put', { key: b64('a') })
     expect(open.calls.map((call) => call.authRequired)).toEqual([undefined])
     const near = Deployment.single(env)
@@ -592,7 +602,7 @@ describe('a deployment whose owner has set a password', () => {
   })
 
   it('takes tokens by WebSocket as by header', async () => {
-    const d = Deployment.single(env, AWAY)
+    const d = Deployment.single(env, REMOTE_ORIGIN)
     const response = await d.fetch('/v3/lease/keepalive', { headers: { upgrade: 'websocket' } })
     expect(await response.json()).toMatchObject({ message: 'etcdserver: user name is empty' })
     expect(d.sent).toEqual([])

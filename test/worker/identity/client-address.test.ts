@@ -7,7 +7,7 @@ import { App } from '../../../src/worker/app.ts'
 import { CLIENT_HEADER } from '../../../src/worker/identity/client-address.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { AWAY, Deployment, HERE } from '../deployment.ts'
+import { Deployment, LOCAL_ORIGIN, REMOTE_ORIGIN } from '../deployment.ts'
 import { type Env, Fake, healthy } from '../fake.ts'
 
 useCheapHashing()
@@ -36,8 +36,11 @@ async function addressBy(assertion: string, env: Env = CLOSED): Promise<string |
     [CLIENT_HEADER]: assertion,
   }
   const open = 'QUORATE_ROOT_PASSWORD' in env ? env : { ...env, QUORATE_OPEN: 'true' }
-  await app.fetch(new Request(`${AWAY}/v3/maintenance/status`, { method: 'POST', headers }), open)
-  expect(members.asked).toHaveLength(1)
+  await app.fetch(
+    new Request(`${REMOTE_ORIGIN}/v3/maintenance/status`, { method: 'POST', headers }),
+    open,
+  )
+  expect(members.calls).toHaveLength(1)
   return address
 }
 
@@ -62,7 +65,7 @@ it('exempts local clients only if there is no root password', async () => {
 })
 
 it('limits invalid tokens by address, and never locks out a token it has issued', async () => {
-  const d = new Deployment(CLOSED, HERE)
+  const d = new Deployment(CLOSED, LOCAL_ORIGIN)
   await d.ok('/clusters/default', {}, { authorization: `Basic ${b64(`root:${PASSWORD}`)}` })
   const from = (address: string) => ({ [CLIENT_HEADER]: port.address(address) })
   const status = async (address: string, authorization: string) =>

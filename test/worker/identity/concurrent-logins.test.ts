@@ -15,7 +15,7 @@ import { authRecord } from '../../harness/auth-cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { AWAY, Deployment, fresh, secured, withToken } from '../deployment.ts'
+import { authDeployment, Deployment, REMOTE_ORIGIN, uniqueName, withToken } from '../deployment.ts'
 
 // Fake timers take quadratic time in the number of waiters.
 vi.mock('../../../src/limits.ts', async (original) => ({
@@ -44,8 +44,8 @@ async function tally(count: number, call: (i: number) => Promise<number>) {
 }
 
 async function withUser() {
-  const { d, root } = await secured({ QUORATE_OPEN: 'true' }, AWAY)
-  const name = fresh()
+  const { d, root } = await authDeployment({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
+  const name = uniqueName()
   await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
   const { m1 } = d.cluster
   m1.node.clockFrozen = m1.node.now()
@@ -87,7 +87,7 @@ test('a login waits at the member for the logins of other isolates', async () =>
 
 test("concurrent calls with the owner's password all succeed", async () => {
   const env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-  const d = Deployment.single(env, AWAY)
+  const d = Deployment.single(env, REMOTE_ORIGIN)
   const headers = { authorization: `Basic ${b64('root:the right one')}` }
   const count = USER_LOGIN_BURST + 30
   const call = async () => (await d.fetch('/metrics', { headers })).status

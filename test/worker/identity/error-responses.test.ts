@@ -8,7 +8,7 @@ import { newKey } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { BAD_TOKEN } from '../../harness/users.ts'
-import { AWAY, Deployment } from '../deployment.ts'
+import { Deployment, REMOTE_ORIGIN } from '../deployment.ts'
 
 const PASSWORD = 'the right one'
 
@@ -19,7 +19,7 @@ const edgeLog: string[] = []
 for (const level of ['info', 'warn', 'error'] as const)
   vi.spyOn(console, level).mockImplementation((line) => edgeLog.push(String(line)))
 
-const deployment = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, AWAY)
+const deployment = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
 const memberLog = deployment.cluster.log
 let calls = 0
 

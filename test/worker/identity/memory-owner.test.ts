@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { memoryOwner } from '../../../src/worker/context/memory-owner.ts'
 import { b64 } from '../../harness/encoding.ts'
-import { secured, withToken } from '../deployment.ts'
+import { authDeployment, withToken } from '../deployment.ts'
 
 const NETWORK = '192.0.2.1'
 const ownerOf = (token: string, cluster = 'default') =>
@@ -11,7 +11,7 @@ const ownerOf = (token: string, cluster = 'default') =>
   )
 
 test("all of a user's tokens draw from one share", async () => {
-  const { d, root } = await secured()
+  const { d, root } = await authDeployment()
   const tokens = [root, await d.login('root', 'rootpw')]
   for (const token of tokens) await d.ok('/v3/kv/range', { key: b64('k') }, withToken(token))
   const owner = { cluster: 'default', principal: 'user root' }
@@ -20,7 +20,7 @@ test("all of a user's tokens draw from one share", async () => {
 })
 
 test("invented tokens draw from their network's share", async () => {
-  const { d } = await secured()
-  await d.refused('/v3/kv/range', { key: b64('k') }, withToken('invented.1'))
+  const { d } = await authDeployment()
+  await d.errorMessage('/v3/kv/range', { key: b64('k') }, withToken('invented.1'))
   expect(ownerOf('invented.1')).toEqual({ cluster: '', principal: NETWORK })
 })

@@ -10,7 +10,7 @@ import { Method } from '../../../src/worker/context/contract.ts'
 import { rememberWrong, wasWrong } from '../../../src/worker/identity/wrong-passwords.ts'
 import { b64, bytes } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { AWAY, Deployment, fresh, secured, withToken } from '../deployment.ts'
+import { authDeployment, Deployment, REMOTE_ORIGIN, uniqueName, withToken } from '../deployment.ts'
 import type { Env } from '../fake.ts'
 
 useCheapHashing()
@@ -26,7 +26,7 @@ it('no more wrong passwords are remembered than the limit says, the last ones', 
 
 describe('guessing', () => {
   /** Where addresses mean something. */
-  const away = () => secured({ QUORATE_OPEN: 'true' }, AWAY)
+  const away = () => authDeployment({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
   const from = (address: string, more: Record<string, string> = {}) => ({
     'cf-connecting-ip': address,
     ...more,
@@ -53,7 +53,7 @@ describe('guessing', () => {
 
   it('is slowed down for a user, wherever it comes from; not by those who know, and not for other users', async () => {
     const { d, root } = await away()
-    const [name, other] = [fresh(), fresh()]
+    const [name, other] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     await d.ok('/v3/auth/user/add', { name: other, password: 'right' }, withToken(root))
     for (let i = 0; i < USER_LOGIN_BURST + 5; i++) await d.login(name, 'right')
@@ -65,7 +65,7 @@ describe('guessing', () => {
 
   it('does not keep a user out of where the user has been before', async () => {
     const { d, root } = await away()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     const login = (address: string) =>
       tries(
@@ -95,7 +95,7 @@ describe('guessing', () => {
 
   it('is not what a client does that goes on with an old password: nobody is kept out for it', async () => {
     const { d, root } = await away()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'old' }, withToken(root))
     await d.ok('/v3/auth/user/changepw', { name, password: 'new' }, withToken(root))
     const login = (times: number, password: string, address: string) =>
@@ -119,7 +119,7 @@ describe('guessing', () => {
   ])(
     'is not what clients do whose cluster has no leader %s: they hear so, and log in when it has one',
     async (_, method) => {
-      const name = fresh()
+      const name = uniqueName()
       let hasLeader = true
       const { d, root } = await away()
       d.intercept = (call, route) => {
@@ -157,7 +157,7 @@ describe('guessing', () => {
     'is slowed down for %s, whomever it tries; a member is not even asked, and others are not slowed down',
     async (_, address, neighbour, more) => {
       const { d } = await away()
-      const unknown = () => ({ name: fresh(), password: 'x' })
+      const unknown = () => ({ name: uniqueName(), password: 'x' })
       const statuses = await tries(d, NETWORK_LOGIN_BURST + 1, unknown, (i) =>
         from(address(i), more),
       )
@@ -176,11 +176,11 @@ describe('guessing', () => {
   )
 
   it('an address that anybody could say, on a laptop, is not believed', async () => {
-    const { d, root } = await secured({ QUORATE_OPEN: 'true' })
+    const { d, root } = await authDeployment({ QUORATE_OPEN: 'true' })
     await tries(
       d,
       1,
-      () => ({ name: fresh(), password: 'x' }),
+      () => ({ name: uniqueName(), password: 'x' }),
       () => from('192.0.2.9'),
     )
     expect(d.calls.at(-1)?.network).toBeUndefined()
@@ -192,7 +192,7 @@ describe('guessing', () => {
 
   it("at the owner's password counts too, and the owner is not kept out of where the owner has been", async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-    const d = Deployment.single(env, AWAY)
+    const d = Deployment.single(env, REMOTE_ORIGIN)
     const ask = async (password: string, address: string, origin?: string) => {
       const headers = {
         authorization: `Basic ${b64(`root:${password}`)}`,
@@ -210,13 +210,15 @@ describe('guessing', () => {
     expect(await ask('the right one', '203.0.113.1')).toBe(200)
     // A browser says it by itself for any page's request: that is not the owner's word.
     expect(await ask('the right one', '203.0.113.1', 'https://evil.example')).toBe(401)
-    expect(await ask('the right one', '203.0.113.1', AWAY)).toBe(200)
-    expect(await ask('the right one', '203.0.113.1', AWAY.replace('https:', 'http:'))).toBe(401)
+    expect(await ask('the right one', '203.0.113.1', REMOTE_ORIGIN)).toBe(200)
+    expect(
+      await ask('the right one', '203.0.113.1', REMOTE_ORIGIN.replace('https:', 'http:')),
+    ).toBe(401)
   })
 
   it("a browser's own word for the owner does not count in what another page has it get", async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
-    const d = Deployment.single(env, AWAY)
+    const d = Deployment.single(env, REMOTE_ORIGIN)
     const ask = async (site: string | null, path = '/metrics') => {
       // Known from the test before.
       const known = from('203.0.113.1')
@@ -234,7 +236,7 @@ describe('guessing', () => {
   })
 
   it('nobody can have passwords hashed without end', async () => {
-    const d = Deployment.single({ QUORATE_OPEN: 'true' }, AWAY)
+    const d = Deployment.single({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
     const statuses = []
     for (let i = 0; i < NETWORK_HASH_BURST + 1; i++) {
       const headers = { 'cf-connecting-ip': '192.0.2.8' }

@@ -20,7 +20,7 @@ import { Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
 import { defaultMembers } from '../../member/api/clusters.ts'
-import { AWAY, Deployment, fresh, type Json } from '../deployment.ts'
+import { Deployment, type Json, REMOTE_ORIGIN, uniqueName } from '../deployment.ts'
 
 useCheapHashing()
 
@@ -46,8 +46,8 @@ const made = (index = 1): string => `${letters()}.${index}`
 
 /** The default cluster and another, and a token of root's in each. */
 async function closed(extra: object = {}) {
-  const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD, ...extra }, AWAY)
-  const other = fresh()
+  const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD, ...extra }, REMOTE_ORIGIN)
+  const other = uniqueName()
   const home = network()
   for (const name of ['default', other])
     await d.ok(`/clusters/${name}`, {}, { ...OWNER, ...from(home) })
@@ -121,7 +121,11 @@ describe('a name that is longer than any user has', () => {
   it('is no user’s: none is made', async () => {
     const { d, root, home } = await closed()
     const add = (bytes: number) =>
-      d.refused('/v3/auth/user/add', { name: 'n'.repeat(bytes), password: 'x' }, from(home, root))
+      d.errorMessage(
+        '/v3/auth/user/add',
+        { name: 'n'.repeat(bytes), password: 'x' },
+        from(home, root),
+      )
     expect(await add(MAX_USER_NAME_BYTES)).toBe('')
     expect(await add(MAX_USER_NAME_BYTES + 1)).toBe(
       `quorate: the user name exceeds ${MAX_USER_NAME_BYTES} bytes`,
@@ -181,7 +185,7 @@ describe('guessing, through a real member', () => {
     ['JWT', JWT],
   ])('costs who knows the password nothing, at the member too: %s', async (_, extra) => {
     const { d, login, root, home } = await closed(extra)
-    const name = fresh()
+    const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
     for (let i = 0; i < USER_LOGIN_BURST * 2; i++) await login('', name, 'right', network())
   })
@@ -200,7 +204,7 @@ describe('guessing, through a real member', () => {
       () =>
         status(
           d,
-          `/clusters/${fresh()}/v3/auth/authenticate`,
+          `/clusters/${uniqueName()}/v3/auth/authenticate`,
           { name: 'root', password: 'x' },
           from(network()),
         ),
@@ -222,7 +226,7 @@ describe('guessing, through a real member', () => {
 
 describe('a root password', () => {
   it.each([1, MIN_ROOT_PASSWORD_CHARS - 1])('of %i characters opens nothing', async (n) => {
-    const d = new Deployment({ QUORATE_ROOT_PASSWORD: 'a'.repeat(n) }, AWAY)
+    const d = new Deployment({ QUORATE_ROOT_PASSWORD: 'a'.repeat(n) }, REMOTE_ORIGIN)
     const [code, json] = await d.json(
       'POST',
       '/clusters/default',
@@ -238,7 +242,7 @@ describe('a root password', () => {
 
   it(`of ${MIN_ROOT_PASSWORD_CHARS} does`, async () => {
     const password = 'a'.repeat(MIN_ROOT_PASSWORD_CHARS)
-    const d = new Deployment({ QUORATE_ROOT_PASSWORD: password }, AWAY)
+    const d = new Deployment({ QUORATE_ROOT_PASSWORD: password }, REMOTE_ORIGIN)
     await d.ok(
       '/clusters/default',
       {},
@@ -375,7 +379,7 @@ describe('a token that nobody has', () => {
         for (const prefix of [
           '',
           `/clusters/${other}`,
-          `/clusters/${fresh()}`,
+          `/clusters/${uniqueName()}`,
           '/members/m2',
           '/members/zz',
         ]) {
@@ -437,7 +441,7 @@ describe('a token that nobody has', () => {
 
   it('has no password hashed for a user who may not set one either', async () => {
     const { d, login, root, home } = await closed()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
     const token = await login('', name, 'right')
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
@@ -527,7 +531,7 @@ describe('who has not been let in cannot tell', () => {
 
   test.each(calls)('which clusters there are, by %s %s %j', async (method, path, body, token) => {
     const { d, other } = await closed()
-    const name = fresh()
+    const name = uniqueName()
     // The first look costs more than those after it.
     await seen(d, 'POST', `/clusters/${name}/v3/kv/range`, KEY, made())
     expect(await seen(d, method, `/clusters/${name}${path}`, body, token)).toEqual(
@@ -544,7 +548,7 @@ describe('who has not been let in cannot tell', () => {
 
   test('which users there are, by the words or by what is hashed: with a password, without, hashed by bcrypt', async () => {
     const { d, root, home } = await closed()
-    const names = { hashed: fresh(), bare: fresh(), nobody: fresh() }
+    const names = { hashed: uniqueName(), bare: uniqueName(), nobody: uniqueName() }
     await d.ok('/v3/auth/user/add', { name: names.hashed, password: 'right' }, from(home, root))
     await d.ok(
       '/v3/auth/user/add',
@@ -640,7 +644,7 @@ describe('who has not been let in cannot tell', () => {
 describe('a cluster that is not there', () => {
   it('is looked for without a quorum round, and not again for a moment', async () => {
     const { d } = await closed()
-    const name = fresh()
+    const name = uniqueName()
     d.sent.length = 0
     await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), made()))
     expect(asked(d).filter((method) => method === Method.CLUSTER_FIND)).toHaveLength(3)
@@ -657,7 +661,7 @@ describe('a cluster that is not there', () => {
 
   it('is there for everybody as soon as it is made', async () => {
     const { d, home } = await closed()
-    const name = fresh()
+    const name = uniqueName()
     await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), made()))
     await d.ok(`/clusters/${name}`, {}, { ...OWNER, ...from(home) })
     const { token } = await d.ok(
@@ -672,11 +676,11 @@ describe('a cluster that is not there', () => {
 describe('a hash', () => {
   it('that is none, and as long as a row, is refused: no member could keep it beside long roles', async () => {
     const { d, root, home } = await closed()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(home, root))
     const hashedPassword = 'aaaa'.repeat(MAX_HASH_CHARS / 4 + 1)
     expect(
-      await d.refused('/v3/auth/user/changepw', { name, hashedPassword }, from(home, root)),
+      await d.errorMessage('/v3/auth/user/changepw', { name, hashedPassword }, from(home, root)),
     ).toBe(`quorate: the password hash exceeds ${MAX_HASH_CHARS} characters`)
   })
 })
@@ -686,10 +690,10 @@ describe('a bcrypt hash', () => {
 
   it('is taken up to a cost that is checked in good time', async () => {
     const { d, root, home, login } = await closed()
-    const name = fresh()
+    const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(home, root))
     const change = async (cost: number) =>
-      d.refused(
+      d.errorMessage(
         '/v3/auth/user/changepw',
         { name, hashedPassword: hash(cost) },
         from(home, await login()),

@@ -4,7 +4,7 @@ import { App } from '../../../src/worker/app.ts'
 import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
-import { type Env, edge, foundAt, healthy, recordOf } from '../fake.ts'
+import { clusterRecord, type Env, edge, healthy, lookupResponse } from '../fake.ts'
 
 useCheapHashing()
 
@@ -30,7 +30,7 @@ const audits = (): Line[] =>
 function knowing(rejection: CallResponse = {}) {
   return (call: ClientCall): CallResponse => ({
     ...(call.method === Method.CLUSTER_CHANGE
-      ? foundAt({ ...recordOf('prod'), ready: false })
+      ? lookupResponse({ ...clusterRecord('prod'), ready: false })
       : healthy(call)),
     ...rejection,
     ...(call.audited ? { user: call.token ? 'ann' : '' } : {}),

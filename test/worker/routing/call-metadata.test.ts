@@ -45,7 +45,7 @@ test('a call that another member had to answer has the name at both, and the tim
 })
 
 test('what the edge has counted is not lost for names that anybody makes up', async () => {
-  const { caller, told } = fakeMembers()
+  const { caller, reportedCounts: told } = fakeMembers()
   const [target, other] = [newCluster(), newCluster()]
   const ask = (cluster: typeof target) => clusterClient(cluster, caller).call(read(Method.METRICS))
   await ask(target)
@@ -61,7 +61,7 @@ test('what the edge has counted is not lost for names that anybody makes up', as
 })
 
 test('what the edge has counted rides with a list, at most once in a while, and whenever somebody looks', async () => {
-  const { caller, told } = fakeMembers()
+  const { caller, reportedCounts: told } = fakeMembers()
   const target = newCluster()
   const ask = (method: Method) => clusterClient(target, caller).call(read(method))
   countRequest(target.cluster, '/v3/kv/put', 200)

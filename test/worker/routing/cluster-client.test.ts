@@ -9,7 +9,7 @@ import { callerPoint, distance } from '../../../src/worker/routing/proximity.ts'
 import { MAX_BATCHES_IN_FLIGHT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { answering, broken, fakeMembers, read, recordOf, silent, write } from '../fake.ts'
+import { broken, clusterRecord, fakeMembers, read, respondWith, silent, write } from '../fake.ts'
 
 useJumpingClock()
 
@@ -17,7 +17,7 @@ useJumpingClock()
 let clusters = 0
 const newCluster = () => {
   const cluster = `c${++clusters}`
-  rememberLocation(recordOf(cluster))
+  rememberLocation(clusterRecord(cluster))
   return { cluster, member: null }
 }
 const uninitialized = Errors.uninitialized('it does not belong to a cluster yet').fields
@@ -174,7 +174,7 @@ describe('members', () => {
   test('a write that a member did not accept goes to the next as a first try', async () => {
     const fake = fakeMembers()
     const target = newCluster()
-    fake.members.set(`${target.cluster}/m1`, answering(noLeader))
+    fake.members.set(`${target.cluster}/m1`, respondWith(noLeader))
     expect(await clusterClient(target, fake.caller).call(write(Method.PUT, 7))).toMatchObject({
       code: 0,
     })
@@ -184,9 +184,9 @@ describe('members', () => {
   test('a write of which nobody knows is said to be unknown, also where a later member refuses it', async () => {
     const fake = fakeMembers()
     const target = newCluster()
-    fake.members.set(`${target.cluster}/m1`, answering(unknown))
+    fake.members.set(`${target.cluster}/m1`, respondWith(unknown))
     for (const member of ['m2', 'm3'])
-      fake.members.set(`${target.cluster}/${member}`, answering(noLeader))
+      fake.members.set(`${target.cluster}/${member}`, respondWith(noLeader))
     expect(await clusterClient(target, fake.caller).call(write(Method.PUT, 7))).toEqual(unknown)
   })
 
@@ -195,7 +195,7 @@ describe('members', () => {
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, broken)
     for (const member of ['m2', 'm3'])
-      fake.members.set(`${target.cluster}/${member}`, answering(noLeader))
+      fake.members.set(`${target.cluster}/${member}`, respondWith(noLeader))
     expect(await clusterClient(target, fake.caller).call(read(Method.RANGE))).toMatchObject(
       noLeader,
     )
@@ -208,7 +208,7 @@ describe('members', () => {
       code: 11,
       message: 'etcdserver: mvcc: required revision has been compacted',
     }
-    fake.members.set(`${target.cluster}/m1`, answering(rejection))
+    fake.members.set(`${target.cluster}/m1`, respondWith(rejection))
     expect(await clusterClient(target, fake.caller).call(read(Method.RANGE))).toMatchObject(
       rejection,
     )
@@ -381,7 +381,7 @@ describe('a cluster that is not there', () => {
   test('is not made elsewhere: the caller is told how', async () => {
     const fake = fakeMembers()
     for (const member of ['m1', 'm2', 'm3'])
-      fake.members.set(`default/${member}`, answering(uninitialized))
+      fake.members.set(`default/${member}`, respondWith(uninitialized))
     const response = await clusterClient({ cluster: 'default', member: null }, fake.caller).call(
       write(Method.PUT, 1),
     )
@@ -392,7 +392,7 @@ describe('a cluster that is not there', () => {
   test('is there if one member says so, whatever a blank one says', async () => {
     const fake = fakeMembers()
     const target = newCluster()
-    fake.members.set(`${target.cluster}/m1`, answering(uninitialized))
+    fake.members.set(`${target.cluster}/m1`, respondWith(uninitialized))
     expect(await clusterClient(target, fake.caller).call(write(Method.PUT, 1))).toMatchObject({
       code: 0,
     })

@@ -9,7 +9,7 @@ import { Cluster } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import { get, put } from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { type Behaviour, type Fake, fakeMembers } from '../fake.ts'
+import { type BatchHandler, type Fake, fakeMembers } from '../fake.ts'
 
 // Every test fills the window, so a smaller one saves most of the time.
 vi.mock('../../../src/limits.ts', async (original) => ({
@@ -45,7 +45,7 @@ function setSkew(ms: number): void {
   vi.setSystemTime(m1.node.now() - skew)
 }
 
-function behave(behaviour: Behaviour): void {
+function behave(behaviour: BatchHandler): void {
   fake.members.set(`delayed-${clusters}/m1`, behaviour)
 }
 

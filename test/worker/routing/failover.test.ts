@@ -16,7 +16,7 @@ import type { ClusterMember } from '../../harness/member.ts'
 import { Prng } from '../../harness/prng.ts'
 import { numberedId } from '../../harness/requests.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { answering, type Behaviour, broken, type Fake, fakeMembers, silent } from '../fake.ts'
+import { type BatchHandler, broken, type Fake, fakeMembers, respondWith, silent } from '../fake.ts'
 
 const { Method } = quorate.member
 /** Nearest to m1, then m2, then m3. */
@@ -42,12 +42,12 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-function behave(member: string, behaviour: Behaviour): void {
+function behave(member: string, behaviour: BatchHandler): void {
   fake.members.set(`failover-${clusters}/${member}`, behaviour)
 }
 
 /** All doors lead to the same state, as those of one cluster do. */
-const serves: Behaviour = (calls) => {
+const serves: BatchHandler = (calls) => {
   const responses: (CallResponse | null)[] = calls.map(() => null)
   m1.instance.calls(calls, (i, response) => {
     responses[i] = response
@@ -55,16 +55,16 @@ const serves: Behaviour = (calls) => {
   for (let n = 0; n < 10_000 && responses.includes(null); n++) cluster.run(1)
   return responses.map((response) => response ?? unknown)
 }
-const diesMidResponse: Behaviour = async (calls, object) => {
+const diesMidResponse: BatchHandler = async (calls, object) => {
   await serves(calls, object)
   throw new Error('this object was reset')
 }
-const hangsAfterwards: Behaviour = async (calls, object) => {
+const hangsAfterwards: BatchHandler = async (calls, object) => {
   await serves(calls, object)
   return new Promise(() => {})
 }
 /** Cut off from the others, it waits for them as long as its caller lets it. */
-const cutOff: Behaviour = async (calls) => {
+const cutOff: BatchHandler = async (calls) => {
   await new Promise((resolve) =>
     setTimeout(resolve, Math.max(...calls.map((call) => call.timeoutMs ?? 0))),
   )
@@ -120,16 +120,16 @@ const asked = () =>
   fake.sent.map(({ object }) => object.split('/')[1]).filter((m, i, all) => m !== all[i - 1])
 
 describe('a write', () => {
-  const tooLate = answering({ ...Errors.writeTooOld().fields, unknown: true })
+  const tooLate = respondWith({ ...Errors.writeTooOld().fields, unknown: true })
 
   test.each([
-    ['refuses', answering(noLeader), 50],
+    ['refuses', respondWith(noLeader), 50],
     ['breaks before it has done anything', broken, 50],
     ['dies in the midst of its answer', diesMidResponse, 50],
     ['hangs', silent, 3400],
     ['does it and hangs', hangsAfterwards, 3400],
     ['is cut off from the others', cutOff, 3000],
-    ['has too much to do', answering(Errors.stopped().fields), 50],
+    ['has too much to do', respondWith(Errors.stopped().fields), 50],
   ])('whose nearest member %s is done once, by the next', async (_, behaviour, within) => {
     behave('m1', behaviour)
     const { response, ms } = await timed(put('k'))
@@ -155,7 +155,7 @@ describe('a write', () => {
 
   test('says at the next member how old it is, and goes on where that one can not know', async () => {
     const asked: (readonly [string, boolean, number])[] = []
-    const note = (member: string, behaviour: Behaviour) =>
+    const note = (member: string, behaviour: BatchHandler) =>
       behave(member, (calls, object) => {
         for (const { retry, ageMs } of calls) asked.push([member, retry ?? false, ageMs ?? 0])
         return behaviour(calls, object)
@@ -181,7 +181,7 @@ describe('a write', () => {
   })
 
   test('that none has done says so in a way that may be read as "not done"', async () => {
-    for (const member of ['m1', 'm2', 'm3']) behave(member, answering(noLeader))
+    for (const member of ['m1', 'm2', 'm3']) behave(member, respondWith(noLeader))
     const { response } = await timed(put('k'))
     expect(response.unknown ?? false).toBe(false)
     expect(version('k')).toBe(0)
@@ -199,19 +199,19 @@ describe('a write', () => {
     'that may be done is not said to be refused by a second member that turns it away: %s',
     async (_, rejection) => {
       behave('m1', diesMidResponse)
-      behave('m2', answering(rejection))
-      behave('m3', answering(rejection))
+      behave('m2', respondWith(rejection))
+      behave('m3', respondWith(rejection))
       expect((await timed(put('k'))).response).toEqual(unknown)
       expect(version('k')).toBe(1)
       // Who was asked first and for nothing else may say so.
-      behave('m1', answering(rejection))
+      behave('m1', respondWith(rejection))
       vi.advanceTimersByTime(60_000)
       expect((await timed(put('other'))).response).toMatchObject(rejection)
     },
   )
 
   test('goes to the next voter if a member has not yet applied its promotion', async () => {
-    behave('m1', answering(Errors.learnerNotSupported().fields))
+    behave('m1', respondWith(Errors.learnerNotSupported().fields))
     expect((await timed(put('k'))).response.code ?? 0).toBe(0)
     expect(version('k')).toBe(1)
   })
@@ -222,7 +222,7 @@ describe('a write', () => {
       serves,
       serves,
       serves,
-      answering(noLeader),
+      respondWith(noLeader),
       broken,
       diesMidResponse,
       silent,

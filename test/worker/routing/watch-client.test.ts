@@ -3,7 +3,14 @@ import { Errors } from '../../../src/errors.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
 import { openMemberWatch } from '../../../src/worker/routing/watch-client.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { answering, broken, FakeSocket, fakeMembers, foundAt, recordOf } from '../fake.ts'
+import {
+  broken,
+  clusterRecord,
+  FakeSocket,
+  fakeMembers,
+  lookupResponse,
+  respondWith,
+} from '../fake.ts'
 
 useJumpingClock()
 
@@ -19,7 +26,10 @@ const REJECTIONS = {
 /** Members of a cluster that behave as named, and the requests they got. */
 function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
   const fake = fakeMembers()
-  fake.members.set('default/m1', answering(foundAt(recordOf(cluster, Object.keys(kinds)))))
+  fake.members.set(
+    'default/m1',
+    respondWith(lookupResponse(clusterRecord(cluster, Object.keys(kinds)))),
+  )
   for (const [name, kind] of Object.entries(kinds))
     if (kind === 'lost') fake.members.set(`${cluster}/${name}`, broken)
   fake.accept = (object) => {

@@ -10,7 +10,7 @@ import { trackedKeyCount } from '../../../src/worker/service/concurrency/queue-p
 import { pause } from '../../../src/worker/transport/pause.ts'
 import { b64, unb64 } from '../../harness/encoding.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { AWAY, HERE } from '../deployment.ts'
+import { LOCAL_ORIGIN, REMOTE_ORIGIN } from '../deployment.ts'
 import { edge } from '../fake.ts'
 import { LockQueue } from '../lock-queue.ts'
 import type { WatchSocket } from '../watch-socket.ts'
@@ -56,7 +56,7 @@ function over({ d }: LockQueue) {
         return (await call.response?.text()) ?? ''
       },
     }
-    call.done = d.fetch((laptop ? HERE : AWAY) + path, init).then((response) => {
+    call.done = d.fetch((laptop ? LOCAL_ORIGIN : REMOTE_ORIGIN) + path, init).then((response) => {
       call.response = response
     })
     return call
@@ -141,7 +141,7 @@ describe('lock', () => {
     const b = begin('/v3/lock/lock', lockOf(2))
     await settled()
     const [first] = queue.d.sockets
-    first?.hangUp()
+    first?.disconnect()
     queue.drop('l/1')
     await pause(WATCH_RETRY_MS + 50)
     expect(b.response?.status).toBe(200)
@@ -157,7 +157,7 @@ describe('lock', () => {
     await settled()
     watch.mockRejectedValueOnce(Errors.noLeader()).mockRejectedValueOnce(Errors.noLeader())
     const [first] = queue.d.sockets
-    first?.say('{"error":{"code":14,"message":"etcdserver: no leader"}}')
+    first?.sendLine('{"error":{"code":14,"message":"etcdserver: no leader"}}')
     queue.drop('l/1')
     await pause(8 * WATCH_RETRY_MS)
     expect(b.response?.status).toBe(200)
@@ -603,7 +603,7 @@ describe('election', () => {
     queue.put('e/1', 'c')
     await settled()
     const last = queue.d.sockets.at(-1)
-    last?.hangUp()
+    last?.disconnect()
     queue.put('e/1', 'd')
     await pause(WATCH_RETRY_MS + 50)
     queue.drop('e/1')

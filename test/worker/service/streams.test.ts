@@ -73,7 +73,7 @@ describe('the subrequest limit', () => {
     for (let i = 0; i < 0.95 * SUBREQUEST_LIMIT - 2; i++) subrequests.add()
     const next = responses.next()
     await vi.waitFor(() => expect(d.sockets[0]?.requests).toHaveLength(1))
-    d.sockets[0]?.hangUp()
+    d.sockets[0]?.disconnect()
     await expect(next).rejects.toMatchObject({ code: 14, reason: 'streamExpired' })
     expect(d.sockets).toHaveLength(1)
   })
@@ -130,7 +130,7 @@ describe('the memory budget', () => {
       else if (how === 'disconnect') caller.abort()
       else if (how === 'deadline') await vi.advanceTimersByTimeAsync(options.timeoutMs)
       else {
-        socket.hangUp()
+        socket.disconnect()
         await responses.next()
       }
       await expect(responses.next()).rejects.toBeInstanceOf(EtcdError)

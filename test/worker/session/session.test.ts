@@ -59,7 +59,7 @@ class Client {
   ) {
     const backend = members instanceof Deployment ? members : new Fake(members)
     if (backend instanceof Fake) backend.accept = () => this.watch
-    this.asked = backend instanceof Fake ? backend.asked : backend.calls
+    this.asked = backend instanceof Fake ? backend.calls : backend.calls
     const ports: EdgePorts<Env> = {
       ...backend.ports,
       client: (target, context) => {
@@ -568,14 +568,14 @@ describe('limits', () => {
     session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
     await soon()
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
-    session.watch.say('{"result":{"watch_id":"1","created":true}}')
+    session.watch.sendLine('{"result":{"watch_id":"1","created":true}}')
     await soon()
     expect(session.responses).toEqual([])
     session.bufferedAmount = 0
     await vi.advanceTimersByTimeAsync(100)
     expect(session.responses).toHaveLength(1)
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
-    session.watch.say('{"result":{"watch_id":"1"}}')
+    session.watch.sendLine('{"result":{"watch_id":"1"}}')
     await vi.advanceTimersByTimeAsync(SESSION_STALL_MS - 100)
     expect(session.closed).toBeNull()
     await vi.advanceTimersByTimeAsync(200)

@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { COMPILE_CACHE } from '../../../../test/harness/processes.ts'
-import { AWAY, Deployment } from '../../../../test/worker/deployment.ts'
+import { Deployment, REMOTE_ORIGIN } from '../../../../test/worker/deployment.ts'
 import type { Account, Binding } from './fake-wrangler.ts'
 
 // Not a static import: this file is checked with the Workers types, and the CLI cannot be.
@@ -43,7 +43,10 @@ async function setUp(initial: Account = { versions: [], live: [] }) {
     isKnown = true
     // Cloudflare does not know a new Worker's address at once.
     if (!wasKnown) return void response.writeHead(404).end('<html>')
-    deployment ??= new Deployment({ QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD }, AWAY)
+    deployment ??= new Deployment(
+      { QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD },
+      REMOTE_ORIGIN,
+    )
     const { method = '', url: path = '', headers } = request
     const init = { method, headers: headers as Record<string, string>, ...(body && { body }) }
     const answer = await deployment.fetch(path, init)
