@@ -60,8 +60,8 @@ export class ClientSockets implements Sockets {
    * terminate them. `now` is in milliseconds.
    */
   checkLimit(holder: SocketHolder, now: number): EtcdError | null {
-    const checkLimit = this.#check(holder, now)
-    if (checkLimit === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return checkLimit
+    const error = this.#check(holder, now)
+    if (error === null || now - (this.#count?.at ?? now) < SOCKETS_COUNT_MS) return error
     // Recount, because sockets can disappear without a close event.
     this.#count = null
     return this.#check(holder, now)
@@ -70,8 +70,8 @@ export class ClientSockets implements Sockets {
   #check(holder: SocketHolder, now: number): EtcdError | null {
     const open = this.#counted(now)
     const tag = tagOf(holder)
-    const checkLimit = open.checkLimit('network' in holder ? tag : null)
-    return checkLimit ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
+    const error = open.checkLimit('network' in holder ? tag : null)
+    return error ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
   }
 
   #counted(now: number): OpenSockets {

@@ -23,7 +23,7 @@ export const MAX_REMOVED_MEMBERS = 1000
 /**
  * The maximum size of a request to add or update a member, which is mostly peer URLs. The whole
  * membership must fit in one 2 MB row, or the entry could never be applied. If exceeded:
- * `requestTooLarge`. Test: `test/member/membership/membership.test.ts: 'refuses more peer URLs`
+ * `requestTooLarge`. Test: `test/member/membership/membership.test.ts`
  */
 export const MEMBER_CHANGE_BYTES = 16 * KiB
 
@@ -37,7 +37,7 @@ export const LEARNER_READY = 0.9
  * The maximum number of alarms in a cluster or snapshot file. They are stored in one row. A member
  * has at most two, but as in etcd, an alarm can name a member that does not exist. If exceeded:
  * `etcdserver: too many requests`, or HTTP 400 for a restore. Test:
- * `test/member/api/maintenance.test.ts: 'no more alarms`
+ * `test/member/api/maintenance.test.ts`
  */
 export const MAX_ALARMS = 1000
 

@@ -21,7 +21,7 @@ export const MAX_PAGE_BYTES = 2.5 * MiB + 64 * KiB
  * `prev_kv`), counting 200 bytes of overhead per key. It is also capped at a fifth of the memory
  * budget, which is 16 MiB on Cloudflare. If exceeded: `responseTooLarge`, or
  * `writeResponseTooLarge` for a write, which is still applied. Test:
- * `test/member/turn/jobs.test.ts: too large for any`
+ * `test/member/turn/jobs.test.ts: the response exceeds`
  */
 export const MAX_RESPONSE_BYTES = 32 * MiB
 

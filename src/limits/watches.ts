@@ -26,7 +26,7 @@ export const WATCH_UNRESTRICTED_BYTES = 4 * MiB
 /**
  * The memory budget divided by this value (16 MiB by default) limits a stream's send window, and
  * the size of one revision's events for one watch. If exceeded: the stream ends with
- * `responseTooLarge`. Test: `test/member/watch/limits.test.ts: more than a fifth`
+ * `responseTooLarge`. Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_BUDGET_DIVISOR = 5
 
@@ -73,7 +73,7 @@ export const WATCH_DRAIN_MS = 5
 
 /**
  * How long a client may go without reading its pending watch events. If exceeded: the stream ends
- * with `watchStalled`. Test: `test/member/watch/watch.test.ts: cuts off one that takes nothing`
+ * with `watchStalled`. Test: `test/member/watch/window.test.ts`
  */
 export const WATCH_STALL_MS = 30_000
 

@@ -151,12 +151,8 @@ export class Member {
       },
       this.#config,
     )
-    this.#state = {
-      kind: 'active',
-      replica,
-      calls: new CallDispatcher(replica, this.#ports),
-      ending: null,
-    }
+    const calls = new CallDispatcher(replica, this.#ports)
+    this.#state = { kind: 'active', replica, calls, ending: null }
   }
 
   // ---- turns ----
@@ -253,10 +249,7 @@ export class Member {
    * Stops the member because it needs newer code. It rejects all further requests with `reason`.
    */
   #retire(reason: string): void {
-    this.#ports.host.log('error', 'member needs upgrade', {
-      object: this.#config.object,
-      reason,
-    })
+    this.#ports.host.log('error', 'member needs upgrade', { object: this.#config.object, reason })
     this.replica?.stop('retired')
     this.#state = { kind: 'retired', reason }
     closeAllWithError(this.#ports.sockets, this.#unavailable())
@@ -357,10 +350,7 @@ export class Member {
   peer(body: Uint8Array): Uint8Array {
     const batch = decodePeerBatch(body)
     if (batch === null)
-      return PeerResponse.encode({
-        version: WIRE_VERSION,
-        rejection: 'malformed batch',
-      }).finish()
+      return PeerResponse.encode({ version: WIRE_VERSION, rejection: 'malformed batch' }).finish()
     if (this.#state.kind === 'removed') return this.#state.removed.peer(batch)
     this.#assertNotEnded()
     const response = this.#turn.commit(() => handlePeerRequest(this.#peerHost, batch))
@@ -417,11 +407,7 @@ export class Member {
 
   // ---- recovery from quorum loss ----
 
-  #requestRecovery(
-    { replica, calls }: ActiveState,
-    call: Call,
-    reply: (response: CallResponse) => void,
-  ): void {
+  #requestRecovery({ replica, calls }: ActiveState, call: Call, reply: Reply): void {
     prepareRecovery(
       replica,
       this.#ports,

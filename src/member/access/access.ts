@@ -143,11 +143,11 @@ export class Access {
     const { auth } = this.#host.store
     if (verified) return verified.user ?? ''
     if (!token || this.#host.store.restoring || !auth.enabled) return ''
-    const requireUser = this.#principals.get(token) ?? auth.token(token, this.#host.now())?.user
-    if (requireUser === undefined) return ''
+    const user = this.#principals.get(token) ?? auth.token(token, this.#host.now())?.user
+    if (user === undefined) return ''
     if (this.#principals.size >= MAX_CACHED_TOKENS) this.#principals.clear()
-    this.#principals.set(token, requireUser)
-    return requireUser
+    this.#principals.set(token, user)
+    return user
   }
 
   #renew(use: ValidToken, now: number): void {
@@ -212,11 +212,11 @@ export class Access {
   /**
    * Returns the error to cancel an existing watch with, or null if the user still has permission.
    */
-  recheckWatch(requireUser: string, key: Uint8Array, rangeEnd: Uint8Array): EtcdError | null {
+  recheckWatch(user: string, key: Uint8Array, rangeEnd: Uint8Array): EtcdError | null {
     const { auth } = this.#host.store
     if (!auth.enabled) return null
     return authResultToError(
-      auth.checkRange({ user: requireUser, revision: auth.revision }, key, rangeEnd, 'read'),
+      auth.checkRange({ user, revision: auth.revision }, key, rangeEnd, 'read'),
     )
   }
 

@@ -82,9 +82,9 @@ export class ClusterCalls {
     const { change } = request
     const error = clusterListError(result, request)
     const respondWith = (name: string): void => {
-      const respond =
+      const response =
         error === null ? { body: encodeList(this.#recordsFor(name)) } : errorResponse(error)
-      for (const reply of replies) reply(respond)
+      for (const reply of replies) reply(response)
     }
     if (error !== null || change.kind === 'deletionRound') respondWith('')
     else if (change.kind === 'remove') {

@@ -38,6 +38,14 @@ type Method = quorate.member.Method
 type Call = IncomingCall
 const EMPTY = new Uint8Array(0)
 
+interface DispatcherPorts {
+  readonly clock: Clock
+  readonly random: Random
+  readonly host: Host
+  readonly memory: Memory
+  readonly sql: Pick<Sql, 'size' | 'rows'>
+}
+
 /** Admits and authorizes each call, routes it to its handler, and queues writes for proposal. */
 export class CallDispatcher {
   readonly #replica: Replica
@@ -53,16 +61,7 @@ export class CallDispatcher {
   readonly #readCalls: ReadCalls
   readonly #writeResponses: WriteResponses
 
-  constructor(
-    replica: Replica,
-    ports: {
-      clock: Clock
-      random: Random
-      host: Host
-      memory: Memory
-      sql: Pick<Sql, 'size' | 'rows'>
-    },
-  ) {
+  constructor(replica: Replica, ports: DispatcherPorts) {
     this.#replica = replica
     this.#clock = ports.clock
     this.#memory = ports.memory
@@ -92,8 +91,8 @@ export class CallDispatcher {
   }
 
   /** Responds to the writes that the current turn has applied. */
-  respond(answered: readonly CompletedWrite[]): void {
-    for (const write of answered) this.#writeResponses.respond(write)
+  respond(completed: readonly CompletedWrite[]): void {
+    for (const write of completed) this.#writeResponses.respond(write)
   }
 
   /** Handles one call within a turn. `send` is called once, in this turn or a later one. */
@@ -103,11 +102,11 @@ export class CallDispatcher {
     // Resolve the user first, because the call may invalidate its own token. If this member has not
     // applied the token yet, resolve the user afterward instead.
     const user = call.audited ? access.userNameOrEmpty(call) : ''
-    const reply: Reply = (respond) => {
-      this.#meter.onResponse(call, respond)
+    const reply: Reply = (response) => {
+      this.#meter.onResponse(call, response)
       const audited = call.audited
-        ? { ...respond, user: user || access.userNameOrEmpty(call) }
-        : respond
+        ? { ...response, user: user || access.userNameOrEmpty(call) }
+        : response
       this.#replica.events.onResponse(call, audited)
       send(audited)
     }
@@ -210,10 +209,8 @@ export class CallDispatcher {
         this.#startBackup(call, body, reply)
         return
       case 'members': {
-        const { since } = this.#attemptBounds(
-          call,
-          this.#replica.store.recent(requireRequestId(call)),
-        )
+        const recent = this.#replica.store.recent(requireRequestId(call))
+        const { since } = this.#attemptBounds(call, recent)
         const bounds = { since, deadline: this.#deadline(call) }
         changeMembers(this.#replica, call, body, bounds, this.#header(revision(0)), reply)
         return
@@ -266,9 +263,9 @@ export class CallDispatcher {
     }
     const read = this.#authCalls.read(method, body, call)
     if (read !== null) {
-      const onReadFailed = (respond: CallResponse): void => {
+      const onReadFailed = (response: CallResponse): void => {
         this.#authCalls.onReadFailed(method, body, call)
-        reply(respond)
+        reply(response)
       }
       this.#readCalls.whenReadable(call, true, onReadFailed, () => {
         // A login's record is small, and must not wait behind large responses.

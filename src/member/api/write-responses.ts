@@ -58,8 +58,8 @@ export class WriteResponses {
 
   /** `request` is the request as decoded from the log entry. */
   #respondApplied(write: PendingWrite, outcome: ApplyOutcome, request: WriteRequest): void {
-    const reply: Reply = (respond) => {
-      for (const r of write.replies) r(respond)
+    const reply: Reply = (response) => {
+      for (const r of write.replies) r(response)
     }
     const working = (): void => {
       for (const r of write.replies) r.working?.()
@@ -154,8 +154,8 @@ export class WriteResponses {
       this.#clusterCalls.respond(write, request, result)
       return
     }
-    const respond = this.#maintenance.buildResponse(request, result)
-    for (const reply of write.replies) reply(respond)
+    const response = this.#maintenance.buildResponse(request, result)
+    for (const reply of write.replies) reply(response)
   }
 }
 
