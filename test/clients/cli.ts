@@ -71,7 +71,7 @@ const FORMATS: readonly (Step | string)[] = [
 ]
 
 /** Commands that are not compared: a pattern for the command and its input, and the reason. */
-const SKIPS: readonly (readonly [command: RegExp, why: string])[] = [
+const SKIPS: readonly (readonly [command: RegExp, reason: string])[] = [
   [/^version/, 'the programs have different versions'],
   [/^watch -i.*progress/s, 'a watch over HTTP cannot send progress requests'],
 ]

@@ -358,26 +358,29 @@ function saveSnapshot(name: string, snapshot: Buffer): string {
 }
 
 try {
-  const quorate = await servers.quorate(join(tempDir, 'ours'), 3, {
+  const quorate = await servers.quorate(join(tempDir, 'quorate'), 3, {
     QUORATE_PASSWORD_SCHEME: 'bcrypt',
   })
   await fill(quorate, Number(values.steps))
-  const fromQuorate = saveSnapshot('from-ours', await fetchSnapshot(quorate, null))
-  const restoredEtcd = await restoreToEtcd('theirs', fromQuorate)
+  const fromQuorate = saveSnapshot('from-quorate', await fetchSnapshot(quorate, null))
+  const restoredEtcd = await restoreToEtcd('restored-etcd', fromQuorate)
   await checkSameState('Quorate to etcd', quorate, restoredEtcd, [null, null])
   await enableAuthAndCheckPasswords('Quorate to etcd', restoredEtcd)
 
   await callApi(quorate, '/v3/auth/enable', {})
   const root = await login(quorate, 'root')
-  const withAuth = saveSnapshot('closed', await fetchSnapshot(quorate, root))
-  const etcdWithAuth = await restoreToEtcd('theirs-closed', withAuth)
+  const withAuth = saveSnapshot('with-auth', await fetchSnapshot(quorate, root))
+  const etcdWithAuth = await restoreToEtcd('restored-etcd-auth', withAuth)
   await checkSameState('Quorate to etcd, with auth on', quorate, etcdWithAuth, [
     root,
     await login(etcdWithAuth, 'root'),
   ])
   await checkPasswords('Quorate to etcd, with auth on', etcdWithAuth, ['root', 'ann', 'bob'])
 
-  const restoredQuorate = await restoreToQuorate('again', await fetchSnapshot(quorate, root))
+  const restoredQuorate = await restoreToQuorate(
+    'restored-quorate',
+    await fetchSnapshot(quorate, root),
+  )
   await checkSameState('Quorate to Quorate, with auth on', quorate, restoredQuorate, [
     root,
     await login(restoredQuorate, 'root'),
@@ -396,7 +399,7 @@ try {
   const etcd = await servers.etcd(join(tempDir, 'etcd'))
   await fill(etcd, Number(values.steps))
   const fromEtcd = await fetchSnapshot(etcd, null)
-  const imported = await restoreToQuorate('taken', fromEtcd)
+  const imported = await restoreToQuorate('imported', fromEtcd)
   await checkSameState('etcd to Quorate', etcd, imported, [null, null])
   await checkMembers('etcd to Quorate', imported, null)
   const back = await restoreToEtcd(
@@ -413,7 +416,7 @@ try {
     '?bump-revision=1000&mark-compacted=true',
   )
   const bumpedEtcd = await restoreToEtcd(
-    'bumped-there',
+    'bumped-etcd',
     saveSnapshot('bumped', fromEtcd),
     '--bump-revision',
     '1000',

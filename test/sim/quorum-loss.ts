@@ -117,7 +117,7 @@ function checkRecovery(
   faults.hit('lost members returned')
   for (const node of others) {
     node.downUntil = 0
-    node.event('look', () => {})
+    node.event('wake', () => {})
   }
   const allNotified = (): boolean =>
     others.every((n) => n.incarnation?.member?.inspect().removedMember)

@@ -253,7 +253,7 @@ export class RestoreScenario {
     if (exists()) return true
     initialMember.downUntil = 0
     initialMember.disk.throwIn = 0
-    initialMember.event('look', () => {})
+    initialMember.event('wake', () => {})
     // Check before running again, because the next event may terminate the member.
     if (!exists()) loop.run(loop.now + 100, exists)
     return exists()

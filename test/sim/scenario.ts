@@ -321,27 +321,27 @@ class World {
     }
     loop.clear()
     const files: {
-      readonly taken: RecordedSnapshot
+      readonly snapshot: RecordedSnapshot
       readonly describe: State
       readonly file: Uint8Array
     }[] = []
     for (const snapshot of this.backups.snapshots) {
       const state = stateAt(checker.committed, snapshot.index)
       files.push({
-        taken: snapshot,
+        snapshot,
         describe: state,
         file: await buildSnapshotFile(snapshot, state),
       })
     }
     if (!this.restores) return
     // A cluster restored with an alarm rejects writes until it is disarmed.
-    const withoutAlarms = files.filter(({ taken: snapshot }) => !snapshot.alarmed)
+    const withoutAlarms = files.filter(({ snapshot }) => !snapshot.alarmed)
     // Prefer snapshots with leases that will expire after the restore.
     const withShortLeases = withoutAlarms.filter(({ describe: state }) =>
       [...state.model.leases.values()].some((ttl) => ttl < LONG_TTL),
     )
     const {
-      taken: snapshot,
+      snapshot,
       describe: state,
       file,
     } = new Prng(options.seed, 'what to restore').pick(

@@ -286,7 +286,7 @@ export class WatchClient implements SocketClient {
       // Only the edge sends acknowledgments, and its sockets carry protobuf.
       encoding: acks || this.prng.chance(0.5) ? ('protobuf' as const) : ('json' as const),
       acks,
-      who: { verified: this.world.root },
+      credentials: { verified: this.world.root },
     }
     this.bytesRead = 0
     const node = this.prng.pick(nodes)

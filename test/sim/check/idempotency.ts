@@ -115,7 +115,7 @@ function checkCall(
         `wrong response\n  ${show(op)}\n    expected ${JSON.stringify(result.response).slice(0, 600)}`,
       )
   } else if (outcome === 'rejected' && STATE_ERRORS.includes(message)) {
-    if (result === null || !deepEqual(result.response, { kind: 'rejected', why: message }))
+    if (result === null || !deepEqual(result.response, { kind: 'rejected', message }))
       violated(`rejected a write that the model does not reject with this error\n  ${show(op)}`)
   } else if (outcome === 'rejected' && AUTH_ERRORS.includes(message)) {
     // The receiving member authorizes these requests itself, before they reach the log.

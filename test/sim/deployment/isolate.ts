@@ -244,7 +244,7 @@ export class Isolate {
       requireLeader: searchParams.has('leader'),
       encoding: searchParams.has('protobuf') ? ('protobuf' as const) : ('json' as const),
       acks: searchParams.has('acks'),
-      who: JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? '{}')),
+      credentials: JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? '{}')),
     }
     const webSocket = this.newSocket()
     const link = new SimSocket(node, options, {
