@@ -213,14 +213,14 @@ export class Model {
 
   /** Evaluates all comparisons, including nested ones, against the state before the transaction. */
   private branches(op: TxnOp, at: number): Map<TxnOp, boolean> {
-    const taken = new Map<TxnOp, boolean>()
+    const outcomes = new Map<TxnOp, boolean>()
     const walk = (txn: TxnOp) => {
       const ok = txn.compare.every((c) => this.holds(c, at))
-      taken.set(txn, ok)
+      outcomes.set(txn, ok)
       for (const o of ok ? txn.success : txn.failure) if (o.kind === 'txn') walk(o)
     }
     walk(op)
-    return taken
+    return outcomes
   }
 
   private holds(c: Compare, at: number): boolean {

@@ -34,22 +34,22 @@ export function checkLeases(
   const byId = Map.groupBy(renewals, (r) => r.id)
   const leases = new Set<string>()
   let ended = 0
-  for (const { request, requestId, internal: own, index, error: refused } of witness) {
-    if (refused !== null) continue
+  for (const { request, requestId, internal, index, error } of witness) {
+    if (error !== null) continue
     if (request.kind === 'grant') leases.add(request.id)
     if (request.kind !== 'revoke' || !leases.delete(request.id)) continue
     const at = committedAt.get(index) ?? 0
     const acknowledged = revoked.get(requestId) ?? Number.POSITIVE_INFINITY
     for (const { ttl, sent, order } of byId.get(request.id) ?? []) {
-      if (own ? sent > at : order > acknowledged)
+      if (internal ? sent > at : order > acknowledged)
         violated(`lease ${request.id} was kept alive at ${sent}, revoked at ${at}`)
       const allowed = jumps.reduce((sum, j) => (j.at >= sent && j.at <= at ? sum + j.ms : sum), 0)
-      if (own && at < sent + ttl * 1000 - allowed)
+      if (internal && at < sent + ttl * 1000 - allowed)
         violated(
           `lease ${request.id} expired at ${at}, only ${at - sent} ms after it was renewed for ${ttl} s`,
         )
     }
-    if (own) ended++
+    if (internal) ended++
   }
   return ended
 }

@@ -55,7 +55,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
   const known: { readonly op: Op; readonly expected: ModelResponse; readonly revision: number }[] =
     []
 
-  for (const { requestId, request, error: refused } of witness) {
+  for (const { requestId, request, error } of witness) {
     const op = byId.get(requestId)
     if (op === undefined)
       violated(
@@ -69,7 +69,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
     ordered.add(op)
     const before = model.revision
     const expected: ModelResponse =
-      refused === null ? model.apply(op.request) : { kind: 'rejected', message: refused }
+      error === null ? model.apply(op.request) : { kind: 'rejected', message: error }
     if (model.revision !== before) writerOf.set(model.revision, op)
     if (op.request.kind === 'compact' && expected.kind === 'compact')
       compactions.push({ op, revision: op.request.revision })
@@ -84,7 +84,7 @@ export function checkLinear(ops: readonly Op[], witness: readonly WitnessedWrite
     }
     if (op.outcome === 'unknown') unknownApplied++
     // A retry may have been rejected for a different reason.
-    else if (refused === null || op.outcome === 'ok')
+    else if (error === null || op.outcome === 'ok')
       known.push({ op, expected, revision: model.revision })
   }
   for (const { op, expected, revision } of known) checkWrite(op, expected, revision, compactions)

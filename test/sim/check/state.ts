@@ -34,8 +34,7 @@ export interface State {
 export function stateAt(committed: readonly Committed[], index: number): State {
   const model = new Model()
   const replayed = replay(committed, index)
-  for (const { request, error: refused } of witnessOf(replayed))
-    if (refused === null) model.apply(request)
+  for (const { request, error } of witnessOf(replayed)) if (error === null) model.apply(request)
   return { index, model, auth: replayed.auth }
 }
 
