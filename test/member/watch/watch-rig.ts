@@ -328,7 +328,7 @@ export class WatchRig {
   create(client: RecordingClient, params: WatchParams, resumes: WatchLog | null = null): void {
     client.creating.push({
       params,
-      before: resumes,
+      resumes,
       compactedBefore: this.main.store.compactRevision,
     })
     const filters = [...(params.noPut ? ['NOPUT'] : []), ...(params.noDelete ? ['NODELETE'] : [])]
