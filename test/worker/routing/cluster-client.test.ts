@@ -386,7 +386,7 @@ describe('a cluster that is not there', () => {
       write(Method.PUT, 1),
     )
     expect(response.code).toBe(14)
-    expect(response.message).toContain(`POST /clusters/default makes it`)
+    expect(response.message).toContain('Create it with POST /clusters/default')
   })
 
   test('is there if one member says so, whatever a blank one says', async () => {
