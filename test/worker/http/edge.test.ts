@@ -65,14 +65,14 @@ describe('calls', () => {
       true,
     ],
     ['/v3/auth/role/revoke', { role: 'r', key: 'YQ==' }, Method.ROLE_REVOKE_PERMISSION, true],
-  ])('%s asks a member once', async (path, body, method, write) => {
+  ])('%s makes one call to a member', async (path, body, method, write) => {
     const { post, asked } = edge()
     const response = await post(path, body)
     expect(response.status).toBe(200)
     expect(response.headers.get('grpc-metadata-content-type')).toBe('application/grpc')
-    const said = (await response.json()) as { header?: unknown; result?: { header: unknown } }
-    expect(said.header ?? said.result?.header).toEqual(HEADER_JSON)
-    // A password is hashed for who may set it alone, which costs a question before.
+    const json = (await response.json()) as { header?: unknown; result?: { header: unknown } }
+    expect(json.header ?? json.result?.header).toEqual(HEADER_JSON)
+    // The edge checks permission before it hashes a password, which takes an extra call.
     const hashed = method === Method.USER_ADD || method === Method.USER_CHANGE_PASSWORD
     expect(asked.map((call) => call.method)).toEqual(
       hashed ? [Method.AUTH_ADMIT, method] : [method],
@@ -85,13 +85,13 @@ describe('calls', () => {
     expect(asked[0]?.token).toBeUndefined()
   })
 
-  it('every write gets an id of its own', async () => {
+  it('gives every write a unique request ID', async () => {
     const { post, asked } = edge()
     for (let i = 0; i < 50; i++) await post('/v3/kv/put', { key: KEY })
     expect(new Set(asked.map((a) => Buffer.from(a.requestId ?? []).toString('hex'))).size).toBe(50)
   })
 
-  it('the message is what the caller said', async () => {
+  it('forwards the fields of the request', async () => {
     const { post, asked } = edge()
     await post('/v3/kv/put', { key: KEY, value: b64('v'), lease: '-5', prevKv: true })
     const { body } = asked[0] as ClientCall
@@ -99,7 +99,7 @@ describe('calls', () => {
     expect(Buffer.from(convert.decodePut(body).value).toString()).toBe('v')
   })
 
-  it('a snapshot is asked for by JSON, and refused like any stream', async () => {
+  it('a snapshot takes a JSON request and reports errors in the stream format', async () => {
     const { post } = edge(() => ({ code: 7, message: 'etcdserver: permission denied' }))
     const unread = await post('/v3/maintenance/snapshot', '{"x"')
     expect([unread.status, ((await unread.json()) as { code: number }).code]).toEqual([400, 3])
@@ -110,7 +110,7 @@ describe('calls', () => {
     })
   })
 
-  it('a stream whose request was never a call is refused as any call is', async () => {
+  it('a malformed request for a stream gets a unary error response', async () => {
     for (const path of ['/v3/election/observe', '/v3/maintenance/snapshot']) {
       const body = await edge().post(path, '{"name"')
       const header = await edge().post(path, {}, { 'grpc-timeout': '1x' })
@@ -119,14 +119,14 @@ describe('calls', () => {
     }
   })
 
-  it("Quorate's own version stands in a header of /version", async () => {
+  it('/version reports the Quorate version in a header', async () => {
     expect((await edge().fetch('/version')).headers.get('quorate-version')).toMatch(
       /^\d+\.\d+\.\d+$/,
     )
   })
 })
 
-describe('who is asked', () => {
+describe('target selection', () => {
   it.each([
     ['/v3/kv/range', {}, 'default', null],
     ['/v3beta/kv/range', {}, 'default', null],
@@ -145,7 +145,7 @@ describe('who is asked', () => {
   })
 
   it.each(['/health', '/livez', '/readyz?verbose', '/livez/serializable_read'])(
-    '%s of a member',
+    '%s checks the member named in the path',
     async (path) => {
       const { fetch, asked } = edge()
       expect((await fetch(`/clusters/c1/members/m3${path}`)).status).toBe(200)
@@ -175,7 +175,7 @@ describe('who is asked', () => {
     ['/%70eer', {}, 404],
     ['/v3/../peer', {}, 404],
     ['/v3/%2e%2e/peer', {}, 404],
-  ])('%s %j leads to nobody', async (path, headers, status) => {
+  ])('%s %j reaches no member', async (path, headers, status) => {
     const { post, asked } = edge()
     const response = await post(path, { key: KEY }, headers)
     expect(response.status).toBe(status)
@@ -205,7 +205,7 @@ describe('headers', () => {
     expect(asked[0]).toMatchObject(call)
   })
 
-  it("the caller's age counts for the id that the caller gave, not for a new one", async () => {
+  it('applies Quorate-Request-Age only to a client-assigned request ID', async () => {
     const { post, asked } = edge()
     const age = { 'quorate-request-age': '3600000', 'grpc-timeout': '5S' }
     await post('/v3/kv/put', { key: KEY }, { ...age, 'quorate-request-id': 'ab'.repeat(16) })
@@ -214,7 +214,7 @@ describe('headers', () => {
     expect(hours.map(Math.round)).toEqual([1, 0])
   })
 
-  it("the caller's request id is the write's", async () => {
+  it("uses the client's idempotency key as the request ID", async () => {
     const { post, asked } = edge()
     await post(
       '/v3/kv/put',
@@ -257,7 +257,7 @@ describe('headers', () => {
     [{ 'grpc-timeout': '1n' }, 504, 'context deadline exceeded'],
     [{ 'grpc-timeout': '-1S' }, 504, 'context deadline exceeded'],
     [{ authorization: 'x'.repeat(9000) }, 401, 'etcdserver: invalid auth token'],
-  ])('%j is refused before anybody is asked', async (headers, status, message) => {
+  ])('rejects %j without calling a member', async (headers, status, message) => {
     const { post, asked } = edge()
     const response = await post('/v3/kv/put', { key: KEY }, headers)
     expect([response.status, ((await response.json()) as { message: string }).message]).toEqual([
@@ -287,51 +287,59 @@ describe('refusals', () => {
     [Code.DataLoss, 500],
     [Code.Unauthenticated, 401],
     [77 as Code, 500],
-  ])('code %i is HTTP %i, with the fields of every version', async (code, status) => {
-    const { post } = edge(() => ({ code, message: 'etcdserver: no' }))
-    const response = await post('/v3/kv/put', { key: KEY })
-    expect(response.status).toBe(status)
-    expect(await response.json()).toEqual({
-      error: 'etcdserver: no',
-      code,
-      message: 'etcdserver: no',
-    })
-    expect(response.headers.get('www-authenticate')).toBe(
-      code === Code.Unauthenticated ? 'etcdserver: no' : null,
-    )
-    expect(response.headers.get('quorate-outcome')).toBeNull()
-    const stream = await edge(() => ({ code, message: 'etcdserver: no' })).post(
-      '/v3/lease/keepalive',
-      { ID: 1 },
-    )
-    expect(stream.status).toBe(status)
-    expect(await stream.json()).toMatchObject({
-      error: { code, grpc_code: code, http_code: status, message: 'etcdserver: no' },
-    })
-  })
+  ])(
+    'maps code %i to HTTP %i, with the error fields of every etcd version',
+    async (code, status) => {
+      const { post } = edge(() => ({ code, message: 'etcdserver: no' }))
+      const response = await post('/v3/kv/put', { key: KEY })
+      expect(response.status).toBe(status)
+      expect(await response.json()).toEqual({
+        error: 'etcdserver: no',
+        code,
+        message: 'etcdserver: no',
+      })
+      expect(response.headers.get('www-authenticate')).toBe(
+        code === Code.Unauthenticated ? 'etcdserver: no' : null,
+      )
+      expect(response.headers.get('quorate-outcome')).toBeNull()
+      const stream = await edge(() => ({ code, message: 'etcdserver: no' })).post(
+        '/v3/lease/keepalive',
+        { ID: 1 },
+      )
+      expect(stream.status).toBe(status)
+      expect(await stream.json()).toMatchObject({
+        error: { code, grpc_code: code, http_code: status, message: 'etcdserver: no' },
+      })
+    },
+  )
 
   it.each<[string, () => CallResponse | Promise<CallResponse>, number, string]>([
     [
-      'said so',
+      'the member reports it with an error',
       () => ({ ...Errors.timeout().fields, unknown: true }),
       503,
       'etcdserver: request timed out',
     ],
-    ['said so without a word', () => ({ unknown: true }), 503, 'etcdserver: request timed out'],
     [
-      'the client broke',
+      'the member reports it without an error',
+      () => ({ unknown: true }),
+      503,
+      'etcdserver: request timed out',
+    ],
+    [
+      'the member client throws',
       () => Promise.reject(new Error('lost')),
       503,
       'etcdserver: request timed out, possibly due to connection lost',
     ],
-  ])('an unknown outcome is never "not done": %s', async (_, answer, status, message) => {
+  ])('marks the outcome as unknown if %s', async (_, answer, status, message) => {
     const response = await edge(answer).post('/v3/kv/put', { key: KEY })
     expect(response.status).toBe(status)
     expect(response.headers.get('quorate-outcome')).toBe('unknown')
     expect(await response.json()).toMatchObject({ code: 14, message })
   })
 
-  it('nor is one that was done, and whose answer is too large to be told', async () => {
+  it('marks a write as done if only its response is too large', async () => {
     const { code, message, reason } = Errors.writeResponseTooLarge()
     const response = await edge(() => ({ code, message, reason })).post('/v3/kv/deleterange', {
       key: KEY,
@@ -342,14 +350,14 @@ describe('refusals', () => {
     expect(await response.json()).toMatchObject({ code, message })
   })
 
-  it('a client that knows why it can not be passed says it', async () => {
+  it('forwards a definite error from the member client without an outcome header', async () => {
     const { post } = edge(() => Promise.reject(Errors.noLeader()))
     const response = await post('/v3/kv/put', { key: KEY })
     expect(response.headers.get('quorate-outcome')).toBeNull()
     expect(await response.json()).toMatchObject({ code: 14, message: 'etcdserver: no leader' })
   })
 
-  it("the caller's own time ends a call in etcd's words", async () => {
+  it("returns etcd's deadline error when the client's timeout expires", async () => {
     const never = edge(() => new Promise<CallResponse>(() => {}))
     const response = await never.post('/v3/kv/put', { key: KEY }, { 'grpc-timeout': '30m' })
     expect(response.status).toBe(504)
@@ -364,7 +372,7 @@ describe('refusals', () => {
     expect((await member.post('/v3/kv/range', { key: KEY })).status).toBe(503)
   })
 
-  it('an answer that is no message is an internal error, and says nothing else', async () => {
+  it("returns an internal error if the member's response cannot be decoded", async () => {
     const { post } = edge(() => ({ body: new Uint8Array([0xff, 0xff]) }))
     const response = await post('/v3/kv/put', { key: KEY })
     expect(response.status).toBe(500)
@@ -374,10 +382,12 @@ describe('refusals', () => {
 
 describe('size', () => {
   const put = (bytes: number) => ({ key: KEY, value: b64(Buffer.alloc(bytes)) })
-  /** Tags and lengths of the value, the key, and what etcd wraps around them. */
+  /**
+   * The largest value that fits, after etcd's envelope, the key, and the value's tag and length.
+   */
   const largest = MAX_REQUEST_BYTES - 18 - 3 - 4
 
-  it('ends where it does in etcd, to the byte', async () => {
+  it("matches etcd's limits to the byte", async () => {
     const { post, asked } = edge()
     expect(largest).toBe(1572839)
     expect((await post('/v3/kv/put', put(largest))).status).toBe(200)
@@ -392,7 +402,7 @@ describe('size', () => {
     expect(asked).toHaveLength(1)
   })
 
-  it('of a transaction of reads is not measured, as it is no proposal', async () => {
+  it('does not apply the proposal limit to a read-only transaction', async () => {
     const { post } = edge()
     const key = b64(Buffer.alloc(1_600_000, 1))
     expect((await post('/v3/kv/range', { key })).status).toBe(200)
@@ -401,7 +411,7 @@ describe('size', () => {
     expect((await post('/v3/kv/deleterange', { key })).status).toBe(400)
   })
 
-  it('of a body is bounded, and the rest of it is not read', async () => {
+  it('stops reading a body that exceeds the limit', async () => {
     const { post, asked } = edge()
     let sent = 0
     const endless = new ReadableStream<Uint8Array>({
@@ -412,7 +422,7 @@ describe('size', () => {
     })
     const response = await post('/v3/kv/put', endless)
     expect(response.status).toBe(429)
-    // JSON is measured by what JSON may have, not by what the message may that is in it.
+    // The error reports the limit for JSON, not the limit for the encoded message.
     const { message } = (await response.json()) as { message: string }
     expect(message).toMatch(/^grpc: received message larger than max \(\d+ vs\. 2861739\)$/)
     expect(Number(/\d+/.exec(message)?.[0])).toBeGreaterThan(MAX_JSON_BYTES)
@@ -424,7 +434,7 @@ describe('size', () => {
     expect(asked).toEqual([])
   })
 
-  it('of all bodies that wait for their rest is bounded, and given back when they end', async () => {
+  it('bounds the memory of incomplete bodies, and releases it when they end', async () => {
     const { post } = edge()
     const stalled: ReadableStreamDefaultController[] = []
     const each = 2 * 1024 * 1024
@@ -446,14 +456,14 @@ describe('size', () => {
       503,
       { code: 14, message: 'quorate: too many requests: retry later' },
     ])
-    // Small ones go on.
+    // Small requests still succeed.
     expect((await post('/v3/kv/put', { key: KEY }, { 'content-length': '14' })).status).toBe(200)
     for (const controller of stalled.slice(0, most)) controller.error(new Error('gone'))
     expect((await Promise.all(waiting)).map((r) => r.status)).toEqual(waiting.map(() => 400))
     expect((await post('/v3/kv/put', put(1_000_000))).status).toBe(200)
   })
 
-  it('a body in pieces is whole, one that breaks off is refused', async () => {
+  it('reassembles a chunked body and rejects a truncated one', async () => {
     const { post, asked } = edge()
     const json = JSON.stringify(put(5000))
     const chunks = (end: (c: ReadableStreamDefaultController) => void) => {
@@ -507,7 +517,7 @@ describe('pages', () => {
     return { body: convert.encodeRangePage(kvs.slice(from, from + 1000)), ...more }
   }
 
-  it('stream one after the other into one answer', async () => {
+  it('streams consecutive pages as one response', async () => {
     const { post, asked } = edge(answer)
     const response = await post('/v3/kv/range', { key: KEY }, { authorization: 't' })
     const said = (await response.json()) as { kvs: { key: string; value: string }[] }
@@ -521,7 +531,7 @@ describe('pages', () => {
     ])
   })
 
-  it('are asked for only as the caller reads, and no more once it is gone', async () => {
+  it('fetches pages only as the client reads, and stops when it disconnects', async () => {
     const { post, asked } = edge(answer)
     const response = await post('/v3/kv/range', { key: KEY })
     await pause(20)
@@ -535,14 +545,14 @@ describe('pages', () => {
 
   it.each([
     [
-      'refused',
+      'rejected',
       (): CallResponse => ({
         code: 11,
         message: 'etcdserver: mvcc: required revision has been compacted',
       }),
     ],
     ['lost', (): Promise<CallResponse> => Promise.reject(new Error('lost'))],
-  ])('an answer whose page is %s breaks off and never looks whole', async (_, page) => {
+  ])('aborts the response if a page is %s', async (_, page) => {
     const { post } = edge((call) => (call.method === Method.NEXT ? page() : answer(call)))
     const response = await post('/v3/kv/range', { key: KEY })
     expect(response.status).toBe(200)
@@ -554,7 +564,7 @@ describe('keepalive', () => {
   const lines = async (response: Response) =>
     (await response.text()).split('\n').filter((line) => line !== '')
 
-  it('answers a line for each request in the body', async () => {
+  it('sends one line for each request in the body', async () => {
     const { post, asked } = edge()
     const response = await post('/v3/lease/keepalive', '{"ID":"7"}\n{"ID":8}{}')
     expect(response.status).toBe(200)
@@ -566,12 +576,12 @@ describe('keepalive', () => {
     expect(asked).toHaveLength(1)
   })
 
-  it('of nothing is nothing', async () => {
+  it('responds to an empty body with an empty stream', async () => {
     const response = await edge().post('/v3/lease/keepalive', ' \n')
     expect([response.status, await response.text()]).toEqual([200, ''])
   })
 
-  it('that is no JSON is refused, at once or after the lines before it', async () => {
+  it('reports a malformed request after the responses that precede it', async () => {
     const { post } = edge()
     const first = await post('/v3/lease/keepalive', 'nonsense')
     expect([first.status, await first.json()]).toMatchObject([400, { error: { code: 3 } }])
@@ -583,10 +593,10 @@ describe('keepalive', () => {
   })
 })
 
-describe('keepalive by a body that goes on', () => {
+describe('keepalive with a streaming body', () => {
   const CHUNKS = ['{"ID":1}', '{"I', 'D":2}{"ID":3', '}']
 
-  it('renews each lease as its request comes, and says so at once', async () => {
+  it('renews each lease and responds as soon as its request arrives', async () => {
     const { post, asked } = edge()
     let control: ReadableStreamDefaultController<Uint8Array> | undefined
     const body = new ReadableStream<Uint8Array>({
@@ -607,7 +617,7 @@ describe('keepalive by a body that goes on', () => {
     expect((await reader.read()).done).toBe(true)
   })
 
-  it('is refused where the first request is, and ends with the reason where a later one is', async () => {
+  it('returns HTTP 400 for a malformed first request, and an error line for a later one', async () => {
     const body = (text: string): ReadableStream<Uint8Array> =>
       new Blob([text]).stream() as ReadableStream<Uint8Array>
     const first = await edge().post('/v3/lease/keepalive', body('xx'))
@@ -621,13 +631,13 @@ describe('keepalive by a body that goes on', () => {
   })
 })
 
-describe('keepalive by WebSocket', () => {
-  /** A socket whose other end is an array. */
+describe('keepalive over WebSocket', () => {
+  /** Opens a keepalive socket and collects its output in an array. */
   const open = (
     response: (call: ClientCall) => CallResponse | Promise<CallResponse> = healthy,
     memory = testBudget(),
   ) => {
-    const { calls: asked, ports } = new Fake(response)
+    const { calls, ports } = new Fake(response)
     const said: unknown[] = []
     const stream = new SocketStream(RPCS.LeaseKeepAlive, testContext(ports, { memory }))
     void stream.sendResponses({
@@ -646,7 +656,7 @@ describe('keepalive by WebSocket', () => {
   }
   const result = (ID: string) => ({ result: { header: HEADER_JSON, ID, TTL: '60' } })
 
-  it('answers each message, in order', async () => {
+  it('responds to each message in order', async () => {
     let running = 0
     const { socket, said } = open(async (call) => {
       expect(++running).toBe(1)
@@ -661,7 +671,7 @@ describe('keepalive by WebSocket', () => {
     expect(said).toEqual(['1', '2', '3', '4'].map(result))
   })
 
-  it('takes a request in several messages, with a line break between them', async () => {
+  it('joins a request that spans several messages, with a newline between them', async () => {
     const { socket, said } = open()
     for (const chunk of ['{"ID"', ' ', ':1}{"ID":2}{', '"ID":3}']) await socket.message(chunk)
     expect(said).toEqual(['1', '2', '3'].map(result))
@@ -672,7 +682,7 @@ describe('keepalive by WebSocket', () => {
     ])
   })
 
-  it('is cut off at a request that does not end', async () => {
+  it('closes the socket if an incomplete request grows too large', async () => {
     const { socket, said } = open()
     for (let i = 0; i < 64 && said.length === 0; i++)
       await socket.message('{'.padEnd(KEEPALIVE_SOCKET_BYTES / 32))
@@ -682,7 +692,7 @@ describe('keepalive by WebSocket', () => {
     ])
   })
 
-  it('says why it ends, and asks nobody any more', async () => {
+  it('sends an error, closes the socket and makes no more calls after a malformed request', async () => {
     const { socket, said, asked } = open()
     socket.message('{"ID":1}')
     socket.message('{"ID":"x"}')
@@ -705,7 +715,7 @@ describe('keepalive by WebSocket', () => {
     expect(asked).toHaveLength(1)
   })
 
-  it('is cut off when it sends faster than it is answered', async () => {
+  it('closes the socket if requests arrive faster than they complete', async () => {
     const { socket, said } = open(healthy, testBudget(100_000))
     await socket.message('{"ID":1}'.repeat(1000))
     expect(said.length).toBeLessThan(1000)
@@ -715,7 +725,7 @@ describe('keepalive by WebSocket', () => {
     ])
   })
 
-  it('asks nothing more once the caller is gone', async () => {
+  it('makes no more calls after the client disconnects', async () => {
     const { socket, said, asked } = open()
     socket.end()
     await socket.message('{"ID":1}')
@@ -732,7 +742,7 @@ describe('keepalive by WebSocket', () => {
   ])('finds the token in %j', (headers, found) => {
     const heard = new Headers(headers as Record<string, string>)
     expect(socketToken(heard, false)).toEqual(found)
-    // A cookie is shown for any page.
+    // Browsers attach cookies to cross-origin requests too, so those must be ignored.
     expect(socketToken(heard, true).token).toBe('cookie' in headers ? null : found.token)
   })
 })
@@ -782,7 +792,7 @@ describe('health', () => {
     expect(response.headers.get('content-type')).toBe('text/plain; charset=utf-8')
   })
 
-  it('knows a cluster without a leader, and a learner', async () => {
+  it('detects a leaderless cluster and a learner', async () => {
     const leaderless = edge((call) =>
       Buffer.from(call.body).toString() === 'leader' ? Errors.noLeader().fields : healthy(call),
     )
@@ -799,7 +809,7 @@ describe('health', () => {
     )
   })
 
-  it('a member that can not be reached fails its checks', async () => {
+  it('an unreachable member fails its checks', async () => {
     const { fetch } = edge(() => Promise.reject(new Error('lost')))
     for (const path of ['/health', '/livez', '/readyz'])
       expect((await fetch(path)).status).toBe(503)

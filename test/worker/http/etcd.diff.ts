@@ -1,6 +1,6 @@
-// Asks a running etcd 3.7.3 (ETCD=http://host:port, one member, nothing in it that matters)
-// everything in recorded.ts again, and the same of Quorate where QUORATE=http://host:port is given.
-// Prints what differs; fails if anything does.
+// Replays every request in recorded.ts against a running etcd 3.7.3 (ETCD=http://host:port, one
+// member with disposable data), and against Quorate if QUORATE=http://host:port is set. Prints the
+// differences and fails if there are any.
 import { request } from 'node:http'
 import { BODIES, bodyOf, DOORS } from './recorded.ts'
 
@@ -10,7 +10,7 @@ interface CallResponse {
   readonly text: string
 }
 
-/** Without fetch, which would tidy the path. */
+/** Sends a request with node:http, because fetch would normalize the path. */
 function ask(
   base: string,
   method: string,
@@ -24,7 +24,7 @@ function ask(
       const chunks: Buffer[] = []
       response.on('data', (chunk: Buffer) => chunks.push(chunk))
       response.on('end', () => {
-        // protojson writes a space of one of two kinds, by the binary.
+        // protojson emits either a regular or a non-breaking space, depending on the binary.
         const text = Buffer.concat(chunks).toString('utf8').replaceAll('\u00a0', ' ')
         resolve({ status: response.statusCode ?? 0, headers: response.headers, text })
       })
@@ -42,7 +42,7 @@ function parse(text: string): { code?: number; message?: string } {
   }
 }
 
-/** Checks are told in random order. */
+/** Sorts the lines of a health report, because etcd lists the checks in random order. */
 function sorted(text: string): string {
   return text.startsWith('[') ? text.trimEnd().split('\n').sort().join('\n') : text
 }
@@ -53,7 +53,7 @@ function compare(what: string, got: unknown, want: unknown): void {
   if (JSON.stringify(got) === JSON.stringify(want)) passed++
   else {
     failed++
-    console.log(`${what}\n  recorded ${JSON.stringify(want)}\n  answered ${JSON.stringify(got)}`)
+    console.log(`${what}\n  recorded ${JSON.stringify(want)}\n  received ${JSON.stringify(got)}`)
   }
 }
 
@@ -82,7 +82,7 @@ async function run(base: string): Promise<void> {
 const targets = [process.env.ETCD, process.env.QUORATE].filter(
   (url) => url !== undefined && url !== '',
 ) as string[]
-if (targets.length === 0) console.log('not run: give ETCD=http://host:port of a running etcd 3.7.3')
+if (targets.length === 0) console.log('not run: set ETCD=http://host:port to a running etcd 3.7.3')
 for (const url of targets) await run(url)
 console.log(`${passed} passed, ${failed} failed`)
 process.exit(failed === 0 ? 0 : 1)

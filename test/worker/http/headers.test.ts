@@ -1,4 +1,4 @@
-/** Headers, by the rules of etcd's gateway. */
+/** Checks that request headers are handled as etcd's gateway handles them. */
 import { expect, it } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -8,7 +8,7 @@ import { HEADERS } from './recorded-headers.ts'
 
 useCheapHashing()
 
-it('are taken, and refused, as etcd does with them', async () => {
+it('accepts and rejects the same headers as etcd', async () => {
   const { d, root } = await authDeployment()
   const got: unknown[] = []
   for (const [said] of HEADERS) {
@@ -29,10 +29,10 @@ it.each([
   { authorization: '' },
   { 'grpc-metadata-token': '' },
   { 'grpc-metadata-authorization': '' },
-])('a token that is empty lets nobody into a closed deployment: %j', async (headers) => {
-  const d = Deployment.single({ QUORATE_ROOT_PASSWORD: 'of the owner' }, REMOTE_ORIGIN)
-  await d.ok('/clusters/default', {}, { authorization: `Basic ${b64('root:of the owner')}` })
-  expect(await d.login('root', 'of the owner')).not.toBe('')
+])('rejects an empty token if authentication is required: %j', async (headers) => {
+  const d = Deployment.single({ QUORATE_ROOT_PASSWORD: 'admin password' }, REMOTE_ORIGIN)
+  await d.ok('/clusters/default', {}, { authorization: `Basic ${b64('root:admin password')}` })
+  expect(await d.login('root', 'admin password')).not.toBe('')
   const response = await d.fetch('/v3/kv/range', {
     method: 'POST',
     headers,
@@ -44,7 +44,7 @@ it.each([
   ])
 })
 
-it('a page may send what the API reads, and read what it answers', async () => {
+it("CORS allows the API's request headers and exposes its response headers", async () => {
   const { fetch } = edge()
   const origin = 'http://localhost:5173'
   const listed = (text: string | null): string[] => (text ?? '').split(', ')
@@ -82,12 +82,12 @@ it('a page may send what the API reads, and read what it answers', async () => {
       expect.arrayContaining(shown),
     )
   }
-  // Nobody else is told: each header costs.
+  // Requests without an Origin do not get this header, since every header adds overhead.
   const other = await fetch('/v3/kv/range', { method: 'POST', body: '{"key":"YQ=="}' })
   expect(other.headers.get('access-control-expose-headers')).toBeNull()
 })
 
-it('a page that is not allowed to call is not told what it might send', async () => {
+it('rejects a preflight from a disallowed origin', async () => {
   const headers = {
     origin: 'https://evil.example',
     'access-control-request-headers': 'quorate-cluster',

@@ -11,12 +11,15 @@ function received(response: quorate.member.ICallResponse): unknown {
 }
 
 test('a reason survives the trip from the member, whatever the text', () => {
-  const sent = { ...Errors.noLeader().fields, message: 'any other words' }
-  expect(received(sent)).toEqual({ code: 14, message: 'any other words', reason: 'noLeader' })
+  const sent = { ...Errors.noLeader().fields, message: 'some other message' }
+  expect(received(sent)).toEqual({ code: 14, message: 'some other message', reason: 'noLeader' })
 })
 
-test.each(['', 'fromANewerVersion'])('the reason "%s" becomes the general one', (reason) => {
-  const { message } = Errors.permissionDenied()
-  const sent = { code: Code.PermissionDenied, message, reason }
-  expect(received(sent)).toMatchObject({ reason: 'forbidden' })
-})
+test.each(['', 'fromANewerVersion'])(
+  'the unknown reason "%s" falls back to the default reason for its code',
+  (reason) => {
+    const { message } = Errors.permissionDenied()
+    const sent = { code: Code.PermissionDenied, message, reason }
+    expect(received(sent)).toMatchObject({ reason: 'forbidden' })
+  },
+)

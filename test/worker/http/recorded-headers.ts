@@ -1,6 +1,6 @@
 /**
- * What etcd 3.7.3 makes of headers, with auth on (one member, default flags), as `node
- * test/etcd/headers.ts ETCD_URL --record` prints it. `$T` is a token of root's.
+ * How etcd 3.7.3 responds to request headers with auth enabled (one member, default flags), as
+ * printed by `node test/etcd/headers.ts ETCD_URL --record`. `$T` stands for a root token.
  */
 export type Recorded = readonly [
   headers: readonly (readonly [string, string])[],

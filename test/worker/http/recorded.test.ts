@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { edge } from '../fake.ts'
 import { BODIES, bodyOf, DOORS } from './recorded.ts'
 
-describe('a body that etcd takes is taken, one that it refuses is refused in its words', () => {
+describe("accepts the same bodies as etcd, and rejects the others with etcd's messages", () => {
   it.each(BODIES)('%s %s', async (path, body, status, code, message) => {
     const response = await edge().post(path, bodyOf(body))
     expect(response.headers.get('content-type')).toBe('application/json')
@@ -20,7 +20,7 @@ describe('a body that etcd takes is taken, one that it refuses is refused in its
   })
 })
 
-describe('a path and method are answered as etcd does', () => {
+describe('responds to each method and path as etcd does', () => {
   it.each(DOORS)('%s %s', async (method, path, status, text, type, allow, location) => {
     const response = await edge().fetch(path, { method })
     expect(response.status).toBe(status)
@@ -30,12 +30,12 @@ describe('a path and method are answered as etcd does', () => {
     expect(response.headers.get('access-control-allow-methods')).toBe(
       'POST, GET, OPTIONS, PUT, DELETE',
     )
-    // Where a browser asks, ours are named too.
+    // A preflight response also lists Quorate's own headers.
     const allowed = response.headers.get('access-control-allow-headers') ?? ''
     expect(method === 'OPTIONS' ? allowed.slice(0, 36) : allowed).toBe(
       'accept, content-type, authorization'.padEnd(method === 'OPTIONS' ? 36 : 0, ','),
     )
-    // A redirect's text is for people; Go's refusal of a bad escape is below HTTP.
+    // A redirect's body is only for humans, and Go rejects a bad escape before any handler runs.
     if (status === 307 || path.includes('%zz')) return
     expect(response.headers.get('content-type') ?? '').toBe(type)
     if (method === 'HEAD') return
