@@ -10,7 +10,7 @@
  */
 import { request } from 'node:http'
 import { parseArgs } from 'node:util'
-import { HEADERS, type Recorded } from '../worker/http/recorded-headers.ts'
+import { HEADERS, type HeaderCase } from '../worker/http/recorded-headers.ts'
 
 const { values, positionals } = parseArgs({
   options: { record: { type: 'boolean' } },
@@ -47,7 +47,7 @@ function post(
   })
 }
 
-async function collectResponses(base: string): Promise<Recorded[]> {
+async function collectResponses(base: string): Promise<HeaderCase[]> {
   const call = async (path: string, body: object): Promise<string> =>
     (await post(base, `/v3/auth/${path}`, [], body))[1]
   await call('user/add', { name: 'root', password: 'p' })
@@ -57,7 +57,7 @@ async function collectResponses(base: string): Promise<Recorded[]> {
   const { token } = JSON.parse(await call('authenticate', { name: 'root', password: 'p' })) as {
     token: string
   }
-  const rows: Recorded[] = []
+  const rows: HeaderCase[] = []
   for (const [headers] of HEADERS) {
     const sent = headers.map(([name, value]) => [name, value.replace('$T', token)] as const)
     const [status, text] = await post(base, '/v3/kv/range', sent, { key: 'YQ==' })

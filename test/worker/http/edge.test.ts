@@ -101,11 +101,13 @@ describe('calls', () => {
 
   it('a snapshot takes a JSON request and reports errors in the stream format', async () => {
     const { post } = edge(() => ({ code: 7, message: 'etcdserver: permission denied' }))
-    const unread = await post('/v3/maintenance/snapshot', '{"x"')
-    expect([unread.status, ((await unread.json()) as { code: number }).code]).toEqual([400, 3])
-    const refused = await post('/v3/maintenance/snapshot')
-    expect(refused.status).toBe(403)
-    expect(await refused.json()).toMatchObject({
+    const malformed = await post('/v3/maintenance/snapshot', '{"x"')
+    expect([malformed.status, ((await malformed.json()) as { code: number }).code]).toEqual([
+      400, 3,
+    ])
+    const denied = await post('/v3/maintenance/snapshot')
+    expect(denied.status).toBe(403)
+    expect(await denied.json()).toMatchObject({
       error: { code: 7, message: 'etcdserver: permission denied' },
     })
   })
@@ -332,8 +334,8 @@ describe('refusals', () => {
       503,
       'etcdserver: request timed out, possibly due to connection lost',
     ],
-  ])('marks the outcome as unknown if %s', async (_, answer, status, message) => {
-    const response = await edge(answer).post('/v3/kv/put', { key: KEY })
+  ])('marks the outcome as unknown if %s', async (_, respond, status, message) => {
+    const response = await edge(respond).post('/v3/kv/put', { key: KEY })
     expect(response.status).toBe(status)
     expect(response.headers.get('quorate-outcome')).toBe('unknown')
     expect(await response.json()).toMatchObject({ code: 14, message })
@@ -358,12 +360,12 @@ describe('refusals', () => {
   })
 
   it("returns etcd's deadline error when the client's timeout expires", async () => {
-    const never = edge(() => new Promise<CallResponse>(() => {}))
-    const response = await never.post('/v3/kv/put', { key: KEY }, { 'grpc-timeout': '30m' })
+    const unresponsive = edge(() => new Promise<CallResponse>(() => {}))
+    const response = await unresponsive.post('/v3/kv/put', { key: KEY }, { 'grpc-timeout': '30m' })
     expect(response.status).toBe(504)
     expect(response.headers.get('quorate-outcome')).toBe('unknown')
     expect(await response.json()).toMatchObject({ code: 4, message: 'context deadline exceeded' })
-    const read = await never.post('/v3/kv/range', { key: KEY }, { 'grpc-timeout': '30m' })
+    const read = await unresponsive.post('/v3/kv/range', { key: KEY }, { 'grpc-timeout': '30m' })
     expect([read.status, read.headers.get('quorate-outcome')]).toEqual([504, null])
     const member = edge(() => Errors.timeout().fields)
     expect((await member.post('/v3/kv/range', { key: KEY }, { 'grpc-timeout': '3S' })).status).toBe(
@@ -437,19 +439,19 @@ describe('size', () => {
   it('bounds the memory of incomplete bodies, and releases it when they end', async () => {
     const { post } = edge()
     const stalled: ReadableStreamDefaultController[] = []
-    const each = 2 * 1024 * 1024
+    const bodyBytes = 2 * 1024 * 1024
     const stall = () =>
       post(
         '/v3/kv/put',
         new ReadableStream<Uint8Array>({
           start(controller) {
-            controller.enqueue(new Uint8Array(each))
+            controller.enqueue(new Uint8Array(bodyBytes))
             stalled.push(controller)
           },
         }),
       )
-    const most = (0.8 * MEMORY_BUDGET_BYTES) / each
-    const waiting = Array.from({ length: most }, stall)
+    const maxBodies = (0.8 * MEMORY_BUDGET_BYTES) / bodyBytes
+    const waiting = Array.from({ length: maxBodies }, stall)
     await pause(50)
     const beyond = await stall()
     expect([beyond.status, await beyond.json()]).toMatchObject([
@@ -458,7 +460,7 @@ describe('size', () => {
     ])
     // Small requests still succeed.
     expect((await post('/v3/kv/put', { key: KEY }, { 'content-length': '14' })).status).toBe(200)
-    for (const controller of stalled.slice(0, most)) controller.error(new Error('gone'))
+    for (const controller of stalled.slice(0, maxBodies)) controller.error(new Error('gone'))
     expect((await Promise.all(waiting)).map((r) => r.status)).toEqual(waiting.map(() => 400))
     expect((await post('/v3/kv/put', put(1_000_000))).status).toBe(200)
   })
@@ -485,11 +487,11 @@ describe('size', () => {
       ).status,
     ).toBe(200)
     expect(convert.decodePut((asked[0] as ClientCall).body).value).toHaveLength(5000)
-    const cut = await post(
+    const truncated = await post(
       '/v3/kv/put',
       chunks((c) => c.error(new Error('gone'))),
     )
-    expect([cut.status, await cut.json()]).toMatchObject([
+    expect([truncated.status, await truncated.json()]).toMatchObject([
       400,
       { code: 3, message: 'unexpected EOF' },
     ])
@@ -507,7 +509,7 @@ describe('pages', () => {
     lease: leaseId(0n),
   })
   const kvs = Array.from({ length: 2500 }, (_, i) => kv(i))
-  const answer = (call: ClientCall): CallResponse => {
+  const respond = (call: ClientCall): CallResponse => {
     if (call.method === Method.RANGE) {
       const first = { kind: 'range' as const, kvs: kvs.slice(0, 1000), more: true, count: 9000 }
       return { body: convert.encodeRangeResponse(header, first), next: Buffer.from('1000') }
@@ -518,12 +520,12 @@ describe('pages', () => {
   }
 
   it('streams consecutive pages as one response', async () => {
-    const { post, asked } = edge(answer)
+    const { post, asked } = edge(respond)
     const response = await post('/v3/kv/range', { key: KEY }, { authorization: 't' })
-    const said = (await response.json()) as { kvs: { key: string; value: string }[] }
-    expect(said).toMatchObject({ header: HEADER_JSON, more: true, count: '9000' })
-    expect(Object.keys(said)).toEqual(['header', 'kvs', 'more', 'count'])
-    expect(said.kvs.map((k) => k.key)).toEqual(kvs.map((k) => b64(k.key)))
+    const received = (await response.json()) as { kvs: { key: string; value: string }[] }
+    expect(received).toMatchObject({ header: HEADER_JSON, more: true, count: '9000' })
+    expect(Object.keys(received)).toEqual(['header', 'kvs', 'more', 'count'])
+    expect(received.kvs.map((k) => k.key)).toEqual(kvs.map((k) => b64(k.key)))
     expect(asked.map((a) => [a.method, a.token])).toEqual([
       [Method.RANGE, 't'],
       [Method.NEXT, 't'],
@@ -532,7 +534,7 @@ describe('pages', () => {
   })
 
   it('fetches pages only as the client reads, and stops when it disconnects', async () => {
-    const { post, asked } = edge(answer)
+    const { post, asked } = edge(respond)
     const response = await post('/v3/kv/range', { key: KEY })
     await pause(20)
     expect(asked).toHaveLength(1)
@@ -553,7 +555,7 @@ describe('pages', () => {
     ],
     ['lost', (): Promise<CallResponse> => Promise.reject(new Error('lost'))],
   ])('aborts the response if a page is %s', async (_, page) => {
-    const { post } = edge((call) => (call.method === Method.NEXT ? page() : answer(call)))
+    const { post } = edge((call) => (call.method === Method.NEXT ? page() : respond(call)))
     const response = await post('/v3/kv/range', { key: KEY })
     expect(response.status).toBe(200)
     await expect(response.text()).rejects.toThrow()
@@ -623,8 +625,8 @@ describe('keepalive with a streaming body', () => {
     const first = await edge().post('/v3/lease/keepalive', body('xx'))
     expect([first.status, await first.json()]).toMatchObject([400, { error: { code: 3 } }])
     const later = await edge().post('/v3/lease/keepalive', body('{"ID":1}{"ID":"x"}{"ID":2}'))
-    const said = (await later.text()).trim().split('\n')
-    expect(said.map((text) => JSON.parse(text))).toMatchObject([
+    const received = (await later.text()).trim().split('\n')
+    expect(received.map((text) => JSON.parse(text))).toMatchObject([
       { result: { ID: '1' } },
       { error: { code: 3 } },
     ])
@@ -638,11 +640,11 @@ describe('keepalive over WebSocket', () => {
     memory = testBudget(),
   ) => {
     const { calls, ports } = new Fake(response)
-    const said: unknown[] = []
+    const received: unknown[] = []
     const stream = new SocketStream(RPCS.LeaseKeepAlive, testContext(ports, { memory }))
     void stream.sendResponses({
-      send: (text) => said.push(JSON.parse(String(text))),
-      close: (code, reason) => said.push([code, reason]),
+      send: (text) => received.push(JSON.parse(String(text))),
+      close: (code, reason) => received.push([code, reason]),
     })
     const socket = {
       end: () => stream.cancel(),
@@ -652,13 +654,13 @@ describe('keepalive over WebSocket', () => {
         return pause(50)
       },
     }
-    return { socket, said, asked }
+    return { socket, said: received, asked }
   }
   const result = (ID: string) => ({ result: { header: HEADER_JSON, ID, TTL: '60' } })
 
   it('responds to each message in order', async () => {
     let running = 0
-    const { socket, said } = open(async (call) => {
+    const { socket, said: received } = open(async (call) => {
       expect(++running).toBe(1)
       await pause(2)
       running--
@@ -668,37 +670,37 @@ describe('keepalive over WebSocket', () => {
     socket.message(new TextEncoder().encode('{"ID":2}{"ID":3}').buffer as ArrayBuffer)
     socket.message('')
     await socket.message('{"ID":4}')
-    expect(said).toEqual(['1', '2', '3', '4'].map(result))
+    expect(received).toEqual(['1', '2', '3', '4'].map(result))
   })
 
   it('joins a request that spans several messages, with a newline between them', async () => {
-    const { socket, said } = open()
+    const { socket, said: received } = open()
     for (const chunk of ['{"ID"', ' ', ':1}{"ID":2}{', '"ID":3}']) await socket.message(chunk)
-    expect(said).toEqual(['1', '2', '3'].map(result))
+    expect(received).toEqual(['1', '2', '3'].map(result))
     await socket.message('{"I')
-    expect(said.slice(3)).toMatchObject([
+    expect(received.slice(3)).toMatchObject([
       { error: { code: 3, message: "invalid character '\\n' in string literal" } },
       [1008, expect.anything()],
     ])
   })
 
   it('closes the socket if an incomplete request grows too large', async () => {
-    const { socket, said } = open()
-    for (let i = 0; i < 64 && said.length === 0; i++)
+    const { socket, said: received } = open()
+    for (let i = 0; i < 64 && received.length === 0; i++)
       await socket.message('{'.padEnd(KEEPALIVE_SOCKET_BYTES / 32))
-    expect(said).toMatchObject([
+    expect(received).toMatchObject([
       { error: { code: 14, message: 'quorate: too many requests: retry later' } },
       [1013, expect.anything()],
     ])
   })
 
   it('sends an error, closes the socket and makes no more calls after a malformed request', async () => {
-    const { socket, said, asked } = open()
+    const { socket, said: received, asked } = open()
     socket.message('{"ID":1}')
     socket.message('{"ID":"x"}')
     await socket.message('{"ID":2}')
     const message = 'proto: (line 1:7): invalid value for int64 field ID: "x"'
-    expect(said).toEqual([
+    expect(received).toEqual([
       result('1'),
       {
         error: {
@@ -716,20 +718,20 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('closes the socket if requests arrive faster than they complete', async () => {
-    const { socket, said } = open(healthy, testBudget(100_000))
+    const { socket, said: received } = open(healthy, testBudget(100_000))
     await socket.message('{"ID":1}'.repeat(1000))
-    expect(said.length).toBeLessThan(1000)
-    expect(said.slice(-2)).toMatchObject([
+    expect(received.length).toBeLessThan(1000)
+    expect(received.slice(-2)).toMatchObject([
       { error: { code: 14, message: 'quorate: too many requests: retry later' } },
       [1013, expect.anything()],
     ])
   })
 
   it('makes no more calls after the client disconnects', async () => {
-    const { socket, said, asked } = open()
+    const { socket, said: received, asked } = open()
     socket.end()
     await socket.message('{"ID":1}')
-    expect([said, asked]).toEqual([[[1008, 'context canceled']], []])
+    expect([received, asked]).toEqual([[[1008, 'context canceled']], []])
   })
 
   it.each([
@@ -740,10 +742,10 @@ describe('keepalive over WebSocket', () => {
     [{ cookie: 'mytoken=x' }, { token: null, protocol: null }],
     [{}, { token: null, protocol: null }],
   ])('finds the token in %j', (headers, found) => {
-    const heard = new Headers(headers as Record<string, string>)
-    expect(socketToken(heard, false)).toEqual(found)
+    const requestHeaders = new Headers(headers as Record<string, string>)
+    expect(socketToken(requestHeaders, false)).toEqual(found)
     // Browsers attach cookies to cross-origin requests too, so those must be ignored.
-    expect(socketToken(heard, true).token).toBe('cookie' in headers ? null : found.token)
+    expect(socketToken(requestHeaders, true).token).toBe('cookie' in headers ? null : found.token)
   })
 })
 

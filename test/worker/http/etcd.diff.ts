@@ -4,19 +4,19 @@
 import { request } from 'node:http'
 import { BODIES, bodyOf, DOORS } from './recorded.ts'
 
-interface CallResponse {
+interface HttpResponse {
   readonly status: number
   readonly headers: Readonly<Record<string, string | string[] | undefined>>
   readonly text: string
 }
 
 /** Sends a request with node:http, because fetch would normalize the path. */
-function ask(
+function send(
   base: string,
   method: string,
   path: string,
   body: Uint8Array | null,
-): Promise<CallResponse> {
+): Promise<HttpResponse> {
   const { hostname, port } = new URL(base)
   const headers = body === null ? {} : { 'content-length': body.length }
   return new Promise((resolve, reject) => {
@@ -49,22 +49,22 @@ function sorted(text: string): string {
 
 let passed = 0
 let failed = 0
-function compare(what: string, got: unknown, want: unknown): void {
+function compare(label: string, got: unknown, want: unknown): void {
   if (JSON.stringify(got) === JSON.stringify(want)) passed++
   else {
     failed++
-    console.log(`${what}\n  recorded ${JSON.stringify(want)}\n  received ${JSON.stringify(got)}`)
+    console.log(`${label}\n  recorded ${JSON.stringify(want)}\n  received ${JSON.stringify(got)}`)
   }
 }
 
 async function run(base: string): Promise<void> {
   for (const [path, body, ...want] of BODIES) {
-    const { status, text } = await ask(base, 'POST', path, bodyOf(body))
+    const { status, text } = await send(base, 'POST', path, bodyOf(body))
     const { code = 0, message = '' } = status === 200 ? {} : parse(text)
     compare(`${base} POST ${path} ${body.slice(0, 200)}`, [status, code, message], want)
   }
   for (const [method, path, status, text, type, allow, location] of DOORS) {
-    const response = await ask(base, method, path, null)
+    const response = await send(base, method, path, null)
     const got = [response.status, response.headers.allow ?? '', response.headers.location ?? '']
     const want = [status, allow, location]
     if (status !== 307 && status !== 400) {

@@ -11,16 +11,16 @@ useCheapHashing()
 it('accepts and rejects the same headers as etcd', async () => {
   const { d, root } = await authDeployment()
   const got: unknown[] = []
-  for (const [said] of HEADERS) {
+  for (const [sent] of HEADERS) {
     const headers = new Headers()
-    for (const [name, value] of said) headers.append(name, value.replace('$T', root))
+    for (const [name, value] of sent) headers.append(name, value.replace('$T', root))
     const response = await d.fetch('/v3/kv/range', {
       method: 'POST',
       headers,
       body: '{"key":"YQ=="}',
     })
     const json = (await response.json()) as { code?: number; message?: string }
-    got.push([said, response.status, json.code ?? 0, json.message ?? ''])
+    got.push([sent, response.status, json.code ?? 0, json.message ?? ''])
   }
   expect(got).toEqual(HEADERS)
 })
@@ -48,12 +48,12 @@ it("CORS allows the API's request headers and exposes its response headers", asy
   const { fetch } = edge()
   const origin = 'http://localhost:5173'
   const listed = (text: string | null): string[] => (text ?? '').split(', ')
-  const asked = {
+  const preflightHeaders = {
     origin,
     'access-control-request-method': 'POST',
     'access-control-request-headers': 'quorate-cluster',
   }
-  const preflight = await fetch('/v3/kv/put', { method: 'OPTIONS', headers: asked })
+  const preflight = await fetch('/v3/kv/put', { method: 'OPTIONS', headers: preflightHeaders })
   const read = [
     'authorization',
     'content-type',
@@ -63,10 +63,14 @@ it("CORS allows the API's request headers and exposes its response headers", asy
     'quorate-request-id',
     'quorate-min-revision',
   ]
-  const handed = ['grpc-metadata-token', 'grpc-metadata-authorization', 'grpc-metadata-hasleader']
+  const forwarded = [
+    'grpc-metadata-token',
+    'grpc-metadata-authorization',
+    'grpc-metadata-hasleader',
+  ]
   expect(preflight.status).toBe(200)
   expect(listed(preflight.headers.get('access-control-allow-headers'))).toEqual(
-    expect.arrayContaining([...read, ...handed]),
+    expect.arrayContaining([...read, ...forwarded]),
   )
 
   const responses = [
@@ -74,17 +78,17 @@ it("CORS allows the API's request headers and exposes its response headers", asy
     await fetch('/v3/kv/range', { method: 'POST', headers: { origin }, body: '{' }),
     await fetch('/version', { headers: { origin } }),
   ]
-  const ours = /^(server-timing|quorate-|grpc-metadata-|www-authenticate|content-disposition)/
+  const apiHeader = /^(server-timing|quorate-|grpc-metadata-|www-authenticate|content-disposition)/
   for (const { headers } of responses) {
-    const shown = [...headers.keys()].filter((name) => ours.test(name))
-    expect(shown.length).toBeGreaterThan(0)
+    const exposed = [...headers.keys()].filter((name) => apiHeader.test(name))
+    expect(exposed.length).toBeGreaterThan(0)
     expect(listed(headers.get('access-control-expose-headers'))).toEqual(
-      expect.arrayContaining(shown),
+      expect.arrayContaining(exposed),
     )
   }
   // Requests without an Origin do not get this header, since every header adds overhead.
-  const other = await fetch('/v3/kv/range', { method: 'POST', body: '{"key":"YQ=="}' })
-  expect(other.headers.get('access-control-expose-headers')).toBeNull()
+  const withoutOrigin = await fetch('/v3/kv/range', { method: 'POST', body: '{"key":"YQ=="}' })
+  expect(withoutOrigin.headers.get('access-control-expose-headers')).toBeNull()
 })
 
 it('rejects a preflight from a disallowed origin', async () => {

@@ -2,7 +2,7 @@
  * How etcd 3.7.3 responds to request headers with auth enabled (one member, default flags), as
  * printed by `node test/etcd/headers.ts ETCD_URL --record`. `$T` stands for a root token.
  */
-export type Recorded = readonly [
+export type HeaderCase = readonly [
   headers: readonly (readonly [string, string])[],
   status: number,
   code: number,
@@ -12,7 +12,7 @@ export type Recorded = readonly [
 // Not here: one header with a comma and a space in it, which the platform shows as two (etcd: 401);
 // a name of nothing (`Grpc-Metadata-`) and `Grpc-Metadata-Connection`, at which the client within
 // etcd's gateway breaks down (500). biome-ignore format: one case, one line
-export const HEADERS: readonly Recorded[] = [
+export const HEADERS: readonly HeaderCase[] = [
   [[], 400, 3, 'etcdserver: user name is empty'],
   [[['Authorization', '$T']], 200, 0, ''],
   [[['Authorization', 'Bearer $T']], 200, 0, ''],

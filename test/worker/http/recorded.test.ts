@@ -6,17 +6,17 @@ describe("accepts the same bodies as etcd, and rejects the others with etcd's me
   it.each(BODIES)('%s %s', async (path, body, status, code, message) => {
     const response = await edge().post(path, bodyOf(body))
     expect(response.headers.get('content-type')).toBe('application/json')
-    const answer = (await response.json()) as { error?: string; code?: number; message?: string }
+    const json = (await response.json()) as { error?: string; code?: number; message?: string }
     expect({
       status: response.status,
-      code: answer.code ?? 0,
-      message: answer.message ?? '',
+      code: json.code ?? 0,
+      message: json.message ?? '',
     }).toEqual({
       status,
       code,
       message,
     })
-    expect(answer.error ?? '').toBe(message)
+    expect(json.error ?? '').toBe(message)
   })
 })
 
@@ -39,10 +39,10 @@ describe('responds to each method and path as etcd does', () => {
     if (status === 307 || path.includes('%zz')) return
     expect(response.headers.get('content-type') ?? '').toBe(type)
     if (method === 'HEAD') return
-    const said = await response.text()
+    const body = await response.text()
     if (type !== 'application/json') {
-      expect(said.startsWith('[') ? said.trimEnd().split('\n').sort().join('\n') : said).toBe(text)
-    } else if (status === 200) expect(JSON.parse(said)).toEqual(JSON.parse(text))
-    else expect(JSON.parse(said)).toEqual({ ...JSON.parse(text), error: JSON.parse(text).message })
+      expect(body.startsWith('[') ? body.trimEnd().split('\n').sort().join('\n') : body).toBe(text)
+    } else if (status === 200) expect(JSON.parse(body)).toEqual(JSON.parse(text))
+    else expect(JSON.parse(body)).toEqual({ ...JSON.parse(text), error: JSON.parse(text).message })
   })
 })
