@@ -1,14 +1,14 @@
-// What etcd 3.7.3 answered (one member, default flags, empty). `node test/worker/http/etcd.diff.ts` asks
-// a running one again.
+// Responses recorded from etcd 3.7.3 (one empty member, default flags). To compare them with a
+// running etcd, run `node test/worker/http/etcd.diff.ts`.
 
-/** Bodies that are not text are written as `hex:…`. */
+/** Decodes a recorded body. Binary bodies are written as `hex:…`. */
 export function bodyOf(body: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(
     body.startsWith('hex:') ? Buffer.from(body.slice(4), 'hex') : Buffer.from(body),
   )
 }
 
-/** Path, body, HTTP status, code (0: taken), message. */
+/** Each case is a path, body, HTTP status, gRPC code (0 if accepted) and message. */
 // biome-ignore format: one case, one line
 export const BODIES: readonly (readonly [string, string, number, number, string])[] = [
   ["/v3/kv/range","",400,3,"etcdserver: key is not provided"],
@@ -238,8 +238,8 @@ export const BODIES: readonly (readonly [string, string, number, number, string]
 ]
 
 /**
- * Method, path, HTTP status, text (checks sorted: etcd's order is random), content type, `Allow`,
- * `Location`.
+ * Each case is a method, path, HTTP status, body, content type, `Allow` and `Location`. Health
+ * checks in the body are sorted, because etcd lists them in random order.
  */
 // biome-ignore format: one case, one line
 export const DOORS: readonly (readonly [string, string, number, string, string, string, string])[] = [

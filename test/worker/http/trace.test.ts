@@ -6,7 +6,7 @@ const GIVEN = '4bf92f3577b34da6a3ce929d0e0e4736'
 const PARENT = `00-${GIVEN}-00f067aa0ba902b7-01`
 const REQUEST = new Uint8Array(16).fill(0xab)
 
-it('a caller’s traceparent names the request, and a member hears it beside the request id', () => {
+it('uses the trace ID from traceparent, and sends it to the member along with the request ID', () => {
   const trace = new Trace(PARENT)
   expect(trace.id).toBe(GIVEN)
   expect(trace.idForCall(REQUEST)).toBe(GIVEN)
@@ -14,19 +14,19 @@ it('a caller’s traceparent names the request, and a member hears it beside the
 })
 
 it.each([
-  ['nothing', null],
-  ['an empty one', ''],
-  ['zeros', `00-${'0'.repeat(32)}-00f067aa0ba902b7-01`],
-  ['what is cut', PARENT.slice(0, 40)],
-  ['capitals', PARENT.toUpperCase()],
-  ['a line of a log', `${PARENT.slice(0, 3)}"}\n{"level":"info"`],
-])('%s names nothing', (_, header) => {
+  ['a missing header', null],
+  ['an empty header', ''],
+  ['an all-zero ID', `00-${'0'.repeat(32)}-00f067aa0ba902b7-01`],
+  ['a truncated header', PARENT.slice(0, 40)],
+  ['uppercase hex', PARENT.toUpperCase()],
+  ['a log injection attempt', `${PARENT.slice(0, 3)}"}\n{"level":"info"`],
+])('generates a trace ID instead of using %s', (_, header) => {
   const trace = new Trace(header)
   expect(trace.id).toMatch(/^[0-9a-f]{32}$/)
   expect(trace.id).not.toBe(GIVEN)
 })
 
-it('a write is called by its request id, which a member is told anyway; what follows it in the same request by that as well', () => {
+it("uses a write's request ID as the trace ID, and sends it explicitly only with later calls", () => {
   const trace = new Trace(null)
   expect(trace.idForCall(REQUEST)).toBe('')
   expect(trace.id).toBe('ab'.repeat(16))
@@ -34,13 +34,13 @@ it('a write is called by its request id, which a member is told anyway; what fol
   expect(trace.idForCall(undefined)).toBe(trace.id)
 })
 
-it('no two requests of an isolate have the same name', () => {
+it('generates a unique trace ID for every request in an isolate', () => {
   const names = Array.from({ length: 1000 }, () => new Trace(null).id)
   expect(new Set(names).size).toBe(1000)
   expect(names.every((name) => /^[0-9a-f]{32}$/.test(name))).toBe(true)
 })
 
-it('says where the time went: in the edge, at the member, and in it, as far as any went', () => {
+it('reports the time spent in the edge, in the member and in each phase that ran', () => {
   const trace = new Trace(null)
   const name = `trace;desc=${trace.id}`
   expect(trace.timing).toBe(name)
@@ -54,22 +54,22 @@ it('says where the time went: in the edge, at the member, and in it, as far as a
 
 it.each([
   ['a call', '/v3/kv/put', { method: 'POST', body: '{"key":"aw=="}' }, 200],
-  ['a call that is refused', '/v3/kv/put', { method: 'POST', body: '{' }, 400],
-  ['a path that there is not', '/v3/nothing', { method: 'POST', body: '{}' }, 404],
-  ['another method', '/v3/kv/put', {}, 501],
-  ['a path that is cleaned', '//v3/kv/put', { method: 'POST', body: '{}' }, 307],
-  ['a URL that can’t be read', '/%zz', {}, 400],
+  ['a rejected call', '/v3/kv/put', { method: 'POST', body: '{' }, 400],
+  ['an unknown path', '/v3/nothing', { method: 'POST', body: '{}' }, 404],
+  ['an unsupported method', '/v3/kv/put', {}, 501],
+  ['a path that needs normalizing', '//v3/kv/put', { method: 'POST', body: '{}' }, 307],
+  ['a malformed URL', '/%zz', {}, 400],
   ['a preflight', '/v3/kv/put', { method: 'OPTIONS' }, 200],
   ['health', '/health', {}, 200],
   ['the version', '/version', {}, 200],
   ['metrics', '/metrics', {}, 200],
   [
-    'no door at all',
+    'a call to a deployment with no access configured',
     'https://quorate.example.workers.dev/v3/kv/put',
     { method: 'POST', body: '{}' },
     403,
   ],
-])('%s is answered with its name', async (_, path, init, status) => {
+])('the response to %s carries the trace ID', async (_, path, init, status) => {
   const { fetch } = edge()
   const response = await fetch(path, { ...init, headers: { traceparent: PARENT } })
   expect(response.status).toBe(status)

@@ -25,7 +25,7 @@ afterEach(() => {
 describe('passwords', () => {
   useCheapHashing()
 
-  it('open the door to who has the right one, and say no more to who has not', async () => {
+  it('accepts the right password and returns the same error for any wrong credentials', async () => {
     const { d, root } = await authDeployment()
     const [name, nobody] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'päss' }, withToken(root))
@@ -65,7 +65,7 @@ describe('passwords', () => {
     })
   })
 
-  it('are checked at the same cost whether or not there is such a user', async () => {
+  it('does the same hashing work whether or not the user exists', async () => {
     const { d, root } = await authDeployment()
     const [name, nobody] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
@@ -80,7 +80,7 @@ describe('passwords', () => {
     }
   })
 
-  it('never reach a member, nor its disk, its log, or an error', async () => {
+  it('never exposes a password to a member, its storage, a log or an error', async () => {
     const lines: string[] = []
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
       vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
@@ -116,21 +116,21 @@ describe('passwords', () => {
       expect(all.some((text) => text.includes(secret))).toBe(false)
       expect([...lines, ...d.cluster.log].some((line) => line.includes(secret))).toBe(false)
     }
-    // The search finds what is there.
+    // Check that the search can find stored data at all.
     expect(all.some((text) => text.includes('pbkdf2-sha256'))).toBe(true)
   })
 
   it.each([
     ['simple tokens', {}],
     ['JWT', { QUORATE_JWT_METHOD: 'HS256', QUORATE_JWT_KEY: SECRET }],
-  ])('leave nothing secret in a log, nor do tokens and hashes: %s', async (_, env) => {
+  ])('logs no password, token or hash: %s', async (_, env) => {
     const lines: string[] = []
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
       vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
     }
     const { d, root } = await authDeployment(env)
     let owner = root
-    // A JWT of root's ends with each change that root makes.
+    // Every auth change invalidates root's JWT, so log in again.
     const change = async (path: string, message: object, token: string) => {
       await d.ok(path, message, withToken(token))
       if (token === owner && 'QUORATE_JWT_METHOD' in env) owner = await d.login('root', 'rootpw')
@@ -166,7 +166,7 @@ describe('passwords', () => {
       ...lines,
       ...d.cluster.log.filter((line) => / log (?:debug|info|warn|error) /.test(line)),
     ]
-    // The lines are those that are meant.
+    // Check that the expected log lines were captured.
     expect(all.filter((line) => line.includes('"audit"')).length).toBeGreaterThan(15)
     expect(all.some((line) => line.includes('log info member bootstrapped'))).toBe(true)
     const secrets = [
@@ -182,7 +182,7 @@ describe('passwords', () => {
       again,
       root,
     ]
-    // A token's first part, or a JWT's signature, is what makes it one.
+    // A token's first part and a JWT's signature are secrets even on their own.
     const parts = [token, again, root]
       .flatMap((t) => t.split('.'))
       .filter((part) => part.length > 12)
@@ -196,7 +196,7 @@ describe('passwords', () => {
     })
   })
 
-  it('that are too long are refused as by etcd', async () => {
+  it('rejects a password that is too long, as etcd does', async () => {
     const d = Deployment.single()
     const long = { code: 2, message: 'bcrypt: password length exceeds 72 bytes' }
     expect(
@@ -208,7 +208,7 @@ describe('passwords', () => {
     ).toMatchObject(long)
   })
 
-  it('are checked again where auth changes meanwhile, under a request id of its own each time', async () => {
+  it('retries a login with a new request ID if auth changes concurrently', async () => {
     const { d, root } = await authDeployment()
     let changes = 3
     d.intercept = async (call, route) => {
@@ -232,20 +232,20 @@ describe('passwords', () => {
   })
 })
 
-describe('passwords as hashes', () => {
-  it('of etcd are brought over by their hashes, and fit', async () => {
+describe('password hashes', () => {
+  it('accepts a bcrypt hash imported from etcd', async () => {
     const { d, root } = await authDeployment()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'before' }, withToken(root))
-    const hash = await bcrypt.hash('of etcd', 4)
-    // Go's library writes 2a where this one writes 2b.
+    const hash = await bcrypt.hash('from etcd', 4)
+    // Go's bcrypt writes the prefix 2a, and this library writes 2b.
     for (const prefix of ['$2a$', '$2b$']) {
       await d.ok(
         '/v3/auth/user/changepw',
         { name, hashedPassword: b64(`${prefix}${hash.slice(4)}`) },
         withToken(root),
       )
-      expect(await d.login(name, 'of etcd')).toMatch(/^[A-Za-z]{16}\.\d+$/)
+      expect(await d.login(name, 'from etcd')).toMatch(/^[A-Za-z]{16}\.\d+$/)
     }
     expect(await d.call('/v3/auth/authenticate', { name, password: 'before' })).toMatchObject({
       code: 3,
@@ -253,7 +253,7 @@ describe('passwords as hashes', () => {
     expect(
       await d.call(
         '/v3/auth/user/changepw',
-        { name, hashedPassword: 'no base64' },
+        { name, hashedPassword: 'not base64' },
         withToken(root),
       ),
     ).toMatchObject({ code: 2 })
@@ -261,7 +261,7 @@ describe('passwords as hashes', () => {
     expect(await d.call('/v3/auth/authenticate', { name, password: '' })).toMatchObject({ code: 3 })
   })
 
-  it('are hashed so that etcd can check them, where the deployment asks for that', async () => {
+  it('produces etcd-compatible hashes if the scheme is bcrypt', async () => {
     const hash = new TextDecoder().decode(
       await hashPassword('secret', { QUORATE_PASSWORD_SCHEME: 'bcrypt' }),
     )
@@ -278,8 +278,8 @@ describe('passwords as hashes', () => {
     '$pbkdf2-sha256$i=999999$AAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
     '$pbkdf2-sha256$i=100000$AAAA$short',
     '$2a$31$5Od9SyC9Mx3tbRdjpZWUEerXzNnTZNRoXwhHXC1Yl2hyUbcuGmNhm',
-  ])('a hash like %s fits nothing, at no more than the usual cost', async (hash) => {
-    // A bcrypt hash of cost 31 would take days, so for that one it is enough that this returns.
+  ])('the invalid hash %s matches no password and costs no more than usual', async (hash) => {
+    // A bcrypt hash of cost 31 would take days, so that case passes by returning at all.
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
     derive.mockClear()
     for (const password of ['', 'x'])
@@ -288,7 +288,7 @@ describe('passwords as hashes', () => {
     expect(iterations).toEqual([100_000, 100_000])
   })
 
-  it('are hashed differently each time, the empty one too', async () => {
+  it('salts every hash, including that of the empty password', async () => {
     const hashes = await Promise.all(['', '', 'x'].map((password) => hashPassword(password, {})))
     expect(new Set(hashes.map((hash) => new TextDecoder().decode(hash))).size).toBe(3)
     expect(await checkPassword('', hashes[0] as Uint8Array, {})).toBe(true)
@@ -296,7 +296,7 @@ describe('passwords as hashes', () => {
   })
 })
 
-describe('a password in a request that its caller named', () => {
+describe('a password in a request with an idempotency key', () => {
   useCheapHashing()
 
   const NAMED = { 'quorate-request-id': 'ab'.repeat(16) }
@@ -306,7 +306,7 @@ describe('a password in a request that its caller named', () => {
       .map((call) => Buffer.from(call.body).toString('hex'))
 
   it.each([{}, { QUORATE_PASSWORD_SCHEME: 'bcrypt' }])(
-    'is the same content on every try, and another’s is another: %j',
+    'gets the same hash on every retry, unless the password differs: %j',
     async (env) => {
       const { d, root } = await authDeployment(env)
       const name = uniqueName()
@@ -317,12 +317,12 @@ describe('a password in a request that its caller named', () => {
       const [first, again, other] = bodies(d, Method.USER_CHANGE_PASSWORD)
       expect(again).toBe(first)
       expect(other).not.toBe(first)
-      // The last one is the first one again, which was done.
+      // The last request is a retry of the first, so it is not applied again.
       expect(await d.login(name, 'two')).not.toBe('')
     },
   )
 
-  it('has another salt for another user, and by chance where nothing is named', async () => {
+  it('gets a different salt per user, and a random salt without a key', async () => {
     const { d, root } = await authDeployment({})
     d.calls.length = 0
     for (const name of ['ann', 'bob'])
@@ -339,13 +339,13 @@ describe('a password in a request that its caller named', () => {
     expect(salts).not.toContain(undefined)
   })
 
-  it('makes a token of its own at each login, and leaves the name unsaid', async () => {
+  it('a login ignores the key and issues a new token each time', async () => {
     const { d } = await authDeployment({})
     d.calls.length = 0
     const tokens = [await d.login('root', 'rootpw', NAMED), await d.login('root', 'rootpw', NAMED)]
     expect(new Set(tokens).size).toBe(2)
-    for (const { requestId, clientAssignedId: named } of d.calls) {
-      expect(named).toBeUndefined()
+    for (const { requestId, clientAssignedId } of d.calls) {
+      expect(clientAssignedId).toBeUndefined()
       expect(Buffer.from(requestId ?? []).toString('hex')).not.toBe('ab'.repeat(16))
     }
   })
@@ -368,7 +368,7 @@ describe('JSON Web Tokens', () => {
   }
 
   it.each(Object.keys(pairs))(
-    '%s: made for the right password, good at any member, void when auth changes',
+    '%s: a token is issued at login, works at any member, and is invalidated by an auth change',
     async (method) => {
       const { key, pub } = (await pairs[method]?.()) ?? { key: '', pub: '' }
       const { d, root } = await authDeployment({
@@ -380,7 +380,7 @@ describe('JSON Web Tokens', () => {
       await d.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
       expect(d.calls[0]).toMatchObject({ verified: { user: 'root', revision: 3 } })
       expect(d.calls[0]?.token).toBeUndefined()
-      // One that has the public key alone takes it too, and makes none.
+      // A deployment with only the public key also accepts the token.
       const other = Deployment.single({
         QUORATE_JWT_METHOD: method,
         QUORATE_JWT_KEY: pub ? '' : key,
@@ -398,7 +398,7 @@ describe('JSON Web Tokens', () => {
     },
   )
 
-  it('of who can only verify are not made', async () => {
+  it('issues no tokens with a verify-only key', async () => {
     const { pub } = (await pairs.ES256?.()) ?? { pub: '' }
     const env = { QUORATE_JWT_METHOD: 'ES256', QUORATE_JWT_PUBLIC_KEY: pub }
     const d = Deployment.single(env)
@@ -413,7 +413,7 @@ describe('JSON Web Tokens', () => {
     })
   })
 
-  it('of the other key are good while it is there', async () => {
+  it('accepts tokens signed with the second key while it is configured', async () => {
     const [old, young] = [SECRET, `${SECRET}, the next`]
     const hs = { QUORATE_JWT_METHOD: 'HS256' }
     const sign = (secret: string, claims: Json) =>
@@ -436,7 +436,7 @@ describe('JSON Web Tokens', () => {
     })
   })
 
-  it('that are forged, old or odd are none', async () => {
+  it('rejects forged, expired and malformed tokens', async () => {
     const { key, pub } = (await pairs.RS256?.()) ?? { key: '', pub: '' }
     const { d, root } = await authDeployment({ QUORATE_JWT_METHOD: 'RS256', QUORATE_JWT_KEY: key })
     const claims = { username: 'root', revision: 3 }
@@ -448,7 +448,7 @@ describe('JSON Web Tokens', () => {
     const [head, body, signature] = root.split('.')
     const forged = [
       `${part({ alg: 'none' })}.${part(claims)}.`,
-      // The public key, taken for a secret.
+      // Algorithm confusion: the public key is used as an HMAC secret.
       await hs(pub),
       await hs(SECRET),
       `${head}.${part({ ...claims, exp: 9_999_999_999 })}.${signature}`,
@@ -490,7 +490,7 @@ describe('JSON Web Tokens', () => {
     [{ QUORATE_JWT_METHOD: 'HS256', QUORATE_JWT_KEY: 'tooshortsecret' }],
     [{ QUORATE_JWT_METHOD: 'ES256', QUORATE_JWT_KEY: 'notakeyatallbutsecret' }],
     [{ QUORATE_JWT_METHOD: 'RS256' }],
-  ])('%j is said to be wrong, without a word of the key', async (env) => {
+  ])('reports the invalid configuration %j without revealing the key', async (env) => {
     const d = Deployment.single(env)
     const response = await d.call('/v3/kv/put', { key: b64('a') }, withToken('a.b.c'))
     expect(response).toMatchObject({ code: 13, message: expect.stringContaining('QUORATE_JWT') })
@@ -498,23 +498,23 @@ describe('JSON Web Tokens', () => {
   })
 })
 
-describe('a deployment whose owner has set a password', () => {
+describe('a deployment with a root password', () => {
   useCheapHashing()
 
-  const PASSWORD = 'the owner:s own pässword'
+  const PASSWORD = 'the admin:s own pässword'
   const env: Env = { QUORATE_ROOT_PASSWORD: PASSWORD }
   const basic = (name: string, password: string) => ({
     authorization: `Basic ${b64(`${name}:${password}`)}`,
   })
 
-  it('makes a cluster for its owner, whose user is root from the first moment on', async () => {
+  it('lets the admin create a cluster that has auth enabled from the start', async () => {
     const d = Deployment.single(env, REMOTE_ORIGIN)
     expect((await d.post('/clusters/default', {}, basic('root', PASSWORD))).status).toBe(200)
     expect(d.sent.flatMap(({ methods }) => methods)).toEqual([Method.CREATE, Method.AUTH_BOOTSTRAP])
     const token = await d.login('root', PASSWORD)
     await d.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
     expect(await d.ok('/v3/auth/status', {}, withToken(token))).toMatchObject({ enabled: true })
-    // Again: nothing changes.
+    // Repeating the request changes nothing.
     expect((await d.post('/clusters/default', {}, basic('root', PASSWORD))).status).toBe(200)
     await d.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
     await d.ok('/v3/auth/disable', {}, withToken(token))
@@ -540,7 +540,7 @@ describe('a deployment whose owner has set a password', () => {
     { authorization: 'Basic ====' },
     { 'quorate-root-password': PASSWORD },
   ]
-  it.each(strangers)('is closed to %j', async (headers) => {
+  it.each(strangers)('denies access with the headers %j', async (headers) => {
     const d = Deployment.single(env, REMOTE_ORIGIN)
     const tries: [string, string, number][] = [
       ['POST', '/clusters/default', 401],
@@ -557,7 +557,7 @@ describe('a deployment whose owner has set a password', () => {
       expect(await response.text()).not.toContain(PASSWORD)
     }
     expect(d.sent).toEqual([])
-    // Whatever else they say of themselves, a member hears that strangers are not to be answered.
+    // Whatever the headers are, every call that reaches a member has `authRequired` set.
     for (const path of [
       '/v3/kv/range',
       '/clusters/default/v3/kv/put',
@@ -576,21 +576,21 @@ describe('a deployment whose owner has set a password', () => {
     if (!('authorization' in headers)) expect(d.sent).toEqual([])
   })
 
-  it('tells everybody its version, and that a member lives', async () => {
+  it('serves /version and /livez without credentials', async () => {
     const d = Deployment.single(env, REMOTE_ORIGIN)
     for (const path of ['/version', '/livez', '/livez/serializable_read']) {
       expect((await d.fetch(path)).status).toBe(200)
     }
   })
 
-  it('tells its owner the rest', async () => {
+  it('serves /health, /readyz and /metrics to the admin', async () => {
     const d = Deployment.single(env, REMOTE_ORIGIN)
     const headers = basic('root', PASSWORD)
     for (const path of ['/health', '/readyz', '/metrics'])
       expect((await d.fetch(path, { headers })).status).toBe(200)
   })
 
-  it('is open where it says so, and nowhere else: not on loopback either', async () => {
+  it('allows anonymous calls only with QUORATE_OPEN, even on loopback', async () => {
     const open = Deployment.single({ ...env, QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
     await open.ok('/v3/kv/put', { key: b64('a') })
     expect(open.calls.map((call) => call.authRequired)).toEqual([undefined])
@@ -601,7 +601,7 @@ describe('a deployment whose owner has set a password', () => {
     expect(near.sent).toEqual([])
   })
 
-  it('takes tokens by WebSocket as by header', async () => {
+  it('requires a token for WebSocket upgrades too', async () => {
     const d = Deployment.single(env, REMOTE_ORIGIN)
     const response = await d.fetch('/v3/lease/keepalive', { headers: { upgrade: 'websocket' } })
     expect(await response.json()).toMatchObject({ message: 'etcdserver: user name is empty' })

@@ -10,7 +10,7 @@ import fc from '../../harness/fast-check.ts'
 import { rounds } from '../../harness/seed.ts'
 import { edge } from '../fake.ts'
 
-/** As OpenSSL writes a value in RFC 2253. */
+/** Escapes a value as OpenSSL does for RFC 2253. */
 function escaped(value: string): string {
   const bytes = [...Buffer.from(value)]
   return bytes
@@ -23,7 +23,7 @@ function escaped(value: string): string {
     .join('')
 }
 
-/** As RFC 4514 allows too: other escapes, and text beyond ASCII as it is. */
+/** Escapes a value in another form that RFC 4514 allows, leaving non-ASCII text as is. */
 function loosely(value: string): string {
   return value.replace(/[,+"\\<>;=]|^[# ]| $/g, (c) => `\\${c}`)
 }
@@ -98,7 +98,7 @@ describe('the common name of a subject', () => {
     [`CN=${'x'.repeat(5000)}`, null],
   ])('%s: %s', (dn, name) => expect(commonName(dn)).toBe(name))
 
-  it('is the first one, whatever else the subject says and however it is escaped', () => {
+  it('is the first CN, whatever the other attributes and the escaping', () => {
     fc.assert(
       fc.property(names, fc.constantFrom(escaped, loosely), (rdns, written) => {
         const dn = rdns
@@ -111,7 +111,7 @@ describe('the common name of a subject', () => {
     )
   })
 
-  it('is found in no text that is none, and none makes it throw', () => {
+  it('requires a CN attribute, and parsing never throws', () => {
     const chunks = fc.constantFrom(
       'CN',
       '=',
@@ -159,27 +159,27 @@ const withField = (field: string, value: unknown) => ({
 })
 
 describe('a client certificate', () => {
-  it('names its user where the deployment turns that on', () => {
+  it('identifies its user if certificate auth is enabled', () => {
     expect(certificateUser({ cf: GOOD }, ON)).toBe('app')
   })
 
   it.each<[string, unknown, Record<string, string>]>([
-    ['the deployment says nothing', GOOD, {}],
-    ['it says something else', GOOD, { QUORATE_CLIENT_CERT_AUTH: '1' }],
-    ['none was shown', withField('certVerified', 'NONE'), ON],
+    ['certificate auth is not configured', GOOD, {}],
+    ['the setting is not "true"', GOOD, { QUORATE_CLIENT_CERT_AUTH: '1' }],
+    ['no certificate was presented', withField('certVerified', 'NONE'), ON],
     ['it is not verified', withField('certVerified', 'FAILED:self signed certificate'), ON],
-    ['it only begins so', withField('certVerified', 'SUCCESS '), ON],
+    ['the verification result only starts with SUCCESS', withField('certVerified', 'SUCCESS '), ON],
     ['it is revoked', withField('certRevoked', '1'), ON],
-    ['nobody says whether it is revoked', withField('certRevoked', undefined), ON],
+    ['the revocation status is missing', withField('certRevoked', undefined), ON],
     ['it has no subject', withField('certSubjectDNRFC2253', ''), ON],
-    ['its subject is no text', withField('certSubjectDNRFC2253', ['CN=app']), ON],
+    ['its subject is not a string', withField('certSubjectDNRFC2253', ['CN=app']), ON],
     ['its subject has no common name', withField('certSubjectDNRFC2253', 'O=x'), ON],
     ['there is no TLS', {}, ON],
-    ['it is null', { tlsClientAuth: null }, ON],
+    ['tlsClientAuth is null', { tlsClientAuth: null }, ON],
     ['cf is missing', undefined, ON],
     ['cf is null', null, ON],
-    ['cf is text', 'tlsClientAuth', ON],
-  ])('names nobody where %s', (_, cf, env) => expect(certificateUser({ cf }, env)).toBeNull())
+    ['cf is a string', 'tlsClientAuth', ON],
+  ])('identifies no user if %s', (_, cf, env) => expect(certificateUser({ cf }, env)).toBeNull())
 })
 
 describe('a call with a client certificate', () => {
@@ -201,74 +201,74 @@ describe('a call with a client certificate', () => {
   }
   const URL = 'https://quorate.example/v3/kv/range'
 
-  it("is its user's, at the revision that auth has by then", async () => {
+  it("runs as the certificate's user at the current auth revision", async () => {
     const { status, asked } = await call(URL)
     expect(status).toBe(200)
     expect(asked).toMatchObject({ verified: { user: 'app', revision: 0 }, authRequired: true })
     expect(asked?.token).toBeUndefined()
   })
 
-  it("is its token's user's where it brings one, good or bad, as in etcd", async () => {
+  it('uses the token instead if there is one, valid or not, as etcd does', async () => {
     const { asked } = await call(URL, { authorization: 'abcdefghijklmnop.1' })
     expect(asked).toMatchObject({ token: 'abcdefghijklmnop.1' })
     expect(asked?.verified).toBeUndefined()
   })
 
   it.each<[string, string, Record<string, string>, Record<string, string>, unknown]>([
-    ['it is turned off', URL, {}, {}, GOOD],
+    ['certificate auth is disabled', URL, {}, {}, GOOD],
     ['the certificate is revoked', URL, {}, ON, withField('certRevoked', '1')],
-    ['a page of another origin sends it', URL, { origin: 'https://evil.example' }, ON, GOOD],
-    ['a page without an origin sends it', URL, { origin: 'null' }, ON, GOOD],
+    ['the request is cross-origin', URL, { origin: 'https://evil.example' }, ON, GOOD],
+    ['the origin is null', URL, { origin: 'null' }, ON, GOOD],
     [
-      'a page of the same host sends it that came in clear',
+      'the origin is the same host over plain HTTP',
       URL,
       { origin: 'http://quorate.example' },
       ON,
       GOOD,
     ],
-    ['a page of another port sends it', URL, { origin: 'https://quorate.example:8443' }, ON, GOOD],
+    ['the origin has another port', URL, { origin: 'https://quorate.example:8443' }, ON, GOOD],
     [
-      'a page of another origin sends it that says none',
+      'the request is cross-site and has no Origin header',
       URL,
       { 'sec-fetch-site': 'cross-site' },
       ON,
       GOOD,
     ],
     [
-      'a page of another host of the same site does',
+      'the request comes from another host of the same site',
       URL,
       { 'sec-fetch-site': 'same-site' },
       ON,
       GOOD,
     ],
     [
-      "a header says what Cloudflare's cf should",
+      "headers imitate Cloudflare's cf object",
       URL,
       { 'MF-CF-Blob': JSON.stringify(GOOD), 'cf-blob': JSON.stringify(GOOD) },
       ON,
       {},
     ],
     [
-      'a header says what a proxy would',
+      'headers imitate a TLS proxy',
       URL,
       { 'ssl-client-verify': 'SUCCESS', 'x-ssl-client-s-dn': 'CN=root' },
       ON,
       {},
     ],
-  ])('is a stranger’s where %s', async (_, url, headers, env, cf) => {
+  ])('is unauthenticated if %s', async (_, url, headers, env, cf) => {
     expect(await call(url, headers, env, cf)).toMatchObject({
       status: 400,
       message: 'etcdserver: user name is empty',
     })
   })
 
-  it('from a page of the same origin is its user’s', async () => {
+  it('is authenticated if the request is same-origin', async () => {
     expect((await call(URL, { origin: 'https://quorate.example' })).asked).toMatchObject({
       verified: { user: 'app' },
     })
   })
 
-  it('on a loopback name is nobody’s: there nobody has verified anything', async () => {
+  it('is unauthenticated on loopback, where nothing verifies certificates', async () => {
     for (const host of ['http://localhost:2379', 'http://127.0.0.1', 'http://[::1]:8787']) {
       expect(await call(`${host}/v3/kv/range`)).toMatchObject({
         status: 400,
@@ -280,12 +280,12 @@ describe('a call with a client certificate', () => {
   })
 })
 
-describe("a gRPC server's word for a certificate", () => {
+describe("the gRPC proxy's certificate assertion", () => {
   const SECRET = 'x'.repeat(32)
   const env = { QUORATE_GRPC_SECRET: SECRET }
   const said = (secret = SECRET): string => new Assertions(secret).token('ann')
 
-  it('names the user, also one that can be spelt in no header', async () => {
+  it('identifies the user, even if the name is not valid in a header', async () => {
     expect(await assertedUser(said(), env)).toMatchObject({ subject: 'ann' })
     const odd = 'ü\n"\0'
     expect(await assertedUser(new Assertions(SECRET).token(odd), env)).toMatchObject({
@@ -293,7 +293,7 @@ describe("a gRPC server's word for a certificate", () => {
     })
   })
 
-  it('counts for nothing from who does not know the secret', async () => {
+  it('is rejected unless it is signed with the secret', async () => {
     const [head, body, signature] = said().split('.').slice(1)
     const other = Buffer.from(JSON.stringify({ aud: 'quorate', sub: 'root', exp: 1e10 }))
     const none = Buffer.from('{"alg":"none"}').toString('base64url')
@@ -315,7 +315,7 @@ describe("a gRPC server's word for a certificate", () => {
     )
   })
 
-  it('is no more than ten minutes old, and is said anew before', async () => {
+  it('expires after ten minutes and is renewed before that', async () => {
     vi.useFakeTimers({ now: 0 })
     onTestFinished(() => void vi.useRealTimers())
     const assertions = new Assertions(SECRET)
@@ -329,7 +329,7 @@ describe("a gRPC server's word for a certificate", () => {
     expect(await assertedUser(first, env)).toBeNull()
   })
 
-  it('is taken like a certificate that Cloudflare has verified, on this machine too', async () => {
+  it('is treated like a certificate that Cloudflare verified, even on loopback', async () => {
     const { app, asked } = edge()
     const ask = async (token: string) => {
       const headers = { authorization: token }
@@ -343,7 +343,7 @@ describe("a gRPC server's word for a certificate", () => {
     expect(await ask(said())).toBe(200)
     expect(asked[0]).toMatchObject({ verified: { user: 'ann', revision: 0 }, authRequired: true })
     expect(await ask(said('y'.repeat(32)))).toBe(401)
-    // A certificate without a name.
+    // A certificate without a common name.
     expect(await ask(new Assertions(SECRET).token(''))).toBe(400)
   })
 })

@@ -1,4 +1,4 @@
-/** Per-address limits behind a Node port. */
+/** Per-address rate limits behind the gRPC proxy. */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { Assertions } from '../../../packages/grpc/src/upstream/assertions.ts'
@@ -44,7 +44,7 @@ async function addressBy(assertion: string, env: Env = CLOSED): Promise<string |
   return address
 }
 
-it('takes an address only from an assertion that the port has signed for that purpose', async () => {
+it('takes an address only from an address assertion that the proxy signed', async () => {
   const signed = new Assertions(SECRET).address('192.0.2.1')
   expect(await addressBy(signed)).toBe('192.0.2.1')
   const forged = [

@@ -27,7 +27,7 @@ useCheapHashing()
 useJumpingClock()
 
 beforeEach(() => {
-  // The clocks of the edge and of m1 stand still, so no attempt is regained.
+  // Freeze the clocks of the edge and m1 so that the rate limiters do not refill.
   vi.spyOn(Date, 'now').mockReturnValue(Date.now())
   vi.spyOn(console, 'info').mockImplementation(() => {})
 })
@@ -35,7 +35,7 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-/** How often each result occurs among `count` concurrent calls. */
+/** Makes `count` concurrent calls and returns how often each result occurred. */
 async function tally(count: number, call: (i: number) => Promise<number>) {
   const results: Record<number, number> = {}
   for (const result of await Promise.all(Array.from({ length: count }, (_, i) => call(i))))
@@ -66,7 +66,7 @@ test('concurrent guesses get no more attempts than sequential ones', async () =>
   const { m1, name, login } = await withUser()
   const statuses = await tally(USER_LOGIN_BURST + 30, (i) => login(`guess${i}`, '192.0.2.2'))
   expect(statuses).toEqual({ 400: USER_LOGIN_BURST, 429: 30 })
-  // The member has learned that they failed, and lets no other isolate wait for them.
+  // The member knows that these logins failed, so it rejects other isolates without a wait.
   const reasons = Array.from({ length: USER_LOGIN_BURST }, () => m1.relay(authRecord(name))?.reason)
   expect(reasons).toContain('tooManyAttempts')
 })
@@ -85,7 +85,7 @@ test('a login waits at the member for the logins of other isolates', async () =>
   expect(records).toBe(3)
 })
 
-test("concurrent calls with the owner's password all succeed", async () => {
+test('concurrent calls with the admin password all succeed', async () => {
   const env = { QUORATE_ROOT_PASSWORD: 'the right one' }
   const d = Deployment.single(env, REMOTE_ORIGIN)
   const headers = { authorization: `Basic ${b64('root:the right one')}` }
