@@ -2,7 +2,7 @@
 // member with disposable data), and against Quorate if QUORATE=http://host:port is set. Prints the
 // differences and fails if there are any.
 import { request } from 'node:http'
-import { BODIES, bodyOf, DOORS } from './recorded.ts'
+import { BODIES, decodeBody, ROUTES } from './recorded.ts'
 
 interface HttpResponse {
   readonly status: number
@@ -59,11 +59,11 @@ function compare(label: string, got: unknown, want: unknown): void {
 
 async function run(base: string): Promise<void> {
   for (const [path, body, ...want] of BODIES) {
-    const { status, text } = await send(base, 'POST', path, bodyOf(body))
+    const { status, text } = await send(base, 'POST', path, decodeBody(body))
     const { code = 0, message = '' } = status === 200 ? {} : parse(text)
     compare(`${base} POST ${path} ${body.slice(0, 200)}`, [status, code, message], want)
   }
-  for (const [method, path, status, text, type, allow, location] of DOORS) {
+  for (const [method, path, status, text, type, allow, location] of ROUTES) {
     const response = await send(base, method, path, null)
     const got = [response.status, response.headers.allow ?? '', response.headers.location ?? '']
     const want = [status, allow, location]

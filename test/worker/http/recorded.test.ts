@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { edge } from '../fake.ts'
-import { BODIES, bodyOf, DOORS } from './recorded.ts'
+import { BODIES, decodeBody, ROUTES } from './recorded.ts'
 
 describe("accepts the same bodies as etcd, and rejects the others with etcd's messages", () => {
   it.each(BODIES)('%s %s', async (path, body, status, code, message) => {
-    const response = await edge().post(path, bodyOf(body))
+    const response = await edge().post(path, decodeBody(body))
     expect(response.headers.get('content-type')).toBe('application/json')
     const json = (await response.json()) as { error?: string; code?: number; message?: string }
     expect({
@@ -21,7 +21,7 @@ describe("accepts the same bodies as etcd, and rejects the others with etcd's me
 })
 
 describe('responds to each method and path as etcd does', () => {
-  it.each(DOORS)('%s %s', async (method, path, status, text, type, allow, location) => {
+  it.each(ROUTES)('%s %s', async (method, path, status, text, type, allow, location) => {
     const response = await edge().fetch(path, { method })
     expect(response.status).toBe(status)
     expect(response.headers.get('allow') ?? '').toBe(allow)

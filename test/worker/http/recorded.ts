@@ -2,7 +2,7 @@
 // running etcd, run `node test/worker/http/etcd.diff.ts`.
 
 /** Decodes a recorded body. Binary bodies are written as `hex:…`. */
-export function bodyOf(body: string): Uint8Array<ArrayBuffer> {
+export function decodeBody(body: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(
     body.startsWith('hex:') ? Buffer.from(body.slice(4), 'hex') : Buffer.from(body),
   )
@@ -242,7 +242,7 @@ export const BODIES: readonly (readonly [string, string, number, number, string]
  * checks in the body are sorted, because etcd lists them in random order.
  */
 // biome-ignore format: one case, one line
-export const DOORS: readonly (readonly [string, string, number, string, string, string, string])[] = [
+export const ROUTES: readonly (readonly [string, string, number, string, string, string, string])[] = [
   ["GET","/v3/kv/range",501,"{\"code\":12,\"message\":\"Method Not Allowed\"}","application/json","",""],
   ["PUT","/v3/kv/range",501,"{\"code\":12,\"message\":\"Method Not Allowed\"}","application/json","",""],
   ["DELETE","/v3/kv/put",501,"{\"code\":12,\"message\":\"Method Not Allowed\"}","application/json","",""],

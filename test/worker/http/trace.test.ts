@@ -2,15 +2,15 @@ import { expect, it } from 'vitest'
 import { Trace } from '../../../src/worker/context/trace.ts'
 import { edge } from '../fake.ts'
 
-const GIVEN = '4bf92f3577b34da6a3ce929d0e0e4736'
-const PARENT = `00-${GIVEN}-00f067aa0ba902b7-01`
-const REQUEST = new Uint8Array(16).fill(0xab)
+const TRACE_ID = '4bf92f3577b34da6a3ce929d0e0e4736'
+const PARENT = `00-${TRACE_ID}-00f067aa0ba902b7-01`
+const REQUEST_ID = new Uint8Array(16).fill(0xab)
 
 it('uses the trace ID from traceparent, and sends it to the member along with the request ID', () => {
   const trace = new Trace(PARENT)
-  expect(trace.id).toBe(GIVEN)
-  expect(trace.idForCall(REQUEST)).toBe(GIVEN)
-  expect(trace.idForCall(undefined)).toBe(GIVEN)
+  expect(trace.id).toBe(TRACE_ID)
+  expect(trace.idForCall(REQUEST_ID)).toBe(TRACE_ID)
+  expect(trace.idForCall(undefined)).toBe(TRACE_ID)
 })
 
 it.each([
@@ -23,21 +23,21 @@ it.each([
 ])('generates a trace ID instead of using %s', (_, header) => {
   const trace = new Trace(header)
   expect(trace.id).toMatch(/^[0-9a-f]{32}$/)
-  expect(trace.id).not.toBe(GIVEN)
+  expect(trace.id).not.toBe(TRACE_ID)
 })
 
 it("uses a write's request ID as the trace ID, and sends it explicitly only with later calls", () => {
   const trace = new Trace(null)
-  expect(trace.idForCall(REQUEST)).toBe('')
+  expect(trace.idForCall(REQUEST_ID)).toBe('')
   expect(trace.id).toBe('ab'.repeat(16))
   expect(trace.idForCall(new Uint8Array(16).fill(1))).toBe(trace.id)
   expect(trace.idForCall(undefined)).toBe(trace.id)
 })
 
 it('generates a unique trace ID for every request in an isolate', () => {
-  const names = Array.from({ length: 1000 }, () => new Trace(null).id)
-  expect(new Set(names).size).toBe(1000)
-  expect(names.every((name) => /^[0-9a-f]{32}$/.test(name))).toBe(true)
+  const ids = Array.from({ length: 1000 }, () => new Trace(null).id)
+  expect(new Set(ids).size).toBe(1000)
+  expect(ids.every((name) => /^[0-9a-f]{32}$/.test(name))).toBe(true)
 })
 
 it('reports the time spent in the edge, in the member and in each phase that ran', () => {
@@ -73,6 +73,6 @@ it.each([
   const { fetch } = edge()
   const response = await fetch(path, { ...init, headers: { traceparent: PARENT } })
   expect(response.status).toBe(status)
-  expect(response.headers.get('server-timing')).toContain(`trace;desc=${GIVEN}`)
-  expect(response.headers.get('quorate-trace-id')).toBe(status < 400 ? null : GIVEN)
+  expect(response.headers.get('server-timing')).toContain(`trace;desc=${TRACE_ID}`)
+  expect(response.headers.get('quorate-trace-id')).toBe(status < 400 ? null : TRACE_ID)
 })

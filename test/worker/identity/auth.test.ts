@@ -27,7 +27,7 @@ describe('passwords', () => {
 
   it('accepts the right password and returns the same error for any wrong credentials', async () => {
     const { d, root } = await authDeployment()
-    const [name, nobody] = [uniqueName(), uniqueName()]
+    const [name, unknownUser] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'päss' }, withToken(root))
     await d.ok(
       '/v3/auth/user/add',
@@ -42,13 +42,13 @@ describe('passwords', () => {
       code: 3,
       message: 'etcdserver: authentication failed, invalid user ID or password',
     }
-    for (const tried of [
+    for (const attempt of [
       { name, password: 'pass' },
       { name },
-      { name: nobody, password: 'päss' },
+      { name: unknownUser, password: 'päss' },
       {},
     ]) {
-      expect(await d.call('/v3/auth/authenticate', tried)).toMatchObject(wrong)
+      expect(await d.call('/v3/auth/authenticate', attempt)).toMatchObject(wrong)
     }
     expect(
       await d.call('/v3/auth/authenticate', { name: `${name}-none`, password: 'x' }),
@@ -67,15 +67,17 @@ describe('passwords', () => {
 
   it('does the same hashing work whether or not the user exists', async () => {
     const { d, root } = await authDeployment()
-    const [name, nobody] = [uniqueName(), uniqueName()]
+    const [name, unknownUser] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     await d.ok('/v3/auth/user/changepw', { name: name, password: '' }, withToken(root))
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
-    for (const tried of [name, nobody, 'root']) {
+    for (const attempt of [name, unknownUser, 'root']) {
       derive.mockClear()
-      await d.call('/v3/auth/authenticate', { name: tried, password: 'wrong' })
+      await d.call('/v3/auth/authenticate', { name: attempt, password: 'wrong' })
       expect(
-        derive.mock.calls.map(([how]) => (how as unknown as { iterations: number }).iterations),
+        derive.mock.calls.map(
+          ([algorithm]) => (algorithm as unknown as { iterations: number }).iterations,
+        ),
       ).toEqual([100_000])
     }
   })
@@ -83,7 +85,7 @@ describe('passwords', () => {
   it('never exposes a password to a member, its storage, a log or an error', async () => {
     const lines: string[] = []
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
-      vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
+      vi.spyOn(console, level).mockImplementation((...args) => lines.push(args.join(' ')))
     }
     const { d, root } = await authDeployment()
     const name = uniqueName()
@@ -108,16 +110,16 @@ describe('passwords', () => {
     const tables = [...disk.query("SELECT name FROM sqlite_master WHERE type = 'table'")].map(
       (row) => String(row[0]),
     )
-    const kept = tables.flatMap((table) => [...disk.query(`SELECT * FROM ${table}`)].flat())
+    const stored = tables.flatMap((table) => [...disk.query(`SELECT * FROM ${table}`)].flat())
     const text = (value: unknown): string =>
       value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : String(value)
-    const all = [...d.calls.map((call) => call.body), ...kept].map(text)
+    const texts = [...d.calls.map((call) => call.body), ...stored].map(text)
     for (const secret of secrets) {
-      expect(all.some((text) => text.includes(secret))).toBe(false)
+      expect(texts.some((text) => text.includes(secret))).toBe(false)
       expect([...lines, ...d.cluster.log].some((line) => line.includes(secret))).toBe(false)
     }
     // Check that the search can find stored data at all.
-    expect(all.some((text) => text.includes('pbkdf2-sha256'))).toBe(true)
+    expect(texts.some((text) => text.includes('pbkdf2-sha256'))).toBe(true)
   })
 
   it.each([
@@ -126,28 +128,29 @@ describe('passwords', () => {
   ])('logs no password, token or hash: %s', async (_, env) => {
     const lines: string[] = []
     for (const level of ['log', 'info', 'warn', 'error'] as const) {
-      vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
+      vi.spyOn(console, level).mockImplementation((...args) => lines.push(args.join(' ')))
     }
     const { d, root } = await authDeployment(env)
-    let owner = root
+    let rootToken = root
     // Every auth change invalidates root's JWT, so log in again.
     const change = async (path: string, message: object, token: string) => {
       await d.ok(path, message, withToken(token))
-      if (token === owner && 'QUORATE_JWT_METHOD' in env) owner = await d.login('root', 'rootpw')
+      if (token === rootToken && 'QUORATE_JWT_METHOD' in env)
+        rootToken = await d.login('root', 'rootpw')
     }
     const name = uniqueName()
     const hash = await bcrypt.hash('opensesame-3', 4)
-    await change('/v3/auth/user/add', { name, password: 'opensesame-1' }, owner)
+    await change('/v3/auth/user/add', { name, password: 'opensesame-1' }, rootToken)
     const token = await d.login(name, 'opensesame-1')
-    await change('/v3/auth/user/changepw', { name, password: 'opensesame-2' }, owner)
-    await change('/v3/auth/user/changepw', { name, hashedPassword: b64(hash) }, owner)
-    await change('/v3/auth/role/add', { name: 'r' }, owner)
+    await change('/v3/auth/user/changepw', { name, password: 'opensesame-2' }, rootToken)
+    await change('/v3/auth/user/changepw', { name, hashedPassword: b64(hash) }, rootToken)
+    await change('/v3/auth/role/add', { name: 'r' }, rootToken)
     await change(
       '/v3/auth/role/grant',
       { name: 'r', perm: { permType: 'READWRITE', key: b64('a') } },
-      owner,
+      rootToken,
     )
-    await change('/v3/auth/user/grant', { user: name, role: 'r' }, owner)
+    await change('/v3/auth/user/grant', { user: name, role: 'r' }, rootToken)
     const again = await d.login(name, 'opensesame-3')
     await change('/v3/kv/put', { key: b64('a'), value: b64('opensesame-4') }, again)
     await d.call('/v3/kv/put', { key: b64('b'), value: b64('opensesame-4') }, withToken(again))
@@ -160,15 +163,15 @@ describe('passwords', () => {
       method: 'POST',
       headers: { authorization: `Basic ${b64(`root:${SECRET}`)}` },
     })
-    await change('/v3/auth/user/delete', { name }, owner)
-    await d.ok('/v3/auth/disable', {}, withToken(owner))
-    const all = [
+    await change('/v3/auth/user/delete', { name }, rootToken)
+    await d.ok('/v3/auth/disable', {}, withToken(rootToken))
+    const texts = [
       ...lines,
       ...d.cluster.log.filter((line) => / log (?:debug|info|warn|error) /.test(line)),
     ]
     // Check that the expected log lines were captured.
-    expect(all.filter((line) => line.includes('"audit"')).length).toBeGreaterThan(15)
-    expect(all.some((line) => line.includes('log info member bootstrapped'))).toBe(true)
+    expect(texts.filter((line) => line.includes('"audit"')).length).toBeGreaterThan(15)
+    expect(texts.some((line) => line.includes('log info member bootstrapped'))).toBe(true)
     const secrets = [
       'opensesame',
       'b3BlbnNlc2FtZ',
@@ -187,9 +190,11 @@ describe('passwords', () => {
       .flatMap((t) => t.split('.'))
       .filter((part) => part.length > 12)
     for (const secret of [...secrets, ...parts])
-      expect(all.filter((line) => line.includes(secret))).toEqual([])
-    const who = all.flatMap((line) => (line.startsWith('{') ? [JSON.parse(line) as Json] : []))
-    expect(who.find(({ change }) => change === 'user_delete')).toMatchObject({
+      expect(texts.filter((line) => line.includes(secret))).toEqual([])
+    const records = texts.flatMap((line) =>
+      line.startsWith('{') ? [JSON.parse(line) as Json] : [],
+    )
+    expect(records.find(({ change }) => change === 'user_delete')).toMatchObject({
       user: 'root',
       name,
       code: 'OK',
@@ -218,10 +223,10 @@ describe('passwords', () => {
     }
     d.calls.length = 0
     expect(await d.login('root', 'rootpw')).not.toBe('')
-    const tries = d.calls.filter((call) => call.method === Method.AUTHENTICATE)
-    expect(tries).toHaveLength(4)
+    const attempts = d.calls.filter((call) => call.method === Method.AUTHENTICATE)
+    expect(attempts).toHaveLength(4)
     expect(
-      new Set(tries.map((call) => Buffer.from(call.requestId ?? []).toString('hex'))).size,
+      new Set(attempts.map((call) => Buffer.from(call.requestId ?? []).toString('hex'))).size,
     ).toBe(4)
     changes = 1000
     expect(
@@ -284,7 +289,9 @@ describe('password hashes', () => {
     derive.mockClear()
     for (const password of ['', 'x'])
       expect(await checkPassword(password, new TextEncoder().encode(hash), {})).toBe(false)
-    const iterations = derive.mock.calls.map(([how]) => Reflect.get(Object(how), 'iterations'))
+    const iterations = derive.mock.calls.map(([algorithm]) =>
+      Reflect.get(Object(algorithm), 'iterations'),
+    )
     expect(iterations).toEqual([100_000, 100_000])
   })
 
@@ -299,7 +306,7 @@ describe('password hashes', () => {
 describe('a password in a request with an idempotency key', () => {
   useCheapHashing()
 
-  const NAMED = { 'quorate-request-id': 'ab'.repeat(16) }
+  const IDEMPOTENCY_KEY = { 'quorate-request-id': 'ab'.repeat(16) }
   const bodies = (d: Deployment, method: number) =>
     d.calls
       .filter((call) => call.method === method)
@@ -313,7 +320,11 @@ describe('a password in a request with an idempotency key', () => {
       await d.ok('/v3/auth/user/add', { name, password: 'zero' }, withToken(root))
       d.calls.length = 0
       for (const password of ['one', 'one', 'two', 'one'])
-        await d.ok('/v3/auth/user/changepw', { name, password }, { ...withToken(root), ...NAMED })
+        await d.ok(
+          '/v3/auth/user/changepw',
+          { name, password },
+          { ...withToken(root), ...IDEMPOTENCY_KEY },
+        )
       const [first, again, other] = bodies(d, Method.USER_CHANGE_PASSWORD)
       expect(again).toBe(first)
       expect(other).not.toBe(first)
@@ -326,7 +337,11 @@ describe('a password in a request with an idempotency key', () => {
     const { d, root } = await authDeployment({})
     d.calls.length = 0
     for (const name of ['ann', 'bob'])
-      await d.ok('/v3/auth/user/add', { name, password: 'x' }, { ...withToken(root), ...NAMED })
+      await d.ok(
+        '/v3/auth/user/add',
+        { name, password: 'x' },
+        { ...withToken(root), ...IDEMPOTENCY_KEY },
+      )
     for (const name of ['cid', 'dan'])
       await d.ok('/v3/auth/user/add', { name, password: 'x' }, withToken(root))
     const hashes = d.calls
@@ -342,7 +357,10 @@ describe('a password in a request with an idempotency key', () => {
   it('a login ignores the key and issues a new token each time', async () => {
     const { d } = await authDeployment({})
     d.calls.length = 0
-    const tokens = [await d.login('root', 'rootpw', NAMED), await d.login('root', 'rootpw', NAMED)]
+    const tokens = [
+      await d.login('root', 'rootpw', IDEMPOTENCY_KEY),
+      await d.login('root', 'rootpw', IDEMPOTENCY_KEY),
+    ]
     expect(new Set(tokens).size).toBe(2)
     for (const { requestId, clientAssignedId } of d.calls) {
       expect(clientAssignedId).toBeUndefined()
@@ -414,23 +432,23 @@ describe('JSON Web Tokens', () => {
   })
 
   it('accepts tokens signed with the second key while it is configured', async () => {
-    const [old, young] = [SECRET, `${SECRET}, the next`]
+    const [oldKey, newKey] = [SECRET, `${SECRET}, the next`]
     const hs = { QUORATE_JWT_METHOD: 'HS256' }
     const sign = (secret: string, claims: Json) =>
       new SignJWT(claims)
         .setProtectedHeader({ alg: 'HS256' })
         .sign(new TextEncoder().encode(secret))
-    const token = await sign(old, { username: 'root', revision: 3 })
-    const { d: both, root } = await authDeployment({
+    const token = await sign(oldKey, { username: 'root', revision: 3 })
+    const { d: twoKeys, root } = await authDeployment({
       ...hs,
-      QUORATE_JWT_KEY: young,
+      QUORATE_JWT_KEY: newKey,
       QUORATE_JWT_METHOD_2: 'HS256',
-      QUORATE_JWT_KEY_2: old,
+      QUORATE_JWT_KEY_2: oldKey,
     })
-    await both.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
-    await both.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
-    const { d: one } = await authDeployment({ ...hs, QUORATE_JWT_KEY: young })
-    expect(await one.call('/v3/kv/put', { key: b64('a') }, withToken(token))).toMatchObject({
+    await twoKeys.ok('/v3/kv/put', { key: b64('a') }, withToken(token))
+    await twoKeys.ok('/v3/kv/put', { key: b64('a') }, withToken(root))
+    const { d: oneKey } = await authDeployment({ ...hs, QUORATE_JWT_KEY: newKey })
+    expect(await oneKey.call('/v3/kv/put', { key: b64('a') }, withToken(token))).toMatchObject({
       code: 16,
       message: 'etcdserver: invalid auth token',
     })
@@ -465,14 +483,14 @@ describe('JSON Web Tokens', () => {
       QUORATE_JWT_METHOD: 'HS256',
       QUORATE_JWT_KEY: SECRET,
     })
-    const odd: Json[] = [
+    const malformed: Json[] = [
       { username: 'root' },
       { revision: 3 },
       { username: 7, revision: 3 },
       { ...claims, revision: '3' },
       { ...claims, revision: -1 },
     ]
-    for (const payload of [...odd, { ...claims, exp: 1_000_000 }]) {
+    for (const payload of [...malformed, { ...claims, exp: 1_000_000 }]) {
       expect(
         await plain.call('/v3/kv/put', { key: b64('a') }, withToken(await hs(SECRET, payload))),
       ).toMatchObject({ code: 16 })
@@ -528,7 +546,7 @@ describe('a deployment with a root password', () => {
     })
   })
 
-  const strangers: Record<string, string>[] = [
+  const invalidCredentials: Record<string, string>[] = [
     {},
     basic('root', 'wrong'),
     basic('root', ''),
@@ -540,9 +558,9 @@ describe('a deployment with a root password', () => {
     { authorization: 'Basic ====' },
     { 'quorate-root-password': PASSWORD },
   ]
-  it.each(strangers)('denies access with the headers %j', async (headers) => {
+  it.each(invalidCredentials)('denies access with the headers %j', async (headers) => {
     const d = Deployment.single(env, REMOTE_ORIGIN)
-    const tries: [string, string, number][] = [
+    const attempts: [string, string, number][] = [
       ['POST', '/clusters/default', 401],
       ['GET', '/health', 401],
       ['GET', '/readyz', 401],
@@ -550,7 +568,7 @@ describe('a deployment with a root password', () => {
       ['GET', '/metrics', 401],
       ['GET', '/members/m1/metrics', 401],
     ]
-    for (const [method, path, status] of tries) {
+    for (const [method, path, status] of attempts) {
       const response = await d.fetch(path, { method, headers })
       expect([path, response.status]).toEqual([path, status])
       expect(response.headers.get('www-authenticate')).toMatch(/^Basic realm=/)
@@ -594,11 +612,11 @@ describe('a deployment with a root password', () => {
     const open = Deployment.single({ ...env, QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
     await open.ok('/v3/kv/put', { key: b64('a') })
     expect(open.calls.map((call) => call.authRequired)).toEqual([undefined])
-    const near = Deployment.single(env)
-    expect(await near.call('/v3/kv/put', { key: b64('a') })).toMatchObject({
+    const loopback = Deployment.single(env)
+    expect(await loopback.call('/v3/kv/put', { key: b64('a') })).toMatchObject({
       message: 'etcdserver: user name is empty',
     })
-    expect(near.sent).toEqual([])
+    expect(loopback.sent).toEqual([])
   })
 
   it('requires a token for WebSocket upgrades too', async () => {

@@ -11,7 +11,7 @@ import { rounds } from '../../harness/seed.ts'
 import { edge } from '../fake.ts'
 
 /** Escapes a value as OpenSSL does for RFC 2253. */
-function escaped(value: string): string {
+function escapeLikeOpenSsl(value: string): string {
   const bytes = [...Buffer.from(value)]
   return bytes
     .map((b, i) => {
@@ -24,7 +24,7 @@ function escaped(value: string): string {
 }
 
 /** Escapes a value in another form that RFC 4514 allows, leaving non-ASCII text as is. */
-function loosely(value: string): string {
+function escapeMinimally(value: string): string {
   return value.replace(/[,+"\\<>;=]|^[# ]| $/g, (c) => `\\${c}`)
 }
 
@@ -100,13 +100,20 @@ describe('the common name of a subject', () => {
 
   it('is the first CN, whatever the other attributes and the escaping', () => {
     fc.assert(
-      fc.property(names, fc.constantFrom(escaped, loosely), (rdns, written) => {
-        const dn = rdns
-          .map(([type, value, by], i) => `${i === 0 ? '' : by}${type}=${written(value)}`)
-          .join('')
-        const expected = rdns.find(([type]) => isName(type))?.[1]
-        expect(commonName(dn)).toBe(expected === undefined || expected === '' ? null : expected)
-      }),
+      fc.property(
+        names,
+        fc.constantFrom(escapeLikeOpenSsl, escapeMinimally),
+        (rdns, escapeValue) => {
+          const dn = rdns
+            .map(
+              ([type, value, separator], i) =>
+                `${i === 0 ? '' : separator}${type}=${escapeValue(value)}`,
+            )
+            .join('')
+          const expected = rdns.find(([type]) => isName(type))?.[1]
+          expect(commonName(dn)).toBe(expected === undefined || expected === '' ? null : expected)
+        },
+      ),
       { numRuns: rounds(1000, 5000) },
     )
   })
@@ -283,36 +290,36 @@ describe('a call with a client certificate', () => {
 describe("the gRPC proxy's certificate assertion", () => {
   const SECRET = 'x'.repeat(32)
   const env = { QUORATE_GRPC_SECRET: SECRET }
-  const said = (secret = SECRET): string => new Assertions(secret).token('ann')
+  const assertion = (secret = SECRET): string => new Assertions(secret).token('ann')
 
   it('identifies the user, even if the name is not valid in a header', async () => {
-    expect(await assertedUser(said(), env)).toMatchObject({ subject: 'ann' })
-    const odd = 'ü\n"\0'
-    expect(await assertedUser(new Assertions(SECRET).token(odd), env)).toMatchObject({
-      subject: odd,
+    expect(await assertedUser(assertion(), env)).toMatchObject({ subject: 'ann' })
+    const unusual = 'ü\n"\0'
+    expect(await assertedUser(new Assertions(SECRET).token(unusual), env)).toMatchObject({
+      subject: unusual,
     })
   })
 
   it('is rejected unless it is signed with the secret', async () => {
-    const [head, body, signature] = said().split('.').slice(1)
+    const [head, body, signature] = assertion().split('.').slice(1)
     const other = Buffer.from(JSON.stringify({ aud: 'quorate', sub: 'root', exp: 1e10 }))
     const none = Buffer.from('{"alg":"none"}').toString('base64url')
     const forged = [
-      said('y'.repeat(32)),
+      assertion('y'.repeat(32)),
       `certificate.${head}.${other.toString('base64url')}.${signature}`,
       `certificate.${none}.${body}.`,
       'certificate.',
     ]
     for (const token of forged) expect(await assertedUser(token, env)).toBeNull()
-    expect(await assertedUser(said(''), {})).toBeNull()
-    expect(await assertedUser(said(''), { QUORATE_GRPC_SECRET: '' })).toBeNull()
-    await expect(assertedUser(said('short'), { QUORATE_GRPC_SECRET: 'short' })).rejects.toThrow(
-      'shorter than 32',
-    )
+    expect(await assertedUser(assertion(''), {})).toBeNull()
+    expect(await assertedUser(assertion(''), { QUORATE_GRPC_SECRET: '' })).toBeNull()
+    await expect(
+      assertedUser(assertion('short'), { QUORATE_GRPC_SECRET: 'short' }),
+    ).rejects.toThrow('shorter than 32')
     const tooShort = 'x'.repeat(MIN_SECRET_CHARS - 1)
-    await expect(assertedUser(said(tooShort), { QUORATE_GRPC_SECRET: tooShort })).rejects.toThrow(
-      'shorter than 32',
-    )
+    await expect(
+      assertedUser(assertion(tooShort), { QUORATE_GRPC_SECRET: tooShort }),
+    ).rejects.toThrow('shorter than 32')
   })
 
   it('expires after ten minutes and is renewed before that', async () => {
@@ -331,7 +338,7 @@ describe("the gRPC proxy's certificate assertion", () => {
 
   it('is treated like a certificate that Cloudflare verified, even on loopback', async () => {
     const { app, asked } = edge()
-    const ask = async (token: string) => {
+    const statusWith = async (token: string) => {
       const headers = { authorization: token }
       const request = new Request('http://127.0.0.1/v3/kv/range', {
         method: 'POST',
@@ -340,10 +347,10 @@ describe("the gRPC proxy's certificate assertion", () => {
       })
       return (await app.fetch(request, { ...env, QUORATE_ROOT_PASSWORD: 'opensesame' })).status
     }
-    expect(await ask(said())).toBe(200)
+    expect(await statusWith(assertion())).toBe(200)
     expect(asked[0]).toMatchObject({ verified: { user: 'ann', revision: 0 }, authRequired: true })
-    expect(await ask(said('y'.repeat(32)))).toBe(401)
+    expect(await statusWith(assertion('y'.repeat(32)))).toBe(401)
     // A certificate without a common name.
-    expect(await ask(new Assertions(SECRET).token(''))).toBe(400)
+    expect(await statusWith(new Assertions(SECRET).token(''))).toBe(400)
   })
 })

@@ -14,13 +14,13 @@ useCheapHashing()
 
 const SECRET = 's'.repeat(32)
 const PASSWORD = 'a long password'
-const CLOSED = { QUORATE_GRPC_SECRET: SECRET, QUORATE_ROOT_PASSWORD: PASSWORD }
-const port = new Assertions(SECRET)
+const AUTH_REQUIRED = { QUORATE_GRPC_SECRET: SECRET, QUORATE_ROOT_PASSWORD: PASSWORD }
+const proxy = new Assertions(SECRET)
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['Date'] }))
 afterEach(() => void vi.useRealTimers())
 
-async function addressBy(assertion: string, env: Env = CLOSED): Promise<string | null> {
+async function resolveAddress(assertion: string, env: Env = AUTH_REQUIRED): Promise<string | null> {
   const members = new Fake(healthy)
   let address: string | null = null
   const app = new App<Env>({
@@ -46,28 +46,28 @@ async function addressBy(assertion: string, env: Env = CLOSED): Promise<string |
 
 it('takes an address only from an address assertion that the proxy signed', async () => {
   const signed = new Assertions(SECRET).address('192.0.2.1')
-  expect(await addressBy(signed)).toBe('192.0.2.1')
+  expect(await resolveAddress(signed)).toBe('192.0.2.1')
   const forged = [
     '192.0.2.1',
     new Assertions('t'.repeat(32)).address('192.0.2.1'),
-    port.token('192.0.2.1').replace('certificate.', ''),
+    proxy.token('192.0.2.1').replace('certificate.', ''),
   ]
-  for (const assertion of forged) expect(await addressBy(assertion)).toBe('198.51.100.1')
-  expect(await addressBy(new Assertions('').address('192.0.2.1'), {})).toBe('198.51.100.1')
+  for (const assertion of forged) expect(await resolveAddress(assertion)).toBe('198.51.100.1')
+  expect(await resolveAddress(new Assertions('').address('192.0.2.1'), {})).toBe('198.51.100.1')
   vi.setSystemTime(Date.now() + 601_000)
-  expect(await addressBy(signed)).toBe('198.51.100.1')
+  expect(await resolveAddress(signed)).toBe('198.51.100.1')
 })
 
 it('exempts local clients only if there is no root password', async () => {
-  const local = port.address('127.0.0.1')
-  expect(await addressBy(local)).toBe('127.0.0.1')
-  expect(await addressBy(local, { QUORATE_GRPC_SECRET: SECRET })).toBeNull()
+  const local = proxy.address('127.0.0.1')
+  expect(await resolveAddress(local)).toBe('127.0.0.1')
+  expect(await resolveAddress(local, { QUORATE_GRPC_SECRET: SECRET })).toBeNull()
 })
 
 it('limits invalid tokens by address, and never locks out a token it has issued', async () => {
-  const d = new Deployment(CLOSED, LOCAL_ORIGIN)
+  const d = new Deployment(AUTH_REQUIRED, LOCAL_ORIGIN)
   await d.ok('/clusters/default', {}, { authorization: `Basic ${b64(`root:${PASSWORD}`)}` })
-  const from = (address: string) => ({ [CLIENT_HEADER]: port.address(address) })
+  const from = (address: string) => ({ [CLIENT_HEADER]: proxy.address(address) })
   const status = async (address: string, authorization: string) =>
     (await d.json('POST', '/v3/kv/range', { key: 'aw==' }, { ...from(address), authorization }))[0]
   const invalid = 'abcdefghijklmnop.1'
