@@ -322,14 +322,14 @@ class World {
     loop.clear()
     const files: {
       readonly snapshot: RecordedSnapshot
-      readonly describe: State
+      readonly state: State
       readonly file: Uint8Array
     }[] = []
     for (const snapshot of this.backups.snapshots) {
       const state = stateAt(checker.committed, snapshot.index)
       files.push({
         snapshot,
-        describe: state,
+        state,
         file: await buildSnapshotFile(snapshot, state),
       })
     }
@@ -337,14 +337,10 @@ class World {
     // A cluster restored with an alarm rejects writes until it is disarmed.
     const withoutAlarms = files.filter(({ snapshot }) => !snapshot.alarmed)
     // Prefer snapshots with leases that will expire after the restore.
-    const withShortLeases = withoutAlarms.filter(({ describe: state }) =>
+    const withShortLeases = withoutAlarms.filter(({ state }) =>
       [...state.model.leases.values()].some((ttl) => ttl < LONG_TTL),
     )
-    const {
-      snapshot,
-      describe: state,
-      file,
-    } = new Prng(options.seed, 'what to restore').pick(
+    const { snapshot, state, file } = new Prng(options.seed, 'what to restore').pick(
       withShortLeases.length > 0 ? withShortLeases : withoutAlarms,
     )
     const scenario = new RestoreScenario(
