@@ -264,7 +264,7 @@ export class Nemesis {
   }
 
   async #inject(
-    { name, inject: harm }: FaultKind,
+    { name, inject }: FaultKind,
     targets: readonly Member[],
     prng: Prng,
   ): Promise<void> {
@@ -273,7 +273,7 @@ export class Nemesis {
     this.#log(name, names)
     const others = this.#cluster.members.filter((member) => !targets.includes(member))
     try {
-      await harm({ cluster: this.#cluster, prng, targets, others })
+      await inject({ cluster: this.#cluster, prng, targets, others })
     } catch (error) {
       this.violations.push(`${name}: the cluster did not recover: ${error}`)
     }

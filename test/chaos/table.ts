@@ -56,8 +56,8 @@ export function formatTable(results: readonly (readonly [name: string, result: R
         columns.map(({ rows }) => {
           const row = rows.get(kind)
           if (row === undefined) return '-'
-          const { count: times, outage: silence } = row
-          return `${times === 0 ? '' : `${times} x `}${seconds(silence).padStart(7)}`
+          const { count, outage } = row
+          return `${count === 0 ? '' : `${count} x `}${seconds(outage).padStart(7)}`
         }),
       ),
     ),

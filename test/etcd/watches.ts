@@ -289,7 +289,7 @@ await drain()
 let passed = 0
 let failed = 0
 let compared = 0
-for (const { etcd: want, quorate: got, transport: way, requests } of pairs) {
+for (const { etcd: want, quorate: got, transport, requests } of pairs) {
   for (const id of new Set([...want.received.keys(), ...got.received.keys()])) {
     const [a, b] = [want.received.get(id) ?? [], got.received.get(id) ?? []]
     compared += a.length
@@ -298,7 +298,7 @@ for (const { etcd: want, quorate: got, transport: way, requests } of pairs) {
     else if (failed++ < MAX_REPORTED) {
       const position = at < 0 ? a.length : at
       console.log(
-        `--- ${way}, watch ${id} of ${canon(requests)}, at ${position} of ${a.length} and ${b.length}`,
+        `--- ${transport}, watch ${id} of ${canon(requests)}, at ${position} of ${a.length} and ${b.length}`,
       )
       console.log(`  etcd     ${a[position]}\n  quorate  ${b[position]}`)
     }
