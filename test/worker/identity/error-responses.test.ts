@@ -1,6 +1,6 @@
 /**
- * The errors of a deployment that requires authentication. They must not let a remote client fill
- * the log, learn which clusters and members exist, or lock out other users.
+ * Error responses from a deployment that requires authentication. They must not let a remote client
+ * flood the log, learn which clusters and members exist, or lock out other users.
  */
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { NETWORK_TOKEN_BURST } from '../../../src/limits.ts'
@@ -23,7 +23,7 @@ const deployment = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_OR
 const memberLog = deployment.cluster.log
 let calls = 0
 
-/** Each request comes from a new network, unless `more` sets the address. */
+/** Sends a POST. Each request comes from a new network, unless `extraHeaders` sets the address. */
 async function send(path: string, body = '', more: object = {}) {
   const headers = { 'cf-connecting-ip': `203.0.${++calls >> 8}.${calls & 255}`, ...more }
   const response = await deployment.fetch(path, { method: 'POST', headers, body })
@@ -50,19 +50,19 @@ const REQUESTS: readonly (readonly [
   status: number,
   message: string,
 ])[] = [
-  ['a name of 1 MB logs in', '/v3/auth/authenticate', login(LONG, 'x'), {}, 400, FAILED],
+  ['a login with a 1 MB name', '/v3/auth/authenticate', login(LONG, 'x'), {}, 400, FAILED],
   [
-    'a name of 1 MB at one member',
+    'a login with a 1 MB name at a specific member',
     '/members/m1/v3/auth/authenticate',
     login(LONG, 'x'),
     {},
     400,
     FAILED,
   ],
-  ['a password of 1 MB', '/v3/auth/authenticate', login('root', LONG), {}, 400, FAILED],
-  ['no name', '/v3/auth/authenticate', login('', 'x'), {}, 400, FAILED],
+  ['a login with a 1 MB password', '/v3/auth/authenticate', login('root', LONG), {}, 400, FAILED],
+  ['a login with an empty name', '/v3/auth/authenticate', login('', 'x'), {}, 400, FAILED],
   [
-    'a name of 6 kB as Basic',
+    'Basic auth with a 6 kB name',
     '/clusters/made',
     '',
     { authorization: `Basic ${btoa(`${'n'.repeat(6000)}:x`)}` },
@@ -90,7 +90,7 @@ const REQUESTS: readonly (readonly [
     ).map(
       ([path, body, status, message]) =>
         [
-          `${prefix} ${path} of ${body.length}, bad token`,
+          `${prefix} ${path} with ${body.length} bytes and a bad token`,
           `${prefix}/v3/${path}`,
           body,
           BAD,

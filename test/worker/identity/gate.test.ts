@@ -38,7 +38,7 @@ const CLOSED = [
   '[fe80::1]',
   '1270.0.0.1',
 ]
-/** What a Host header may hold that is none. */
+/** Host header values that are not valid hosts. */
 const NONE = [
   '',
   ':2379',
@@ -54,10 +54,12 @@ const NONE = [
   `${'a'.repeat(300)}.localhost`,
 ]
 
-it.each(OPEN)('%s is this machine', (authority) => expect(isLoopback(authority)).toBe(true))
-it.each([...CLOSED, ...NONE])('%s is not', (authority) => expect(isLoopback(authority)).toBe(false))
-it.each(NONE)('a request for %j, which is no host, is refused as such, wherever', (authority) => {
-  for (const env of [{}, { QUORATE_OPEN: 'true' }, { QUORATE_ROOT_PASSWORD: 'of the owner' }]) {
+it.each(OPEN)('%s is a loopback host', (authority) => expect(isLoopback(authority)).toBe(true))
+it.each([...CLOSED, ...NONE])('%s is not a loopback host', (authority) =>
+  expect(isLoopback(authority)).toBe(false),
+)
+it.each(NONE)('rejects the invalid host %j in every access mode', (authority) => {
+  for (const env of [{}, { QUORATE_OPEN: 'true' }, { QUORATE_ROOT_PASSWORD: 'admin password' }]) {
     const request = new Request('http://localhost/')
     expect(
       checkHostAccess({ method: 'GET', headers: request.headers, request }, authority, env),
@@ -68,7 +70,7 @@ it.each(NONE)('a request for %j, which is no host, is refused as such, wherever'
   }
 })
 
-describe('a deployment nobody opened', () => {
+describe('a deployment with no access configured rejects remote requests', () => {
   const tries: [string, string, Record<string, string>][] = [
     ['POST', '/v3/kv/range', {}],
     ['POST', '/v3/kv/put', { host: 'localhost' }],
@@ -117,7 +119,7 @@ describe('a deployment nobody opened', () => {
     }
   })
 
-  it('is open once its owner says so', async () => {
+  it('unless QUORATE_OPEN is true', async () => {
     const { fetch } = edge()
     expect(
       (await fetch('https://quorate.example.workers.dev/version', {}, { QUORATE_OPEN: 'true' }))
@@ -126,7 +128,7 @@ describe('a deployment nobody opened', () => {
   })
 })
 
-describe('a cluster on the machine of who looks at a page', () => {
+describe('a local cluster and requests from web pages', () => {
   const LOCAL = 'http://localhost:2379'
   const ask = async (
     headers: Record<string, string>,
@@ -162,7 +164,7 @@ describe('a cluster on the machine of who looks at a page', () => {
     ['GET', '/metrics', {}],
     ['GET', '/v3/watch', { upgrade: 'websocket' }],
   ]
-  it.each(foreign)('refuses what a page of %j sends', async (origin) => {
+  it.each(foreign)('rejects requests from the origin %j', async (origin) => {
     for (const [method, path, more] of tries) {
       const { status, asked, response } = await ask({ origin, ...more }, { method, path })
       expect([path, status, asked]).toEqual([path, 403, 0])
@@ -179,7 +181,7 @@ describe('a cluster on the machine of who looks at a page', () => {
     'http://127.0.0.1:8080',
     'http://app.localhost:3000',
     'http://[::1]:3000',
-  ])('takes what a page of %s sends', async (origin) => {
+  ])('accepts requests from the origin %s', async (origin) => {
     for (const [method, path, more] of tries.slice(0, 4))
       expect([path, (await ask({ origin, ...more }, { method, path })).status]).not.toEqual([
         path,
@@ -187,7 +189,7 @@ describe('a cluster on the machine of who looks at a page', () => {
       ])
   })
 
-  it('refuses a page that has made its own name lead here', async () => {
+  it('rejects DNS rebinding', async () => {
     for (const url of [
       'http://evil.example:2379',
       'http://rebind.it',
@@ -202,22 +204,25 @@ describe('a cluster on the machine of who looks at a page', () => {
   })
 
   it.each<[string, Record<string, string>]>([
-    ['a name of his own as Host', { host: 'evil.example:2379' }],
-    ['a Host that is none', { host: 'a b' }],
-    ['an address that a proxy saw', { 'x-forwarded-for': '203.0.113.5' }],
-    ['one behind another', { 'x-forwarded-for': '127.0.0.1, 203.0.113.5' }],
-    ['one in IPv6', { 'x-forwarded-for': '2001:db8::1' }],
-    ['one that passes for ours', { 'x-forwarded-for': '127.0.0.1.evil.example' }],
-    ['none, of which a proxy says so', { 'x-forwarded-for': 'unknown' }],
-    ['another header of proxies', { 'x-real-ip': '203.0.113.5' }],
-    ['one that a proxy wrote down anew', { forwarded: 'for=203.0.113.5;proto=https' }],
-    ['one of two', { forwarded: 'for=127.0.0.1, for="[2001:db8::1]:4711"' }],
-    ['one that is hidden', { forwarded: 'for=_hidden' }],
-    ['a header that can’t be read', { forwarded: '203.0.113.5' }],
-    ['Cloudflare’s word', { 'cf-connecting-ip': '203.0.113.5' }],
-    ['Cloudflare’s other word', { 'true-client-ip': '203.0.113.5' }],
-    ['the host that he asked a proxy for', { 'x-forwarded-host': 'app.example' }],
-  ])('refuses what is passed on for who is elsewhere: %s', async (_, headers) => {
+    ['a remote Host', { host: 'evil.example:2379' }],
+    ['an invalid Host', { host: 'a b' }],
+    ['X-Forwarded-For', { 'x-forwarded-for': '203.0.113.5' }],
+    ['X-Forwarded-For with several hops', { 'x-forwarded-for': '127.0.0.1, 203.0.113.5' }],
+    ['X-Forwarded-For with IPv6', { 'x-forwarded-for': '2001:db8::1' }],
+    [
+      'X-Forwarded-For with a name that resembles loopback',
+      { 'x-forwarded-for': '127.0.0.1.evil.example' },
+    ],
+    ['X-Forwarded-For with an unknown address', { 'x-forwarded-for': 'unknown' }],
+    ['X-Real-IP', { 'x-real-ip': '203.0.113.5' }],
+    ['Forwarded', { forwarded: 'for=203.0.113.5;proto=https' }],
+    ['Forwarded with several hops', { forwarded: 'for=127.0.0.1, for="[2001:db8::1]:4711"' }],
+    ['Forwarded with an obfuscated address', { forwarded: 'for=_hidden' }],
+    ['a malformed Forwarded', { forwarded: '203.0.113.5' }],
+    ['CF-Connecting-IP', { 'cf-connecting-ip': '203.0.113.5' }],
+    ['True-Client-IP', { 'true-client-ip': '203.0.113.5' }],
+    ['X-Forwarded-Host', { 'x-forwarded-host': 'app.example' }],
+  ])('rejects a request that was proxied for a remote client: %s', async (_, headers) => {
     for (const [method, path] of tries) {
       const { status, asked, response } = await ask(headers, { method, path })
       expect([path, status, asked]).toEqual([path, 403, 0])
@@ -227,7 +232,7 @@ describe('a cluster on the machine of who looks at a page', () => {
       })
     }
     expect((await ask(headers, { env: { QUORATE_OPEN: 'true' } })).status).toBe(200)
-    // By gRPC it is found out by the server in front, which has to see the same.
+    // For gRPC calls, the gRPC proxy performs this check, and it must agree with the edge.
     if (headers.host === undefined) expect(isForwarded(headers)).toBe(true)
   })
 
@@ -238,15 +243,15 @@ describe('a cluster on the machine of who looks at a page', () => {
     { 'x-forwarded-for': '127.0.0.1, ::1, ::ffff:127.0.0.1', 'x-real-ip': '127.0.0.1:4711' },
     { 'x-forwarded-host': 'app.localhost:5173', 'x-forwarded-proto': 'https' },
     { forwarded: 'for=127.0.0.1;host=localhost:5173;proto=http, for="[::1]:4711"' },
-  ])('takes what a proxy on this machine passes on for this machine: %j', async (headers) => {
+  ])('accepts a request that a local proxy forwards for a local client: %j', async (headers) => {
     expect((await ask(headers)).status).toBe(200)
   })
 
-  it('refuses what a page elsewhere has it get, without an origin', async () => {
+  it('rejects a cross-site GET without an Origin header', async () => {
     for (const path of ['/metrics', '/snapshot', '/version', '/clusters', '/health']) {
       for (const site of ['cross-site', 'whatever']) {
         const headers = { 'sec-fetch-site': site, 'sec-fetch-mode': 'no-cors' }
-        for (const env of [{}, { QUORATE_ROOT_PASSWORD: 'of the owner' }]) {
+        for (const env of [{}, { QUORATE_ROOT_PASSWORD: 'admin password' }]) {
           expect([path, (await ask(headers, { method: 'GET', path, env })).status]).toEqual([
             path,
             403,
@@ -263,10 +268,11 @@ describe('a cluster on the machine of who looks at a page', () => {
     }
   })
 
-  it('refuses a browser to which wrangler dev has shown another name', async () => {
+  it('rejects a browser request whose hostname wrangler dev may have rewritten', async () => {
     const browser = { 'cf-connecting-ip': '127.0.0.1', 'accept-language': 'en' }
     expect((await ask(browser, { method: 'GET', path: '/snapshot' })).status).toBe(403)
-    // It says so to a name that it takes for its own machine; and what is no browser says neither.
+    // Browsers send Sec-Fetch-* headers to hostnames that they consider local. Other clients send
+    // neither those nor Accept-Language.
     for (const fits of [
       { ...browser, 'sec-fetch-site': 'none' },
       { ...browser, 'sec-fetch-mode': 'cors' },
@@ -276,9 +282,12 @@ describe('a cluster on the machine of who looks at a page', () => {
     }
   })
 
-  describe('behind wrangler dev, which shows any name that a page has it show', () => {
+  describe('behind wrangler dev, which hides the hostname that the client requested', () => {
     const GZIP = 'gzip, deflate'
-    /** As it comes from there: what a browser, or a tool, says of itself, and what it takes. */
+    /**
+     * Sends a GET as wrangler dev would forward it, with the client's user agent and accepted
+     * encodings.
+     */
     const get = async (
       url: string,
       agent: string,
@@ -311,14 +320,17 @@ describe('a cluster on the machine of who looks at a page', () => {
       ['Mozilla/5.0', 'identity', { range: 'bytes=0-' }],
       ['curl/8.5.0', GZIP, { 'accept-language': 'en' }],
       ['curl/8.5.0', '', { 'mf-cf-blob': '{"clientAcceptEncoding":""}' }],
-    ])('refuses a page as %s that takes %s and says %j', async (agent, encodings, more) => {
-      for (const path of ['/snapshot', '/metrics', '/clusters', '/version']) {
-        expect(await get(LOCAL + path, agent, encodings, more)).toMatchObject({
-          status: 403,
-          asked: 0,
-        })
-      }
-    })
+    ])(
+      'rejects a browser with user agent %s, encodings %s and headers %j',
+      async (agent, encodings, more) => {
+        for (const path of ['/snapshot', '/metrics', '/clusters', '/version']) {
+          expect(await get(LOCAL + path, agent, encodings, more)).toMatchObject({
+            status: 403,
+            asked: 0,
+          })
+        }
+      },
+    )
 
     it.each<[string, string, Record<string, string>]>([
       ['curl/8.5.0', '', {}],
@@ -330,7 +342,7 @@ describe('a cluster on the machine of who looks at a page', () => {
         'gzip, deflate, br, zstd',
         { 'sec-fetch-site': 'none', 'accept-language': 'en' },
       ],
-    ])('lets %s in, which takes %j', async (agent, encodings, more) => {
+    ])('accepts the user agent %s with encodings %j', async (agent, encodings, more) => {
       expect(await get(`${LOCAL}/version`, agent, encodings, more)).toMatchObject({
         status: 200,
         location: null,
@@ -344,7 +356,7 @@ describe('a cluster on the machine of who looks at a page', () => {
       ['', GZIP, {}],
       ['', 'identity', { range: 'bytes=0-' }],
     ])(
-      'sends %j, which takes %s as a browser does, to the name that it calls, and knows who was there',
+      'redirects %j, whose encodings %s resemble a browser, to localhost with a secret',
       async (agent, encodings, more) => {
         const url = `${LOCAL}/health?serializable=true`
         const { status, location, text, asked } = await get(url, agent, encodings, more)
@@ -356,7 +368,7 @@ describe('a cluster on the machine of who looks at a page', () => {
           status: 200,
           location: null,
         })
-        // Another word is none, and tells nothing of the right one's place.
+        // A wrong secret gets the same redirect as a missing one.
         const guess = String(location).replace(/[0-9a-f]{32}$/, '0'.repeat(32))
         expect(await get(guess, agent, encodings, more)).toEqual({
           status: 307,
@@ -364,7 +376,7 @@ describe('a cluster on the machine of who looks at a page', () => {
           text: '',
           asked: 0,
         })
-        // A page that is led there shows where it comes from.
+        // A page that follows the redirect reveals its origin.
         const led = await get(String(location), agent, encodings, {
           ...more,
           origin: 'http://page.example:2379',
@@ -373,8 +385,8 @@ describe('a cluster on the machine of who looks at a page', () => {
       },
     )
 
-    it('sends nobody anywhere who needs a token, or where everybody may', async () => {
-      for (const env of [{ QUORATE_OPEN: 'true' }, { QUORATE_ROOT_PASSWORD: 'of the owner' }]) {
+    it('does not redirect if the deployment is open or requires authentication', async () => {
+      for (const env of [{ QUORATE_OPEN: 'true' }, { QUORATE_ROOT_PASSWORD: 'admin password' }]) {
         expect(await get(`${LOCAL}/version`, 'node', GZIP, {}, env)).toMatchObject({
           status: 200,
           location: null,
@@ -382,7 +394,7 @@ describe('a cluster on the machine of who looks at a page', () => {
       }
     })
 
-    it('asks none of it where there is no wrangler dev', async () => {
+    it('skips these checks outside wrangler dev', async () => {
       const { fetch } = edge()
       const headers = { 'user-agent': 'Mozilla/5.0', 'accept-encoding': GZIP, range: 'bytes=0-' }
       for (const more of [{}, { 'cf-connecting-ip': '127.0.0.1' }]) {
@@ -393,7 +405,7 @@ describe('a cluster on the machine of who looks at a page', () => {
     })
   })
 
-  it('takes what no page sends, and any page where it is told to', async () => {
+  it('accepts non-browser requests, and any origin or host if QUORATE_OPEN is set', async () => {
     expect((await ask({})).status).toBe(200)
     expect(
       (await ask({ origin: 'https://app.example' }, { env: { QUORATE_OPEN: 'true' } })).status,
@@ -404,7 +416,7 @@ describe('a cluster on the machine of who looks at a page', () => {
   })
 })
 
-it('a deployment that is open takes pages of all origins, as etcd does', async () => {
+it('an open deployment accepts all origins, as etcd does', async () => {
   const { fetch } = edge()
   const headers = { origin: 'https://app.example' }
   const response = await fetch(
@@ -413,7 +425,7 @@ it('a deployment that is open takes pages of all origins, as etcd does', async (
     { QUORATE_OPEN: 'true' },
   )
   expect([response.status, response.headers.get('access-control-allow-origin')]).toEqual([200, '*'])
-  // What is sent unasked, cookies and passwords, no page may use: there is no
-  // access-control-allow-credentials.
+  // Without Access-Control-Allow-Credentials, pages cannot use the cookies and passwords that
+  // browsers attach automatically.
   expect(response.headers.get('access-control-allow-credentials')).toBeNull()
 })

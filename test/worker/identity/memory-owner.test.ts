@@ -19,7 +19,7 @@ test("all of a user's tokens draw from one share", async () => {
   expect(ownerOf(root, 'other')).toEqual({ cluster: '', principal: NETWORK })
 })
 
-test("invented tokens draw from their network's share", async () => {
+test("forged tokens draw from their network's share", async () => {
   const { d } = await authDeployment()
   await d.errorMessage('/v3/kv/range', { key: b64('k') }, withToken('invented.1'))
   expect(ownerOf('invented.1')).toEqual({ cluster: '', principal: NETWORK })

@@ -19,13 +19,13 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('no more wrong passwords are remembered than the limit says, the last ones', () => {
+it('remembers only the latest MAX_WRONG_PASSWORDS wrong passwords', () => {
   for (let i = 0; i <= MAX_WRONG_PASSWORDS; i++) rememberWrong(`wrong${i}`)
   expect([0, 1, MAX_WRONG_PASSWORDS].map((i) => wasWrong(`wrong${i}`))).toEqual([false, true, true])
 })
 
-describe('guessing', () => {
-  /** Where addresses mean something. */
+describe('password guessing', () => {
+  /** Returns a remote deployment, which trusts client addresses. */
   const away = () => authDeployment({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
   const from = (address: string, more: Record<string, string> = {}) => ({
     'cf-connecting-ip': address,
@@ -44,14 +44,14 @@ describe('guessing', () => {
     return statuses
   }
   beforeEach(() => {
-    // The clock stands still, so that not one try more is gained.
+    // Freeze the clock so that the rate limiters do not refill.
     const now = Date.now()
     vi.spyOn(Date, 'now').mockImplementation(() => now)
     // Sending thousands of audit lines to the reporter is slow.
     vi.spyOn(console, 'info').mockImplementation(() => {})
   })
 
-  it('is slowed down for a user, wherever it comes from; not by those who know, and not for other users', async () => {
+  it('limits failed logins per user across addresses, without affecting other users', async () => {
     const { d, root } = await away()
     const [name, other] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
@@ -63,7 +63,7 @@ describe('guessing', () => {
     await d.login(other, 'right')
   })
 
-  it('does not keep a user out of where the user has been before', async () => {
+  it('does not lock a user out of a network that they have logged in from', async () => {
     const { d, root } = await away()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
@@ -83,7 +83,7 @@ describe('guessing', () => {
     )
     expect(await login('198.51.100.9')).toEqual([429])
     expect(await login('2001:db8:1:2:ffff::9')).toEqual([200])
-    // Who guesses from there has as many tries as anybody, and no more.
+    // Guesses from that network have their own limit of the same size.
     const statuses = await tries(
       d,
       USER_LOGIN_BURST + 1,
@@ -93,7 +93,7 @@ describe('guessing', () => {
     expect(statuses).toEqual([...new Array(USER_LOGIN_BURST).fill(400), 429])
   })
 
-  it('is not what a client does that goes on with an old password: nobody is kept out for it', async () => {
+  it('does not count repeats of the same wrong password as guesses', async () => {
     const { d, root } = await away()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'old' }, withToken(root))
@@ -108,45 +108,42 @@ describe('guessing', () => {
     const times = USER_LOGIN_BURST + 5
     expect(await login(times, 'old', '192.0.2.77')).toEqual(new Array(times).fill(400))
     expect(await login(1, 'new', '192.0.2.78')).toEqual([200])
-    // What was wrong once may be right by now.
+    // A password that was wrong earlier may have become correct.
     await d.ok('/v3/auth/user/changepw', { name, password: 'old' }, withToken(root))
     expect(await login(1, 'old', '192.0.2.77')).toEqual([200])
   })
 
   it.each([
-    ['to ask for the user', Method.AUTH_RECORD],
-    ['to make a token', Method.AUTHENTICATE],
-  ])(
-    'is not what clients do whose cluster has no leader %s: they hear so, and log in when it has one',
-    async (_, method) => {
-      const name = uniqueName()
-      let hasLeader = true
-      const { d, root } = await away()
-      d.intercept = (call, route) => {
-        if (hasLeader || call.method !== method) return route()
-        // A member takes back what it has counted itself when it is asked for the token.
-        d.cluster.m1.relay({ method: Method.AUTH_RIGHT, body: bytes(name) })
-        return Promise.reject(Errors.noLeader())
-      }
-      await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
-      const login = (times: number) =>
-        tries(
-          d,
-          times,
-          () => ({ name, password: 'right' }),
-          () => from('192.0.2.99'),
-        )
-      hasLeader = false
-      const times = NETWORK_LOGIN_BURST + 1
-      expect(await login(times)).toEqual(new Array(times).fill(503))
-      hasLeader = true
-      expect(await login(1)).toEqual([200])
-    },
-  )
+    ['the user lookup', Method.AUTH_RECORD],
+    ['token creation', Method.AUTHENTICATE],
+  ])('does not count logins that fail for lack of a leader during %s', async (_, method) => {
+    const name = uniqueName()
+    let hasLeader = true
+    const { d, root } = await away()
+    d.intercept = (call, route) => {
+      if (hasLeader || call.method !== method) return route()
+      // A real member refunds its own count of the attempt when it receives the token request.
+      d.cluster.m1.relay({ method: Method.AUTH_RIGHT, body: bytes(name) })
+      return Promise.reject(Errors.noLeader())
+    }
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
+    const login = (times: number) =>
+      tries(
+        d,
+        times,
+        () => ({ name, password: 'right' }),
+        () => from('192.0.2.99'),
+      )
+    hasLeader = false
+    const times = NETWORK_LOGIN_BURST + 1
+    expect(await login(times)).toEqual(new Array(times).fill(503))
+    hasLeader = true
+    expect(await login(1)).toEqual([200])
+  })
 
   it.each([
     ['an address', (): string => '192.0.2.7', '192.0.2.8', {}],
-    ['a network of IPv6', (i: number): string => `2001:db8:0:7:${i}::${i}`, '2001:db8:0:8::1', {}],
+    ['an IPv6 network', (i: number): string => `2001:db8:0:7:${i}::${i}`, '2001:db8:0:8::1', {}],
     [
       'the Workers of one zone',
       (): string => '2a06:98c0:3600::103',
@@ -154,7 +151,7 @@ describe('guessing', () => {
       { 'cf-worker': 'evil.example' },
     ],
   ])(
-    'is slowed down for %s, whomever it tries; a member is not even asked, and others are not slowed down',
+    'limits %s across all users, without calling a member or affecting its neighbors',
     async (_, address, neighbour, more) => {
       const { d } = await away()
       const unknown = () => ({ name: uniqueName(), password: 'x' })
@@ -175,7 +172,7 @@ describe('guessing', () => {
     },
   )
 
-  it('an address that anybody could say, on a laptop, is not believed', async () => {
+  it('ignores client addresses on loopback, where they can be forged', async () => {
     const { d, root } = await authDeployment({ QUORATE_OPEN: 'true' })
     await tries(
       d,
@@ -190,7 +187,7 @@ describe('guessing', () => {
     await d.ok('/v3/auth/role/delete', { role: 'r' }, withToken(root))
   })
 
-  it("at the owner's password counts too, and the owner is not kept out of where the owner has been", async () => {
+  it('limits guesses at the admin password, but does not lock the admin out of a known network', async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
     const d = Deployment.single(env, REMOTE_ORIGIN)
     const ask = async (password: string, address: string, origin?: string) => {
@@ -208,7 +205,8 @@ describe('guessing', () => {
     expect(given).toBeLessThanOrEqual(USER_LOGIN_BURST + 1)
     expect(await ask('the right one', '203.0.113.2')).toBe(429)
     expect(await ask('the right one', '203.0.113.1')).toBe(200)
-    // A browser says it by itself for any page's request: that is not the owner's word.
+    // Browsers attach Basic credentials automatically, so they do not count in a cross-origin
+    // request.
     expect(await ask('the right one', '203.0.113.1', 'https://evil.example')).toBe(401)
     expect(await ask('the right one', '203.0.113.1', REMOTE_ORIGIN)).toBe(200)
     expect(
@@ -216,11 +214,11 @@ describe('guessing', () => {
     ).toBe(401)
   })
 
-  it("a browser's own word for the owner does not count in what another page has it get", async () => {
+  it('ignores Basic credentials that a browser attaches to a request from another site', async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
     const d = Deployment.single(env, REMOTE_ORIGIN)
     const ask = async (site: string | null, path = '/metrics') => {
-      // Known from the test before.
+      // The previous test made this a known network.
       const known = from('203.0.113.1')
       const headers = {
         authorization: `Basic ${b64('root:the right one')}`,
@@ -235,7 +233,7 @@ describe('guessing', () => {
       expect([site, await ask(site)]).toEqual([site, 200])
   })
 
-  it('nobody can have passwords hashed without end', async () => {
+  it('limits password hashing per network', async () => {
     const d = Deployment.single({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
     const statuses = []
     for (let i = 0; i < NETWORK_HASH_BURST + 1; i++) {

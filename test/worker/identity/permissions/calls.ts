@@ -1,7 +1,7 @@
 /**
- * Calls of etcd's API, each to be made by everybody in turn: who may do what, where it is easily
- * got wrong. All are made in this order at one server, so a call may have changed what the next one
- * finds. `table.ts` makes them; `calls.ndjson` has what etcd said.
+ * The permission matrix: etcd API calls whose authorization is easy to get wrong, each made by
+ * every caller in turn. They run in order against one server, so a call can change the state that
+ * later calls see. `table.ts` runs them, and `calls.ndjson` holds etcd's responses.
  */
 import type { Api } from '../../../harness/api.ts'
 import { b64 } from '../../../harness/encoding.ts'
@@ -10,7 +10,10 @@ import { BAD_TOKEN, enableAuth, logIn } from '../../../harness/users.ts'
 export const WHO = ['none', 'bad', 'low', 'alice', 'all', 'root'] as const
 export type Who = (typeof WHO)[number]
 
-/** `$who` and `$n` in a key, a name or an id: the caller, and his number. */
+/**
+ * A named request. In keys, names and IDs, `$who` stands for the caller and `$n` for the caller's
+ * index.
+ */
 export type Call = readonly [name: string, path: string, body: object]
 
 type Span = readonly [key: string, end?: string]
@@ -23,7 +26,9 @@ const [ALL, FROM_A]: Span[] = [
   ['a', '\0'],
 ] as [Span, Span]
 
-/** Of alice's ranges: inside, at their edges, across them, outside. */
+/**
+ * Key ranges that are inside, at the boundary of, across and outside the ranges granted to alice.
+ */
 const SPANS: Readonly<Record<string, Span>> = {
   'a/1': ['a/1'],
   'a to b': ['a', 'b'],
@@ -237,8 +242,9 @@ export const CALLS: readonly Call[] = [
 ]
 
 /**
- * A server is made ready: keys within and without, leases with keys that alice may see (1), may not
- * (2), and none (3, 4, 5); auth on.
+ * Sets up a server and returns each caller's token. Creates keys inside and outside alice's ranges,
+ * and leases with keys that she may read (1), may not read (2) or with no keys (3, 4, 5). Then
+ * enables auth.
  */
 export async function ready(api: Api): Promise<Readonly<Partial<Record<Who, string>>>> {
   for (const ID of [1, 2, 3, 4, 5]) await api.ok('/v3/lease/grant', { ID, TTL: 6000 })

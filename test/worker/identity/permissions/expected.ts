@@ -12,9 +12,9 @@ export const RECORDED: ReadonlyMap<string, readonly string[]> = new Map(
     .map(([call, ...outcomes]) => [call, outcomes]),
 )
 
-type Difference = readonly [call: string, who: Who, outcome: string]
+type Difference = readonly [call: string, caller: Who, outcome: string]
 
-/** Where Quorate differs from etcd on purpose. */
+/** Intentional differences from etcd. */
 const DIFFERENCES: readonly Difference[] = [
   // Quorate opens no stream for an invalid token. etcd opens one and cancels the watch in it.
   ...CALLS.filter(([, path]) => path === '/v3/watch').map(
@@ -27,7 +27,7 @@ const DIFFERENCES: readonly Difference[] = [
   ['observe z', 'alice', '200 2 etcdserver: permission denied'],
 ]
 
-/** Returns the expected outcomes of a call, in the order of WHO. */
+/** Returns the expected outcomes of a call, in the order of CALLERS. */
 export function expectedOutcomes(call: string): string[] {
   return WHO.map(
     (who, i) =>

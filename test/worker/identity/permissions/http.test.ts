@@ -1,4 +1,4 @@
-/** Who may do what through the JSON API. */
+/** Runs the permission matrix through the JSON API. */
 import '../../../harness/digest.ts'
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { LOCK_CALLS_CHECK_MS, MAX_LOCK_CALLS_PER_LEASE } from '../../../../src/limits.ts'
@@ -56,7 +56,7 @@ describe.each([
 })
 
 describe('a leading byte order mark (U+FEFF) is part of a name', () => {
-  test('a user with one does not share the password of the user without', async () => {
+  test('a user with a BOM does not share the password of the user without it', async () => {
     const login = async (name: string, password: string) =>
       (await api.post('/v3/auth/authenticate', { name, password })).status
     await api.ok('/v3/auth/user/add', { name: '\ufeffalice', password: 'other' }, root)
@@ -65,7 +65,7 @@ describe('a leading byte order mark (U+FEFF) is part of a name', () => {
     expect(await login('alice', PASSWORDS.alice)).toBe(200)
   })
 
-  test('a role with one does not become root in a restore', async () => {
+  test('a role named root with a BOM does not become root in a restore', async () => {
     const mallory = { name: 'mallory', password: 'm' }
     await api.ok('/v3/auth/role/add', { name: '\ufeffroot' }, root)
     await api.ok('/v3/auth/user/add', mallory, root)

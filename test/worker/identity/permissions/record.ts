@@ -1,6 +1,7 @@
 /**
- * Makes the calls against a single-member etcd and writes the outcomes to calls.ndjson: one row per
- * call, one column per caller in WHO. Run it with `node test/worker/identity/permissions/record.ts`.
+ * Runs the calls against a single-member etcd and writes the outcomes to calls.ndjson: one row per
+ * call, one column per entry of CALLERS. Run it with `node
+ * test/worker/identity/permissions/record.ts`.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

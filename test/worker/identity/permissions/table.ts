@@ -2,17 +2,20 @@
 import type { Api } from '../../../harness/api.ts'
 import { type Call, ready, WHO, type Who } from './calls.ts'
 
-/** `200 …` and how much was seen or done; else `status code message`. */
-export type Row = readonly [call: string, ...told: string[]]
+/**
+ * A call's name and its outcome for each caller. An outcome is `200` followed by result counts, or
+ * `status code message` for an error.
+ */
+export type Row = readonly [call: string, ...outcomes: string[]]
 
-/** How a call is made: the status and first line of its answer. */
+/** Makes a call and returns the status and first line of the response. */
 export type Transport = (
   path: string,
   body: string,
   token: string | undefined,
 ) => Promise<{ readonly status: number; readonly text: string }>
 
-/** Yields a row a call, in their order. */
+/** Yields one row per call, in order. */
 export async function* table(
   api: Api,
   calls: readonly Call[],
@@ -29,7 +32,9 @@ export async function* table(
   }
 }
 
-/** `$who` stands within base64 too, so that text is filled in where it is text. */
+/**
+ * Serializes `body` and substitutes the placeholders, decoding base64 fields that contain `$who`.
+ */
 function filled(body: object, who: Who): string {
   const fill = (text: string) =>
     text.replaceAll('$who', who).replaceAll('$n', String(WHO.indexOf(who)))
@@ -99,5 +104,5 @@ function said(status: number, text: string): string {
   )
 }
 
-/** Ids of members and clusters are no two servers' the same. */
+/** Masks member and cluster IDs, which differ between servers. */
 const shown = (text: string): string => text.replace(/\b[0-9a-f]{12,20}\b/g, 'ID')
