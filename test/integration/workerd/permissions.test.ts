@@ -8,7 +8,7 @@ import { SessionClient } from '../../harness/session-client.ts'
 import { type SharedCluster, sharedCluster } from '../../harness/shared-deployment.ts'
 import { CALLS } from '../../worker/identity/permissions/calls.ts'
 import { byCaller, expectedOutcomes } from '../../worker/identity/permissions/expected.ts'
-import { type Transport, table } from '../../worker/identity/permissions/table.ts'
+import { permissionTable, type Transport } from '../../worker/identity/permissions/table.ts'
 import { callByPath } from './session-json.ts'
 
 const opened: SessionClient[] = []
@@ -38,7 +38,11 @@ describe('over a session', () => {
   const outcomes = new Map<string, string[]>()
   beforeAll(async () => {
     const cluster = await sharedCluster()
-    for await (const [call, ...row] of table(Api.at(cluster.url), CALLS, bySession(cluster)))
+    for await (const [call, ...row] of permissionTable(
+      Api.at(cluster.url),
+      CALLS,
+      bySession(cluster),
+    ))
       outcomes.set(call, row)
   }, 300_000)
 

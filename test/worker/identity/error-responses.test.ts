@@ -24,8 +24,8 @@ const memberLog = deployment.cluster.log
 let calls = 0
 
 /** Sends a POST. Each request comes from a new network, unless `extraHeaders` sets the address. */
-async function send(path: string, body = '', more: object = {}) {
-  const headers = { 'cf-connecting-ip': `203.0.${++calls >> 8}.${calls & 255}`, ...more }
+async function send(path: string, body = '', extraHeaders: object = {}) {
+  const headers = { 'cf-connecting-ip': `203.0.${++calls >> 8}.${calls & 255}`, ...extraHeaders }
   const response = await deployment.fetch(path, { method: 'POST', headers, body })
   return { status: response.status, text: await response.text(), headers: response.headers }
 }
@@ -167,13 +167,17 @@ describe('errors do not reveal whether a cluster or member exists', () => {
 })
 
 test('permission errors do not rate limit an authenticated user', async () => {
-  const as = async (name: string, password: string) => {
+  const authenticate = async (name: string, password: string) => {
     const { text } = await send('/v3/auth/authenticate', login(name, password))
     return { authorization: (JSON.parse(text) as { token: string }).token }
   }
-  const added = await send('/v3/auth/user/add', login('low', 'l'), await as('root', PASSWORD))
+  const added = await send(
+    '/v3/auth/user/add',
+    login('low', 'l'),
+    await authenticate('root', PASSWORD),
+  )
   expect(added.status).toBe(200)
-  const headers = { ...(await as('low', 'l')), 'cf-connecting-ip': '198.51.100.77' }
+  const headers = { ...(await authenticate('low', 'l')), 'cf-connecting-ip': '198.51.100.77' }
   for (let i = 0; i < NETWORK_TOKEN_BURST + 10; i++)
     expect((await send('/v3/kv/put', '{"key":"eA=="}', headers)).status).toBe(403)
   expect((await send('/v3/lease/grant', '{"TTL":60}', headers)).status).toBe(200)

@@ -4,7 +4,7 @@ import { checkHostAccess } from '../../../src/worker/http/gate.ts'
 import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { edge } from '../fake.ts'
 
-const OPEN = [
+const LOOPBACK_HOSTS = [
   'localhost',
   'LOCALHOST',
   'localhost:2379',
@@ -19,7 +19,7 @@ const OPEN = [
   '[::1]:2379',
   '0x7f.0.0.1',
 ]
-const CLOSED = [
+const REMOTE_HOSTS = [
   'quorate.example.workers.dev',
   'example.com',
   'localhost.example.com',
@@ -39,7 +39,7 @@ const CLOSED = [
   '1270.0.0.1',
 ]
 /** Host header values that are not valid hosts. */
-const NONE = [
+const INVALID_HOSTS = [
   '',
   ':2379',
   'localhost@example.com',
@@ -54,11 +54,13 @@ const NONE = [
   `${'a'.repeat(300)}.localhost`,
 ]
 
-it.each(OPEN)('%s is a loopback host', (authority) => expect(isLoopback(authority)).toBe(true))
-it.each([...CLOSED, ...NONE])('%s is not a loopback host', (authority) =>
+it.each(LOOPBACK_HOSTS)('%s is a loopback host', (authority) =>
+  expect(isLoopback(authority)).toBe(true),
+)
+it.each([...REMOTE_HOSTS, ...INVALID_HOSTS])('%s is not a loopback host', (authority) =>
   expect(isLoopback(authority)).toBe(false),
 )
-it.each(NONE)('rejects the invalid host %j in every access mode', (authority) => {
+it.each(INVALID_HOSTS)('rejects the invalid host %j in every access mode', (authority) => {
   for (const env of [{}, { QUORATE_OPEN: 'true' }, { QUORATE_ROOT_PASSWORD: 'admin password' }]) {
     const request = new Request('http://localhost/')
     expect(
@@ -71,7 +73,7 @@ it.each(NONE)('rejects the invalid host %j in every access mode', (authority) =>
 })
 
 describe('a deployment with no access configured rejects remote requests', () => {
-  const tries: [string, string, Record<string, string>][] = [
+  const requests: [string, string, Record<string, string>][] = [
     ['POST', '/v3/kv/range', {}],
     ['POST', '/v3/kv/put', { host: 'localhost' }],
     ['POST', '/v3/kv/put', { 'x-forwarded-host': 'localhost', forwarded: 'host=localhost' }],
@@ -95,7 +97,7 @@ describe('a deployment with no access configured rejects remote requests', () =>
     ['HEAD', '/version', {}],
     ['GET', '/', {}],
   ]
-  it.each(tries)('%s %s %j', async (method, path, headers) => {
+  it.each(requests)('%s %s %j', async (method, path, headers) => {
     for (const env of [
       {},
       { QUORATE_OPEN: '' },
@@ -130,7 +132,7 @@ describe('a deployment with no access configured rejects remote requests', () =>
 
 describe('a local cluster and requests from web pages', () => {
   const LOCAL = 'http://localhost:2379'
-  const ask = async (
+  const send = async (
     headers: Record<string, string>,
     { url = LOCAL, method = 'POST', path = '/v3/kv/put', env = {} } = {},
   ) => {
@@ -157,7 +159,7 @@ describe('a local cluster and requests from web pages', () => {
     'http://192.168.1.7:2379',
     'http://[::ffff:127.0.0.1]',
   ]
-  const tries: [string, string, Record<string, string>][] = [
+  const requests: [string, string, Record<string, string>][] = [
     ['POST', '/v3/kv/put', { 'content-type': 'text/plain' }],
     ['POST', '/clusters/default', {}],
     ['OPTIONS', '/v3/kv/put', { 'access-control-request-method': 'POST' }],
@@ -165,8 +167,8 @@ describe('a local cluster and requests from web pages', () => {
     ['GET', '/v3/watch', { upgrade: 'websocket' }],
   ]
   it.each(foreign)('rejects requests from the origin %j', async (origin) => {
-    for (const [method, path, more] of tries) {
-      const { status, asked, response } = await ask({ origin, ...more }, { method, path })
+    for (const [method, path, extraHeaders] of requests) {
+      const { status, asked, response } = await send({ origin, ...extraHeaders }, { method, path })
       expect([path, status, asked]).toEqual([path, 403, 0])
       expect(await response.json()).toMatchObject({
         code: 7,
@@ -182,11 +184,11 @@ describe('a local cluster and requests from web pages', () => {
     'http://app.localhost:3000',
     'http://[::1]:3000',
   ])('accepts requests from the origin %s', async (origin) => {
-    for (const [method, path, more] of tries.slice(0, 4))
-      expect([path, (await ask({ origin, ...more }, { method, path })).status]).not.toEqual([
+    for (const [method, path, extraHeaders] of requests.slice(0, 4))
+      expect([
         path,
-        403,
-      ])
+        (await send({ origin, ...extraHeaders }, { method, path })).status,
+      ]).not.toEqual([path, 403])
   })
 
   it('rejects DNS rebinding', async () => {
@@ -197,7 +199,7 @@ describe('a local cluster and requests from web pages', () => {
       'http://0.0.0.0:2379',
     ]) {
       for (const origin of [url, 'http://localhost', undefined]) {
-        const { status, asked } = await ask(origin === undefined ? {} : { origin }, { url })
+        const { status, asked } = await send(origin === undefined ? {} : { origin }, { url })
         expect([url, origin, status, asked]).toEqual([url, origin, 403, 0])
       }
     }
@@ -223,15 +225,15 @@ describe('a local cluster and requests from web pages', () => {
     ['True-Client-IP', { 'true-client-ip': '203.0.113.5' }],
     ['X-Forwarded-Host', { 'x-forwarded-host': 'app.example' }],
   ])('rejects a request that was proxied for a remote client: %s', async (_, headers) => {
-    for (const [method, path] of tries) {
-      const { status, asked, response } = await ask(headers, { method, path })
+    for (const [method, path] of requests) {
+      const { status, asked, response } = await send(headers, { method, path })
       expect([path, status, asked]).toEqual([path, 403, 0])
       expect(await response.json()).toMatchObject({
         code: 7,
         message: expect.stringContaining('QUORATE_ROOT_PASSWORD'),
       })
     }
-    expect((await ask(headers, { env: { QUORATE_OPEN: 'true' } })).status).toBe(200)
+    expect((await send(headers, { env: { QUORATE_OPEN: 'true' } })).status).toBe(200)
     // For gRPC calls, the gRPC proxy performs this check, and it must agree with the edge.
     if (headers.host === undefined) expect(isForwarded(headers)).toBe(true)
   })
@@ -244,7 +246,7 @@ describe('a local cluster and requests from web pages', () => {
     { 'x-forwarded-host': 'app.localhost:5173', 'x-forwarded-proto': 'https' },
     { forwarded: 'for=127.0.0.1;host=localhost:5173;proto=http, for="[::1]:4711"' },
   ])('accepts a request that a local proxy forwards for a local client: %j', async (headers) => {
-    expect((await ask(headers)).status).toBe(200)
+    expect((await send(headers)).status).toBe(200)
   })
 
   it('rejects a cross-site GET without an Origin header', async () => {
@@ -252,14 +254,14 @@ describe('a local cluster and requests from web pages', () => {
       for (const site of ['cross-site', 'whatever']) {
         const headers = { 'sec-fetch-site': site, 'sec-fetch-mode': 'no-cors' }
         for (const env of [{}, { QUORATE_ROOT_PASSWORD: 'admin password' }]) {
-          expect([path, (await ask(headers, { method: 'GET', path, env })).status]).toEqual([
+          expect([path, (await send(headers, { method: 'GET', path, env })).status]).toEqual([
             path,
             403,
           ])
         }
       }
       for (const site of ['same-origin', 'same-site', 'none']) {
-        const { status } = await ask(
+        const { status } = await send(
           { 'sec-fetch-site': site, 'accept-language': 'en' },
           { method: 'GET', path },
         )
@@ -270,15 +272,15 @@ describe('a local cluster and requests from web pages', () => {
 
   it('rejects a browser request whose hostname wrangler dev may have rewritten', async () => {
     const browser = { 'cf-connecting-ip': '127.0.0.1', 'accept-language': 'en' }
-    expect((await ask(browser, { method: 'GET', path: '/snapshot' })).status).toBe(403)
+    expect((await send(browser, { method: 'GET', path: '/snapshot' })).status).toBe(403)
     // Browsers send Sec-Fetch-* headers to hostnames that they consider local. Other clients send
     // neither those nor Accept-Language.
-    for (const fits of [
+    for (const allowed of [
       { ...browser, 'sec-fetch-site': 'none' },
       { ...browser, 'sec-fetch-mode': 'cors' },
       { 'cf-connecting-ip': '127.0.0.1' },
     ]) {
-      expect((await ask(fits, { method: 'GET', path: '/version' })).status).toBe(200)
+      expect((await send(allowed, { method: 'GET', path: '/version' })).status).toBe(200)
     }
   })
 
@@ -292,14 +294,14 @@ describe('a local cluster and requests from web pages', () => {
       url: string,
       agent: string,
       encodings: string,
-      more: Record<string, string> = {},
+      extraHeaders: Record<string, string> = {},
       env = {},
     ) => {
       const { app, asked } = edge()
       const headers = {
         'cf-connecting-ip': '127.0.0.1',
         ...(agent === '' ? {} : { 'user-agent': agent }),
-        ...more,
+        ...extraHeaders,
       }
       const cf = { clientAcceptEncoding: encodings }
       const response = await app.fetch(
@@ -322,9 +324,9 @@ describe('a local cluster and requests from web pages', () => {
       ['curl/8.5.0', '', { 'mf-cf-blob': '{"clientAcceptEncoding":""}' }],
     ])(
       'rejects a browser with user agent %s, encodings %s and headers %j',
-      async (agent, encodings, more) => {
+      async (agent, encodings, extraHeaders) => {
         for (const path of ['/snapshot', '/metrics', '/clusters', '/version']) {
-          expect(await get(LOCAL + path, agent, encodings, more)).toMatchObject({
+          expect(await get(LOCAL + path, agent, encodings, extraHeaders)).toMatchObject({
             status: 403,
             asked: 0,
           })
@@ -342,8 +344,8 @@ describe('a local cluster and requests from web pages', () => {
         'gzip, deflate, br, zstd',
         { 'sec-fetch-site': 'none', 'accept-language': 'en' },
       ],
-    ])('accepts the user agent %s with encodings %j', async (agent, encodings, more) => {
-      expect(await get(`${LOCAL}/version`, agent, encodings, more)).toMatchObject({
+    ])('accepts the user agent %s with encodings %j', async (agent, encodings, extraHeaders) => {
+      expect(await get(`${LOCAL}/version`, agent, encodings, extraHeaders)).toMatchObject({
         status: 200,
         location: null,
       })
@@ -357,31 +359,31 @@ describe('a local cluster and requests from web pages', () => {
       ['', 'identity', { range: 'bytes=0-' }],
     ])(
       'redirects %j, whose encodings %s resemble a browser, to localhost with a secret',
-      async (agent, encodings, more) => {
+      async (agent, encodings, extraHeaders) => {
         const url = `${LOCAL}/health?serializable=true`
-        const { status, location, text, asked } = await get(url, agent, encodings, more)
+        const { status, location, text, asked } = await get(url, agent, encodings, extraHeaders)
         expect([status, text, asked]).toEqual([307, '', 0])
         expect(location).toMatch(
           /^http:\/\/localhost:2379\/health\?serializable=true&quorate-here=[0-9a-f]{32}$/,
         )
-        expect(await get(String(location), agent, encodings, more)).toMatchObject({
+        expect(await get(String(location), agent, encodings, extraHeaders)).toMatchObject({
           status: 200,
           location: null,
         })
         // A wrong secret gets the same redirect as a missing one.
         const guess = String(location).replace(/[0-9a-f]{32}$/, '0'.repeat(32))
-        expect(await get(guess, agent, encodings, more)).toEqual({
+        expect(await get(guess, agent, encodings, extraHeaders)).toEqual({
           status: 307,
           location,
           text: '',
           asked: 0,
         })
         // A page that follows the redirect reveals its origin.
-        const led = await get(String(location), agent, encodings, {
-          ...more,
+        const followed = await get(String(location), agent, encodings, {
+          ...extraHeaders,
           origin: 'http://page.example:2379',
         })
-        expect(led).toMatchObject({ status: 403, asked: 0 })
+        expect(followed).toMatchObject({ status: 403, asked: 0 })
       },
     )
 
@@ -397,21 +399,21 @@ describe('a local cluster and requests from web pages', () => {
     it('skips these checks outside wrangler dev', async () => {
       const { fetch } = edge()
       const headers = { 'user-agent': 'Mozilla/5.0', 'accept-encoding': GZIP, range: 'bytes=0-' }
-      for (const more of [{}, { 'cf-connecting-ip': '127.0.0.1' }]) {
-        expect((await fetch(`${LOCAL}/version`, { headers: { ...headers, ...more } })).status).toBe(
-          200,
-        )
+      for (const extraHeaders of [{}, { 'cf-connecting-ip': '127.0.0.1' }]) {
+        expect(
+          (await fetch(`${LOCAL}/version`, { headers: { ...headers, ...extraHeaders } })).status,
+        ).toBe(200)
       }
     })
   })
 
   it('accepts non-browser requests, and any origin or host if QUORATE_OPEN is set', async () => {
-    expect((await ask({})).status).toBe(200)
+    expect((await send({})).status).toBe(200)
     expect(
-      (await ask({ origin: 'https://app.example' }, { env: { QUORATE_OPEN: 'true' } })).status,
+      (await send({ origin: 'https://app.example' }, { env: { QUORATE_OPEN: 'true' } })).status,
     ).toBe(200)
     expect(
-      (await ask({}, { url: 'http://my.machine:2379', env: { QUORATE_OPEN: 'true' } })).status,
+      (await send({}, { url: 'http://my.machine:2379', env: { QUORATE_OPEN: 'true' } })).status,
     ).toBe(200)
   })
 })

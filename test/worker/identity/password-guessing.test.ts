@@ -26,12 +26,12 @@ it('remembers only the latest MAX_WRONG_PASSWORDS wrong passwords', () => {
 
 describe('password guessing', () => {
   /** Returns a remote deployment, which trusts client addresses. */
-  const away = () => authDeployment({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
-  const from = (address: string, more: Record<string, string> = {}) => ({
+  const remoteDeployment = () => authDeployment({ QUORATE_OPEN: 'true' }, REMOTE_ORIGIN)
+  const from = (address: string, extraHeaders: Record<string, string> = {}) => ({
     'cf-connecting-ip': address,
-    ...more,
+    ...extraHeaders,
   })
-  const tries = async (
+  const attemptLogins = async (
     d: Deployment,
     times: number,
     body: (i: number) => object,
@@ -52,30 +52,30 @@ describe('password guessing', () => {
   })
 
   it('limits failed logins per user across addresses, without affecting other users', async () => {
-    const { d, root } = await away()
+    const { d, root } = await remoteDeployment()
     const [name, other] = [uniqueName(), uniqueName()]
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     await d.ok('/v3/auth/user/add', { name: other, password: 'right' }, withToken(root))
     for (let i = 0; i < USER_LOGIN_BURST + 5; i++) await d.login(name, 'right')
     const wrong = (i: number) => ({ name, password: `guess${i}` })
-    const statuses = await tries(d, USER_LOGIN_BURST + 1, wrong, (i) => from(`10.0.0.${i}`))
+    const statuses = await attemptLogins(d, USER_LOGIN_BURST + 1, wrong, (i) => from(`10.0.0.${i}`))
     expect(statuses).toEqual([...new Array(USER_LOGIN_BURST).fill(400), 429])
     await d.login(other, 'right')
   })
 
   it('does not lock a user out of a network that they have logged in from', async () => {
-    const { d, root } = await away()
+    const { d, root } = await remoteDeployment()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     const login = (address: string) =>
-      tries(
+      attemptLogins(
         d,
         1,
         () => ({ name, password: 'right' }),
         () => from(address),
       )
     expect(await login('2001:db8:1:2::3')).toEqual([200])
-    await tries(
+    await attemptLogins(
       d,
       USER_LOGIN_BURST + 1,
       (i) => ({ name, password: `guess${i}` }),
@@ -84,7 +84,7 @@ describe('password guessing', () => {
     expect(await login('198.51.100.9')).toEqual([429])
     expect(await login('2001:db8:1:2:ffff::9')).toEqual([200])
     // Guesses from that network have their own limit of the same size.
-    const statuses = await tries(
+    const statuses = await attemptLogins(
       d,
       USER_LOGIN_BURST + 1,
       (i) => ({ name, password: `other guess${i}` }),
@@ -94,12 +94,12 @@ describe('password guessing', () => {
   })
 
   it('does not count repeats of the same wrong password as guesses', async () => {
-    const { d, root } = await away()
+    const { d, root } = await remoteDeployment()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'old' }, withToken(root))
     await d.ok('/v3/auth/user/changepw', { name, password: 'new' }, withToken(root))
     const login = (times: number, password: string, address: string) =>
-      tries(
+      attemptLogins(
         d,
         times,
         () => ({ name, password }),
@@ -119,7 +119,7 @@ describe('password guessing', () => {
   ])('does not count logins that fail for lack of a leader during %s', async (_, method) => {
     const name = uniqueName()
     let hasLeader = true
-    const { d, root } = await away()
+    const { d, root } = await remoteDeployment()
     d.intercept = (call, route) => {
       if (hasLeader || call.method !== method) return route()
       // A real member refunds its own count of the attempt when it receives the token request.
@@ -128,7 +128,7 @@ describe('password guessing', () => {
     }
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, withToken(root))
     const login = (times: number) =>
-      tries(
+      attemptLogins(
         d,
         times,
         () => ({ name, password: 'right' }),
@@ -152,29 +152,29 @@ describe('password guessing', () => {
     ],
   ])(
     'limits %s across all users, without calling a member or affecting its neighbors',
-    async (_, address, neighbour, more) => {
-      const { d } = await away()
+    async (_, address, neighbor, extraHeaders) => {
+      const { d } = await remoteDeployment()
       const unknown = () => ({ name: uniqueName(), password: 'x' })
-      const statuses = await tries(d, NETWORK_LOGIN_BURST + 1, unknown, (i) =>
-        from(address(i), more),
+      const statuses = await attemptLogins(d, NETWORK_LOGIN_BURST + 1, unknown, (i) =>
+        from(address(i), extraHeaders),
       )
       expect(statuses).toEqual([...new Array(NETWORK_LOGIN_BURST).fill(400), 429])
       const before = d.calls.length
-      const last = await d.post('/v3/auth/authenticate', unknown(), from(address(1), more))
+      const last = await d.post('/v3/auth/authenticate', unknown(), from(address(1), extraHeaders))
       expect(await last.json()).toMatchObject({
         code: 8,
         message: expect.stringContaining('too many authentication attempts'),
       })
       expect(d.calls.length).toBe(before)
       expect(
-        await tries(d, 1, unknown, () => from(neighbour, { 'cf-worker': 'good.example' })),
+        await attemptLogins(d, 1, unknown, () => from(neighbor, { 'cf-worker': 'good.example' })),
       ).toEqual([400])
     },
   )
 
   it('ignores client addresses on loopback, where they can be forged', async () => {
     const { d, root } = await authDeployment({ QUORATE_OPEN: 'true' })
-    await tries(
+    await attemptLogins(
       d,
       1,
       () => ({ name: uniqueName(), password: 'x' }),
@@ -190,7 +190,7 @@ describe('password guessing', () => {
   it('limits guesses at the admin password, but does not lock the admin out of a known network', async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
     const d = Deployment.single(env, REMOTE_ORIGIN)
-    const ask = async (password: string, address: string, origin?: string) => {
+    const metricsStatus = async (password: string, address: string, origin?: string) => {
       const headers = {
         authorization: `Basic ${b64(`root:${password}`)}`,
         ...from(address),
@@ -198,26 +198,26 @@ describe('password guessing', () => {
       }
       return (await d.fetch('/metrics', { headers })).status
     }
-    expect(await ask('the right one', '203.0.113.1')).toBe(200)
-    let given = 0
-    for (let status = 401; status === 401 && given <= USER_LOGIN_BURST; given++)
-      status = await ask('x', `10.2.0.${given}`)
-    expect(given).toBeLessThanOrEqual(USER_LOGIN_BURST + 1)
-    expect(await ask('the right one', '203.0.113.2')).toBe(429)
-    expect(await ask('the right one', '203.0.113.1')).toBe(200)
+    expect(await metricsStatus('the right one', '203.0.113.1')).toBe(200)
+    let attempts = 0
+    for (let status = 401; status === 401 && attempts <= USER_LOGIN_BURST; attempts++)
+      status = await metricsStatus('x', `10.2.0.${attempts}`)
+    expect(attempts).toBeLessThanOrEqual(USER_LOGIN_BURST + 1)
+    expect(await metricsStatus('the right one', '203.0.113.2')).toBe(429)
+    expect(await metricsStatus('the right one', '203.0.113.1')).toBe(200)
     // Browsers attach Basic credentials automatically, so they do not count in a cross-origin
     // request.
-    expect(await ask('the right one', '203.0.113.1', 'https://evil.example')).toBe(401)
-    expect(await ask('the right one', '203.0.113.1', REMOTE_ORIGIN)).toBe(200)
+    expect(await metricsStatus('the right one', '203.0.113.1', 'https://evil.example')).toBe(401)
+    expect(await metricsStatus('the right one', '203.0.113.1', REMOTE_ORIGIN)).toBe(200)
     expect(
-      await ask('the right one', '203.0.113.1', REMOTE_ORIGIN.replace('https:', 'http:')),
+      await metricsStatus('the right one', '203.0.113.1', REMOTE_ORIGIN.replace('https:', 'http:')),
     ).toBe(401)
   })
 
   it('ignores Basic credentials that a browser attaches to a request from another site', async () => {
     const env: Env = { QUORATE_ROOT_PASSWORD: 'the right one' }
     const d = Deployment.single(env, REMOTE_ORIGIN)
-    const ask = async (site: string | null, path = '/metrics') => {
+    const metricsStatus = async (site: string | null, path = '/metrics') => {
       // The previous test made this a known network.
       const known = from('203.0.113.1')
       const headers = {
@@ -228,9 +228,9 @@ describe('password guessing', () => {
       return (await d.fetch(path, { headers })).status
     }
     for (const site of ['cross-site', 'same-site', 'whatever'])
-      expect([site, await ask(site)]).toEqual([site, 401])
+      expect([site, await metricsStatus(site)]).toEqual([site, 401])
     for (const site of [null, 'none', 'same-origin'])
-      expect([site, await ask(site)]).toEqual([site, 200])
+      expect([site, await metricsStatus(site)]).toEqual([site, 200])
   })
 
   it('limits password hashing per network', async () => {

@@ -7,17 +7,17 @@ import type { Api } from '../../../harness/api.ts'
 import { b64 } from '../../../harness/encoding.ts'
 import { BAD_TOKEN, enableAuth, logIn } from '../../../harness/users.ts'
 
-export const WHO = ['none', 'bad', 'low', 'alice', 'all', 'root'] as const
-export type Who = (typeof WHO)[number]
+export const CALLERS = ['none', 'bad', 'low', 'alice', 'all', 'root'] as const
+export type CallerName = (typeof CALLERS)[number]
 
 /**
  * A named request. In keys, names and IDs, `$who` stands for the caller and `$n` for the caller's
  * index.
  */
-export type Call = readonly [name: string, path: string, body: object]
+export type PermissionCall = readonly [name: string, path: string, body: object]
 
 type Span = readonly [key: string, end?: string]
-const at = ([key, end]: Span): object => ({
+const rangeFields = ([key, end]: Span): object => ({
   key: b64(key),
   ...(end === undefined ? {} : { range_end: b64(end) }),
 })
@@ -44,66 +44,85 @@ const SPANS: Readonly<Record<string, Span>> = {
   all: ALL as Span,
   'b back to a': ['b', 'a'],
 }
-const spans = (what: string, path: string, more: object = {}): Call[] =>
-  Object.entries(SPANS).map(([name, span]) => [`${what} ${name}`, path, { ...at(span), ...more }])
+const spans = (verb: string, path: string, more: object = {}): PermissionCall[] =>
+  Object.entries(SPANS).map(([name, span]) => [
+    `${verb} ${name}`,
+    path,
+    { ...rangeFields(span), ...more },
+  ])
 
-const get = (...span: Span) => ({ request_range: at(span) })
+const get = (...span: Span) => ({ request_range: rangeFields(span) })
 const put = (key: string, more: object = {}) => ({
   request_put: { key: b64(key), value: b64('v'), ...more },
 })
-const del = (span: Span, more: object = {}) => ({ request_delete_range: { ...at(span), ...more } })
+const del = (span: Span, more: object = {}) => ({
+  request_delete_range: { ...rangeFields(span), ...more },
+})
 const nested = (txn: object) => ({ request_txn: txn })
-const is = (...span: Span) => ({ ...at(span), target: 'VERSION', result: 'GREATER', version: 0 })
+const exists = (...span: Span) => ({
+  ...rangeFields(span),
+  target: 'VERSION',
+  result: 'GREATER',
+  version: 0,
+})
 const TXN = '/v3/kv/txn'
-const txn = (name: string, body: object): Call => [`txn ${name}`, TXN, body]
+const txn = (name: string, body: object): PermissionCall => [`txn ${name}`, TXN, body]
 
-const lease = (name: string, path: string, body: object): Call => [
+const lease = (name: string, path: string, body: object): PermissionCall => [
   `lease ${name}`,
   `/v3/lease/${path}`,
   body,
 ]
-const watch = (name: string, span: Span, more: object = {}): Call => [
+const watch = (name: string, span: Span, more: object = {}): PermissionCall => [
   `watch ${name}`,
   '/v3/watch',
-  { create_request: { ...at(span), ...more } },
+  { create_request: { ...rangeFields(span), ...more } },
 ]
-const auth = (path: string, body: object = {}, more = ''): Call => [
+const auth = (path: string, body: object = {}, more = ''): PermissionCall => [
   `auth ${path} ${more}`.trim(),
   `/v3/auth/${path}`,
   body,
 ]
-const maintenance = (path: string, body: object = {}, more = ''): Call => [
+const maintenance = (path: string, body: object = {}, more = ''): PermissionCall => [
   `${path} ${more}`.trim(),
   `/v3/maintenance/${path}`,
   body,
 ]
-const member = (path: string, body: object, more = ''): Call => [
+const member = (path: string, body: object, more = ''): PermissionCall => [
   `member ${path} ${more}`.trim(),
   `/v3/cluster/member/${path}`,
   body,
 ]
 const perm = (key: string) => ({ permType: 'READWRITE', key: b64(key) })
 
-export const CALLS: readonly Call[] = [
+export const CALLS: readonly PermissionCall[] = [
   ...spans('range', '/v3/kv/range'),
   ...spans('count', '/v3/kv/range', { count_only: true, serializable: true }),
   ['range, no key', '/v3/kv/range', {}],
-  ['range, old', '/v3/kv/range', { ...at(['z/1']), revision: 2 }],
-  ['range, future', '/v3/kv/range', { ...at(['z/1']), revision: 1000000 }],
+  ['range, old', '/v3/kv/range', { ...rangeFields(['z/1']), revision: 2 }],
+  ['range, future', '/v3/kv/range', { ...rangeFields(['z/1']), revision: 1000000 }],
   ...['a/1', 'b', 'c/1', 'w/1', 'z/1', ''].map(
-    (key): Call => [`put ${key}`, '/v3/kv/put', { key: b64(key), value: b64('v') }],
+    (key): PermissionCall => [`put ${key}`, '/v3/kv/put', { key: b64(key), value: b64('v') }],
   ),
   ...['a/1', 'w/1'].map(
-    (key): Call => [`put, prev ${key}`, '/v3/kv/put', { key: b64(key), prev_kv: true }],
+    (key): PermissionCall => [`put, prev ${key}`, '/v3/kv/put', { key: b64(key), prev_kv: true }],
   ),
   ...['a/1', 'w/1', 'w/none', 'z/none'].map(
-    (key): Call => [`put, value kept ${key}`, '/v3/kv/put', { key: b64(key), ignore_value: true }],
+    (key): PermissionCall => [
+      `put, value kept ${key}`,
+      '/v3/kv/put',
+      { key: b64(key), ignore_value: true },
+    ],
   ),
   ...['a/1', 'w/1'].map(
-    (key): Call => [`put, lease kept ${key}`, '/v3/kv/put', { key: b64(key), ignore_lease: true }],
+    (key): PermissionCall => [
+      `put, lease kept ${key}`,
+      '/v3/kv/put',
+      { key: b64(key), ignore_lease: true },
+    ],
   ),
   ...[1, 2, 3, 99].map(
-    (id): Call => [`put, lease ${id}`, '/v3/kv/put', { key: b64('a/leased'), lease: id }],
+    (id): PermissionCall => [`put, lease ${id}`, '/v3/kv/put', { key: b64('a/leased'), lease: id }],
   ),
 
   txn('empty', {}),
@@ -114,13 +133,13 @@ export const CALLS: readonly Call[] = [
   txn('writes c/1', { success: [put('c/1')] }),
   txn('writes a/1, reads z/1', { success: [put('a/1'), get('z/1')] }),
   txn('writes a/1, reads all', { success: [put('a/1'), get(...(ALL as Span))] }),
-  txn('asks a/1', { compare: [is('a/1')], success: [get('a/1')] }),
-  txn('asks w/1', { compare: [is('w/1')], success: [put('a/1')] }),
-  txn('asks z/1', { compare: [is('z/1')], success: [put('a/1')] }),
-  txn('asks a to b', { compare: [is('a', 'b')], success: [put('a/1')] }),
-  txn('asks a to d', { compare: [is('a', 'd')], success: [put('a/1')] }),
-  txn('not to be, z/1', { compare: [is('a/none')], success: [put('z/1')] }),
-  txn('else, z/1', { compare: [is('a/1')], success: [get('a/1')], failure: [put('z/1')] }),
+  txn('asks a/1', { compare: [exists('a/1')], success: [get('a/1')] }),
+  txn('asks w/1', { compare: [exists('w/1')], success: [put('a/1')] }),
+  txn('asks z/1', { compare: [exists('z/1')], success: [put('a/1')] }),
+  txn('asks a to b', { compare: [exists('a', 'b')], success: [put('a/1')] }),
+  txn('asks a to d', { compare: [exists('a', 'd')], success: [put('a/1')] }),
+  txn('not to be, z/1', { compare: [exists('a/none')], success: [put('z/1')] }),
+  txn('else, z/1', { compare: [exists('a/1')], success: [get('a/1')], failure: [put('z/1')] }),
   txn('writes w/1, prev', { success: [put('w/1', { prev_kv: true })] }),
   txn('value kept w/1', { success: [put('w/1', { ignore_value: true })] }),
   txn('leased 2', { success: [put('a/1', { lease: 2 })] }),
@@ -133,8 +152,12 @@ export const CALLS: readonly Call[] = [
   txn('nested, a/1', { success: [nested({ success: [get('a/1')] })] }),
   txn('nested, z/1', { success: [nested({ success: [get('z/1')] })] }),
   txn('nested, all', { success: [put('a/1'), nested({ success: [get(...(ALL as Span))] })] }),
-  txn('nested, asks z/1', { success: [nested({ compare: [is('z/1')], success: [get('a/1')] })] }),
-  txn('nested, else z/1', { success: [nested({ compare: [is('a/1')], failure: [put('z/1')] })] }),
+  txn('nested, asks z/1', {
+    success: [nested({ compare: [exists('z/1')], success: [get('a/1')] })],
+  }),
+  txn('nested, else z/1', {
+    success: [nested({ compare: [exists('a/1')], failure: [put('z/1')] })],
+  }),
   txn('nested twice, z/1', { success: [nested({ success: [nested({ success: [get('z/1')] })] })] }),
   txn('nested twice, writes z/1', {
     failure: [nested({ failure: [nested({ failure: [put('z/1')] })] })],
@@ -233,9 +256,9 @@ export const CALLS: readonly Call[] = [
   auth('authenticate', { name: 'nobody', password: 'x' }, 'absent'),
 
   ...spans('delete', '/v3/kv/deleterange', { prev_kv: true }).slice(0, -3),
-  ['delete a, unread', '/v3/kv/deleterange', at(['a', 'b'])],
-  ['delete w/none, unread', '/v3/kv/deleterange', at(['w/none'])],
-  ['delete all, unread', '/v3/kv/deleterange', at(ALL as Span)],
+  ['delete a, unread', '/v3/kv/deleterange', rangeFields(['a', 'b'])],
+  ['delete w/none, unread', '/v3/kv/deleterange', rangeFields(['w/none'])],
+  ['delete all, unread', '/v3/kv/deleterange', rangeFields(ALL as Span)],
   ['compact', '/v3/kv/compaction', { revision: 2 }],
   ['compact, future', '/v3/kv/compaction', { revision: 1000000 }],
   auth('disable'),
@@ -246,7 +269,9 @@ export const CALLS: readonly Call[] = [
  * and leases with keys that she may read (1), may not read (2) or with no keys (3, 4, 5). Then
  * enables auth.
  */
-export async function ready(api: Api): Promise<Readonly<Partial<Record<Who, string>>>> {
+export async function setUpPermissions(
+  api: Api,
+): Promise<Readonly<Partial<Record<CallerName, string>>>> {
   for (const ID of [1, 2, 3, 4, 5]) await api.ok('/v3/lease/grant', { ID, TTL: 6000 })
   for (const key of ['a/1', 'a/2', 'b', 'c/1', 'w/1', 'z/1'])
     await api.ok('/v3/kv/put', { key: b64(key), value: b64('old') })
@@ -257,7 +282,8 @@ export async function ready(api: Api): Promise<Readonly<Partial<Record<Who, stri
     await api.ok('/v3/kv/put', { key: b64(key), value: b64('old'), lease: id })
   }
   await enableAuth(api)
-  const tokens: Partial<Record<Who, string>> = { bad: BAD_TOKEN }
-  for (const who of ['low', 'alice', 'all', 'root'] as const) tokens[who] = await logIn(api, who)
+  const tokens: Partial<Record<CallerName, string>> = { bad: BAD_TOKEN }
+  for (const caller of ['low', 'alice', 'all', 'root'] as const)
+    tokens[caller] = await logIn(api, caller)
   return tokens
 }

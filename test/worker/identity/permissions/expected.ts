@@ -1,7 +1,7 @@
 /** The expected outcome of each call: the one recorded from etcd 3.7.3, with few exceptions. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { CALLS, WHO, type Who } from './calls.ts'
+import { CALLERS, CALLS, type CallerName } from './calls.ts'
 import type { Row } from './table.ts'
 
 export const RECORDED: ReadonlyMap<string, readonly string[]> = new Map(
@@ -12,7 +12,7 @@ export const RECORDED: ReadonlyMap<string, readonly string[]> = new Map(
     .map(([call, ...outcomes]) => [call, outcomes]),
 )
 
-type Difference = readonly [call: string, caller: Who, outcome: string]
+type Difference = readonly [call: string, caller: CallerName, outcome: string]
 
 /** Intentional differences from etcd. */
 const DIFFERENCES: readonly Difference[] = [
@@ -29,9 +29,9 @@ const DIFFERENCES: readonly Difference[] = [
 
 /** Returns the expected outcomes of a call, in the order of CALLERS. */
 export function expectedOutcomes(call: string): string[] {
-  return WHO.map(
-    (who, i) =>
-      DIFFERENCES.find((row) => row[0] === call && row[1] === who)?.[2] ??
+  return CALLERS.map(
+    (caller, i) =>
+      DIFFERENCES.find((row) => row[0] === call && row[1] === caller)?.[2] ??
       RECORDED.get(call)?.[i] ??
       'not recorded',
   )
@@ -39,5 +39,5 @@ export function expectedOutcomes(call: string): string[] {
 
 /** Labels outcomes with their callers, for readable failures. */
 export function byCaller(outcomes: readonly string[] = []): Record<string, string | undefined> {
-  return Object.fromEntries(WHO.map((who, i) => [who, outcomes[i]]))
+  return Object.fromEntries(CALLERS.map((caller, i) => [caller, outcomes[i]]))
 }

@@ -9,7 +9,7 @@ import { enableAuth, logIn, PASSWORDS } from '../../../harness/users.ts'
 import { Deployment } from '../../deployment.ts'
 import { CALLS } from './calls.ts'
 import { byCaller, expectedOutcomes, RECORDED } from './expected.ts'
-import { table } from './table.ts'
+import { permissionTable } from './table.ts'
 
 useCheapHashing()
 const deployment = new Deployment()
@@ -26,7 +26,8 @@ beforeAll(async () => {
 describe('every caller gets the same outcome as from etcd', () => {
   const outcomes = new Map<string, string[]>()
   beforeAll(async () => {
-    for await (const [call, ...row] of table(api.cluster('other'), CALLS)) outcomes.set(call, row)
+    for await (const [call, ...row] of permissionTable(api.cluster('other'), CALLS))
+      outcomes.set(call, row)
   })
 
   test('the recording has a row for each call', () => {

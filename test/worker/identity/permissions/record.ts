@@ -10,13 +10,13 @@ import { etcdProgram } from '../../../etcd/build.ts'
 import { Servers } from '../../../etcd/servers.ts'
 import { Api } from '../../../harness/api.ts'
 import { CALLS } from './calls.ts'
-import { table } from './table.ts'
+import { permissionTable } from './table.ts'
 
 const servers = new Servers(etcdProgram('etcd'))
 const dir = mkdtempSync(join(tmpdir(), 'quorate-record-'))
 try {
   const lines: string[] = []
-  for await (const row of table(Api.at(await servers.etcd(dir)), CALLS))
+  for await (const row of permissionTable(Api.at(await servers.etcd(dir)), CALLS))
     lines.push(`${JSON.stringify(row)}\n`)
   writeFileSync(join(import.meta.dirname, 'calls.ndjson'), lines.join(''))
   console.log(`${lines.length} calls`)

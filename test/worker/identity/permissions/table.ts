@@ -1,6 +1,6 @@
 /** Makes each call as every caller and summarizes the outcomes. */
 import type { Api } from '../../../harness/api.ts'
-import { type Call, ready, WHO, type Who } from './calls.ts'
+import { CALLERS, type CallerName, type PermissionCall, setUpPermissions } from './calls.ts'
 
 /**
  * A call's name and its outcome for each caller. An outcome is `200` followed by result counts, or
@@ -16,28 +16,28 @@ export type Transport = (
 ) => Promise<{ readonly status: number; readonly text: string }>
 
 /** Yields one row per call, in order. */
-export async function* table(
+export async function* permissionTable(
   api: Api,
-  calls: readonly Call[],
-  transport: Transport = byHTTP(api),
+  calls: readonly PermissionCall[],
+  transport: Transport = httpTransport(api),
 ): AsyncGenerator<Row> {
-  const tokens = await ready(api)
+  const tokens = await setUpPermissions(api)
   for (const [name, path, body] of calls) {
-    const told: string[] = []
-    for (const who of WHO) {
-      const { status, text } = await transport(path, filled(body, who), tokens[who])
-      told.push(said(status, text))
+    const outcomes: string[] = []
+    for (const caller of CALLERS) {
+      const { status, text } = await transport(path, fillPlaceholders(body, caller), tokens[caller])
+      outcomes.push(summarize(status, text))
     }
-    yield [name, ...told]
+    yield [name, ...outcomes]
   }
 }
 
 /**
  * Serializes `body` and substitutes the placeholders, decoding base64 fields that contain `$who`.
  */
-function filled(body: object, who: Who): string {
+function fillPlaceholders(body: object, caller: CallerName): string {
   const fill = (text: string) =>
-    text.replaceAll('$who', who).replaceAll('$n', String(WHO.indexOf(who)))
+    text.replaceAll('$who', caller).replaceAll('$n', String(CALLERS.indexOf(caller)))
   return JSON.stringify(body, (name, value) => {
     if (typeof value !== 'string') return value
     const bytes =
@@ -52,7 +52,7 @@ function filled(body: object, who: Who): string {
 }
 
 /** Reads only the first message of a stream, then cancels it. */
-export function byHTTP(api: Api): Transport {
+export function httpTransport(api: Api): Transport {
   return async (path, body, token) => {
     const headers = token === undefined ? {} : { authorization: token }
     const response = await api.fetch(path, { method: 'POST', body, headers })
@@ -65,11 +65,11 @@ export function byHTTP(api: Api): Transport {
   }
 }
 
-interface Said {
+interface ResponseFields {
   readonly code?: number
   readonly message?: string
   readonly error?: { readonly code?: number; readonly message?: string } | string
-  readonly result?: Said
+  readonly result?: ResponseFields
   readonly cancel_reason?: string
   readonly kvs?: readonly object[]
   readonly keys?: readonly string[]
@@ -79,11 +79,11 @@ interface Said {
   readonly responses?: readonly object[]
 }
 
-function said(status: number, text: string): string {
-  const whole = (text === '' ? {} : JSON.parse(text)) as Said
-  const body = whole.result ?? whole
+function summarize(status: number, text: string): string {
+  const json = (text === '' ? {} : JSON.parse(text)) as ResponseFields
+  const body = json.result ?? json
   const error = typeof body.error === 'object' ? body.error : body
-  if (error.message !== undefined) return shown(`${status} ${error.code ?? 0} ${error.message}`)
+  if (error.message !== undefined) return maskIds(`${status} ${error.code ?? 0} ${error.message}`)
   const { cancel_reason, kvs, keys, count, deleted, succeeded, responses } = body
   const parts = {
     cancel_reason,
@@ -94,7 +94,7 @@ function said(status: number, text: string): string {
     succeeded,
     responses: responses?.length,
   }
-  return shown(
+  return maskIds(
     [
       status,
       ...Object.entries(parts).flatMap(([name, value]) =>
@@ -105,4 +105,4 @@ function said(status: number, text: string): string {
 }
 
 /** Masks member and cluster IDs, which differ between servers. */
-const shown = (text: string): string => text.replace(/\b[0-9a-f]{12,20}\b/g, 'ID')
+const maskIds = (text: string): string => text.replace(/\b[0-9a-f]{12,20}\b/g, 'ID')
