@@ -1,6 +1,6 @@
 /**
- * Snapshots and restores over real members on virtual time: what happens meanwhile, and what is
- * interrupted.
+ * Snapshots and restores with concurrent changes and interruptions. Runs real members on virtual
+ * time.
  */
 import '../../harness/digest.ts'
 import { describe, expect, test } from 'vitest'
@@ -30,7 +30,7 @@ const { storage } = stored
 const ACCOUNT = { memory: testBudget(), owner: { cluster: 'default', principal: '' } }
 const OPTIONS = callOptions(new Headers())
 
-/** What a member says to the edge; `before` may do something to it first. */
+/** Returns a client for `member` that calls the hook `before` ahead of each call. */
 function clientOf(
   member: ClusterMember,
   before: (call: ClientCall) => void = () => {},
@@ -42,14 +42,14 @@ function clientOf(
         const response = member.relay({ ...call, timeoutMs: 5000 })
         if (response !== null) return response
       }
-      throw new Error('no answer')
+      throw new Error('no response')
     },
   }
 }
 
 const compact = ({ m1 }: Cluster, revision: number): void =>
   m1.compact(revision, { physical: true })
-/** Whose objects are blank. */
+/** Returns a cluster whose members are uninitialized. */
 const uninitialized = (size: number, seed: number): Cluster =>
   new Cluster({ size, seed, created: false })
 
@@ -74,7 +74,7 @@ function filled(): Cluster {
   )
   for (let i = 0; i < 10; i++) cluster.m1.del(`k${i}`)
   compact(cluster, 60)
-  // Everywhere.
+  // Let every member catch up.
   cluster.run(1000)
   return cluster
 }
@@ -88,7 +88,7 @@ async function fileOf(client: MemberClient): Promise<Uint8Array> {
   return concat(chunks)
 }
 
-/** HashKV at a member, as it answers it; null: it does not. */
+/** Returns the member's HashKV result, or null if the call fails. */
 function hash(member: ClusterMember, revision = 0): unknown {
   const response = member.tryCall(call(Method.HASH_KV, etcd.HashKVRequest, { revision }))
   if (response === null || response.code) return null
@@ -98,7 +98,10 @@ function hash(member: ClusterMember, revision = 0): unknown {
   return [hash, String(compactRevision), String(hashRevision)]
 }
 
-/** Restores a file at the first node; `before` each step something may happen to it. */
+/**
+ * Restores a file through the first member, calling the hook `before` ahead of each step. Returns
+ * the number of steps.
+ */
 async function restored(
   cluster: Cluster,
   file: Uint8Array,
@@ -109,11 +112,11 @@ async function restored(
   const initialMember = clientOf(cluster.m1, (call) => before(++steps, call))
   const ports = {
     initialMember: () => initialMember,
-    // The default cluster is not there yet: it has nobody who is root.
+    // The default cluster does not exist yet, so it has no root user.
     client: () => ({ call: async () => notCreatedError('default').fields }),
     create: async (_: string, __: unknown, from: quorate.member.IRestored) => {
       before(++steps)
-      return cluster.create(from) ?? { code: 14, message: 'no answer' }
+      return cluster.create(from) ?? { code: 14, message: 'no response' }
     },
   } as unknown as EdgePorts<object>
   const request = new Request(`http://localhost/clusters/default/restore${query}`, {
@@ -126,7 +129,7 @@ async function restored(
   return steps
 }
 
-/** All members come to this hash within a minute. */
+/** Asserts that all members converge on the expected hash within a minute. */
 function expectAll(cluster: Cluster, want: unknown): void {
   for (let i = 0; i < 60; i++) {
     cluster.run(1000)
@@ -136,9 +139,9 @@ function expectAll(cluster: Cluster, want: unknown): void {
 }
 
 describe('a snapshot', () => {
-  test('is that of its revision, whatever is written, deleted, revoked and compacted while it is read', async () => {
+  test('is unaffected by concurrent writes, deletes, revocations and compactions', async () => {
     const cluster = filled()
-    // More than one piece by its rows, and by its bytes.
+    // Write enough to exceed one chunk both in rows and in bytes.
     writeAll(cluster, 1200, (j) => put(`row${j}`, 'x'))
     for (let j = 0; j < 30; j++) cluster.m1.put(`large${j}`, 'x'.repeat(100_000))
     cluster.run(1000)
@@ -151,7 +154,7 @@ describe('a snapshot', () => {
       if (i === 2) cluster.m1.del('k20')
       if (i === 3) compact(cluster, 100)
     })
-    // The same state, read through a client behind which much happens.
+    // Read the same snapshot while the cluster changes between chunks.
     const moved = { ...begun, rows: (sizes: boolean) => throughDoor(begun.rows(sizes), busy) }
     const chunks: Uint8Array[] = []
     for await (const chunk of (await planBackup(moved, ACCOUNT)).chunks(4096)) chunks.push(chunk)
@@ -159,9 +162,9 @@ describe('a snapshot', () => {
     expect(Buffer.from(concat(chunks)).equals(Buffer.from(still))).toBe(true)
   })
 
-  test('goes on after its member lost its memory, where nothing was written since; else it breaks off', async () => {
+  test('survives an eviction of its member only if nothing was written since', async () => {
     const cluster = filled()
-    cluster.run(11_000) // what was written is in its tables
+    cluster.run(11_000) // Wait until the writes are flushed to the tables.
     const still = await fileOf(clientOf(cluster.m2))
     const forgetful = clientOf(cluster.m2, () => cluster.m2.evict())
     expect(Buffer.from(await fileOf(forgetful)).equals(Buffer.from(still))).toBe(true)
@@ -185,7 +188,7 @@ describe('a snapshot', () => {
     expect(account.memory.used).toBe(0)
   })
 
-  test('comes a piece ahead of its reader, and what failed to come is asked for again', async () => {
+  test('prefetches one chunk and retries a failed fetch', async () => {
     const cluster = filled()
     for (let j = 0; j < 40; j++) cluster.m1.put(`large${j}`, 'x'.repeat(100_000))
     cluster.run(1000)
@@ -195,7 +198,7 @@ describe('a snapshot', () => {
       calls++
       if (!fails) return
       fails = false
-      throw new Error('no answer')
+      throw new Error('no response')
     })
     const { rows } = await pinSnapshot(client, OPTIONS)
     const whole: Uint8Array[] = []
@@ -210,7 +213,7 @@ describe('a snapshot', () => {
     expect(calls).toBe(whole.length + 1)
   })
 
-  test('is refused while the Worker and the member have different versions', async () => {
+  test('is rejected while the Worker and the member run different versions', async () => {
     const client = clientOf(filled().m1)
     const older = { method: Method.SNAPSHOT, body: new Uint8Array(0), timeoutMs: 1000 }
     const rejection = await client.call({ ...older, minRevision: 0 })
@@ -222,7 +225,7 @@ describe('a snapshot', () => {
     expect(() => new FillPass(layout(), putSizes).add(chunk)).toThrow('different versions')
   })
 
-  test('of many at a time is refused beyond a limit, until somebody has stopped reading', async () => {
+  test('is rejected above the concurrency limit until idle snapshots expire', async () => {
     const cluster = filled()
     const client = clientOf(cluster.m2)
     for (let i = 0; i < 8; i++) await pinSnapshot(client, OPTIONS)
@@ -232,7 +235,7 @@ describe('a snapshot', () => {
   })
 })
 
-/** Each piece, after a word through the client. */
+/** Yields `chunks`, making a call through `client` before each one. */
 async function* throughDoor(
   chunks: AsyncGenerator<Uint8Array>,
   client: MemberClient,
@@ -248,7 +251,7 @@ async function* throughDoor(
   }
 }
 
-test('a gap of a billion revisions, as a restore leaves it, takes no longer to back up', async () => {
+test('a gap of a billion revisions left by a restore does not slow down a backup', async () => {
   const cluster = uninitialized(1, 11)
   const query = '?bump-revision=1000000000&mark-compacted=true'
   await restored(cluster, await fileOf(clientOf(filled().m1)), () => {}, query)
@@ -275,7 +278,7 @@ describe('a restore', () => {
     expectAll(cluster, hash(source.m1))
   })
 
-  test('whose founder loses its memory at every step goes on', async () => {
+  test('completes even if the initial member is evicted at every step', async () => {
     const source = filled()
     const cluster = uninitialized(3, 8)
     const steps = await restored(cluster, await fileOf(clientOf(source.m1)), () =>
@@ -285,7 +288,7 @@ describe('a restore', () => {
     expectAll(cluster, hash(source.m1))
   })
 
-  test('that stops at any step leaves nothing: a plain cluster is empty then, and another restore is whole', async () => {
+  test('leaves no state if it stops at any step, so a later create or restore starts clean', async () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m1))
     const want = hash(source.m1)
@@ -294,9 +297,9 @@ describe('a restore', () => {
       for (const again of [false, true]) {
         const cluster = uninitialized(1, stop)
         const broken = restored(cluster, file, (step) => {
-          if (step === stop) throw new Error('the edge is gone')
+          if (step === stop) throw new Error('edge crashed')
         })
-        await expect(broken).rejects.toThrow('the edge is gone')
+        await expect(broken).rejects.toThrow('edge crashed')
         if (again) {
           await restored(cluster, file)
           expectAll(cluster, want)
@@ -310,7 +313,7 @@ describe('a restore', () => {
     }
   })
 
-  test('whose first step comes once more, late, goes on with what was brought', async () => {
+  test('keeps its progress if a late duplicate of the first step arrives', async () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m1))
     const cluster = uninitialized(1, 4)
@@ -325,16 +328,16 @@ describe('a restore', () => {
     expectAll(cluster, hash(source.m1))
   })
 
-  test('that another takes the place of hears so at once, and can do no harm', async () => {
+  test('rejects late calls from a restore that it has superseded', async () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m1))
     const cluster = uninitialized(1, 5)
     const first: ClientCall[] = []
     const broken = restored(cluster, file, (step, call) => {
       if (call !== undefined) first.push(call)
-      if (step === 6) throw new Error('the edge is gone')
+      if (step === 6) throw new Error('edge crashed')
     })
-    await expect(broken).rejects.toThrow('the edge is gone')
+    await expect(broken).rejects.toThrow('edge crashed')
     const late = first.slice(1)
     await restored(cluster, file, (step) => {
       if (step < 2) return
@@ -343,14 +346,14 @@ describe('a restore', () => {
     expectAll(cluster, hash(source.m1))
   })
 
-  test('that nobody goes on with is removed by an alarm, to the last table', async () => {
+  test('is removed completely by an alarm if it is abandoned', async () => {
     const source = filled()
     const cluster = uninitialized(1, 3)
     const file = await fileOf(clientOf(source.m1))
     const broken = restored(cluster, file, (step) => {
-      if (step === 5) throw new Error('the edge is gone')
+      if (step === 5) throw new Error('edge crashed')
     })
-    await expect(broken).rejects.toThrow('the edge is gone')
+    await expect(broken).rejects.toThrow('edge crashed')
     const tables = (): unknown[][] => [
       ...cluster.m1.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'"),
     ]
@@ -362,14 +365,14 @@ describe('a restore', () => {
     expect(cluster.alarmsSet).toBe(alarmsSet)
   })
 
-  test('is in nobody’s hands but its founder’s at first: the others elect nobody while it is away', async () => {
+  test('elects no leader while the only member with the restored state is down', async () => {
     const source = filled()
     const cluster = uninitialized(3, 5)
     const want = hash(source.m1)
     const initialMember = cluster.m1
     cluster.net.latency = () => 10
     await restored(cluster, await fileOf(clientOf(source.m1)))
-    // At once, before anybody else has the state.
+    // Kill it before any other member has received the state.
     initialMember.kill(30_000)
     expect(callOutcome(() => cluster.m2.put('x', '', { timeoutMs: 5000 }))).toMatch(/^14 /)
     for (const m of [cluster.m2, cluster.m3]) expect(m.isLeader).toBe(false)
@@ -380,7 +383,7 @@ describe('a restore', () => {
     expectAll(cluster, hash(source.m1))
   })
 
-  test('of a file whose compaction was interrupted finishes it', async () => {
+  test('finishes a compaction that was in progress in the file', async () => {
     const source = filled()
     const file = await fileOf(clientOf(source.m1))
     const marked = await withMark(file, 90)
@@ -395,7 +398,7 @@ describe('a restore', () => {
   })
 })
 
-/** The same database, in which compaction at `revision` had begun and not ended. */
+/** Returns a copy of the database with an unfinished compaction at `revision`. */
 async function withMark(file: Uint8Array, revision: number): Promise<Uint8Array> {
   const reader = await Reader.open(
     async (offset, length) => file.subarray(offset, offset + length),

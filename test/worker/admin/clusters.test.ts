@@ -18,12 +18,12 @@ useCheapHashing()
 useJumpingClock()
 
 const key = (text: string) => ({ key: b64(text) })
-const PASSWORD = 'the owner:s own pässword'
+const PASSWORD = 'the admin:s own pässword'
 const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
 const toDefault = (d: Deployment) => d.sent.filter(({ object }) => object.startsWith('default/'))
 
 describe('a cluster', () => {
-  test('is made, listed, looked at and deleted', async () => {
+  test('can be created, listed, described and deleted', async () => {
     const d = new Deployment()
     const name = uniqueName()
     const made = await d.ok(`/clusters/${name}`, { regions: ['weur', 'eeur', 'auto'] })
@@ -56,7 +56,7 @@ describe('a cluster', () => {
     expect((await d.json('DELETE', `/clusters/${name}`))[0]).toBe(404)
   })
 
-  test('has the members that are asked for, in the regions that are asked for', async () => {
+  test('has the requested members and regions', async () => {
     const d = new Deployment({ QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_REGIONS: 'sam,oc,me' })
     const regions = async (body: object) => {
       const { members } = (await d.ok(`/clusters/${uniqueName()}`, body)) as {
@@ -71,7 +71,7 @@ describe('a cluster', () => {
     expect(await regions({ members: null, regions: null })).toBe('m1@sam m2@oc m3@me')
   })
 
-  test('may have any names, and members of any', async () => {
+  test('accepts unusual cluster and member names', async () => {
     const d = new Deployment()
     const members = ['constructor', 'valueof', '-']
     for (const name of ['constructor', '0', '-', 'a'.repeat(63)]) {
@@ -80,7 +80,7 @@ describe('a cluster', () => {
     }
   })
 
-  test('may have members anywhere, and the platform is told of no region then', async () => {
+  test('passes no location hint for members in the region auto', async () => {
     const d = new Deployment({ QUORATE_MEMBERS: 'm1,m2', QUORATE_REGIONS: 'auto,auto' })
     const regions = ['auto', 'weur', 'auto']
     const { members } = await d.ok(`/clusters/${uniqueName()}`, { regions })
@@ -90,7 +90,7 @@ describe('a cluster', () => {
     })
   })
 
-  test('is found by path and by header, with every alias, and each has its own keys, leases and ids', async () => {
+  test('is addressed by path or header under every API prefix, and has its own keys, leases and IDs', async () => {
     const d = new Deployment()
     const [a, b] = [uniqueName(), uniqueName()]
     await d.ok(`/clusters/${a}`)
@@ -111,7 +111,7 @@ describe('a cluster', () => {
     expect(await d.errorMessage(`/clusters/${b}/v3/lease/revoke`, { ID: 7 })).toBe(
       'etcdserver: requested lease not found',
     )
-    // The same request id in two clusters is two requests.
+    // Request IDs are scoped to a cluster.
     const id = { 'quorate-request-id': 'ab'.repeat(16) }
     for (const name of [a, b, b]) await d.ok(`/clusters/${name}/v3/kv/put`, key('k-id'), id)
     const { header } = (await d.ok(`/clusters/${b}/v3/kv/range`, key('x'))) as { header: Json }
@@ -128,7 +128,7 @@ describe('a cluster', () => {
     ['/readyz', 'ok'],
     ['/livez/serializable_read', 'ok'],
     ['/members/m2/readyz/non_learner', 'ok'],
-  ])('answers %s', async (path, text) => {
+  ])('serves %s', async (path, text) => {
     const d = new Deployment()
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
@@ -139,7 +139,7 @@ describe('a cluster', () => {
   })
 })
 
-describe('what is refused', () => {
+describe('request validation', () => {
   const long = 'a'.repeat(64)
   test.each([
     [
@@ -201,13 +201,13 @@ describe('what is refused', () => {
     ],
     ['PUT', '/clusters/x', {}, 501, 'Method Not Allowed'],
     ['POST', '/clusters', {}, 501, 'Method Not Allowed'],
-  ] as const)('%s %s %j', async (method, path, body, status, message) => {
+  ] as const)('rejects %s %s %j', async (method, path, body, status, message) => {
     const d = new Deployment()
     const [got, json] = await d.json(method, path, body as object | undefined)
     expect([got, json.message]).toEqual([status, expect.stringContaining(message)])
   })
 
-  test('a region that is none, where the configuration or a peer URL names it', async () => {
+  test('rejects an unknown region in the configuration or in a peer URL', async () => {
     const d = new Deployment(
       { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'mars', QUORATE_OPEN: 'true' },
       REMOTE_ORIGIN,
@@ -220,14 +220,14 @@ describe('what is refused', () => {
     expect(await open.errorMessage('/v3/cluster/member/add', body)).toContain(why)
   })
 
-  test('as many members as there may be are not', async () => {
+  test('accepts the maximum number of initial members', async () => {
     const members = Array.from({ length: MAX_INITIAL_MEMBERS }, (_, i) => `a${i}`)
     expect((await new Deployment().ok(`/clusters/${uniqueName()}`, { members })).state).toBe(
       'ready',
     )
   })
 
-  test('nobody who asks for the same at the same time', async () => {
+  test('creates one cluster for concurrent identical requests', async () => {
     const d = new Deployment()
     const name = uniqueName()
     const responses = await Promise.all(
@@ -242,7 +242,7 @@ describe('what is refused', () => {
     ])
   })
 
-  test('a name that is taken; not to the very request that took it', async () => {
+  test('rejects a name that is in use, except in a retry of the request that created it', async () => {
     const d = new Deployment()
     const name = uniqueName()
     const id = { 'quorate-request-id': '01'.repeat(16) }
@@ -254,7 +254,7 @@ describe('what is refused', () => {
     ])
   })
 
-  test('everything, before there is a default cluster; the caller is told how to make one', async () => {
+  test('explains how to create the default cluster if it does not exist yet', async () => {
     const d = new Deployment({ QUORATE_OPEN: 'true', QUORATE_MEMBERS: 'x1,x2' }, REMOTE_ORIGIN)
     const [status, { message }] = await d.json('POST', `/clusters/${uniqueName()}`)
     expect([status, message]).toEqual([
@@ -267,8 +267,8 @@ describe('what is refused', () => {
   })
 })
 
-describe('the edge remembers where a cluster is', () => {
-  test('so that only the first call asks, and wakes nobody for that', async () => {
+describe("the edge's cluster location cache", () => {
+  test('looks a cluster up only once, without waking the default cluster', async () => {
     const d = new Deployment()
     const name = uniqueName()
     addCluster(d.cluster, name)
@@ -276,12 +276,12 @@ describe('the edge remembers where a cluster is', () => {
     const { wakes } = d.cluster
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
     expect(toDefault(d).map(({ methods }) => methods)).toEqual([[Method.CLUSTER_FIND]])
-    expect(d.cluster.wakes - wakes, 'its own three members').toBe(3)
+    expect(d.cluster.wakes - wakes, "only the cluster's own three members wake").toBe(3)
     for (let i = 0; i < 20; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
     expect(toDefault(d)).toHaveLength(1)
   })
 
-  test('so that the default cluster may be out of reach; a cold one says what is', async () => {
+  test('serves cached clusters while the default cluster is unreachable', async () => {
     const d = new Deployment()
     const [warm, cold] = [uniqueName(), uniqueName()]
     addCluster(d.cluster, warm)
@@ -298,12 +298,12 @@ describe('the edge remembers where a cluster is', () => {
     await d.ok(`/clusters/${cold}/v3/kv/put`, key('k'))
   })
 
-  test('and learns from its members that another has its name now', async () => {
+  test('learns from the old members that the cluster was recreated', async () => {
     const d = new Deployment()
     const name = uniqueName()
     const old = addCluster(d.cluster, name)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
-    // Elsewhere:
+    // Another isolate recreates the cluster.
     deleteCluster(d.cluster, name)
     const young = addCluster(d.cluster, name)
     expect(young.generation).toBeGreaterThan(old.generation)
@@ -313,7 +313,7 @@ describe('the edge remembers where a cluster is', () => {
     expect(((await d.ok(`/clusters/${name}`, {}, {}, 'GET')) as Json).id).toBe(String(young.id))
   })
 
-  test('a write that the old one may have done is not done once more in the new one', async () => {
+  test('does not retry a write with an unknown outcome on a recreated cluster', async () => {
     const d = new Deployment()
     const name = uniqueName()
     addCluster(d.cluster, name)
@@ -328,7 +328,7 @@ describe('the edge remembers where a cluster is', () => {
       method: 'POST',
       body: JSON.stringify(key('k-twice')),
     })
-    // It was sent, and its answer is lost: meanwhile, elsewhere:
+    // The write is delivered but its response is lost. Meanwhile, the cluster is recreated.
     await Promise.resolve()
     d.fault = ((before) => (leaving) => {
       const fault = before(leaving)
@@ -343,7 +343,7 @@ describe('the edge remembers where a cluster is', () => {
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
   })
 
-  test('and finds the new one although nobody is left of the old one to tell', async () => {
+  test('finds a recreated cluster even if all old members are unreachable', async () => {
     const d = new Deployment()
     const name = uniqueName()
     const old = addCluster(d.cluster, name)
@@ -359,7 +359,7 @@ describe('the edge remembers where a cluster is', () => {
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
   })
 
-  test('a cluster that is deleted and not made again is not there', async () => {
+  test('returns 404 for a deleted cluster', async () => {
     const d = new Deployment()
     const name = uniqueName()
     addCluster(d.cluster, name)
@@ -368,7 +368,7 @@ describe('the edge remembers where a cluster is', () => {
     expect((await d.json('POST', `/clusters/${name}/v3/kv/put`, key('k')))[0]).toBe(404)
   })
 
-  test('one that is being made is not there yet', async () => {
+  test('rejects calls to a cluster that is still being created', async () => {
     const d = new Deployment()
     const name = uniqueName()
     const record = register(d.cluster, name)
@@ -382,52 +382,48 @@ describe('the edge remembers where a cluster is', () => {
   })
 })
 
-describe('cut off on the way, at whichever call', () => {
+describe('an interruption at any call', () => {
   const when = ['before', 'after'] as const
-  test.each(when)(
-    'a creation can be asked for again, and ends well (%s it is delivered)',
-    async (fault) => {
-      for (let at = 1; ; at++) {
-        const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
-        await d.ok('/clusters/default', {}, OWNER)
-        const name = uniqueName()
-        let calls = 0
-        let cut = false
-        d.fault = () => {
-          cut ||= ++calls === at
-          return cut ? (calls === at ? fault : 'before') : null
-        }
-        const [status] = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, OWNER)
-        d.fault = () => null
-        if (!cut) {
-          expect(status).toBe(200)
-          expect(at).toBeGreaterThan(4)
-          return
-        }
-        const again = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, OWNER)
-        // Cut off behind the last step: it is there, and says so.
-        if (again[0] === 409)
-          expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
-        else
-          expect(again).toMatchObject([
-            200,
-            { state: 'ready', members: [{ name: 'm1', region: 'weur' }] },
-          ])
-        const { clusters } = (await d.ok('/clusters', {}, OWNER, 'GET')) as { clusters: Json[] }
-        expect(clusters.map((c) => [c.name, c.state])).toEqual([
-          ['default', 'ready'],
-          [name, 'ready'],
-        ])
-        const { token } = await d.ok(`/clusters/${name}/v3/auth/authenticate`, {
-          name: 'root',
-          password: PASSWORD,
-        })
-        await d.ok(`/clusters/${name}/v3/kv/put`, key('k'), { authorization: String(token) })
+  test.each(when)('lets a retry finish the creation (fault %s delivery)', async (fault) => {
+    for (let at = 1; ; at++) {
+      const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
+      await d.ok('/clusters/default', {}, OWNER)
+      const name = uniqueName()
+      let calls = 0
+      let cut = false
+      d.fault = () => {
+        cut ||= ++calls === at
+        return cut ? (calls === at ? fault : 'before') : null
       }
-    },
-  )
+      const [status] = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, OWNER)
+      d.fault = () => null
+      if (!cut) {
+        expect(status).toBe(200)
+        expect(at).toBeGreaterThan(4)
+        return
+      }
+      const again = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, OWNER)
+      // If the fault hit after the last step, the cluster already exists.
+      if (again[0] === 409) expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
+      else
+        expect(again).toMatchObject([
+          200,
+          { state: 'ready', members: [{ name: 'm1', region: 'weur' }] },
+        ])
+      const { clusters } = (await d.ok('/clusters', {}, OWNER, 'GET')) as { clusters: Json[] }
+      expect(clusters.map((c) => [c.name, c.state])).toEqual([
+        ['default', 'ready'],
+        [name, 'ready'],
+      ])
+      const { token } = await d.ok(`/clusters/${name}/v3/auth/authenticate`, {
+        name: 'root',
+        password: PASSWORD,
+      })
+      await d.ok(`/clusters/${name}/v3/kv/put`, key('k'), { authorization: String(token) })
+    }
+  })
 
-  test.each(when)('a deletion too (%s it is delivered)', async (fault) => {
+  test.each(when)('lets a retry finish the deletion (fault %s delivery)', async (fault) => {
     const d = new Deployment()
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
@@ -442,17 +438,17 @@ describe('cut off on the way, at whichever call', () => {
     ).toHaveLength(1)
   })
 
-  test('a deletion that can not reach a member says whom, and the list remembers', async () => {
+  test('reports the members that a deletion could not reach, and keeps them listed', async () => {
     const d = new Deployment()
     const name = uniqueName()
     const record = addCluster(d.cluster, name)
     const [, m2] = membersOf(d.cluster, record)
-    if (m2 === undefined) throw new Error('three members')
+    if (m2 === undefined) throw new Error('expected three members')
     m2.partition()
     const gone = await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')
     expect(gone).toMatchObject({ name, state: 'deleting', members: [{ name: 'm2' }] })
     expect(await d.ok(`/clusters/${name}`, {}, {}, 'GET')).toEqual(gone)
-    // Its name is free at once.
+    // The name can be reused immediately.
     await d.ok(`/clusters/${name}`)
     const { clusters } = (await d.ok('/clusters', {}, {}, 'GET')) as { clusters: Json[] }
     expect(clusters.map((c) => [c.name, c.state])).toEqual([
@@ -463,7 +459,7 @@ describe('cut off on the way, at whichever call', () => {
   })
 })
 
-describe('in a deployment that is closed to strangers', () => {
+describe('a deployment that requires authentication', () => {
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
 
   async function two(extra = {}) {
@@ -480,7 +476,7 @@ describe('in a deployment that is closed to strangers', () => {
     return { d, a, b, login }
   }
 
-  test('only its owner makes, lists and deletes clusters', async () => {
+  test('lets only the admin create, list and delete clusters', async () => {
     const d = new Deployment(env, REMOTE_ORIGIN)
     for (const headers of [
       {},
@@ -501,7 +497,7 @@ describe('in a deployment that is closed to strangers', () => {
     expect(d.sent).toEqual([])
   })
 
-  test('whether a cluster lives is told to everybody of the default one alone', async () => {
+  test('serves /livez without credentials only for the default cluster', async () => {
     const { d, a } = await two()
     const { length } = d.sent
     for (const name of [a, uniqueName()])
@@ -521,7 +517,7 @@ describe('in a deployment that is closed to strangers', () => {
       },
     ],
   ])(
-    'each has its own users, and %s of one are void in the others, and in what is made anew under its name',
+    'keeps users per cluster, and rejects %s from another or a deleted cluster',
     async (_, extra) => {
       const { d, a, b, login } = await two(extra)
       const tokens = {
@@ -558,7 +554,7 @@ describe('in a deployment that is closed to strangers', () => {
     },
   )
 
-  test('who has no token that is good learns of no name whether there is a cluster', async () => {
+  test('does not reveal whether a cluster exists without a valid token', async () => {
     const { d, a } = await two()
     for (const name of [a, uniqueName()]) {
       expect(await d.errorMessage(`/clusters/${name}/v3/kv/range`, key('k'))).toBe(
@@ -578,7 +574,7 @@ describe('in a deployment that is closed to strangers', () => {
     }
   })
 
-  test('who guesses at a user of one keeps nobody of that name out of another', async () => {
+  test('rate limits password guesses per cluster', async () => {
     const { d, a, b, login } = await two()
     const name = uniqueName()
     await d.ok(
@@ -596,11 +592,12 @@ describe('in a deployment that is closed to strangers', () => {
     expect((await d.json('POST', `/clusters/${b}/v3/auth/authenticate`, right))[0]).toBe(200)
   })
 
-  test('a cluster whose auth was switched off lets nobody in until its owner asks for it again', async () => {
+  test('rejects all calls after auth is disabled, until the admin repeats the creation', async () => {
     const { d, a, login } = await two()
     const token = await login(`/clusters/${a}`)
     await d.ok(`/clusters/${a}/v3/auth/disable`, {}, token)
-    // In the words that a cluster has which is not there; the default one says what it is.
+    // A named cluster returns the same error as a missing one. The default cluster reports the
+    // cause.
     expect(await d.errorMessage(`/clusters/${a}/v3/kv/put`, key('k'), token)).toBe(
       'etcdserver: invalid auth token',
     )

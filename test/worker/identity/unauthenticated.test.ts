@@ -1,6 +1,6 @@
 /**
- * What who has not been let in can do to a deployment that is closed: the real edge and doors over
- * real members, on virtual time.
+ * What an unauthenticated client can do to a deployment that requires authentication. Runs the real
+ * edge and real members on virtual time.
  */
 import bcrypt from 'bcryptjs'
 import { afterEach, beforeEach, describe, expect, it, test, vi } from 'vitest'
@@ -33,7 +33,9 @@ const JWT = {
 const KEY = { key: b64('k') }
 
 let networks = 0
-/** A network of its own: what is counted by network lives as long as the isolate. */
+/**
+ * Returns an address in a new network, because per-network counters last as long as the isolate.
+ */
 const network = (): string => `10.${(++networks >> 8) & 255}.${networks & 255}.1`
 const from = (address: string, token?: string): Record<string, string> => ({
   'cf-connecting-ip': address,
@@ -41,10 +43,13 @@ const from = (address: string, token?: string): Record<string, string> => ({
 })
 const letters = (): string =>
   String.fromCharCode(...Array.from({ length: 16 }, () => 97 + Math.floor(Math.random() * 26)))
-/** Of the shape that members make, and nobody's. */
+/** Returns a well-formed token that no member has issued. */
 const made = (index = 1): string => `${letters()}.${index}`
 
-/** The default cluster and another, and a token of root's in each. */
+/**
+ * Returns a deployment that requires authentication, with the default cluster, a second cluster and
+ * a root token for the default cluster.
+ */
 async function closed(extra: object = {}) {
   const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD, ...extra }, REMOTE_ORIGIN)
   const other = uniqueName()
@@ -69,10 +74,10 @@ let clock = Date.now()
 beforeEach(() => {
   lines = []
   for (const level of ['log', 'info', 'warn', 'error'] as const) {
-    vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
+    vi.spyOn(console, level).mockImplementation((...args) => lines.push(args.join(' ')))
   }
-  // The clock of the edge stands still, so that not one try more is gained; and all are, from one
-  // test to the next.
+  // Freeze the edge's clock so that the rate limiters do not refill during a test. Advance it
+  // between tests to refill them completely.
   clock += 3_600_000
   const now = clock
   vi.spyOn(Date, 'now').mockImplementation(() => now)
@@ -81,11 +86,11 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-/** What the edge asked of objects. */
+/** Returns the methods of all calls that the edge sent to members. */
 const asked = (d: Deployment): Method[] => d.sent.flatMap(({ methods }) => [...methods])
 
-describe('a name that is longer than any user has', () => {
-  it('is refused as a wrong password, after the same hash, and no member hears of it', async () => {
+describe('a user name that is too long', () => {
+  it('fails like a wrong password, with the same hashing work and no call to a member', async () => {
     const { d } = await closed()
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
     const name = 'n'.repeat(MAX_USER_NAME_BYTES)
@@ -118,7 +123,7 @@ describe('a name that is longer than any user has', () => {
     })
   })
 
-  it('is no user’s: none is made', async () => {
+  it('cannot be added', async () => {
     const { d, root, home } = await closed()
     const add = (bytes: number) =>
       d.errorMessage(
@@ -132,7 +137,7 @@ describe('a name that is longer than any user has', () => {
     )
   })
 
-  it('counts against its network all the same', async () => {
+  it("still counts against the network's rate limit", async () => {
     const { d } = await closed()
     const address = network()
     const statuses = new Set<number>()
@@ -150,20 +155,21 @@ describe('a name that is longer than any user has', () => {
   })
 })
 
-describe('guessing, through a real member', () => {
-  it('does not keep a user out of where the user has been before', async () => {
+describe('password guessing against real members', () => {
+  it('does not lock a user out of a network that they have logged in from', async () => {
     const { d, login, home } = await closed()
     const guess = () =>
       status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network()))
     let tries = 0
     while ((await guess()) !== 429) expect(++tries).toBeLessThanOrEqual(USER_LOGIN_BURST)
-    // Straight at the member, past the edge's own count: what other isolates let through.
+    // Call the members directly, bypassing this edge's rate limiter as other isolates would.
     const record = {
       method: Method.AUTH_RECORD,
       body: new TextEncoder().encode('root'),
       timeoutMs: 7000,
     }
-    // The one that is asked first comes last, so that it has had no time to forget.
+    // Exhaust the member that the edge calls first at the end, so that its limiter has no time to
+    // refill.
     for (const member of defaultMembers(d.cluster).toReversed()) {
       let given = 0
       while (member.tryCall({ ...record, network: 'far' })?.code !== 8)
@@ -183,14 +189,14 @@ describe('guessing, through a real member', () => {
   it.each([
     ['simple tokens', {}],
     ['JWT', JWT],
-  ])('costs who knows the password nothing, at the member too: %s', async (_, extra) => {
+  ])('does not count successful logins, at the edge or the member: %s', async (_, extra) => {
     const { d, login, root, home } = await closed(extra)
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
     for (let i = 0; i < USER_LOGIN_BURST * 2; i++) await login('', name, 'right', network())
   })
 
-  it('of root’s password counts together, however it is tried', async () => {
+  it('shares one limit across all ways of guessing the root password', async () => {
     const { d, other, home, login } = await closed()
     const guesses = [
       () => status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network())),
@@ -225,7 +231,7 @@ describe('guessing, through a real member', () => {
 })
 
 describe('a root password', () => {
-  it.each([1, MIN_ROOT_PASSWORD_CHARS - 1])('of %i characters opens nothing', async (n) => {
+  it.each([1, MIN_ROOT_PASSWORD_CHARS - 1])('of %i characters is rejected', async (n) => {
     const d = new Deployment({ QUORATE_ROOT_PASSWORD: 'a'.repeat(n) }, REMOTE_ORIGIN)
     const [code, json] = await d.json(
       'POST',
@@ -240,7 +246,7 @@ describe('a root password', () => {
     expect(d.sent).toEqual([])
   })
 
-  it(`of ${MIN_ROOT_PASSWORD_CHARS} does`, async () => {
+  it(`of ${MIN_ROOT_PASSWORD_CHARS} characters is accepted`, async () => {
     const password = 'a'.repeat(MIN_ROOT_PASSWORD_CHARS)
     const d = new Deployment({ QUORATE_ROOT_PASSWORD: password }, REMOTE_ORIGIN)
     await d.ok(
@@ -282,41 +288,38 @@ describe('a JWT', () => {
       (ok) => ok('/v3/auth/user/changepw', { name: 'ann', password: 'new' }),
     ],
     [
-      'its user was deleted and made anew',
+      'its user was deleted and recreated',
       async (ok) => {
         await ok('/v3/auth/user/delete', { name: 'ann' })
         await ok('/v3/auth/user/add', { name: 'ann', password: 'old' })
         await ok('/v3/auth/user/grant', { user: 'ann', role: 'root' })
       },
     ],
-    ['a role was taken away', (ok) => ok('/v3/auth/user/revoke', { name: 'ann', role: 'root' })],
-    ['another user was made', (ok) => ok('/v3/auth/user/add', { name: 'bob', password: 'x' })],
+    ['a role was revoked', (ok) => ok('/v3/auth/user/revoke', { name: 'ann', role: 'root' })],
+    ['another user was added', (ok) => ok('/v3/auth/user/add', { name: 'bob', password: 'x' })],
   ]
 
-  test.each(changes)(
-    'is worth nothing any more once %s, whatever it is used for',
-    async (_, change) => {
-      const { d, login, home } = await closed(JWT)
-      const ok = async (path: string, body: object) => d.ok(path, body, from(home, await login()))
-      await ok('/v3/auth/user/add', { name: 'ann', password: 'old' })
-      await ok('/v3/auth/user/grant', { user: 'ann', role: 'root' })
-      const token = await login('', 'ann', 'old')
-      await d.ok('/v3/auth/user/list', {}, from(home, token))
-      await change(ok)
-      for (const [path, body] of calls) {
-        const [code, json] = await d.json('POST', path, body, from(home, token))
-        const { message, code: grpc } = (json.error as Json)?.message ? (json.error as Json) : json
-        expect([path, code, grpc, message]).toEqual([
-          path,
-          400,
-          3,
-          'etcdserver: revision of auth store is old',
-        ])
-      }
-    },
-  )
+  test.each(changes)('is rejected by every call after %s', async (_, change) => {
+    const { d, login, home } = await closed(JWT)
+    const ok = async (path: string, body: object) => d.ok(path, body, from(home, await login()))
+    await ok('/v3/auth/user/add', { name: 'ann', password: 'old' })
+    await ok('/v3/auth/user/grant', { user: 'ann', role: 'root' })
+    const token = await login('', 'ann', 'old')
+    await d.ok('/v3/auth/user/list', {}, from(home, token))
+    await change(ok)
+    for (const [path, body] of calls) {
+      const [code, json] = await d.json('POST', path, body, from(home, token))
+      const { message, code: grpc } = (json.error as Json)?.message ? (json.error as Json) : json
+      expect([path, code, grpc, message]).toEqual([
+        path,
+        400,
+        3,
+        'etcdserver: revision of auth store is old',
+      ])
+    }
+  })
 
-  it('that says a revision which no auth ever had is none', async () => {
+  it('is rejected unless it carries the current auth revision', async () => {
     const { d, home } = await closed(JWT)
     const { SignJWT } = await import('jose')
     const sign = (claims: object) =>
@@ -338,7 +341,7 @@ describe('a JWT', () => {
   })
 })
 
-describe('a token that nobody has', () => {
+describe('an invalid token', () => {
   const odd = [
     'x',
     'nonsense',
@@ -350,7 +353,7 @@ describe('a token that nobody has', () => {
     'made.7',
   ]
 
-  it('of a shape that none has is refused without asking', async () => {
+  it('is rejected without calling a member if it is malformed', async () => {
     const { d } = await closed()
     d.sent.length = 0
     const address = network()
@@ -366,7 +369,7 @@ describe('a token that nobody has', () => {
     ['/v3/lease/keepalive', { ID: 1 }],
     ['/v3/cluster/member/list', {}],
   ])(
-    'wakes nobody, writes no row, and costs no quorum round, however far ahead it is: %s',
+    'wakes no member, writes no row and needs no quorum, whatever its index: %s',
     async (path, body) => {
       const { d, other } = await closed()
       const awake = () =>
@@ -391,14 +394,14 @@ describe('a token that nobody has', () => {
     },
   )
 
-  it('is tried so often from one network; not by who has shown a good one, and others are not slowed down', async () => {
+  it('is rate limited per network, without affecting valid tokens or other networks', async () => {
     const { d, root, home } = await closed()
     await d.ok('/v3/kv/put', KEY, from(home, root))
     const tries = async (address: () => string, n: number) => {
       const statuses: number[] = []
       for (let i = 0; i < n; i++) {
         statuses.push(await status(d, '/v3/kv/put', KEY, from(address(), made(i + 1))))
-        // Who is in stays in, before the tries are used up and after.
+        // A valid token keeps working before and after the limit is reached.
         if (i % 10 === 0) await d.ok('/v3/kv/put', KEY, from(home, root))
       }
       return statuses
@@ -415,7 +418,7 @@ describe('a token that nobody has', () => {
     expect(await tries(network, 1)).toEqual([401])
   })
 
-  it('is tried so often from one site of IPv6, whichever of its networks it comes from', async () => {
+  it('is rate limited per IPv6 site, across its networks', async () => {
     const { d } = await closed()
     let n = 0
     const address = () => `2001:db8:77:${(++n).toString(16)}::1`
@@ -426,7 +429,7 @@ describe('a token that nobody has', () => {
     expect(await status(d, '/v3/kv/put', KEY, from('2001:db8:78:1::1', made()))).toBe(401)
   })
 
-  it('has no password hashed', async () => {
+  it('triggers no password hashing', async () => {
     const { d } = await closed()
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
     for (const token of [made(), 'nonsense']) {
@@ -439,7 +442,7 @@ describe('a token that nobody has', () => {
     expect(derive).not.toHaveBeenCalled()
   })
 
-  it('has no password hashed for a user who may not set one either', async () => {
+  it('triggers no hashing, and neither does a user who may not set passwords', async () => {
     const { d, login, root, home } = await closed()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
@@ -453,7 +456,7 @@ describe('a token that nobody has', () => {
     expect(derive).toHaveBeenCalledTimes(1)
   })
 
-  it('fills no log', async () => {
+  it('cannot flood the log', async () => {
     const { d, login, home } = await closed()
     const address = network()
     lines = []
@@ -471,7 +474,7 @@ describe('a token that nobody has', () => {
       for (const text of Object.values(JSON.parse(line) as object))
         expect(String(text).length).toBeLessThanOrEqual(MAX_AUDIT_CHARS)
     }
-    // What was done is always written down, and how much was not.
+    // Successful changes are always logged, along with the number of suppressed lines.
     const token = await login()
     await d.ok('/v3/auth/role/add', { name: 'r' }, from(home, token))
     expect(JSON.parse(audits().at(AUDIT_REJECTION_BURST) ?? '')).toMatchObject({
@@ -483,8 +486,11 @@ describe('a token that nobody has', () => {
   })
 })
 
-describe('who has not been let in cannot tell', () => {
-  /** All of an answer that a stranger sees, and how often members were asked for it. */
+describe('an unauthenticated client cannot learn', () => {
+  /**
+   * Returns everything that the client can observe of a response, and the number of calls to
+   * members.
+   */
   async function seen(
     d: Deployment,
     method: string,
@@ -499,8 +505,8 @@ describe('who has not been let in cannot tell', () => {
       headers,
       ...(body === null ? {} : { body: JSON.stringify(body) }),
     })
-    const said = [...response.headers].filter(([name]) => name !== 'quorate-trace-id')
-    const known = said.map(([name, value]) => [
+    const visible = [...response.headers].filter(([name]) => name !== 'quorate-trace-id')
+    const known = visible.map(([name, value]) => [
       name,
       value.replace(/trace;desc=[0-9a-f]{32}/, 'trace'),
     ])
@@ -529,26 +535,26 @@ describe('who has not been let in cannot tell', () => {
     ['GET', '/metrics', null, undefined],
   ]
 
-  test.each(calls)('which clusters there are, by %s %s %j', async (method, path, body, token) => {
+  test.each(calls)('which clusters exist from %s %s %j', async (method, path, body, token) => {
     const { d, other } = await closed()
     const name = uniqueName()
-    // The first look costs more than those after it.
+    // The first lookup makes more calls than later ones.
     await seen(d, 'POST', `/clusters/${name}/v3/kv/range`, KEY, made())
     expect(await seen(d, method, `/clusters/${name}${path}`, body, token)).toEqual(
       await seen(d, method, `/clusters/${other}${path}`, body, token),
     )
   })
 
-  test.each(calls)('which members there are, by %s %s %j', async (method, path, body, token) => {
+  test.each(calls)('which members exist from %s %s %j', async (method, path, body, token) => {
     const { d } = await closed()
     expect(await seen(d, method, `/members/zz${path}`, body, token)).toEqual(
       await seen(d, method, `/members/m1${path}`, body, token),
     )
   })
 
-  test('which users there are, by the words or by what is hashed: with a password, without, hashed by bcrypt', async () => {
+  test('which users exist, from the error or from the hashing work', async () => {
     const { d, root, home } = await closed()
-    const names = { hashed: uniqueName(), bare: uniqueName(), nobody: uniqueName() }
+    const names = { hashed: uniqueName(), bare: uniqueName(), missing: uniqueName() }
     await d.ok('/v3/auth/user/add', { name: names.hashed, password: 'right' }, from(home, root))
     await d.ok(
       '/v3/auth/user/add',
@@ -570,13 +576,13 @@ describe('who has not been let in cannot tell', () => {
     const all = async () => [
       await told(names.hashed),
       await told(names.bare),
-      await told(names.nobody),
+      await told(names.missing),
       await told(''),
     ]
     const [one, ...others] = await all()
     expect(one).toMatchObject({ pbkdf2: 1, bcrypt: [] })
     for (const other of others) expect(other).toEqual(one)
-    // Brought over from an etcd, all of them.
+    // Give all users bcrypt hashes, as after a migration from etcd.
     for (const name of ['root', names.hashed]) {
       const hashedPassword = b64(await bcrypt.hash(name === 'root' ? PASSWORD : 'right', 5))
       await d.ok(
@@ -595,7 +601,7 @@ describe('who has not been let in cannot tell', () => {
     for (const other of rest) expect(other).toEqual(two)
   })
 
-  test('by times: no refusal has any, and who is let in has them', async () => {
+  test('anything from Server-Timing, which has durations only for authenticated calls', async () => {
     const { d, root, home, other } = await closed()
     for (const path of [
       '/v3/kv/put',
@@ -621,7 +627,7 @@ describe('who has not been let in cannot tell', () => {
     ])
   })
 
-  test('but who is let in hears that a member is not there', async () => {
+  test('that a member is missing, but an authenticated client can', async () => {
     const { d, root, home, login, other } = await closed()
     const response = await d.json('POST', '/members/zz/v3/kv/put', KEY, from(home, root))
     expect(response).toEqual([
@@ -641,8 +647,8 @@ describe('who has not been let in cannot tell', () => {
   })
 })
 
-describe('a cluster that is not there', () => {
-  it('is looked for without a quorum round, and not again for a moment', async () => {
+describe('a missing cluster', () => {
+  it('is looked up without a quorum round, and the miss is cached briefly', async () => {
     const { d } = await closed()
     const name = uniqueName()
     d.sent.length = 0
@@ -659,7 +665,7 @@ describe('a cluster that is not there', () => {
     expect(asked(d)).toContain(Method.CLUSTER_FIND)
   })
 
-  it('is there for everybody as soon as it is made', async () => {
+  it('is reachable as soon as it is created', async () => {
     const { d, home } = await closed()
     const name = uniqueName()
     await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), made()))
@@ -673,8 +679,8 @@ describe('a cluster that is not there', () => {
   })
 })
 
-describe('a hash', () => {
-  it('that is none, and as long as a row, is refused: no member could keep it beside long roles', async () => {
+describe('a password hash', () => {
+  it("is rejected if it is too long to fit in a row with the user's roles", async () => {
     const { d, root, home } = await closed()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(home, root))
@@ -688,7 +694,7 @@ describe('a hash', () => {
 describe('a bcrypt hash', () => {
   const hash = (cost: number) => b64(`$2a$${String(cost).padStart(2, '0')}$${'a'.repeat(53)}`)
 
-  it('is taken up to a cost that is checked in good time', async () => {
+  it('is accepted only up to MAX_BCRYPT_COST', async () => {
     const { d, root, home, login } = await closed()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(home, root))

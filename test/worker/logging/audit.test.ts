@@ -16,7 +16,7 @@ let lines: string[] = []
 beforeEach(() => {
   lines = []
   for (const level of ['log', 'info', 'warn', 'error'] as const) {
-    vi.spyOn(console, level).mockImplementation((...said) => lines.push(said.join(' ')))
+    vi.spyOn(console, level).mockImplementation((...args) => lines.push(args.join(' ')))
   }
 })
 afterEach(() => {
@@ -26,7 +26,7 @@ afterEach(() => {
 const audits = (): Line[] =>
   lines.map((line) => JSON.parse(line) as Line).filter(({ event }) => event === 'audit')
 
-/** A member that knows who asks, and refuses what it is told to. */
+/** Returns a member script that identifies the caller and adds `rejection` to every response. */
 function knowing(rejection: CallResponse = {}) {
   return (call: ClientCall): CallResponse => ({
     ...(call.method === Method.CLUSTER_CHANGE
@@ -37,7 +37,7 @@ function knowing(rejection: CallResponse = {}) {
   })
 }
 
-describe('each change leaves one line', () => {
+describe('each change logs one audit line', () => {
   const NAME = { name: 'bob' }
   const cases: [string, object, Line][] = [
     ['/v3/auth/enable', {}, { change: 'auth_enable' }],
@@ -116,19 +116,16 @@ describe('each change leaves one line', () => {
     ['/v3/auth/user/get', { name: 'a' }],
     ['/v3/auth/status', {}],
     ['/v3/cluster/member/list', {}],
-  ])(
-    '%s %j changes nothing that is audited, and no member is asked who it was',
-    async (path, body) => {
-      const { post, asked } = edge(knowing())
-      await post(path, body)
-      expect(audits()).toEqual([])
-      expect(asked[0]?.audited).toBeUndefined()
-    },
-  )
+  ])("%s %j is not audited and does not request the caller's identity", async (path, body) => {
+    const { post, asked } = edge(knowing())
+    await post(path, body)
+    expect(audits()).toEqual([])
+    expect(asked[0]?.audited).toBeUndefined()
+  })
 })
 
 describe('a cluster', () => {
-  it('that is deleted leaves one line', async () => {
+  it('deletion logs one line', async () => {
     expect((await edge(knowing()).fetch('/clusters/prod', { method: 'DELETE' })).status).toBe(200)
     expect(audits()).toMatchObject([
       {
@@ -142,7 +139,7 @@ describe('a cluster', () => {
     ])
   })
 
-  it('that nobody knows to be made or deleted leaves one that says so', async () => {
+  it('creation or deletion with an unknown outcome is logged as unknown', async () => {
     const lost = edge((call) =>
       knowing(call.requestId || call.method === Method.CREATE ? { unknown: true } : {})(call),
     )
@@ -155,8 +152,8 @@ describe('a cluster', () => {
   })
 })
 
-describe('what came of it', () => {
-  it('a refusal, in etcd’s words', async () => {
+describe('the audit line records', () => {
+  it("a rejection, with etcd's message", async () => {
     await edge(knowing({ code: 7, message: 'etcdserver: permission denied' })).post(
       '/v3/auth/user/add',
       { name: 'bob' },
@@ -166,7 +163,7 @@ describe('what came of it', () => {
     ])
   })
 
-  it('a recovery that the edge refuses, since a majority lives', async () => {
+  it('a recovery that the edge rejects because the cluster has a quorum', async () => {
     const members = ['m1', 'm2', 'm3'].map((name) => ({ name }))
     const body = quorate.member.MemberAddresses.encode({ members }).finish()
     await edge(() => ({ body })).post('/members/m2/recover', '')
@@ -176,19 +173,19 @@ describe('what came of it', () => {
     ])
   })
 
-  it('that nobody knows', async () => {
+  it('an unknown outcome', async () => {
     await edge(knowing({ unknown: true })).post('/v3/auth/user/add', { name: 'bob' })
     expect(audits()).toMatchObject([{ code: 'Unavailable', outcome: 'unknown' }])
     lines = []
     const failing = edge(async (call) => {
       if (call.method === Method.AUTH_ADMIT) return {}
-      throw new Error('the connection is gone')
+      throw new Error('connection lost')
     })
     await failing.post('/v3/auth/user/add', { name: 'bob' })
     expect(audits()).toMatchObject([{ code: 'Unavailable', outcome: 'unknown', name: 'bob' }])
   })
 
-  it('also to a caller who does not wait for it', async () => {
+  it('the result even if the client does not wait for it', async () => {
     const promises: Promise<unknown>[] = []
     const release = Promise.withResolvers<void>()
     const { app } = edge(async (call) => {
@@ -207,11 +204,11 @@ describe('what came of it', () => {
   })
 })
 
-describe('who, and from where', () => {
+describe('identity and source address', () => {
   const env: Env = { QUORATE_ROOT_PASSWORD: 'opensesame' }
   const basic = { authorization: `Basic ${b64('root:opensesame')}` }
 
-  it('the owner, by the root password', async () => {
+  it('records an admin who used the root password', async () => {
     const { fetch } = edge(knowing())
     const headers = { ...basic, 'cf-connecting-ip': '203.0.113.7' }
     expect((await fetch(`${AWAY}/clusters/prod`, { method: 'POST', headers }, env)).status).toBe(
@@ -223,7 +220,7 @@ describe('who, and from where', () => {
     expect(lines.join('\n')).not.toContain('opensesame')
   })
 
-  it('a caller cannot say where he is, where Cloudflare does not', async () => {
+  it('ignores address headers that did not come from Cloudflare', async () => {
     const { fetch } = edge(knowing())
     const headers = {
       'x-forwarded-for': '203.0.113.7',
@@ -234,7 +231,7 @@ describe('who, and from where', () => {
     expect(audits()).toMatchObject([{ from: 'loopback' }])
   })
 
-  it('by a password, whether or not it is right', async () => {
+  it('records a login attempt even if it fails', async () => {
     const record = (call: ClientCall): CallResponse =>
       call.method === Method.AUTH_RECORD
         ? { code: 9, message: 'etcdserver: authentication is not enabled' }
@@ -247,9 +244,9 @@ describe('who, and from where', () => {
   })
 })
 
-it('a mistake of ours is told to the log with the name that the caller sees, and to the caller as no more than that', async () => {
+it('logs an internal error with its trace ID, and hides the details from the client', async () => {
   const mistaken = (): never => {
-    throw new TypeError('not as it was meant')
+    throw new TypeError('injected bug')
   }
   const app = new App<Env>({
     client: mistaken,
@@ -271,6 +268,6 @@ it('a mistake of ours is told to the log with the name that the caller sees, and
     event: 'internal error',
     trace: response.headers.get('quorate-trace-id'),
   })
-  expect(line?.error).toContain('not as it was meant')
+  expect(line?.error).toContain('injected bug')
   expect(lines.join('\n')).not.toContain(b64('opensesame'))
 })
