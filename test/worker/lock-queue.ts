@@ -29,7 +29,7 @@ export class LockQueue {
     this.d.deliverEvents()
   }
 
-  drop(key: string): void {
+  delete(key: string): void {
     this.m1.del(key)
     this.d.deliverEvents()
   }

@@ -31,14 +31,14 @@ const ACCOUNT = { memory: testBudget(), owner: { cluster: 'default', principal: 
 const OPTIONS = callOptions(new Headers())
 
 /** Returns a client for `member` that calls the hook `before` ahead of each call. */
-function clientOf(
+function memberClient(
   member: ClusterMember,
   before: (call: ClientCall) => void = () => {},
 ): MemberClient {
   return {
     async call(call) {
       before(call)
-      for (let tries = 0; tries < 5; tries++) {
+      for (let attempts = 0; attempts < 5; attempts++) {
         const response = member.relay({ ...call, timeoutMs: 5000 })
         if (response !== null) return response
       }
@@ -66,7 +66,7 @@ function writeAll(cluster: Cluster, count: number, write: (i: number) => ICall):
   cluster.until(() => succeeded === count)
 }
 
-function filled(): Cluster {
+function populatedCluster(): Cluster {
   const cluster = new Cluster()
   for (let id = 1; id <= 5; id++) cluster.m1.grant(id, 600)
   writeAll(cluster, 120, (i) =>
@@ -79,7 +79,7 @@ function filled(): Cluster {
   return cluster
 }
 
-async function fileOf(client: MemberClient): Promise<Uint8Array> {
+async function takeSnapshot(client: MemberClient): Promise<Uint8Array> {
   const chunks: Uint8Array[] = []
   for await (const chunk of (await planBackup(await pinSnapshot(client, OPTIONS), ACCOUNT)).chunks(
     4096,
@@ -102,14 +102,14 @@ function hash(member: ClusterMember, revision = 0): unknown {
  * Restores a file through the first member, calling the hook `before` ahead of each step. Returns
  * the number of steps.
  */
-async function restored(
+async function restoreFile(
   cluster: Cluster,
   file: Uint8Array,
   before: (step: number, call?: ClientCall) => void = () => {},
   query = '',
 ): Promise<number> {
   let steps = 0
-  const initialMember = clientOf(cluster.m1, (call) => before(++steps, call))
+  const initialMember = memberClient(cluster.m1, (call) => before(++steps, call))
   const ports = {
     initialMember: () => initialMember,
     // The default cluster does not exist yet, so it has no root user.
@@ -130,57 +130,64 @@ async function restored(
 }
 
 /** Asserts that all members converge on the expected hash within a minute. */
-function expectAll(cluster: Cluster, want: unknown): void {
+function expectConvergence(cluster: Cluster, expected: unknown): void {
   for (let i = 0; i < 60; i++) {
     cluster.run(1000)
-    if (cluster.members.every((m) => JSON.stringify(hash(m)) === JSON.stringify(want))) return
+    if (cluster.members.every((m) => JSON.stringify(hash(m)) === JSON.stringify(expected))) return
   }
-  expect(cluster.members.map((m) => hash(m))).toEqual(cluster.members.map(() => want))
+  expect(cluster.members.map((m) => hash(m))).toEqual(cluster.members.map(() => expected))
 }
 
 describe('a snapshot', () => {
   test('is unaffected by concurrent writes, deletes, revocations and compactions', async () => {
-    const cluster = filled()
+    const cluster = populatedCluster()
     // Write enough to exceed one chunk both in rows and in bytes.
     writeAll(cluster, 1200, (j) => put(`row${j}`, 'x'))
     for (let j = 0; j < 30; j++) cluster.m1.put(`large${j}`, 'x'.repeat(100_000))
     cluster.run(1000)
-    const begun = await pinSnapshot(clientOf(cluster.m2), OPTIONS)
-    const still = await fileOf(clientOf(cluster.m2))
+    const pinned = await pinSnapshot(memberClient(cluster.m2), OPTIONS)
+    const baseline = await takeSnapshot(memberClient(cluster.m2))
     let i = 0
-    const busy = clientOf(cluster.m2, () => {
+    const busy = memberClient(cluster.m2, () => {
       cluster.m1.put(`k${++i % 30}`, 'new')
       if (i === 1) for (const id of [2, 4]) cluster.m1.revoke(id)
       if (i === 2) cluster.m1.del('k20')
       if (i === 3) compact(cluster, 100)
     })
     // Read the same snapshot while the cluster changes between chunks.
-    const moved = { ...begun, rows: (sizes: boolean) => throughDoor(begun.rows(sizes), busy) }
+    const concurrent = {
+      ...pinned,
+      rows: (sizes: boolean) => interleaveCalls(pinned.rows(sizes), busy),
+    }
     const chunks: Uint8Array[] = []
-    for await (const chunk of (await planBackup(moved, ACCOUNT)).chunks(4096)) chunks.push(chunk)
+    for await (const chunk of (await planBackup(concurrent, ACCOUNT)).chunks(4096))
+      chunks.push(chunk)
     expect(i).toBeGreaterThan(3)
-    expect(Buffer.from(concat(chunks)).equals(Buffer.from(still))).toBe(true)
+    expect(Buffer.from(concat(chunks)).equals(Buffer.from(baseline))).toBe(true)
   })
 
   test('survives an eviction of its member only if nothing was written since', async () => {
-    const cluster = filled()
+    const cluster = populatedCluster()
     cluster.run(11_000) // Wait until the writes are flushed to the tables.
-    const still = await fileOf(clientOf(cluster.m2))
-    const forgetful = clientOf(cluster.m2, () => cluster.m2.evict())
-    expect(Buffer.from(await fileOf(forgetful)).equals(Buffer.from(still))).toBe(true)
+    const baseline = await takeSnapshot(memberClient(cluster.m2))
+    const evicting = memberClient(cluster.m2, () => cluster.m2.evict())
+    expect(Buffer.from(await takeSnapshot(evicting)).equals(Buffer.from(baseline))).toBe(true)
     let calls = 0
-    const late = clientOf(cluster.m2, () => {
+    const late = memberClient(cluster.m2, () => {
       if (++calls !== 3) return
       cluster.m1.put('k1', 'new')
       cluster.run(11_000)
       cluster.m2.evict()
     })
-    await expect(fileOf(late)).rejects.toThrow('the snapshot has expired')
+    await expect(takeSnapshot(late)).rejects.toThrow('the snapshot has expired')
   })
 
   test('is charged to the memory budget while it is read', async () => {
     const account = { ...ACCOUNT, memory: testBudget() }
-    const backup = await planBackup(await pinSnapshot(clientOf(filled().m2), OPTIONS), account)
+    const backup = await planBackup(
+      await pinSnapshot(memberClient(populatedCluster().m2), OPTIONS),
+      account,
+    )
     const chunks = backup.chunks(4096)
     await chunks.next()
     expect(account.memory.used).toBe(BACKUP_MEMORY_BYTES)
@@ -189,12 +196,12 @@ describe('a snapshot', () => {
   })
 
   test('prefetches one chunk and retries a failed fetch', async () => {
-    const cluster = filled()
+    const cluster = populatedCluster()
     for (let j = 0; j < 40; j++) cluster.m1.put(`large${j}`, 'x'.repeat(100_000))
     cluster.run(1000)
     let calls = 0
     let fails = false
-    const client = clientOf(cluster.m2, () => {
+    const client = memberClient(cluster.m2, () => {
       calls++
       if (!fails) return
       fails = false
@@ -214,7 +221,7 @@ describe('a snapshot', () => {
   })
 
   test('is rejected while the Worker and the member run different versions', async () => {
-    const client = clientOf(filled().m1)
+    const client = memberClient(populatedCluster().m1)
     const older = { method: Method.SNAPSHOT, body: new Uint8Array(0), timeoutMs: 1000 }
     const rejection = await client.call({ ...older, minRevision: 0 })
     expect(rejection).toMatchObject({
@@ -226,8 +233,8 @@ describe('a snapshot', () => {
   })
 
   test('is rejected above the concurrency limit until idle snapshots expire', async () => {
-    const cluster = filled()
-    const client = clientOf(cluster.m2)
+    const cluster = populatedCluster()
+    const client = memberClient(cluster.m2)
     for (let i = 0; i < 8; i++) await pinSnapshot(client, OPTIONS)
     await expect(pinSnapshot(client, OPTIONS)).rejects.toThrow('too many requests')
     cluster.run(61_000)
@@ -236,7 +243,7 @@ describe('a snapshot', () => {
 })
 
 /** Yields `chunks`, making a call through `client` before each one. */
-async function* throughDoor(
+async function* interleaveCalls(
   chunks: AsyncGenerator<Uint8Array>,
   client: MemberClient,
 ): AsyncGenerator<Uint8Array> {
@@ -254,106 +261,111 @@ async function* throughDoor(
 test('a gap of a billion revisions left by a restore does not slow down a backup', async () => {
   const cluster = uninitialized(1, 11)
   const query = '?bump-revision=1000000000&mark-compacted=true'
-  await restored(cluster, await fileOf(clientOf(filled().m1)), () => {}, query)
+  await restoreFile(
+    cluster,
+    await takeSnapshot(memberClient(populatedCluster().m1)),
+    () => {},
+    query,
+  )
   let calls = 0
-  await fileOf(clientOf(cluster.m1, () => void calls++))
+  await takeSnapshot(memberClient(cluster.m1, () => void calls++))
   expect(calls).toBeLessThan(50)
 })
 
 describe('a restore', () => {
   test('gives every member the same keys, history and hashes', async () => {
-    const source = filled()
-    const file = await fileOf(clientOf(source.m3))
+    const source = populatedCluster()
+    const file = await takeSnapshot(memberClient(source.m3))
     const cluster = uninitialized(3, 7)
-    await restored(cluster, file)
-    expectAll(cluster, hash(source.m1))
+    await restoreFile(cluster, file)
+    expectConvergence(cluster, hash(source.m1))
     for (const revision of [60, 70, 90, 121]) {
       expect(hash(cluster.m2, revision)).toEqual(hash(source.m1, revision))
     }
     cluster.m1.put('after', 'it')
     source.m1.put('after', 'it')
-    expectAll(cluster, hash(source.m1))
+    expectConvergence(cluster, hash(source.m1))
     compact(cluster, 125)
     compact(source, 125)
-    expectAll(cluster, hash(source.m1))
+    expectConvergence(cluster, hash(source.m1))
   })
 
   test('completes even if the initial member is evicted at every step', async () => {
-    const source = filled()
+    const source = populatedCluster()
     const cluster = uninitialized(3, 8)
-    const steps = await restored(cluster, await fileOf(clientOf(source.m1)), () =>
+    const steps = await restoreFile(cluster, await takeSnapshot(memberClient(source.m1)), () =>
       cluster.m1.evict(),
     )
     expect(steps).toBeGreaterThan(5)
-    expectAll(cluster, hash(source.m1))
+    expectConvergence(cluster, hash(source.m1))
   })
 
   test('leaves no state if it stops at any step, so a later create or restore starts clean', async () => {
-    const source = filled()
-    const file = await fileOf(clientOf(source.m1))
-    const want = hash(source.m1)
-    const all = await restored(uninitialized(1, 9), file)
-    for (let stop = 1; stop <= all; stop++) {
+    const source = populatedCluster()
+    const file = await takeSnapshot(memberClient(source.m1))
+    const expected = hash(source.m1)
+    const stepCount = await restoreFile(uninitialized(1, 9), file)
+    for (let stop = 1; stop <= stepCount; stop++) {
       for (const again of [false, true]) {
         const cluster = uninitialized(1, stop)
-        const broken = restored(cluster, file, (step) => {
+        const interrupted = restoreFile(cluster, file, (step) => {
           if (step === stop) throw new Error('edge crashed')
         })
-        await expect(broken).rejects.toThrow('edge crashed')
+        await expect(interrupted).rejects.toThrow('edge crashed')
         if (again) {
-          await restored(cluster, file)
-          expectAll(cluster, want)
+          await restoreFile(cluster, file)
+          expectConvergence(cluster, expected)
           continue
         }
         if (stop > 2) expect(cluster.create()?.message).toContain('is being restored')
         cluster.run(31_000)
         expect(cluster.create()?.code ?? 0).toBe(0)
-        expectAll(cluster, hash(new Cluster({ size: 1 }).m1))
+        expectConvergence(cluster, hash(new Cluster({ size: 1 }).m1))
       }
     }
   })
 
   test('keeps its progress if a late duplicate of the first step arrives', async () => {
-    const source = filled()
-    const file = await fileOf(clientOf(source.m1))
+    const source = populatedCluster()
+    const file = await takeSnapshot(memberClient(source.m1))
     const cluster = uninitialized(1, 4)
     const calls: ClientCall[] = []
-    await restored(cluster, file, (_, call) => {
+    await restoreFile(cluster, file, (_, call) => {
       if (call !== undefined) calls.push(call)
       if (calls.length > 1)
         expect(cluster.m1.relay({ ...(calls[0] as ClientCall), timeoutMs: 5000 })?.code ?? 0).toBe(
           0,
         )
     })
-    expectAll(cluster, hash(source.m1))
+    expectConvergence(cluster, hash(source.m1))
   })
 
   test('rejects late calls from a restore that it has superseded', async () => {
-    const source = filled()
-    const file = await fileOf(clientOf(source.m1))
+    const source = populatedCluster()
+    const file = await takeSnapshot(memberClient(source.m1))
     const cluster = uninitialized(1, 5)
     const first: ClientCall[] = []
-    const broken = restored(cluster, file, (step, call) => {
+    const interrupted = restoreFile(cluster, file, (step, call) => {
       if (call !== undefined) first.push(call)
       if (step === 6) throw new Error('edge crashed')
     })
-    await expect(broken).rejects.toThrow('edge crashed')
+    await expect(interrupted).rejects.toThrow('edge crashed')
     const late = first.slice(1)
-    await restored(cluster, file, (step) => {
+    await restoreFile(cluster, file, (step) => {
       if (step < 2) return
       for (const call of late) expect(cluster.m1.relay({ ...call, timeoutMs: 5000 })?.code).toBe(10)
     })
-    expectAll(cluster, hash(source.m1))
+    expectConvergence(cluster, hash(source.m1))
   })
 
   test('is removed completely by an alarm if it is abandoned', async () => {
-    const source = filled()
+    const source = populatedCluster()
     const cluster = uninitialized(1, 3)
-    const file = await fileOf(clientOf(source.m1))
-    const broken = restored(cluster, file, (step) => {
+    const file = await takeSnapshot(memberClient(source.m1))
+    const interrupted = restoreFile(cluster, file, (step) => {
       if (step === 5) throw new Error('edge crashed')
     })
-    await expect(broken).rejects.toThrow('edge crashed')
+    await expect(interrupted).rejects.toThrow('edge crashed')
     const tables = (): unknown[][] => [
       ...cluster.m1.disk.query("SELECT name FROM sqlite_master WHERE type = 'table'"),
     ]
@@ -366,12 +378,12 @@ describe('a restore', () => {
   })
 
   test('elects no leader while the only member with the restored state is down', async () => {
-    const source = filled()
+    const source = populatedCluster()
     const cluster = uninitialized(3, 5)
-    const want = hash(source.m1)
+    const expected = hash(source.m1)
     const initialMember = cluster.m1
     cluster.net.latency = () => 10
-    await restored(cluster, await fileOf(clientOf(source.m1)))
+    await restoreFile(cluster, await takeSnapshot(memberClient(source.m1)))
     // Kill it before any other member has received the state.
     initialMember.kill(30_000)
     expect(callOutcome(() => cluster.m2.put('x', '', { timeoutMs: 5000 }))).toMatch(/^14 /)
@@ -379,19 +391,19 @@ describe('a restore', () => {
     cluster.run(31_000)
     cluster.m1.put('y', 'z')
     source.m1.put('y', 'z')
-    expect(want).not.toBeNull()
-    expectAll(cluster, hash(source.m1))
+    expect(expected).not.toBeNull()
+    expectConvergence(cluster, hash(source.m1))
   })
 
   test('finishes a compaction that was in progress in the file', async () => {
-    const source = filled()
-    const file = await fileOf(clientOf(source.m1))
-    const marked = await withMark(file, 90)
+    const source = populatedCluster()
+    const file = await takeSnapshot(memberClient(source.m1))
+    const marked = await withPendingCompaction(file, 90)
     compact(source, 90)
     const cluster = uninitialized(3, 6)
-    await restored(cluster, marked)
-    expectAll(cluster, hash(source.m1))
-    const versions = (of: Cluster): number => storedVersions(of.m1.disk).length
+    await restoreFile(cluster, marked)
+    expectConvergence(cluster, hash(source.m1))
+    const versions = (target: Cluster): number => storedVersions(target.m1.disk).length
     source.run(10_000)
     cluster.run(10_000)
     expect(versions(cluster)).toBe(versions(source))
@@ -399,7 +411,7 @@ describe('a restore', () => {
 })
 
 /** Returns a copy of the database with an unfinished compaction at `revision`. */
-async function withMark(file: Uint8Array, revision: number): Promise<Uint8Array> {
+async function withPendingCompaction(file: Uint8Array, revision: number): Promise<Uint8Array> {
   const reader = await Reader.open(
     async (offset, length) => file.subarray(offset, offset + length),
     file.length - 32,

@@ -19,27 +19,28 @@ useJumpingClock()
 
 const key = (text: string) => ({ key: b64(text) })
 const PASSWORD = 'the admin:s own pässword'
-const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
-const toDefault = (d: Deployment) => d.sent.filter(({ object }) => object.startsWith('default/'))
+const ADMIN = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
+const sentToDefault = (d: Deployment) =>
+  d.sent.filter(({ object }) => object.startsWith('default/'))
 
 describe('a cluster', () => {
   test('can be created, listed, described and deleted', async () => {
     const d = new Deployment()
     const name = uniqueName()
-    const made = await d.ok(`/clusters/${name}`, { regions: ['weur', 'eeur', 'auto'] })
+    const created = await d.ok(`/clusters/${name}`, { regions: ['weur', 'eeur', 'auto'] })
     const members = [
       { name: 'm1', region: 'weur' },
       { name: 'm2', region: 'eeur' },
       { name: 'm3', region: 'auto' },
     ]
-    expect(made).toEqual({
+    expect(created).toEqual({
       name,
       generation: 1,
       id: expect.stringMatching(/^\d{5,20}$/),
       state: 'ready',
       members,
     })
-    expect(await d.ok(`/clusters/${name}`, {}, {}, 'GET')).toEqual(made)
+    expect(await d.ok(`/clusters/${name}`, {}, {}, 'GET')).toEqual(created)
     const { clusters } = (await d.ok('/clusters', {}, {}, 'GET')) as { clusters: Json[] }
     expect(clusters.map((c) => [c.name, c.state])).toEqual([
       ['default', 'ready'],
@@ -47,7 +48,7 @@ describe('a cluster', () => {
     ])
     expect(await d.ok('/clusters/default', {}, {}, 'GET')).toEqual(clusters[0])
     const { header } = (await d.ok(`/clusters/${name}/v3/kv/put`, key('k1'))) as { header: Json }
-    expect(header.cluster_id).toBe(made.id)
+    expect(header.cluster_id).toBe(created.id)
     expect(await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')).toEqual({ name, state: 'deleted' })
     expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k1'))).toBe(
       `quorate: cluster ${name} does not exist. Create it with POST /clusters/${name}`,
@@ -212,12 +213,12 @@ describe('request validation', () => {
       { QUORATE_MEMBERS: 'm1', QUORATE_REGIONS: 'mars', QUORATE_OPEN: 'true' },
       REMOTE_ORIGIN,
     )
-    const why = 'quorate: unknown region "mars". Valid regions: wnam, enam'
+    const expected = 'quorate: unknown region "mars". Valid regions: wnam, enam'
     const open = new Deployment()
     await open.ok('/v3/kv/put', key('k'))
-    expect(await d.errorMessage('/clusters/default')).toContain(why)
+    expect(await d.errorMessage('/clusters/default')).toContain(expected)
     const body = { peerURLs: ['http://m4.mars:2380'] }
-    expect(await open.errorMessage('/v3/cluster/member/add', body)).toContain(why)
+    expect(await open.errorMessage('/v3/cluster/member/add', body)).toContain(expected)
   })
 
   test('accepts the maximum number of initial members', async () => {
@@ -246,8 +247,8 @@ describe('request validation', () => {
     const d = new Deployment()
     const name = uniqueName()
     const id = { 'quorate-request-id': '01'.repeat(16) }
-    const made = await d.ok(`/clusters/${name}`, {}, id)
-    expect(await d.ok(`/clusters/${name}`, {}, id)).toEqual(made)
+    const created = await d.ok(`/clusters/${name}`, {}, id)
+    expect(await d.ok(`/clusters/${name}`, {}, id)).toEqual(created)
     expect(await d.json('POST', `/clusters/${name}`)).toMatchObject([
       409,
       { message: `quorate: cluster ${name} already exists` },
@@ -275,10 +276,10 @@ describe("the edge's cluster location cache", () => {
     d.cluster.run(20_000)
     const { wakes } = d.cluster
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
-    expect(toDefault(d).map(({ methods }) => methods)).toEqual([[Method.CLUSTER_FIND]])
+    expect(sentToDefault(d).map(({ methods }) => methods)).toEqual([[Method.CLUSTER_FIND]])
     expect(d.cluster.wakes - wakes, "only the cluster's own three members wake").toBe(3)
     for (let i = 0; i < 20; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
-    expect(toDefault(d)).toHaveLength(1)
+    expect(sentToDefault(d)).toHaveLength(1)
   })
 
   test('serves cached clusters while the default cluster is unreachable', async () => {
@@ -305,12 +306,12 @@ describe("the edge's cluster location cache", () => {
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-old'))
     // Another isolate recreates the cluster.
     deleteCluster(d.cluster, name)
-    const young = addCluster(d.cluster, name)
-    expect(young.generation).toBeGreaterThan(old.generation)
+    const recreated = addCluster(d.cluster, name)
+    expect(recreated.generation).toBeGreaterThan(old.generation)
     expect(await d.keys(`/clusters/${name}`)).toEqual([])
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k-new'))
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k-new'])
-    expect(((await d.ok(`/clusters/${name}`, {}, {}, 'GET')) as Json).id).toBe(String(young.id))
+    expect(((await d.ok(`/clusters/${name}`, {}, {}, 'GET')) as Json).id).toBe(String(recreated.id))
   })
 
   test('does not retry a write with an unknown outcome on a recreated cluster', async () => {
@@ -330,8 +331,8 @@ describe("the edge's cluster location cache", () => {
     })
     // The write is delivered but its response is lost. Meanwhile, the cluster is recreated.
     await Promise.resolve()
-    d.fault = ((before) => (leaving) => {
-      const fault = before(leaving)
+    d.fault = ((before) => (batch) => {
+      const fault = before(batch)
       if (fault === 'after') {
         deleteCluster(d.cluster, name)
         addCluster(d.cluster, name)
@@ -372,10 +373,10 @@ describe("the edge's cluster location cache", () => {
     const d = new Deployment()
     const name = uniqueName()
     const record = register(d.cluster, name)
-    const making = `quorate: cluster ${name} is being created. Repeat POST /clusters/${name} to resume`
-    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
+    const beingCreated = `quorate: cluster ${name} is being created. Repeat POST /clusters/${name} to resume`
+    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(beingCreated)
     bootstrap(d.cluster, record)
-    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(making)
+    expect(await d.errorMessage(`/clusters/${name}/v3/kv/put`, key('k'))).toBe(beingCreated)
     expect((await d.ok(`/clusters/${name}`, {}, {}, 'GET')).state).toBe('creating')
     await d.ok(`/clusters/${name}`)
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
@@ -383,26 +384,26 @@ describe("the edge's cluster location cache", () => {
 })
 
 describe('an interruption at any call', () => {
-  const when = ['before', 'after'] as const
-  test.each(when)('lets a retry finish the creation (fault %s delivery)', async (fault) => {
+  const faults = ['before', 'after'] as const
+  test.each(faults)('lets a retry finish the creation (fault %s delivery)', async (fault) => {
     for (let at = 1; ; at++) {
       const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
-      await d.ok('/clusters/default', {}, OWNER)
+      await d.ok('/clusters/default', {}, ADMIN)
       const name = uniqueName()
       let calls = 0
-      let cut = false
+      let interrupted = false
       d.fault = () => {
-        cut ||= ++calls === at
-        return cut ? (calls === at ? fault : 'before') : null
+        interrupted ||= ++calls === at
+        return interrupted ? (calls === at ? fault : 'before') : null
       }
-      const [status] = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, OWNER)
+      const [status] = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, ADMIN)
       d.fault = () => null
-      if (!cut) {
+      if (!interrupted) {
         expect(status).toBe(200)
         expect(at).toBeGreaterThan(4)
         return
       }
-      const again = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, OWNER)
+      const again = await d.json('POST', `/clusters/${name}`, { regions: ['weur'] }, ADMIN)
       // If the fault hit after the last step, the cluster already exists.
       if (again[0] === 409) expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
       else
@@ -410,7 +411,7 @@ describe('an interruption at any call', () => {
           200,
           { state: 'ready', members: [{ name: 'm1', region: 'weur' }] },
         ])
-      const { clusters } = (await d.ok('/clusters', {}, OWNER, 'GET')) as { clusters: Json[] }
+      const { clusters } = (await d.ok('/clusters', {}, ADMIN, 'GET')) as { clusters: Json[] }
       expect(clusters.map((c) => [c.name, c.state])).toEqual([
         ['default', 'ready'],
         [name, 'ready'],
@@ -423,7 +424,7 @@ describe('an interruption at any call', () => {
     }
   })
 
-  test.each(when)('lets a retry finish the deletion (fault %s delivery)', async (fault) => {
+  test.each(faults)('lets a retry finish the deletion (fault %s delivery)', async (fault) => {
     const d = new Deployment()
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
@@ -445,9 +446,9 @@ describe('an interruption at any call', () => {
     const [, m2] = membersOf(d.cluster, record)
     if (m2 === undefined) throw new Error('expected three members')
     m2.partition()
-    const gone = await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')
-    expect(gone).toMatchObject({ name, state: 'deleting', members: [{ name: 'm2' }] })
-    expect(await d.ok(`/clusters/${name}`, {}, {}, 'GET')).toEqual(gone)
+    const deleted = await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')
+    expect(deleted).toMatchObject({ name, state: 'deleting', members: [{ name: 'm2' }] })
+    expect(await d.ok(`/clusters/${name}`, {}, {}, 'GET')).toEqual(deleted)
     // The name can be reused immediately.
     await d.ok(`/clusters/${name}`)
     const { clusters } = (await d.ok('/clusters', {}, {}, 'GET')) as { clusters: Json[] }
@@ -462,10 +463,10 @@ describe('an interruption at any call', () => {
 describe('a deployment that requires authentication', () => {
   const env = { QUORATE_ROOT_PASSWORD: PASSWORD }
 
-  async function two(extra = {}) {
+  async function twoClusters(extra = {}) {
     const d = new Deployment({ ...env, ...extra }, REMOTE_ORIGIN)
     const [a, b] = [uniqueName(), uniqueName()]
-    for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, OWNER)
+    for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, ADMIN)
     const login = async (prefix: string) => {
       const { token } = await d.ok(`${prefix}/v3/auth/authenticate`, {
         name: 'root',
@@ -498,13 +499,13 @@ describe('a deployment that requires authentication', () => {
   })
 
   test('serves /livez without credentials only for the default cluster', async () => {
-    const { d, a } = await two()
+    const { d, a } = await twoClusters()
     const { length } = d.sent
     for (const name of [a, uniqueName()])
       expect((await d.fetch(`/clusters/${name}/livez`)).status).toBe(401)
     expect(d.sent).toHaveLength(length)
     expect((await d.fetch('/livez')).status).toBe(200)
-    expect((await d.fetch(`/clusters/${a}/livez`, { headers: OWNER })).status).toBe(200)
+    expect((await d.fetch(`/clusters/${a}/livez`, { headers: ADMIN })).status).toBe(200)
   })
 
   test.each([
@@ -519,7 +520,7 @@ describe('a deployment that requires authentication', () => {
   ])(
     'keeps users per cluster, and rejects %s from another or a deleted cluster',
     async (_, extra) => {
-      const { d, a, b, login } = await two(extra)
+      const { d, a, b, login } = await twoClusters(extra)
       const tokens = {
         default: await login(''),
         a: await login(`/clusters/${a}`),
@@ -545,8 +546,8 @@ describe('a deployment that requires authentication', () => {
       ])
       expect(await users(`/clusters/${b}`, tokens.b)).toEqual(['root'])
       const before = await login(`/clusters/${a}`)
-      await d.ok(`/clusters/${a}`, {}, OWNER, 'DELETE')
-      await d.ok(`/clusters/${a}`, {}, OWNER)
+      await d.ok(`/clusters/${a}`, {}, ADMIN, 'DELETE')
+      await d.ok(`/clusters/${a}`, {}, ADMIN)
       expect(await d.errorMessage(`/clusters/${a}/v3/kv/put`, key('k'), before)).toBe(
         'etcdserver: invalid auth token',
       )
@@ -555,7 +556,7 @@ describe('a deployment that requires authentication', () => {
   )
 
   test('does not reveal whether a cluster exists without a valid token', async () => {
-    const { d, a } = await two()
+    const { d, a } = await twoClusters()
     for (const name of [a, uniqueName()]) {
       expect(await d.errorMessage(`/clusters/${name}/v3/kv/range`, key('k'))).toBe(
         'etcdserver: user name is empty',
@@ -575,7 +576,7 @@ describe('a deployment that requires authentication', () => {
   })
 
   test('rate limits password guesses per cluster', async () => {
-    const { d, a, b, login } = await two()
+    const { d, a, b, login } = await twoClusters()
     const name = uniqueName()
     await d.ok(
       `/clusters/${b}/v3/auth/user/add`,
@@ -585,15 +586,15 @@ describe('a deployment that requires authentication', () => {
     const guess = { name, password: 'guess' }
     const status = async () =>
       (await d.json('POST', `/clusters/${a}/v3/auth/authenticate`, guess))[0]
-    let tries = 0
-    while ((await status()) !== 429) expect(++tries).toBeLessThan(2 * USER_LOGIN_BURST)
-    expect(tries).toBeGreaterThanOrEqual(USER_LOGIN_BURST)
+    let attempts = 0
+    while ((await status()) !== 429) expect(++attempts).toBeLessThan(2 * USER_LOGIN_BURST)
+    expect(attempts).toBeGreaterThanOrEqual(USER_LOGIN_BURST)
     const right = { name, password: 'right' }
     expect((await d.json('POST', `/clusters/${b}/v3/auth/authenticate`, right))[0]).toBe(200)
   })
 
   test('rejects all calls after auth is disabled, until the admin repeats the creation', async () => {
-    const { d, a, login } = await two()
+    const { d, a, login } = await twoClusters()
     const token = await login(`/clusters/${a}`)
     await d.ok(`/clusters/${a}/v3/auth/disable`, {}, token)
     // A named cluster returns the same error as a missing one. The default cluster reports the
@@ -601,11 +602,13 @@ describe('a deployment that requires authentication', () => {
     expect(await d.errorMessage(`/clusters/${a}/v3/kv/put`, key('k'), token)).toBe(
       'etcdserver: invalid auth token',
     )
-    const home = await login('')
-    await d.ok('/v3/auth/disable', {}, home)
-    expect(await d.errorMessage('/v3/kv/put', key('k'), home)).toContain('requires authentication')
-    await d.ok(`/clusters/${a}`, {}, OWNER)
+    const defaultRoot = await login('')
+    await d.ok('/v3/auth/disable', {}, defaultRoot)
+    expect(await d.errorMessage('/v3/kv/put', key('k'), defaultRoot)).toContain(
+      'requires authentication',
+    )
+    await d.ok(`/clusters/${a}`, {}, ADMIN)
     await d.ok(`/clusters/${a}/v3/kv/put`, key('k'), await login(`/clusters/${a}`))
-    expect((await d.json('POST', `/clusters/${a}`, {}, OWNER))[0]).toBe(409)
+    expect((await d.json('POST', `/clusters/${a}`, {}, ADMIN))[0]).toBe(409)
   })
 })

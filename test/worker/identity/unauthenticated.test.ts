@@ -25,7 +25,7 @@ import { Deployment, type Json, REMOTE_ORIGIN, uniqueName } from '../deployment.
 useCheapHashing()
 
 const PASSWORD = 'the right one'
-const OWNER = { authorization: `Basic ${b64(`root:${PASSWORD}`)}` }
+const ADMIN = { authorization: `Basic ${b64(`root:${PASSWORD}`)}` }
 const JWT = {
   QUORATE_JWT_METHOD: 'HS256',
   QUORATE_JWT_KEY: 'a secret of at least thirty-two characters',
@@ -44,22 +44,22 @@ const from = (address: string, token?: string): Record<string, string> => ({
 const letters = (): string =>
   String.fromCharCode(...Array.from({ length: 16 }, () => 97 + Math.floor(Math.random() * 26)))
 /** Returns a well-formed token that no member has issued. */
-const made = (index = 1): string => `${letters()}.${index}`
+const forgedToken = (index = 1): string => `${letters()}.${index}`
 
 /**
  * Returns a deployment that requires authentication, with the default cluster, a second cluster and
  * a root token for the default cluster.
  */
-async function closed(extra: object = {}) {
+async function protectedDeployment(extra: object = {}) {
   const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD, ...extra }, REMOTE_ORIGIN)
   const other = uniqueName()
-  const home = network()
+  const knownAddress = network()
   for (const name of ['default', other])
-    await d.ok(`/clusters/${name}`, {}, { ...OWNER, ...from(home) })
-  const login = async (prefix = '', name = 'root', password = PASSWORD, address = home) =>
+    await d.ok(`/clusters/${name}`, {}, { ...ADMIN, ...from(knownAddress) })
+  const login = async (prefix = '', name = 'root', password = PASSWORD, address = knownAddress) =>
     String((await d.ok(`${prefix}/v3/auth/authenticate`, { name, password }, from(address))).token)
   const root = await login()
-  return { d, other, home, login, root }
+  return { d, other, home: knownAddress, login, root }
 }
 
 const status = async (
@@ -87,14 +87,14 @@ afterEach(() => {
 })
 
 /** Returns the methods of all calls that the edge sent to members. */
-const asked = (d: Deployment): Method[] => d.sent.flatMap(({ methods }) => [...methods])
+const sentMethods = (d: Deployment): Method[] => d.sent.flatMap(({ methods }) => [...methods])
 
 describe('a user name that is too long', () => {
   it('fails like a wrong password, with the same hashing work and no call to a member', async () => {
-    const { d } = await closed()
+    const { d } = await protectedDeployment()
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
     const name = 'n'.repeat(MAX_USER_NAME_BYTES)
-    const tried = async (name: string) => {
+    const attemptLogin = async (name: string) => {
       d.sent.length = 0
       derive.mockClear()
       const response = await d.json(
@@ -103,33 +103,41 @@ describe('a user name that is too long', () => {
         { name, password: 'x' },
         from(network()),
       )
-      return { response, asked: asked(d).length > 0, hashes: derive.mock.calls.length }
+      return { response, memberCalls: sentMethods(d).length > 0, hashes: derive.mock.calls.length }
     }
     const wrong = [
       400,
       { code: 3, message: 'etcdserver: authentication failed, invalid user ID or password' },
     ]
-    expect(await tried(name)).toMatchObject({ response: wrong, asked: true, hashes: 1 })
-    expect(await tried(`${name}n`)).toMatchObject({ response: wrong, asked: false, hashes: 1 })
-    expect(await tried('ü'.repeat(MAX_USER_NAME_BYTES / 2 + 1))).toMatchObject({
+    expect(await attemptLogin(name)).toMatchObject({
       response: wrong,
-      asked: false,
+      memberCalls: true,
       hashes: 1,
     })
-    expect(await tried('n'.repeat(1_900_000))).toMatchObject({
+    expect(await attemptLogin(`${name}n`)).toMatchObject({
       response: wrong,
-      asked: false,
+      memberCalls: false,
+      hashes: 1,
+    })
+    expect(await attemptLogin('ü'.repeat(MAX_USER_NAME_BYTES / 2 + 1))).toMatchObject({
+      response: wrong,
+      memberCalls: false,
+      hashes: 1,
+    })
+    expect(await attemptLogin('n'.repeat(1_900_000))).toMatchObject({
+      response: wrong,
+      memberCalls: false,
       hashes: 1,
     })
   })
 
   it('cannot be added', async () => {
-    const { d, root, home } = await closed()
+    const { d, root, home: knownAddress } = await protectedDeployment()
     const add = (bytes: number) =>
       d.errorMessage(
         '/v3/auth/user/add',
         { name: 'n'.repeat(bytes), password: 'x' },
-        from(home, root),
+        from(knownAddress, root),
       )
     expect(await add(MAX_USER_NAME_BYTES)).toBe('')
     expect(await add(MAX_USER_NAME_BYTES + 1)).toBe(
@@ -138,7 +146,7 @@ describe('a user name that is too long', () => {
   })
 
   it("still counts against the network's rate limit", async () => {
-    const { d } = await closed()
+    const { d } = await protectedDeployment()
     const address = network()
     const statuses = new Set<number>()
     for (let i = 0; i < 121; i++) {
@@ -157,11 +165,11 @@ describe('a user name that is too long', () => {
 
 describe('password guessing against real members', () => {
   it('does not lock a user out of a network that they have logged in from', async () => {
-    const { d, login, home } = await closed()
+    const { d, login, home: knownAddress } = await protectedDeployment()
     const guess = () =>
       status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network()))
-    let tries = 0
-    while ((await guess()) !== 429) expect(++tries).toBeLessThanOrEqual(USER_LOGIN_BURST)
+    let attempts = 0
+    while ((await guess()) !== 429) expect(++attempts).toBeLessThanOrEqual(USER_LOGIN_BURST)
     // Call the members directly, bypassing this edge's rate limiter as other isolates would.
     const record = {
       method: Method.AUTH_RECORD,
@@ -171,11 +179,11 @@ describe('password guessing against real members', () => {
     // Exhaust the member that the edge calls first at the end, so that its limiter has no time to
     // refill.
     for (const member of defaultMembers(d.cluster).toReversed()) {
-      let given = 0
+      let rejections = 0
       while (member.tryCall({ ...record, network: 'far' })?.code !== 8)
-        expect(++given).toBeLessThan(3 * USER_LOGIN_BURST)
+        expect(++rejections).toBeLessThan(3 * USER_LOGIN_BURST)
     }
-    await login('', 'root', PASSWORD, home)
+    await login('', 'root', PASSWORD, knownAddress)
     expect(
       await status(
         d,
@@ -190,14 +198,14 @@ describe('password guessing against real members', () => {
     ['simple tokens', {}],
     ['JWT', JWT],
   ])('does not count successful logins, at the edge or the member: %s', async (_, extra) => {
-    const { d, login, root, home } = await closed(extra)
+    const { d, login, root, home: knownAddress } = await protectedDeployment(extra)
     const name = uniqueName()
-    await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(knownAddress, root))
     for (let i = 0; i < USER_LOGIN_BURST * 2; i++) await login('', name, 'right', network())
   })
 
   it('shares one limit across all ways of guessing the root password', async () => {
-    const { d, other, home, login } = await closed()
+    const { d, other, home: knownAddress, login } = await protectedDeployment()
     const guesses = [
       () => status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network())),
       () =>
@@ -221,12 +229,12 @@ describe('password guessing against real members', () => {
           })
         ).status,
     ]
-    let tries = 0
-    for (; tries <= USER_LOGIN_BURST; tries++)
-      if ((await guesses[tries % guesses.length]?.()) === 429) break
-    expect(tries).toBeLessThanOrEqual(USER_LOGIN_BURST)
+    let attempts = 0
+    for (; attempts <= USER_LOGIN_BURST; attempts++)
+      if ((await guesses[attempts % guesses.length]?.()) === 429) break
+    expect(attempts).toBeLessThanOrEqual(USER_LOGIN_BURST)
     for (const guess of guesses) expect(await guess()).toBe(429)
-    await login('', 'root', PASSWORD, home)
+    await login('', 'root', PASSWORD, knownAddress)
   })
 })
 
@@ -300,15 +308,16 @@ describe('a JWT', () => {
   ]
 
   test.each(changes)('is rejected by every call after %s', async (_, change) => {
-    const { d, login, home } = await closed(JWT)
-    const ok = async (path: string, body: object) => d.ok(path, body, from(home, await login()))
+    const { d, login, home: knownAddress } = await protectedDeployment(JWT)
+    const ok = async (path: string, body: object) =>
+      d.ok(path, body, from(knownAddress, await login()))
     await ok('/v3/auth/user/add', { name: 'ann', password: 'old' })
     await ok('/v3/auth/user/grant', { user: 'ann', role: 'root' })
     const token = await login('', 'ann', 'old')
-    await d.ok('/v3/auth/user/list', {}, from(home, token))
+    await d.ok('/v3/auth/user/list', {}, from(knownAddress, token))
     await change(ok)
     for (const [path, body] of calls) {
-      const [code, json] = await d.json('POST', path, body, from(home, token))
+      const [code, json] = await d.json('POST', path, body, from(knownAddress, token))
       const { message, code: grpc } = (json.error as Json)?.message ? (json.error as Json) : json
       expect([path, code, grpc, message]).toEqual([
         path,
@@ -320,29 +329,30 @@ describe('a JWT', () => {
   })
 
   it('is rejected unless it carries the current auth revision', async () => {
-    const { d, home } = await closed(JWT)
+    const { d, home: knownAddress } = await protectedDeployment(JWT)
     const { SignJWT } = await import('jose')
     const sign = (claims: object) =>
       new SignJWT({ username: 'root', ...claims })
         .setProtectedHeader({ alg: 'HS256' })
         .sign(new TextEncoder().encode(JWT.QUORATE_JWT_KEY))
-    const said = async (claims: object) =>
-      (await d.json('POST', '/v3/kv/range', KEY, from(home, await sign(claims))))[0]
+    const statusWith = async (claims: object) =>
+      (await d.json('POST', '/v3/kv/range', KEY, from(knownAddress, await sign(claims))))[0]
     const now = Number(
-      (await d.ok('/v3/auth/status', {}, from(home, await sign({ revision: 2 })))).authRevision,
+      (await d.ok('/v3/auth/status', {}, from(knownAddress, await sign({ revision: 2 }))))
+        .authRevision,
     )
     expect(now).toBe(2)
-    expect(await said({ revision: now })).toBe(200)
-    expect(await said({ revision: now + 1 })).toBe(400)
-    expect(await said({ revision: now - 1 })).toBe(400)
+    expect(await statusWith({ revision: now })).toBe(200)
+    expect(await statusWith({ revision: now + 1 })).toBe(400)
+    expect(await statusWith({ revision: now - 1 })).toBe(400)
     for (const revision of [0, -0, 0.5, now + 0.5, 2 ** 60, -1, '2', null])
-      expect([revision, await said({ revision })]).toEqual([revision, 401])
-    expect(await said({})).toBe(401)
+      expect([revision, await statusWith({ revision })]).toEqual([revision, 401])
+    expect(await statusWith({})).toBe(401)
   })
 })
 
 describe('an invalid token', () => {
-  const odd = [
+  const malformed = [
     'x',
     'nonsense',
     'a.b.c',
@@ -354,10 +364,10 @@ describe('an invalid token', () => {
   ]
 
   it('is rejected without calling a member if it is malformed', async () => {
-    const { d } = await closed()
+    const { d } = await protectedDeployment()
     d.sent.length = 0
     const address = network()
-    for (const token of odd)
+    for (const token of malformed)
       expect(await status(d, '/v3/kv/range', KEY, from(address, token))).toBe(401)
     expect(d.sent).toEqual([])
   })
@@ -371,7 +381,7 @@ describe('an invalid token', () => {
   ])(
     'wakes no member, writes no row and needs no quorum, whatever its index: %s',
     async (path, body) => {
-      const { d, other } = await closed()
+      const { d, other } = await protectedDeployment()
       const awake = () =>
         d.cluster.members.filter(({ node }) => node.timers > 0).map(({ object }) => object)
       d.cluster.run(30_000)
@@ -386,7 +396,9 @@ describe('an invalid token', () => {
           '/members/m2',
           '/members/zz',
         ]) {
-          expect(await status(d, `${prefix}${path}`, body, from(network(), made(index)))).toBe(401)
+          expect(
+            await status(d, `${prefix}${path}`, body, from(network(), forgedToken(index))),
+          ).toBe(401)
         }
       }
       expect(awake()).toEqual([])
@@ -395,44 +407,44 @@ describe('an invalid token', () => {
   )
 
   it('is rate limited per network, without affecting valid tokens or other networks', async () => {
-    const { d, root, home } = await closed()
-    await d.ok('/v3/kv/put', KEY, from(home, root))
-    const tries = async (address: () => string, n: number) => {
+    const { d, root, home: knownAddress } = await protectedDeployment()
+    await d.ok('/v3/kv/put', KEY, from(knownAddress, root))
+    const attempts = async (address: () => string, n: number) => {
       const statuses: number[] = []
       for (let i = 0; i < n; i++) {
-        statuses.push(await status(d, '/v3/kv/put', KEY, from(address(), made(i + 1))))
+        statuses.push(await status(d, '/v3/kv/put', KEY, from(address(), forgedToken(i + 1))))
         // A valid token keeps working before and after the limit is reached.
-        if (i % 10 === 0) await d.ok('/v3/kv/put', KEY, from(home, root))
+        if (i % 10 === 0) await d.ok('/v3/kv/put', KEY, from(knownAddress, root))
       }
       return statuses
     }
-    expect(await tries(() => home, NETWORK_TOKEN_BURST + 1)).toEqual([
+    expect(await attempts(() => knownAddress, NETWORK_TOKEN_BURST + 1)).toEqual([
       ...new Array(NETWORK_TOKEN_BURST).fill(401),
       429,
     ])
-    await d.ok('/v3/kv/put', KEY, from(home, root))
+    await d.ok('/v3/kv/put', KEY, from(knownAddress, root))
     d.sent.length = 0
     for (let i = 0; i < 10; i++)
-      expect(await status(d, '/v3/kv/put', KEY, from(home, made()))).toBe(429)
+      expect(await status(d, '/v3/kv/put', KEY, from(knownAddress, forgedToken()))).toBe(429)
     expect(d.sent).toEqual([])
-    expect(await tries(network, 1)).toEqual([401])
+    expect(await attempts(network, 1)).toEqual([401])
   })
 
   it('is rate limited per IPv6 site, across its networks', async () => {
-    const { d } = await closed()
+    const { d } = await protectedDeployment()
     let n = 0
     const address = () => `2001:db8:77:${(++n).toString(16)}::1`
-    const most = NETWORK_TOKEN_BURST * SITE_RATE_FACTOR
-    for (let i = 0; i < most; i++)
-      expect(await status(d, '/v3/kv/put', KEY, from(address(), made()))).toBe(401)
-    expect(await status(d, '/v3/kv/put', KEY, from(address(), made()))).toBe(429)
-    expect(await status(d, '/v3/kv/put', KEY, from('2001:db8:78:1::1', made()))).toBe(401)
+    const limit = NETWORK_TOKEN_BURST * SITE_RATE_FACTOR
+    for (let i = 0; i < limit; i++)
+      expect(await status(d, '/v3/kv/put', KEY, from(address(), forgedToken()))).toBe(401)
+    expect(await status(d, '/v3/kv/put', KEY, from(address(), forgedToken()))).toBe(429)
+    expect(await status(d, '/v3/kv/put', KEY, from('2001:db8:78:1::1', forgedToken()))).toBe(401)
   })
 
   it('triggers no password hashing', async () => {
-    const { d } = await closed()
+    const { d } = await protectedDeployment()
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
-    for (const token of [made(), 'nonsense']) {
+    for (const token of [forgedToken(), 'nonsense']) {
       for (const path of ['/v3/auth/user/add', '/v3/auth/user/changepw']) {
         expect(await status(d, path, { name: 'x', password: 'y' }, from(network(), token))).toBe(
           401,
@@ -443,21 +455,21 @@ describe('an invalid token', () => {
   })
 
   it('triggers no hashing, and neither does a user who may not set passwords', async () => {
-    const { d, login, root, home } = await closed()
+    const { d, login, root, home: knownAddress } = await protectedDeployment()
     const name = uniqueName()
-    await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(home, root))
+    await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(knownAddress, root))
     const token = await login('', name, 'right')
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
     expect(
-      await status(d, '/v3/auth/user/add', { name: 'x', password: 'y' }, from(home, token)),
+      await status(d, '/v3/auth/user/add', { name: 'x', password: 'y' }, from(knownAddress, token)),
     ).toBe(403)
     expect(derive).not.toHaveBeenCalled()
-    await d.ok('/v3/auth/user/add', { name: 'x', password: 'y' }, from(home, root))
+    await d.ok('/v3/auth/user/add', { name: 'x', password: 'y' }, from(knownAddress, root))
     expect(derive).toHaveBeenCalledTimes(1)
   })
 
   it('cannot flood the log', async () => {
-    const { d, login, home } = await closed()
+    const { d, login, home: knownAddress } = await protectedDeployment()
     const address = network()
     lines = []
     for (let i = 0; i < NETWORK_TOKEN_BURST; i++) {
@@ -465,7 +477,7 @@ describe('an invalid token', () => {
         d,
         '/v3/auth/role/grant',
         { name: 'r'.repeat(i === 0 ? 1_000_000 : 2 * MAX_AUDIT_CHARS), perm: KEY },
-        from(address, made()),
+        from(address, forgedToken()),
       )
     }
     const audits = () => lines.filter((line) => line.includes('"audit"'))
@@ -476,7 +488,7 @@ describe('an invalid token', () => {
     }
     // Successful changes are always logged, along with the number of suppressed lines.
     const token = await login()
-    await d.ok('/v3/auth/role/add', { name: 'r' }, from(home, token))
+    await d.ok('/v3/auth/role/add', { name: 'r' }, from(knownAddress, token))
     expect(JSON.parse(audits().at(AUDIT_REJECTION_BURST) ?? '')).toMatchObject({
       change: 'authenticate',
       code: 'OK',
@@ -491,7 +503,7 @@ describe('an unauthenticated client cannot learn', () => {
    * Returns everything that the client can observe of a response, and the number of calls to
    * members.
    */
-  async function seen(
+  async function observe(
     d: Deployment,
     method: string,
     path: string,
@@ -506,27 +518,27 @@ describe('an unauthenticated client cannot learn', () => {
       ...(body === null ? {} : { body: JSON.stringify(body) }),
     })
     const visible = [...response.headers].filter(([name]) => name !== 'quorate-trace-id')
-    const known = visible.map(([name, value]) => [
+    const normalized = visible.map(([name, value]) => [
       name,
       value.replace(/trace;desc=[0-9a-f]{32}/, 'trace'),
     ])
     return {
       status: response.status,
-      headers: known,
+      headers: normalized,
       body: await response.text(),
-      asked: asked(d).length,
+      memberCalls: sentMethods(d).length,
     }
   }
   const calls: [string, string, object | null, string | undefined][] = [
     ['POST', '/v3/kv/range', KEY, undefined],
-    ['POST', '/v3/kv/range', KEY, made(1)],
-    ['POST', '/v3/kv/put', KEY, made(2 ** 50)],
-    ['POST', '/v3/auth/status', {}, made()],
-    ['POST', '/v3/auth/user/add', { name: 'x', password: 'y' }, made()],
-    ['POST', '/v3/lease/keepalive', { ID: 1 }, made()],
-    ['POST', '/v3/lock/lock', { name: b64('l') }, made()],
-    ['POST', '/v3/watch', { create_request: KEY }, made()],
-    ['POST', '/v3/maintenance/snapshot', {}, made()],
+    ['POST', '/v3/kv/range', KEY, forgedToken(1)],
+    ['POST', '/v3/kv/put', KEY, forgedToken(2 ** 50)],
+    ['POST', '/v3/auth/status', {}, forgedToken()],
+    ['POST', '/v3/auth/user/add', { name: 'x', password: 'y' }, forgedToken()],
+    ['POST', '/v3/lease/keepalive', { ID: 1 }, forgedToken()],
+    ['POST', '/v3/lock/lock', { name: b64('l') }, forgedToken()],
+    ['POST', '/v3/watch', { create_request: KEY }, forgedToken()],
+    ['POST', '/v3/maintenance/snapshot', {}, forgedToken()],
     ['POST', '/v3/auth/authenticate', { name: 'root', password: 'x' }, undefined],
     ['POST', '/v3/auth/authenticate', { name: 'nobody', password: 'x' }, undefined],
     ['GET', '/livez', null, undefined],
@@ -536,52 +548,59 @@ describe('an unauthenticated client cannot learn', () => {
   ]
 
   test.each(calls)('which clusters exist from %s %s %j', async (method, path, body, token) => {
-    const { d, other } = await closed()
+    const { d, other } = await protectedDeployment()
     const name = uniqueName()
     // The first lookup makes more calls than later ones.
-    await seen(d, 'POST', `/clusters/${name}/v3/kv/range`, KEY, made())
-    expect(await seen(d, method, `/clusters/${name}${path}`, body, token)).toEqual(
-      await seen(d, method, `/clusters/${other}${path}`, body, token),
+    await observe(d, 'POST', `/clusters/${name}/v3/kv/range`, KEY, forgedToken())
+    expect(await observe(d, method, `/clusters/${name}${path}`, body, token)).toEqual(
+      await observe(d, method, `/clusters/${other}${path}`, body, token),
     )
   })
 
   test.each(calls)('which members exist from %s %s %j', async (method, path, body, token) => {
-    const { d } = await closed()
-    expect(await seen(d, method, `/members/zz${path}`, body, token)).toEqual(
-      await seen(d, method, `/members/m1${path}`, body, token),
+    const { d } = await protectedDeployment()
+    expect(await observe(d, method, `/members/zz${path}`, body, token)).toEqual(
+      await observe(d, method, `/members/m1${path}`, body, token),
     )
   })
 
   test('which users exist, from the error or from the hashing work', async () => {
-    const { d, root, home } = await closed()
+    const { d, root, home: knownAddress } = await protectedDeployment()
     const names = { hashed: uniqueName(), bare: uniqueName(), missing: uniqueName() }
-    await d.ok('/v3/auth/user/add', { name: names.hashed, password: 'right' }, from(home, root))
+    await d.ok(
+      '/v3/auth/user/add',
+      { name: names.hashed, password: 'right' },
+      from(knownAddress, root),
+    )
     await d.ok(
       '/v3/auth/user/add',
       { name: names.bare, options: { no_password: true } },
-      from(home, root),
+      from(knownAddress, root),
     )
     const derive = vi.spyOn(crypto.subtle, 'deriveBits')
     const compare = vi.spyOn(bcrypt, 'compare')
-    const told = async (name: string) => {
+    const probeUser = async (name: string) => {
       derive.mockClear()
       compare.mockClear()
-      const response = await seen(d, 'POST', '/v3/auth/authenticate', { name, password: 'wrong' })
+      const response = await observe(d, 'POST', '/v3/auth/authenticate', {
+        name,
+        password: 'wrong',
+      })
       return {
         response,
         pbkdf2: derive.mock.calls.length,
         bcrypt: compare.mock.calls.map(([, hash]) => hash.slice(0, 7)),
       }
     }
-    const all = async () => [
-      await told(names.hashed),
-      await told(names.bare),
-      await told(names.missing),
-      await told(''),
+    const probeAll = async () => [
+      await probeUser(names.hashed),
+      await probeUser(names.bare),
+      await probeUser(names.missing),
+      await probeUser(''),
     ]
-    const [one, ...others] = await all()
-    expect(one).toMatchObject({ pbkdf2: 1, bcrypt: [] })
-    for (const other of others) expect(other).toEqual(one)
+    const [pbkdf2User, ...others] = await probeAll()
+    expect(pbkdf2User).toMatchObject({ pbkdf2: 1, bcrypt: [] })
+    for (const other of others) expect(other).toEqual(pbkdf2User)
     // Give all users bcrypt hashes, as after a migration from etcd.
     for (const name of ['root', names.hashed]) {
       const hashedPassword = b64(await bcrypt.hash(name === 'root' ? PASSWORD : 'right', 5))
@@ -589,20 +608,20 @@ describe('an unauthenticated client cannot learn', () => {
         '/v3/auth/user/changepw',
         { name, hashedPassword },
         from(
-          home,
+          knownAddress,
           await d
-            .ok('/v3/auth/authenticate', { name: 'root', password: PASSWORD }, from(home))
+            .ok('/v3/auth/authenticate', { name: 'root', password: PASSWORD }, from(knownAddress))
             .then((json) => String(json.token)),
         ),
       )
     }
-    const [two, ...rest] = await all()
-    expect(two).toMatchObject({ pbkdf2: 0, bcrypt: ['$2b$05$'] })
-    for (const other of rest) expect(other).toEqual(two)
+    const [bcryptUser, ...rest] = await probeAll()
+    expect(bcryptUser).toMatchObject({ pbkdf2: 0, bcrypt: ['$2b$05$'] })
+    for (const other of rest) expect(other).toEqual(bcryptUser)
   })
 
   test('anything from Server-Timing, which has durations only for authenticated calls', async () => {
-    const { d, root, home, other } = await closed()
+    const { d, root, home: knownAddress, other } = await protectedDeployment()
     for (const path of [
       '/v3/kv/put',
       `/clusters/${other}/v3/kv/put`,
@@ -612,14 +631,14 @@ describe('an unauthenticated client cannot learn', () => {
       const response = await d.fetch(path, {
         method: 'POST',
         body: JSON.stringify(KEY),
-        headers: from(network(), made()),
+        headers: from(network(), forgedToken()),
       })
       expect(response.headers.get('server-timing')).toMatch(/^trace;desc=[0-9a-f]{32}$/)
     }
     const response = await d.fetch('/v3/kv/put', {
       method: 'POST',
       body: JSON.stringify(KEY),
-      headers: from(home, root),
+      headers: from(knownAddress, root),
     })
     expect([response.status, response.headers.get('server-timing')]).toEqual([
       200,
@@ -628,20 +647,20 @@ describe('an unauthenticated client cannot learn', () => {
   })
 
   test('that a member is missing, but an authenticated client can', async () => {
-    const { d, root, home, login, other } = await closed()
-    const response = await d.json('POST', '/members/zz/v3/kv/put', KEY, from(home, root))
+    const { d, root, home: knownAddress, login, other } = await protectedDeployment()
+    const response = await d.json('POST', '/members/zz/v3/kv/put', KEY, from(knownAddress, root))
     expect(response).toEqual([
       404,
       expect.objectContaining({ message: 'etcdserver: member not found' }),
     ])
     const right = { name: 'root', password: PASSWORD }
-    expect(await status(d, '/members/zz/v3/auth/authenticate', right, from(home))).toBe(404)
+    expect(await status(d, '/members/zz/v3/auth/authenticate', right, from(knownAddress))).toBe(404)
     expect(
       await status(
         d,
         `/clusters/${other}/members/zz/v3/kv/put`,
         KEY,
-        from(home, await login(`/clusters/${other}`)),
+        from(knownAddress, await login(`/clusters/${other}`)),
       ),
     ).toBe(404)
   })
@@ -649,44 +668,48 @@ describe('an unauthenticated client cannot learn', () => {
 
 describe('a missing cluster', () => {
   it('is looked up without a quorum round, and the miss is cached briefly', async () => {
-    const { d } = await closed()
+    const { d } = await protectedDeployment()
     const name = uniqueName()
     d.sent.length = 0
-    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), made()))
-    expect(asked(d).filter((method) => method === Method.CLUSTER_FIND)).toHaveLength(3)
-    expect(asked(d)).not.toContain(Method.CLUSTER_LIST)
+    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), forgedToken()))
+    expect(sentMethods(d).filter((method) => method === Method.CLUSTER_FIND)).toHaveLength(3)
+    expect(sentMethods(d)).not.toContain(Method.CLUSTER_LIST)
     d.sent.length = 0
-    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), made()))
-    expect(asked(d)).not.toContain(Method.CLUSTER_FIND)
+    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), forgedToken()))
+    expect(sentMethods(d)).not.toContain(Method.CLUSTER_FIND)
     const later = Date.now() + ABSENT_CLUSTER_MS
     vi.mocked(Date.now).mockImplementation(() => later)
     d.sent.length = 0
-    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), made()))
-    expect(asked(d)).toContain(Method.CLUSTER_FIND)
+    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), forgedToken()))
+    expect(sentMethods(d)).toContain(Method.CLUSTER_FIND)
   })
 
   it('is reachable as soon as it is created', async () => {
-    const { d, home } = await closed()
+    const { d, home: knownAddress } = await protectedDeployment()
     const name = uniqueName()
-    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), made()))
-    await d.ok(`/clusters/${name}`, {}, { ...OWNER, ...from(home) })
+    await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), forgedToken()))
+    await d.ok(`/clusters/${name}`, {}, { ...ADMIN, ...from(knownAddress) })
     const { token } = await d.ok(
       `/clusters/${name}/v3/auth/authenticate`,
       { name: 'root', password: PASSWORD },
-      from(home),
+      from(knownAddress),
     )
-    await d.ok(`/clusters/${name}/v3/kv/put`, KEY, from(home, String(token)))
+    await d.ok(`/clusters/${name}/v3/kv/put`, KEY, from(knownAddress, String(token)))
   })
 })
 
 describe('a password hash', () => {
   it("is rejected if it is too long to fit in a row with the user's roles", async () => {
-    const { d, root, home } = await closed()
+    const { d, root, home: knownAddress } = await protectedDeployment()
     const name = uniqueName()
-    await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(home, root))
+    await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(knownAddress, root))
     const hashedPassword = 'aaaa'.repeat(MAX_HASH_CHARS / 4 + 1)
     expect(
-      await d.errorMessage('/v3/auth/user/changepw', { name, hashedPassword }, from(home, root)),
+      await d.errorMessage(
+        '/v3/auth/user/changepw',
+        { name, hashedPassword },
+        from(knownAddress, root),
+      ),
     ).toBe(`quorate: the password hash exceeds ${MAX_HASH_CHARS} characters`)
   })
 })
@@ -695,14 +718,14 @@ describe('a bcrypt hash', () => {
   const hash = (cost: number) => b64(`$2a$${String(cost).padStart(2, '0')}$${'a'.repeat(53)}`)
 
   it('is accepted only up to MAX_BCRYPT_COST', async () => {
-    const { d, root, home, login } = await closed()
+    const { d, root, home: knownAddress, login } = await protectedDeployment()
     const name = uniqueName()
-    await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(home, root))
+    await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(knownAddress, root))
     const change = async (cost: number) =>
       d.errorMessage(
         '/v3/auth/user/changepw',
         { name, hashedPassword: hash(cost) },
-        from(home, await login()),
+        from(knownAddress, await login()),
       )
     expect(await change(MAX_BCRYPT_COST)).toBe('')
     for (const cost of [MAX_BCRYPT_COST + 1, 14, 31]) {

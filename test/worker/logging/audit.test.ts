@@ -9,7 +9,7 @@ import { clusterRecord, type Env, edge, healthy, lookupResponse } from '../fake.
 useCheapHashing()
 
 type Line = Record<string, string>
-const AWAY = 'https://quorate.example.workers.dev'
+const REMOTE_ORIGIN = 'https://quorate.example.workers.dev'
 
 let lines: string[] = []
 
@@ -27,7 +27,7 @@ const audits = (): Line[] =>
   lines.map((line) => JSON.parse(line) as Line).filter(({ event }) => event === 'audit')
 
 /** Returns a member script that identifies the caller and adds `rejection` to every response. */
-function knowing(rejection: CallResponse = {}) {
+function auditingMember(rejection: CallResponse = {}) {
   return (call: ClientCall): CallResponse => ({
     ...(call.method === Method.CLUSTER_CHANGE
       ? lookupResponse({ ...clusterRecord('prod'), ready: false })
@@ -90,11 +90,13 @@ describe('each change logs one audit line', () => {
     ['/v3/maintenance/downgrade', { action: 'CANCEL' }, { change: 'downgrade' }],
     ['/clusters/prod', {}, { change: 'create', name: 'prod', cluster: 'prod' }],
   ]
-  it.each(cases)('%s %j', async (path, body, said) => {
-    const response = await edge(knowing()).post(path, body, { authorization: 'secrettoken.12' })
+  it.each(cases)('%s %j', async (path, body, expected) => {
+    const response = await edge(auditingMember()).post(path, body, {
+      authorization: 'secrettoken.12',
+    })
     expect(response.status).toBe(200)
     const create = path.startsWith('/clusters/')
-    const who = create ? { user: '', proof: 'open' } : { user: 'ann', proof: 'token' }
+    const identity = create ? { user: '', proof: 'open' } : { user: 'ann', proof: 'token' }
     expect(audits()).toEqual([
       {
         level: 'info',
@@ -103,8 +105,8 @@ describe('each change logs one audit line', () => {
         trace: /trace;desc=([0-9a-f]{32})/.exec(response.headers.get('server-timing') ?? '')?.[1],
         from: 'loopback',
         code: 'OK',
-        ...who,
-        ...said,
+        ...identity,
+        ...expected,
       },
     ])
     expect(lines.join('\n')).not.toMatch(/opensesame|secrettoken|b3BlbnNlc2FtZQ/)
@@ -117,7 +119,7 @@ describe('each change logs one audit line', () => {
     ['/v3/auth/status', {}],
     ['/v3/cluster/member/list', {}],
   ])("%s %j is not audited and does not request the caller's identity", async (path, body) => {
-    const { post, asked } = edge(knowing())
+    const { post, asked } = edge(auditingMember())
     await post(path, body)
     expect(audits()).toEqual([])
     expect(asked[0]?.audited).toBeUndefined()
@@ -126,7 +128,9 @@ describe('each change logs one audit line', () => {
 
 describe('a cluster', () => {
   it('deletion logs one line', async () => {
-    expect((await edge(knowing()).fetch('/clusters/prod', { method: 'DELETE' })).status).toBe(200)
+    expect(
+      (await edge(auditingMember()).fetch('/clusters/prod', { method: 'DELETE' })).status,
+    ).toBe(200)
     expect(audits()).toMatchObject([
       {
         change: 'cluster_change',
@@ -140,11 +144,13 @@ describe('a cluster', () => {
   })
 
   it('creation or deletion with an unknown outcome is logged as unknown', async () => {
-    const lost = edge((call) =>
-      knowing(call.requestId || call.method === Method.CREATE ? { unknown: true } : {})(call),
+    const unknownOutcome = edge((call) =>
+      auditingMember(call.requestId || call.method === Method.CREATE ? { unknown: true } : {})(
+        call,
+      ),
     )
-    await lost.post('/clusters/prod')
-    await lost.fetch('/clusters/prod', { method: 'DELETE' })
+    await unknownOutcome.post('/clusters/prod')
+    await unknownOutcome.fetch('/clusters/prod', { method: 'DELETE' })
     expect(audits()).toMatchObject([
       { change: 'create', code: 'Unavailable', outcome: 'unknown' },
       { change: 'cluster_change', code: 'Unavailable', outcome: 'unknown' },
@@ -154,7 +160,7 @@ describe('a cluster', () => {
 
 describe('the audit line records', () => {
   it("a rejection, with etcd's message", async () => {
-    await edge(knowing({ code: 7, message: 'etcdserver: permission denied' })).post(
+    await edge(auditingMember({ code: 7, message: 'etcdserver: permission denied' })).post(
       '/v3/auth/user/add',
       { name: 'bob' },
     )
@@ -174,7 +180,7 @@ describe('the audit line records', () => {
   })
 
   it('an unknown outcome', async () => {
-    await edge(knowing({ unknown: true })).post('/v3/auth/user/add', { name: 'bob' })
+    await edge(auditingMember({ unknown: true })).post('/v3/auth/user/add', { name: 'bob' })
     expect(audits()).toMatchObject([{ code: 'Unavailable', outcome: 'unknown' }])
     lines = []
     const failing = edge(async (call) => {
@@ -190,7 +196,7 @@ describe('the audit line records', () => {
     const release = Promise.withResolvers<void>()
     const { app } = edge(async (call) => {
       await release.promise
-      return knowing()(call)
+      return auditingMember()(call)
     })
     const request = new Request('http://localhost/v3/auth/user/delete', {
       method: 'POST',
@@ -209,11 +215,11 @@ describe('identity and source address', () => {
   const basic = { authorization: `Basic ${b64('root:opensesame')}` }
 
   it('records an admin who used the root password', async () => {
-    const { fetch } = edge(knowing())
+    const { fetch } = edge(auditingMember())
     const headers = { ...basic, 'cf-connecting-ip': '203.0.113.7' }
-    expect((await fetch(`${AWAY}/clusters/prod`, { method: 'POST', headers }, env)).status).toBe(
-      200,
-    )
+    expect(
+      (await fetch(`${REMOTE_ORIGIN}/clusters/prod`, { method: 'POST', headers }, env)).status,
+    ).toBe(200)
     expect(audits()).toMatchObject([
       { change: 'create', proof: 'root password', from: '203.0.113.7', code: 'OK' },
     ])
@@ -221,7 +227,7 @@ describe('identity and source address', () => {
   })
 
   it('ignores address headers that did not come from Cloudflare', async () => {
-    const { fetch } = edge(knowing())
+    const { fetch } = edge(auditingMember())
     const headers = {
       'x-forwarded-for': '203.0.113.7',
       'x-real-ip': '203.0.113.7',
@@ -245,15 +251,15 @@ describe('identity and source address', () => {
 })
 
 it('logs an internal error with its trace ID, and hides the details from the client', async () => {
-  const mistaken = (): never => {
+  const throwBug = (): never => {
     throw new TypeError('injected bug')
   }
   const app = new App<Env>({
-    client: mistaken,
-    watch: mistaken,
-    create: mistaken,
-    initialMember: mistaken,
-    forget: mistaken,
+    client: throwBug,
+    watch: throwBug,
+    create: throwBug,
+    initialMember: throwBug,
+    forget: throwBug,
   })
   const body = JSON.stringify({ key: b64('a'), value: b64('opensesame') })
   const response = await app.fetch(

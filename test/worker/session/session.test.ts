@@ -727,7 +727,7 @@ describe('the end', () => {
       expect(queue.order).toEqual(['l/1', 'l/2', 'l/3'])
       const next = waiting(queue, 2)
       await soon()
-      queue.drop('l/1')
+      queue.delete('l/1')
       await soon()
       expect(next.responses).toMatchObject([{ call: 1, code: 0 }])
     })
