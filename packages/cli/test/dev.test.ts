@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { startArgs } from '../src/commands/dev.ts'
 
-test('a new cluster has a process for each member, unless told otherwise', () => {
+test('a new cluster runs each member in its own process by default', () => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onTestFinished(() => rmSync(dir, { recursive: true }))
   const env = { DATA_DIR: dir }

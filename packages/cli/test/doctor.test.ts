@@ -1,4 +1,4 @@
-/** What `quorate doctor` sees in a folder. */
+/** The checks that `quorate doctor` runs on a project directory. */
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -53,7 +53,7 @@ test.each([
   [`${BOUND}props = { cluster = "A B" }\n`, 'wrong', 'not a cluster name'],
   [`${BOUND}props = "app"\n`, 'wrong', 'not an object'],
   [`${BOUND.replace('[[', '[[env.prod.')}props = { usr = "a" }\n`, 'wrong', 'of env.prod'],
-])('of %j it says that it is %s: %s', async (text, state, what) => {
+])('reports the configuration %j as %s: %s', async (text, state, what) => {
   const dir = folder()
   if (text !== '') writeFileSync(join(dir, 'wrangler.toml'), text)
   const found = await projectFindings(dir)
@@ -61,7 +61,7 @@ test.each([
   if (text !== '') expect(found[0]).toMatchObject({ state, what: expect.stringContaining(what) })
 })
 
-test('data that others can read is theirs, too', async () => {
+test('reports a data directory that other users can read', async () => {
   const dir = folder()
   mkdirSync(join(dir, '.quorate'), { mode: 0o700 })
   expect(await projectFindings(dir)).toMatchObject([{ state: 'well' }])
@@ -69,7 +69,7 @@ test('data that others can read is theirs, too', async () => {
   expect(await projectFindings(dir)).toMatchObject([{ state: 'wrong' }])
 })
 
-test('it says what a cluster can bear', () => {
+test('reports how many failures a cluster tolerates', () => {
   const states = (...regions: readonly string[]) =>
     faultToleranceFindings(regions).map(({ state }) => state)
   expect(states('weur')).toEqual(['doubtful'])

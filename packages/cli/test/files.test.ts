@@ -1,4 +1,4 @@
-/** What is exported is imported to the byte, whatever others have called it. */
+/** Export followed by import preserves every byte, even for hostile keys and values. */
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -83,7 +83,7 @@ async function thereAndBack({ read, write }: Format, all: readonly Item[]): Prom
 test.each([
   ['JSON', json],
   ['YAML', yaml],
-])('%s', async (_, format) => {
+])('%s round-trips any keys and values', async (_, format) => {
   await fc.assert(
     fc.asyncProperty(items, async (all) => {
       expect(plain(await thereAndBack(format, all))).toEqual(plain(all))
@@ -92,7 +92,7 @@ test.each([
   )
 })
 
-test('a folder, out of which no key leads', async () => {
+test('a directory round-trips, and no key escapes it', async () => {
   const dir = temporaryDir(onTestFinished)
   let runs = 0
   await fc.assert(
@@ -106,7 +106,7 @@ test('a folder, out of which no key leads', async () => {
   )
 })
 
-test('.env, or a refusal where a value does not fit', async () => {
+test('.env round-trips a value or rejects it', async () => {
   await fc.assert(
     fc.asyncProperty(bytes, async (value) => {
       const all = [{ key: Buffer.from('A_1'), value }]
@@ -144,7 +144,7 @@ function envText(item: Item): Promise<string> {
   return text(Readable.from(env.write(Readable.from([item]))))
 }
 
-test('what a person writes is meant as it stands there', () => {
+test('reads hand-written values literally', () => {
   const read = (format: Format, text: string) =>
     Object.fromEntries(
       format.read(text).map(({ key, value }) => [`${key}`, `${Buffer.from(value)}`]),
@@ -167,7 +167,7 @@ test('what a person writes is meant as it stands there', () => {
   expect(() => yaml.read('a: !mine x')).toThrow('invalid YAML')
 })
 
-test('an export that is interrupted leaves nothing behind', async () => {
+test('an interrupted export leaves no file behind', async () => {
   const dir = temporaryDir(onTestFinished)
   const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never)
   onTestFinished(() => exit.mockRestore())
@@ -185,13 +185,13 @@ test('an export that is interrupted leaves nothing behind', async () => {
   expect(exit).toHaveBeenCalledOnce()
 })
 
-test('a file in another encoding is refused, and not half read', async () => {
+test('rejects a file that is not valid UTF-8', async () => {
   const file = join(temporaryDir(onTestFinished), 'a.json')
   writeFileSync(file, '{"a":"caf\xe9"}', 'latin1')
   await expect(readItems(file, undefined)).rejects.toThrow('is not valid UTF-8')
 })
 
-test('what an editor has written is put to the byte', () => {
+test('preserves the exact bytes that the editor wrote', () => {
   const draft = new EditBuffer('a', Buffer.from('caf'))
   onTestFinished(() => draft.remove())
   writeFileSync(draft.file, 'caf\xe9\n', 'latin1')

@@ -1,4 +1,4 @@
-/** `quorate init`: what is added, and that nothing else is touched. */
+/** `quorate init` adds its configuration and leaves everything else unchanged. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -52,7 +52,7 @@ test.each([
     'wrangler.json',
     '{"main":"index.ts","compatibility_flags":["nodejs_compat"],"migrations":[{"tag":"v1","new_classes":["Room"]}]}',
   ],
-])('a cluster is added to %s: %s', async (name, text) => {
+])('adds a cluster to %s: %s', async (name, text) => {
   const dir = project({ [name]: text, 'index.ts': MODULE })
   const before = findConfig(dir).data
   await init('--yes')
@@ -80,7 +80,7 @@ test.each([
   expect(findConfig(dir).text).toBe(after)
 })
 
-test('a binding is added, and no module is touched', async () => {
+test('--service adds a binding and changes no module', async () => {
   const dir = project({ 'wrangler.toml': plain })
   await init('--service', '--yes')
   expect(listAt(findConfig(dir).data, ['services'])).toEqual([
@@ -117,18 +117,18 @@ test('an existing binding without a user is reported', async () => {
 test.each([
   'compatibility_date = "2026-11-17"\n',
   'compatibility_flags = ["disable_request_signal"]\n',
-])('the flag of callers that go is not added to %j', async (line) => {
+])('does not add enable_request_signal to %j', async (line) => {
   const dir = project({ 'wrangler.toml': line + plain, 'index.ts': MODULE })
   const { compatibility_flags: before } = findConfig(dir).data
   await init('--yes')
   expect(findConfig(dir).data.compatibility_flags).toEqual(before)
 })
 
-test('where it can not be done whole, nothing is done', async () => {
+test('changes nothing unless every step can succeed', async () => {
   const dir = project({ 'wrangler.toml': plain })
   await expect(init('--yes')).rejects.toThrow('no "main" module')
   writeFileSync(join(dir, 'index.ts'), MODULE)
-  // Nobody has said yes.
+  // Without --yes, the change is not confirmed.
   await expect(init()).rejects.toThrow('Nothing was changed')
   expect(readFileSync(join(dir, 'index.ts'), 'utf8')).toBe(MODULE)
   expect(findConfig(dir).text).toBe(plain)
@@ -136,7 +136,7 @@ test('where it can not be done whole, nothing is done', async () => {
   await expect(init('--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
 })
 
-test('an export stands below the imports, or on top', () => {
+test('inserts the export below the imports, or at the top if there are none', () => {
   const line = "export { X } from 'x'"
   expect(withExport('export default {}\n', 'X', 'x')).toBe(`${line}\n\nexport default {}\n`)
   const imports = "// a\nimport 'b'\nimport {\n  c,\n} from 'c' // d"

@@ -1,9 +1,9 @@
-/** Lines from stdin: what `txn` and `watch -i` read. */
+/** Parsing of the lines that `txn` and `watch -i` read from stdin. */
 import { expect, test } from 'vitest'
 import { parseCompare, parseRequestOp } from '../src/commands/txn.ts'
 import { splitWords } from '../src/input.ts'
 
-test('a line has words; those in quotes are one, and double quotes know escapes', () => {
+test('splits a line into words, keeping quoted text together and unescaping double quotes', () => {
   expect(splitWords(`put "a b" 'c "d"' e\\n "\\x41\\u00e9\\n\\101" ""`)).toEqual([
     'put',
     'a b',
@@ -22,16 +22,16 @@ test.each([
   ['create("a") < "2"', { target: 'CREATE', result: 'LESS', create_revision: 2n }],
   ['m("a") = "3"', { target: 'MOD', result: 'EQUAL', mod_revision: 3n }],
   ['lease("a") = "1f"', { target: 'LEASE', result: 'EQUAL', lease: 31n }],
-])('a condition: %s', (line, compare) => {
+])('parses the comparison %s', (line, compare) => {
   expect(parseCompare(line)).toEqual({ key: Buffer.from('a'), ...compare })
 })
 
 test.each(['a = b', 'size("a") = "1"', 'mod("a") = "b"', 'value("a") ~ "b"', 'value(a) = "b"'])(
-  'no condition: %s',
+  'rejects the invalid comparison %s',
   (line) => expect(() => parseCompare(line)).toThrow(),
 )
 
-test('an operation is a command with its flags', () => {
+test('parses an operation as a command with flags', () => {
   expect(parseRequestOp('put a "b c" --lease 1f --prev-kv')).toMatchObject({
     request_put: { key: Buffer.from('a'), value: Buffer.from('b c'), lease: 31n, prev_kv: true },
   })

@@ -1,4 +1,4 @@
-/** What people read: trees of keys, text of others. */
+/** Human-readable output: key trees, values and untrusted text. */
 import type { Client } from '@quorate/client'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { withExplain } from '../src/explain.ts'
@@ -11,7 +11,7 @@ import { parseKeyAtRevision } from '../src/versions.ts'
 const plain: Paint = (_, text) => text
 const bytesOf = (text?: string) => (text === undefined ? undefined : Buffer.from(text))
 
-test('nothing that others have written reaches the terminal as an order', () => {
+test('escapes terminal control characters in untrusted text', () => {
   expect(printable('\x1b]0;mine\x07 a\tb\nc \u202ered\x9b2J')).toBe(
     '\\x1b]0;mine\\x07 a\\tb\\nc \\u{202e}red\\x9b2J',
   )
@@ -20,7 +20,10 @@ test('nothing that others have written reaches the terminal as an order', () => 
   expect(printable('日本語 👩‍👩‍👧 é')).toBe('日本語 👩‍👩‍👧 é')
 })
 
-/** As much of a client as a tree asks, over these keys; it counts the keys that it has told. */
+/**
+ * A fake client over these keys with just the methods that `readTree` calls. Counts the keys it
+ * returns.
+ */
 function clientOf(keys: readonly string[]) {
   const sorted = keys.map((key) => Buffer.from(key)).sort(Buffer.compare)
   const told = { keys: 0 }
@@ -55,7 +58,7 @@ async function drawn(client: Client, prefix: string, depth: number, limit = 10):
   return lines
 }
 
-test('a tree has folders with counts, and keys where they end', async () => {
+test('a tree shows folders with their key counts, and keys as leaves', async () => {
   const { client } = clientOf(['/r/pods/a', '/r/pods/b', 'a', 'a/', 'a//b', 'a/b/c', 'flag', 'ü/1'])
   expect(await drawn(client, '', 2)).toEqual([
     ...['8', '│/r/ 2', '│└pods/ 2', '│a', '│a/ 3', '││', '││/b', '│└b/ 1'],
@@ -65,7 +68,7 @@ test('a tree has folders with counts, and keys where they end', async () => {
   expect(await drawn(client, 'nothing', 1)).toEqual(['0'])
 })
 
-test('what a tree does not show is counted, not read', async () => {
+test('a tree counts the keys that it omits without reading them', async () => {
   const many = Array.from({ length: 5000 }, (_, i) => `users/${String(i).padStart(4, '0')}`)
   const { client, told } = clientOf([...many, 'a/1', 'zoo/1'])
   expect(await drawn(client, '', 1)).toEqual(['5002', '│a/ 1', '│users/ 5000', '└zoo/ 1'])
@@ -76,7 +79,7 @@ test('what a tree does not show is counted, not read', async () => {
   expect(await drawn(client, 'users/', 1)).toHaveLength(5001)
 })
 
-test('JSON is indented as it stands there, text is text, and the rest is shown as bytes', () => {
+test('indents JSON without changing its content, prints text as is, and hex-dumps the rest', () => {
   const json = '{"id":12345678901234567890,"a":[1,{}],"a":"x\\n\u202e"}'
   expect(formatValue(Buffer.from(json))).toBe(`{
   "id": 12345678901234567890,
@@ -93,7 +96,7 @@ test('JSON is indented as it stands there, text is text, and the rest is shown a
   )
 })
 
-test('a difference has the lines in which values differ, and the end of a line where it is one', () => {
+test('a diff shows changed lines, and notes a missing final newline', () => {
   const between = (one: string | undefined, other: string | undefined) =>
     diffValues(bytesOf(one), bytesOf(other), plain)
   expect(between('{"a":1,"b":2}', '{"a":1,"b":3}')).toBe(
@@ -105,14 +108,14 @@ test('a difference has the lines in which values differ, and the end of a line w
   expect(between('{"a":1}', '{ "a":1 }')).toMatch(/differ only in formatting/)
 })
 
-test('a key may have a revision behind it, and an @ of its own', () => {
+test('parses key@revision, and keys that contain an @', () => {
   expect(parseKeyAtRevision('a')).toEqual({ key: 'a' })
   expect(parseKeyAtRevision('a@17')).toEqual({ key: 'a', revision: 17n })
   expect(parseKeyAtRevision('ann@example.com')).toEqual({ key: 'ann@example.com' })
   expect(parseKeyAtRevision('room@12@')).toEqual({ key: 'room@12' })
 })
 
-test('--explain tells who has answered, and what was waited for', async () => {
+test('--explain reports which member responded and where the time went', async () => {
   let said = ''
   const stderr = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
     said += text

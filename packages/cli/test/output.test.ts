@@ -1,4 +1,4 @@
-/** What `-w` prints is etcdctl's to the byte, where etcdctl has it. */
+/** The `-w` formats that etcdctl also has match its output byte for byte. */
 import { RangeResponse, TxnResponse } from '@quorate/client/rpc'
 import { expect, test, vi } from 'vitest'
 import { roleResponse } from '../src/commands/role.ts'
@@ -9,14 +9,14 @@ import { renderTable } from '../src/output/table.ts'
 import { formatDuration, formatSize } from '../src/output/units.ts'
 import { programWith } from '../src/program.ts'
 
-test('JSON is as Go writes it: whole numbers, base64, and nothing that HTML would read', () => {
+test('writes JSON as Go does: exact integers, base64 bytes and escaped HTML characters', () => {
   const value = { id: 2n ** 63n, key: Buffer.from('a'), text: '<&>\u2028é', left: undefined }
   expect(toGoJson([value, null])).toBe(
     '[{"id":9223372036854775808,"key":"YQ==","text":"\\u003c\\u0026\\u003e\\u2028é"},null]',
   )
 })
 
-test('a message is its struct: what is zero is left out, and enums are numbers', () => {
+test('writes a message as its Go struct: zero values omitted, enums as numbers', () => {
   const header = { cluster_id: 1n, member_id: 0n, revision: 7n, raft_term: 0n }
   expect(toGoJson(toGoStruct(RangeResponse, { header, kvs: [], more: false, count: 0n }))).toBe(
     '{"header":{"cluster_id":1,"revision":7}}',
@@ -26,7 +26,7 @@ test('a message is its struct: what is zero is left out, and enums are numbers',
   )
 })
 
-test('fields are quoted as Go does', () => {
+test('quotes fields as Go does', () => {
   expect(quoted('a"\\\n\x00\x7fé\u2028\u{1f600}')).toBe('"a\\"\\\\\\n\\x00\\x7fé\\u2028\u{1f600}"')
   const bytes = Buffer.from('a\xff\xe2\x82\xf0\x9f\x98\x80\xed\xa0\x80\xef\xbf\xbd\xc3', 'latin1')
   expect(quoted(bytes)).toBe('"a\\xff\\xe2\\x82\u{1f600}\\xed\\xa0\\x80\ufffd\\xc3"')
@@ -35,7 +35,7 @@ test('fields are quoted as Go does', () => {
   )
 })
 
-test('a role shows the bytes of its keys', async () => {
+test('prints the raw bytes of a role’s keys', async () => {
   const perm = [
     { permType: 'READ' as const, key: Buffer.from([0xff]), range_end: new Uint8Array() },
   ]
@@ -46,7 +46,7 @@ test('a role shows the bytes of its keys', async () => {
   expect(written.toString('latin1')).toBe('Role r\nKV Read:\n\t\xff\nKV Write:\n')
 })
 
-test('a table has its names in the middle and its values on the right', () => {
+test('a table centers its headings and right-aligns its values', () => {
   expect(renderTable(['id', 'is_leader'], [['é1', 'true']])).toBe(
     [
       '┌────┬───────────┐',
@@ -58,13 +58,13 @@ test('a table has its names in the middle and its values on the right', () => {
   )
 })
 
-test('sizes and times are rounded as Go does', () => {
+test('rounds sizes and durations as Go does', () => {
   const sizes = [9, 999, 1500, 20_480, 21_500, 8_589_934_592].map(formatSize)
   expect(sizes).toEqual(['9 B', '999 B', '1.5 kB', '20 kB', '22 kB', '8.6 GB'])
   expect([0.5, 34.927487, 1500].map(formatDuration)).toEqual(['500µs', '34.927487ms', '1.5s'])
 })
 
-test('a value can not command a terminal, and is itself everywhere else', () => {
+test('escapes control characters in a value only when stdout is a terminal', () => {
   const { isTTY } = process.stdout
   const spy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {

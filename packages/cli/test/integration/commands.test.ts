@@ -1,4 +1,4 @@
-/** What commands do beside answering, and in every format. etcdctl judges the rest: test:etcd. */
+/** Side effects and output formats of commands. `test:etcd` compares the rest with etcdctl. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
@@ -27,7 +27,7 @@ function begin(...args: readonly string[]): ChildProcess {
   return spawn(process.execPath, [program, '--endpoints', url, ...args])
 }
 
-/** Resolves when it has written this. */
+/** Resolves when the child has written `expected` to stdout. */
 function written(child: ChildProcess, what: string): Promise<void> {
   let output = ''
   return new Promise((resolve) => {
@@ -42,14 +42,14 @@ function end(child: ChildProcess): Promise<number | null> {
   return new Promise((resolve) => child.once('close', resolve))
 }
 
-/** In this process, which is faster. */
+/** Runs a command in this process, which is faster than spawning it. */
 async function quorate(...args: readonly string[]): Promise<string> {
   const { out, err, code } = await run(['--endpoints', url, ...args])
   if (code !== 0) throw new Error(err)
   return out
 }
 
-test('a lock is held while a command runs, whose exit code it has', async () => {
+test('lock holds the lock while its command runs, and exits with the command’s code', async () => {
   const child = begin('lock', 'door', '--', 'sh', '-c', 'echo "$ETCD_LOCK_KEY"; exit 7')
   const [output = '', code] = await Promise.all([child.stdout && text(child.stdout), end(child)])
   expect(output).toMatch(/^door\/[0-9a-f]+\n$/)
@@ -57,8 +57,8 @@ test('a lock is held while a command runs, whose exit code it has', async () => 
   expect(await quorate('get', '--prefix', 'door/')).toBe('')
 })
 
-test('a lock is held while its command runs, however often this is asked to end', async () => {
-  // It runs while a file is there, so it also ends with the folder where this test has failed.
+test('lock holds the lock until its command exits, despite repeated SIGTERMs', async () => {
+  // The command runs while this file exists, so if the test fails, removing the directory stops it.
   const busy = join(dir, 'busy')
   writeFileSync(busy, '')
   const script = 'echo runs; while [ -e "$0" ]; do sleep 0.1; done; exit 3'
@@ -75,8 +75,8 @@ test('a lock is held while its command runs, however often this is asked to end'
   expect(await quorate('get', '--prefix', 'hall/')).toBe('')
 })
 
-test('a command whose lock is lost is told to end', async () => {
-  // Long enough that a busy machine does not lose it before it is revoked.
+test('lock terminates its command when the lock is lost', async () => {
+  // The TTL is long enough that the lease does not expire on a busy machine before it is revoked.
   const child = begin('lock', 'yard', '--ttl', '5', '--', 'sh', '-c', 'echo runs; exec sleep 60')
   await written(child, 'runs')
   const error = child.stderr && text(child.stderr)
@@ -87,7 +87,7 @@ test('a command whose lock is lost is told to end', async () => {
   expect(await error).toContain('the lock was lost')
 })
 
-test('who waits for a lock has it when its holder is interrupted', async () => {
+test('a waiter acquires the lock when the holder is interrupted', async () => {
   const first = begin('lock', 'gate')
   await written(first, 'gate/')
   const second = begin('lock', 'gate', 'echo', 'mine')
@@ -99,19 +99,19 @@ test('who waits for a lock has it when its holder is interrupted', async () => {
   expect(await secondEnd).toBe(0)
 })
 
-test('what a command writes of changes comes behind them, however long they are', async () => {
+test('watch finishes printing large events before it runs its command', async () => {
   const value = 'x'.repeat(100_000)
   const q = connect({ url })
   for (let i = 0; i < 5; i++) await q.put('long', value)
-  const watch = begin('watch', 'long', '--rev', '1', '--', 'sh', '-c', 'echo told; kill $PPID')
-  // Leave the pipe full for a moment, in which a command that did not wait would write to it.
+  const watch = begin('watch', 'long', '--rev', '1', '--', 'sh', '-c', 'echo ran; kill $PPID')
+  // Leave the pipe full for a moment. A command that started too early would write to it now.
   if (watch.stdout) await once(watch.stdout, 'readable')
   await sleep(200)
   const lines = watch.stdout && (await text(watch.stdout)).split('\n')
-  expect(lines?.filter((line) => line.includes('told'))).toEqual(['told'])
+  expect(lines?.filter((line) => line.includes('ran'))).toEqual(['ran'])
 })
 
-test('a key that ends with a lease is written to the byte', async () => {
+test('lease timetolive prints the exact bytes of attached keys', async () => {
   const q = connect({ url })
   const lease = await q.lease(60)
   for (const key of [Buffer.from([0xff, 0x41]), 'b']) await q.put(key, '', { lease })
@@ -121,9 +121,9 @@ test('a key that ends with a lease is written to the byte', async () => {
   await lease.revoke()
 })
 
-test('a mirror has what was there, and what comes', async () => {
+test('make-mirror copies existing keys and later changes', async () => {
   await quorate('put', 'm/1', 'one')
-  // Which cluster it is, is said of the source alone.
+  // --cluster-name applies only to the source.
   const command = ['--cluster-name', 'default', 'make-mirror', `${url}/clusters/default`]
   const mirror = begin(...command, '--prefix', 'm/', '--dest-prefix', 'copy/')
   const copied = async (expected: string) => {
@@ -140,7 +140,7 @@ test('a mirror has what was there, and what comes', async () => {
   await over
 })
 
-test('a mirror has values that are too large together for one transaction', async () => {
+test('make-mirror copies values that do not fit in one transaction', async () => {
   const q = connect({ url })
   const value = 'x'.repeat(100_000)
   await Promise.all(Array.from({ length: 20 }, (_, i) => q.put(`large/${i}`, value)))
@@ -167,10 +167,10 @@ test.each([
   'role list',
   'auth status',
   'version',
-])('%s answers in every format', async (command) => {
+])('%s supports every output format', async (command) => {
   for (const format of ['json', 'jsonl', 'fields', 'table']) {
     const response = await quorate(...command.split(' '), '-w', format)
-    // What has no rows, has no table and no lines.
+    // A response without rows prints nothing as a table or as JSON lines.
     if (format === 'json') expect(typeof JSON.parse(response)).toBe('object')
     if (format === 'fields') expect(response).toMatch(/^("\w+" :.*\n|\n)+$/)
     if (format === 'jsonl')
@@ -179,7 +179,7 @@ test.each([
   }
 })
 
-test('a stream has all pages of one revision', async () => {
+test('get --stream returns every page at the same revision', async () => {
   const q = connect({ url })
   const keys = Array.from({ length: 1100 }, (_, i) => `many/${String(i).padStart(4, '0')}`)
   for (let i = 0; i < keys.length; i += 100) {
@@ -198,7 +198,7 @@ test('a stream has all pages of one revision', async () => {
   expect(json).toBe(whole)
 })
 
-test('a snapshot says what is in it, and a changed one that it is none', async () => {
+test('snapshot status describes a snapshot and rejects any other file', async () => {
   const file = join(dir, 'snapshot.db')
   await quorate('snapshot', 'save', file)
   const { revision, totalKey } = JSON.parse(await quorate('snapshot', 'status', file, '-w', 'json'))

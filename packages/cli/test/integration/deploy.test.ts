@@ -41,7 +41,7 @@ async function setUp(initial: Account = { versions: [], live: [] }) {
   const url = await serve(async (request, response) => {
     const [body, wasKnown] = [await text(request), isKnown]
     isKnown = true
-    // Cloudflare does not know a new Worker's address at once.
+    // A new Worker's address takes a moment to become reachable.
     if (!wasKnown) return void response.writeHead(404).end('<html>')
     deployment ??= new Deployment(
       { QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD },
@@ -174,7 +174,7 @@ test.each<[string, Account]>([
   expect(account().live).toEqual(before.live)
 })
 
-test('what could not work is refused before anything is deployed', async () => {
+test('rejects invalid arguments before it deploys anything', async () => {
   const { quorate, account } = await setUp()
   expect((await quorate('deploy', '--regions', 'moon')).code).toBe(128)
   expect((await quorate('--password', 'short', 'deploy')).code).toBe(128)

@@ -1,4 +1,4 @@
-/** `quorate dev` as it is installed: built, in a project that has none of our sources. */
+/** Tests `quorate dev` as users install it: built, in a project without our sources. */
 import { execFileSync, spawn } from 'node:child_process'
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ import {
   waitForUrl,
 } from '../../../../test/harness/processes.ts'
 
-test('an app goes on when a member is killed from the terminal, and when two are given up', async () => {
+test('the cluster survives a member killed from the terminal, and recovers from losing two', async () => {
   const project = temporaryDir(onTestFinished)
   const cli = installIn(project)
   const args = [join(cli, 'bin/quorate.js'), 'dev', '--port', '0']
@@ -21,7 +21,7 @@ test('an app goes on when a member is killed from the terminal, and when two are
   const exited = new Promise<number | null>((resolve) => child.once('close', resolve))
   const url = await waitForUrl({ child, output: () => output, exited })
   const put = async () => (await post(`${url}/v3/kv/put`, { key: 'Zm9v' }))?.status === 200
-  /** What it has said before is forgotten: it would pass for the answer. */
+  /** Types into the terminal. Clears earlier output so that it is not mistaken for the reply. */
   const type = (lines: string): void => {
     output = ''
     child.stdin.write(lines)
@@ -35,19 +35,19 @@ test('an app goes on when a member is killed from the terminal, and when two are
     true,
   )
   expect(await waitFor(put, 60_000)).toBe(true)
-  // What is dead stays so.
+  // Killing or pausing a dead member leaves it dead.
   type('k m2\np m2\nc m3\n')
   expect(await waitFor(() => /no quorum \(1 of 3 members are up\)/.test(output), 60_000)).toBe(true)
-  // It says so while the word of the cut is still on its way to the members.
+  // The status is printed before the partition has taken effect on the members.
   expect(await waitFor(async () => !(await put()), 60_000)).toBe(true)
   expect(await put()).toBe(false)
   type('r\n')
   expect(await waitFor(put, 60_000)).toBe(true)
-  // The other two are a majority, while the one that is to be left may still be starting.
+  // The other two form a majority on their own, so m2, which must survive, may still be starting.
   const read = () => post(`${url}/clusters/default/members/m2/v3/kv/range`, { key: 'Zm9v' })
   expect(await waitFor(async () => (await read())?.status === 200, 60_000)).toBe(true)
 
-  // What is lost for good is given up.
+  // Lose two members permanently, then recover without them.
   type('k m1 m3\n')
   expect(await waitFor(() => /m3 .* killed\n.*no quorum/s.test(output), 60_000)).toBe(true)
   const recover = ['--endpoints', url, '--command-timeout', '60s', 'recover', '--yes']
@@ -70,7 +70,9 @@ function installIn(project: string): string {
   return cli
 }
 
-/** Builds the package in a copy of the repository, which other test files use meanwhile. */
+/**
+ * Builds the package in a copy of the repository, because other test files are using the original.
+ */
 function build(): string {
   const copy = temporaryDir(onTestFinished)
   const cli = join(copy, 'packages/cli')

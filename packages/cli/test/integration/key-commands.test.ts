@@ -1,4 +1,4 @@
-/** What people do with keys, from the command line to a cluster and back. */
+/** End-to-end tests of the commands that browse, edit, import and export keys. */
 import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +13,7 @@ vi.stubEnv('QUORATE_COMMAND_TIMEOUT', '60s')
 const dir = temporaryDir((cleanUp) => afterAll(cleanUp))
 const { url } = await sharedCluster()
 
-/** What it says, to whomever. */
+/** Runs a command and returns its stdout followed by its stderr. */
 async function quorate(args: readonly string[], env = {}, input = ''): Promise<string> {
   const program = join(root, 'packages/cli/bin/quorate.js')
   const child = spawn(process.execPath, [program, '--endpoints', url, ...args], {
@@ -23,7 +23,7 @@ async function quorate(args: readonly string[], env = {}, input = ''): Promise<s
   return (await Promise.all([text(child.stdout), text(child.stderr)])).join('')
 }
 
-test('keys are imported, edited, compared with what they were, and exported', async () => {
+test('imports, edits, diffs and exports keys', async () => {
   const limits = '{"limits":{"max":5,"min":1},"gone":"x","sub/a":"1"}'
   expect(await quorate(['import', '-', 'app/', '--dry-run'], {}, limits)).toContain('+ app/gone  x')
   expect(await quorate(['ls'])).toBe('all keys (0)\n')
@@ -45,7 +45,7 @@ test('keys are imported, edited, compared with what they were, and exported', as
   expect(await quorate(['export', 'app/', '--format', 'yaml'])).toBe('limits: "off"\n')
 })
 
-test('who edits a key that another has changed loses nothing', async () => {
+test('edit keeps both versions if the key changed concurrently', async () => {
   const other = join(dir, 'other.sh')
   const put = `"${process.execPath}" packages/cli/bin/quorate.js --endpoints ${url} put flag theirs`
   writeFileSync(other, `cd "${root}" && ${put} >&2; echo mine > "$1"`)
@@ -56,18 +56,18 @@ test('who edits a key that another has changed loses nothing', async () => {
   expect(await quorate(['get', 'flag'])).toBe('flag\ntheirs\n')
 })
 
-test('changes are told as they come, and none of them moves the cursor', async () => {
+test('tail prints changes as they happen, with control characters escaped', async () => {
   const program = join(root, 'packages/cli/bin/quorate.js')
-  const child = spawn(process.execPath, [program, '--endpoints', url, 'tail', 'told/'])
+  const child = spawn(process.execPath, [program, '--endpoints', url, 'tail', 'tail/'])
   let told = ''
   child.stdout.on('data', (more: Buffer) => (told += more))
   const isTold = async () => {
-    await quorate(['put', 'told/a', '\x1b[2J'])
+    await quorate(['put', 'tail/a', '\x1b[2J'])
     return told !== ''
   }
   try {
     expect(await waitFor(isTold, 30_000)).toBe(true)
-    expect(told).toMatch(/^\d\d:\d\d:\d\d {2}\d+ {2}told\/a {2}\\x1b\[2J\n/)
+    expect(told).toMatch(/^\d\d:\d\d:\d\d {2}\d+ {2}tail\/a {2}\\x1b\[2J\n/)
   } finally {
     child.kill()
   }

@@ -1,4 +1,4 @@
-/** What the owner of a closed deployment does by the command line. */
+/** The admin commands, against a deployment that requires authentication. */
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
@@ -24,7 +24,7 @@ afterAll(async () => {
   for (const cleanUp of cleanUps) await cleanUp()
 })
 
-/** What it says, to whomever. */
+/** Runs a command as root and returns its stdout followed by its stderr. */
 async function quorate(...args: readonly string[]): Promise<string> {
   const all = ['--endpoints', url, '--user', `root:${PASSWORD}`, ...args]
   const child = spawn(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...all], {
@@ -33,7 +33,7 @@ async function quorate(...args: readonly string[]): Promise<string> {
   return (await Promise.all([text(child.stdout), text(child.stderr)])).join('')
 }
 
-test('clusters are made, backed up, restored and deleted', async () => {
+test('creates, backs up, restores and deletes clusters', async () => {
   expect(await quorate('clusters', 'create', 'default')).toContain('default, ready, m1 in wnam')
   expect(await quorate('clusters', 'create', 'prod', '--regions', 'weur')).toBe(
     'prod, ready, m1 in weur\n',
@@ -59,7 +59,7 @@ test('clusters are made, backed up, restored and deleted', async () => {
   expect(await quorate('clusters', 'list')).not.toContain('prod')
 })
 
-test('what another cluster has is moved, and compared', async () => {
+test('migrate copies a live cluster or a snapshot and verifies the hash', async () => {
   const old = ['--cluster-name', 'old']
   await quorate('clusters', 'create', 'old', '--regions', 'weur')
   for (const value of ['1', '2', '3']) await quorate(...old, 'put', 'a', value)
@@ -80,7 +80,7 @@ test('what another cluster has is moved, and compared', async () => {
   expect(await quorate('--cluster-name', 'new1', 'get', 'a')).toBe('a\n4\n')
 })
 
-test('the doctor finds it healthy, and closed', async () => {
+test('doctor reports a healthy deployment that requires authentication', async () => {
   const response = await quorate('doctor')
   expect(response).toContain('Unauthenticated requests are rejected')
   expect(response).toContain('The cluster has a quorum')
@@ -88,13 +88,13 @@ test('the doctor finds it healthy, and closed', async () => {
   expect(response).not.toContain('✗')
 })
 
-test('a cluster with a majority does not begin anew', async () => {
+test('recover rejects a cluster that still has a quorum', async () => {
   const response = await quorate('recover', '--yes')
   expect(response).toMatch(/m3 +last log index \d/)
   expect(response).toContain('still has a quorum (3 of 3 voters)')
 })
 
-test('who is not the owner hears who is', async () => {
+test('tells a user who is not an admin how to authenticate', async () => {
   const response = await quorate('--user', 'ann:wrong', 'clusters', 'list')
   expect(response).toMatch(/Error: .*\nAuthenticate with --user root/)
 })

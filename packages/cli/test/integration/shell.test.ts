@@ -27,25 +27,25 @@ async function shell(line: string, input: string | Uint8Array = '') {
   return { status: child.exitCode, stderr }
 }
 
-test('what can not be written is no success', async () => {
+test('fails if stdout cannot be written', async () => {
   const said = await shell('version > /dev/full')
   expect([said.status, said.stderr]).toEqual([1, 'Error: stdout: no space left on device\n'])
 })
 
-test('a new password that is empty is asked for', async () => {
+test('prompts for the new password if the flag is empty', async () => {
   const said = await shell(
     '--endpoints 127.0.0.1:1 user add ann --new-user-password "" < /dev/null',
   )
   expect([said.status, said.stderr]).toEqual([128, expect.stringContaining('Password of ann')])
 })
 
-test('a password that nobody gives is not waited for', async () => {
+test('fails instead of waiting if stdin has no password', async () => {
   const said = await shell('--endpoints 127.0.0.1:1 user add ann < /dev/null')
   expect(said.status).toBe(128)
   expect(said.stderr).toContain('Error: no password was given')
 })
 
-test('an argument that is no text is refused: it would be another key', async () => {
+test('rejects input that is not valid UTF-8, which would name a different key', async () => {
   const said = await shell(`get "$(printf 'b\\376')"`)
   expect([said.status, said.stderr]).toEqual([
     128,
@@ -58,7 +58,7 @@ test('an argument that is no text is refused: it would be another key', async ()
   ])
 })
 
-test('a script may say a new password and again, as to etcdctl', async () => {
+test('reads a new password and its confirmation from stdin, as etcdctl does', async () => {
   const bodies: unknown[] = []
   const url = await serve(async (request, response) => {
     bodies.push(await json(request))
@@ -69,7 +69,7 @@ test('a script may say a new password and again, as to etcdctl', async () => {
   expect(bodies).toMatchObject([{ name: 'ann', password: 'pw' }])
 })
 
-test('a shell completes commands, and flags for whom a dash has asked', async () => {
+test('bash completes commands, and completes flags after a dash', async () => {
   const { out: script } = await quorate(['completion', 'bash'])
   const completed = (...words: readonly string[]) =>
     execFileSync(
@@ -117,7 +117,7 @@ test('a shell that sources .env runs nothing and reads every value exactly', asy
   expect(output.split('\0').slice(0, -1)).toEqual(written)
 })
 
-test('what is exported takes the place of a file, and of nothing else', async () => {
+test('export replaces only regular files', async () => {
   const dir = temporaryDir(onTestFinished)
   const at = (name: string) => join(dir, name)
   const write = (path: string) => writeItems((async function* () {})(), path, 'json')
