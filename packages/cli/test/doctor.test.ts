@@ -54,15 +54,15 @@ test.each([
   [`${BOUND}props = "app"\n`, 'wrong', 'not an object'],
   [`${BOUND.replace('[[', '[[env.prod.')}props = { usr = "a" }\n`, 'wrong', 'of env.prod'],
 ])('reports the configuration %j as %s: %s', async (text, state, what) => {
-  const dir = folder()
+  const dir = tempDir()
   if (text !== '') writeFileSync(join(dir, 'wrangler.toml'), text)
-  const found = await projectFindings(dir)
-  expect(found).toHaveLength(text === '' ? 0 : 1)
-  if (text !== '') expect(found[0]).toMatchObject({ state, what: expect.stringContaining(what) })
+  const findings = await projectFindings(dir)
+  expect(findings).toHaveLength(text === '' ? 0 : 1)
+  if (text !== '') expect(findings[0]).toMatchObject({ state, what: expect.stringContaining(what) })
 })
 
 test('reports a data directory that other users can read', async () => {
-  const dir = folder()
+  const dir = tempDir()
   mkdirSync(join(dir, '.quorate'), { mode: 0o700 })
   expect(await projectFindings(dir)).toMatchObject([{ state: 'well' }])
   chmodSync(join(dir, '.quorate'), 0o750)
@@ -78,7 +78,7 @@ test('reports how many failures a cluster tolerates', () => {
   expect(states('', '', '')).toEqual(['well'])
 })
 
-function folder(): string {
+function tempDir(): string {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onTestFinished(() => rmSync(dir, { recursive: true }))
   return dir

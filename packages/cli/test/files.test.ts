@@ -67,16 +67,18 @@ const items = fc.uniqueArray(fc.record({ key: bytes, value: bytes }), {
   maxLength: 12,
 })
 
-async function* each(all: readonly Item[]): AsyncGenerator<Item> {
-  yield* all
+async function* toAsync(entries: readonly Item[]): AsyncGenerator<Item> {
+  yield* entries
 }
 
-const plain = (all: readonly Item[]) =>
-  all.map((item) => [item.key, item.value].map((one) => Buffer.from(one).toString('latin1'))).sort()
+const normalize = (entries: readonly Item[]) =>
+  entries
+    .map((item) => [item.key, item.value].map((part) => Buffer.from(part).toString('latin1')))
+    .sort()
 
-async function thereAndBack({ read, write }: Format, all: readonly Item[]): Promise<Item[]> {
+async function roundTrip({ read, write }: Format, entries: readonly Item[]): Promise<Item[]> {
   let text = ''
-  for await (const chunk of write(each(all))) text += chunk
+  for await (const chunk of write(toAsync(entries))) text += chunk
   return [...read(text)]
 }
 
@@ -85,8 +87,8 @@ test.each([
   ['YAML', yaml],
 ])('%s round-trips any keys and values', async (_, format) => {
   await fc.assert(
-    fc.asyncProperty(items, async (all) => {
-      expect(plain(await thereAndBack(format, all))).toEqual(plain(all))
+    fc.asyncProperty(items, async (entries) => {
+      expect(normalize(await roundTrip(format, entries))).toEqual(normalize(entries))
     }),
     { numRuns: rounds(100, 300) },
   )
@@ -96,10 +98,10 @@ test('a directory round-trips, and no key escapes it', async () => {
   const dir = temporaryDir(onTestFinished)
   let runs = 0
   await fc.assert(
-    fc.asyncProperty(items, async (all) => {
+    fc.asyncProperty(items, async (entries) => {
       const root = join(dir, String(++runs))
-      await writeFolder(root, each(all))
-      expect(plain(readFolder(root))).toEqual(plain(all))
+      await writeFolder(root, toAsync(entries))
+      expect(normalize(readFolder(root))).toEqual(normalize(entries))
       expect(readdirSync(dir)).toHaveLength(runs)
     }),
     { numRuns: 50 },
@@ -109,18 +111,18 @@ test('a directory round-trips, and no key escapes it', async () => {
 test('.env round-trips a value or rejects it', async () => {
   await fc.assert(
     fc.asyncProperty(bytes, async (value) => {
-      const all = [{ key: Buffer.from('A_1'), value }]
-      const back = await thereAndBack(env, all).catch((error: Error) => error.message)
-      if (typeof back === 'string') expect(back).toMatch(/cannot be exported/)
-      else expect(plain(back)).toEqual(plain(all))
+      const entries = [{ key: Buffer.from('A_1'), value }]
+      const result = await roundTrip(env, entries).catch((error: Error) => error.message)
+      if (typeof result === 'string') expect(result).toMatch(/cannot be exported/)
+      else expect(normalize(result)).toEqual(normalize(entries))
     }),
     { numRuns: rounds(100, 300) },
   )
   expect(
-    await thereAndBack(env, [{ key: Buffer.from('URL'), value: Buffer.from('a b"c\nd') }]),
+    await roundTrip(env, [{ key: Buffer.from('URL'), value: Buffer.from('a b"c\nd') }]),
   ).toHaveLength(1)
   await expect(
-    thereAndBack(env, [{ key: Buffer.from('a/b'), value: Buffer.from('') }]),
+    roundTrip(env, [{ key: Buffer.from('a/b'), value: Buffer.from('') }]),
   ).rejects.toThrow('not a valid variable name')
 })
 
@@ -192,8 +194,8 @@ test('rejects a file that is not valid UTF-8', async () => {
 })
 
 test('preserves the exact bytes that the editor wrote', () => {
-  const draft = new EditBuffer('a', Buffer.from('caf'))
-  onTestFinished(() => draft.remove())
-  writeFileSync(draft.file, 'caf\xe9\n', 'latin1')
-  expect(Buffer.from(draft.value).toString('latin1')).toBe('caf\xe9')
+  const buffer = new EditBuffer('a', Buffer.from('caf'))
+  onTestFinished(() => buffer.remove())
+  writeFileSync(buffer.file, 'caf\xe9\n', 'latin1')
+  expect(Buffer.from(buffer.value).toString('latin1')).toBe('caf\xe9')
 })

@@ -9,7 +9,7 @@ import { withExport } from '../src/project/module.ts'
 
 const MODULE = `import { a } from "./a";\n\nexport default { fetch: () => new Response(a) };\n`
 
-function project(files: Readonly<Record<string, string>>): string {
+function createProject(files: Readonly<Record<string, string>>): string {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onTestFinished(() => rmSync(dir, { recursive: true }))
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dir, name), text)
@@ -24,26 +24,26 @@ async function init(...args: readonly string[]): Promise<void> {
   await (await programWith('init')).parseAsync(['init', ...args], { from: 'user' })
 }
 
-const plain = 'name = "app" # mine\nmain = "index.ts"\n'
-const other = { name: 'ROOMS', class_name: 'Room' }
+const MINIMAL_TOML = 'name = "app" # mine\nmain = "index.ts"\n'
+const existingBinding = { name: 'ROOMS', class_name: 'Room' }
 
 test.each([
-  ['wrangler.toml', plain],
+  ['wrangler.toml', MINIMAL_TOML],
   [
     'wrangler.toml',
-    `${plain}\n[durable_objects]\nbindings = [\n  { name = "ROOMS", class_name = "Room" }, # [x]\n]\n[vars]\nA = "[]"\n`,
+    `${MINIMAL_TOML}\n[durable_objects]\nbindings = [\n  { name = "ROOMS", class_name = "Room" }, # [x]\n]\n[vars]\nA = "[]"\n`,
   ],
   [
     'wrangler.toml',
-    `${plain}durable_objects = { bindings = [{ name = "ROOMS", class_name = "Room" }] }\n`,
+    `${MINIMAL_TOML}durable_objects = { bindings = [{ name = "ROOMS", class_name = "Room" }] }\n`,
   ],
   [
     'wrangler.toml',
-    `${plain}[[durable_objects.bindings]]\nname = "ROOMS"\nclass_name = "Room"\n[[migrations]]\ntag = "v1"\nnew_classes = ["Room"]`,
+    `${MINIMAL_TOML}[[durable_objects.bindings]]\nname = "ROOMS"\nclass_name = "Room"\n[[migrations]]\ntag = "v1"\nnew_classes = ["Room"]`,
   ],
-  ['wrangler.toml', `compatibility_date = "2026-09-30"\n${plain}[vars]\nA = "b"\n`],
-  ['wrangler.toml', `${plain}compatibility_flags = ["nodejs_compat"]\n[vars]\nA = "b"\n`],
-  ['wrangler.toml', `${plain}migrations = [{ tag = "first", new_classes = ["Room"] }]\n`],
+  ['wrangler.toml', `compatibility_date = "2026-09-30"\n${MINIMAL_TOML}[vars]\nA = "b"\n`],
+  ['wrangler.toml', `${MINIMAL_TOML}compatibility_flags = ["nodejs_compat"]\n[vars]\nA = "b"\n`],
+  ['wrangler.toml', `${MINIMAL_TOML}migrations = [{ tag = "first", new_classes = ["Room"] }]\n`],
   [
     'wrangler.jsonc',
     '{\n\t// mine\n\t"main": "index.ts",\n\t"durable_objects": { "bindings": [{ "name": "ROOMS", "class_name": "Room" }] },\n}\n',
@@ -53,13 +53,13 @@ test.each([
     '{"main":"index.ts","compatibility_flags":["nodejs_compat"],"migrations":[{"tag":"v1","new_classes":["Room"]}]}',
   ],
 ])('adds a cluster to %s: %s', async (name, text) => {
-  const dir = project({ [name]: text, 'index.ts': MODULE })
+  const dir = createProject({ [name]: text, 'index.ts': MODULE })
   const before = findConfig(dir).data
   await init('--yes')
   const { data, text: after } = findConfig(dir)
   const bindings = listAt(data, ['durable_objects', 'bindings'])
   expect(bindings).toEqual([
-    ...(text.includes('ROOMS') ? [other] : []),
+    ...(text.includes('ROOMS') ? [existingBinding] : []),
     { name: 'MEMBERS', class_name: 'QuorateMember' },
   ])
   const migrations = listAt(data, ['migrations'])
@@ -81,7 +81,7 @@ test.each([
 })
 
 test('--service adds a binding and changes no module', async () => {
-  const dir = project({ 'wrangler.toml': plain })
+  const dir = createProject({ 'wrangler.toml': MINIMAL_TOML })
   await init('--service', '--yes')
   expect(listAt(findConfig(dir).data, ['services'])).toEqual([
     {
@@ -99,7 +99,7 @@ test.each([
   ['wrangler.jsonc', '{ "name": "app" }\n'],
   ['wrangler.toml', 'services = [{ binding = "A", service = "a" }]\n'],
 ])('a binding in %s names the chosen user and cluster', async (name, text) => {
-  const dir = project({ [name]: text })
+  const dir = createProject({ [name]: text })
   await init('--service', '--app-user', 'shop', '--cluster-name', 'prod', '--yes')
   expect(listAt(findConfig(dir).data, ['services']).at(-1)?.props).toEqual({
     user: 'shop',
@@ -109,7 +109,7 @@ test.each([
 
 test('an existing binding without a user is reported', async () => {
   const service = 'binding = "QUORATE"\nservice = "quorate"\nentrypoint = "QuorateBinding"\n'
-  project({ 'wrangler.toml': `[[services]]\n${service}` })
+  createProject({ 'wrangler.toml': `[[services]]\n${service}` })
   await init('--service')
   expect(process.stderr.write).toHaveBeenCalledWith(expect.stringContaining('no props.user'))
 })
@@ -118,21 +118,21 @@ test.each([
   'compatibility_date = "2026-11-17"\n',
   'compatibility_flags = ["disable_request_signal"]\n',
 ])('does not add enable_request_signal to %j', async (line) => {
-  const dir = project({ 'wrangler.toml': line + plain, 'index.ts': MODULE })
+  const dir = createProject({ 'wrangler.toml': line + MINIMAL_TOML, 'index.ts': MODULE })
   const { compatibility_flags: before } = findConfig(dir).data
   await init('--yes')
   expect(findConfig(dir).data.compatibility_flags).toEqual(before)
 })
 
 test('changes nothing unless every step can succeed', async () => {
-  const dir = project({ 'wrangler.toml': plain })
+  const dir = createProject({ 'wrangler.toml': MINIMAL_TOML })
   await expect(init('--yes')).rejects.toThrow('no "main" module')
   writeFileSync(join(dir, 'index.ts'), MODULE)
   // Without --yes, the change is not confirmed.
   await expect(init()).rejects.toThrow('Nothing was changed')
   expect(readFileSync(join(dir, 'index.ts'), 'utf8')).toBe(MODULE)
-  expect(findConfig(dir).text).toBe(plain)
-  project({})
+  expect(findConfig(dir).text).toBe(MINIMAL_TOML)
+  createProject({})
   await expect(init('--yes')).rejects.toThrow('No wrangler.jsonc or wrangler.toml')
 })
 
@@ -146,7 +146,7 @@ test('inserts the export below the imports, or at the top if there are none', ()
 })
 
 test('--app-user fails if the existing binding acts as another user', async () => {
-  project({ 'wrangler.toml': 'name = "shop"\n' })
+  createProject({ 'wrangler.toml': 'name = "shop"\n' })
   await init('--service', '--yes')
   await expect(init('--service', '--app-user', 'shop', '--yes')).rejects.toThrow(
     'does not act as the user shop',

@@ -24,26 +24,31 @@ test('escapes terminal control characters in untrusted text', () => {
  * A fake client over these keys with just the methods that `readTree` calls. Counts the keys it
  * returns.
  */
-function clientOf(keys: readonly string[]) {
+function fakeClient(keys: readonly string[]) {
   const sorted = keys.map((key) => Buffer.from(key)).sort(Buffer.compare)
-  const told = { keys: 0 }
+  const returned = { keys: 0 }
   const client = {
     getAll: async ({ from, to }: { from: Uint8Array; to: Uint8Array }, { limit = 0 }) => {
       const isLast = to.length === 1 && to[0] === 0
-      const all = sorted.filter(
+      const matching = sorted.filter(
         (key) => Buffer.compare(key, from) >= 0 && (isLast || Buffer.compare(key, to) < 0),
       )
-      const page = all.slice(0, limit).map((keyBytes) => ({ keyBytes }))
-      told.keys += page.length
-      return Object.assign(page, { count: all.length, revision: 7n })
+      const page = matching.slice(0, limit).map((keyBytes) => ({ keyBytes }))
+      returned.keys += page.length
+      return Object.assign(page, { count: matching.length, revision: 7n })
     },
     count: async ({ prefix }: { prefix: Uint8Array }) =>
       sorted.filter((key) => Buffer.compare(key.subarray(0, prefix.length), prefix) === 0).length,
   }
-  return { client: client as unknown as Client, told }
+  return { client: client as unknown as Client, told: returned }
 }
 
-async function drawn(client: Client, prefix: string, depth: number, limit = 10): Promise<string[]> {
+async function drawTree(
+  client: Client,
+  prefix: string,
+  depth: number,
+  limit = 10,
+): Promise<string[]> {
   const options = { separator: '/', depth, limit, revision: undefined }
   const { count, branches } = await readTree(client, Buffer.from(prefix), options)
   const lines = [`${count}`]
@@ -59,24 +64,33 @@ async function drawn(client: Client, prefix: string, depth: number, limit = 10):
 }
 
 test('a tree shows folders with their key counts, and keys as leaves', async () => {
-  const { client } = clientOf(['/r/pods/a', '/r/pods/b', 'a', 'a/', 'a//b', 'a/b/c', 'flag', 'ü/1'])
-  expect(await drawn(client, '', 2)).toEqual([
+  const { client } = fakeClient([
+    '/r/pods/a',
+    '/r/pods/b',
+    'a',
+    'a/',
+    'a//b',
+    'a/b/c',
+    'flag',
+    'ü/1',
+  ])
+  expect(await drawTree(client, '', 2)).toEqual([
     ...['8', '│/r/ 2', '│└pods/ 2', '│a', '│a/ 3', '││', '││/b', '│└b/ 1'],
     ...['│flag', '└ü/ 1', '└└1'],
   ])
-  expect(await drawn(client, 'a/b', 1)).toEqual(['1', '└b/ 1'])
-  expect(await drawn(client, 'nothing', 1)).toEqual(['0'])
+  expect(await drawTree(client, 'a/b', 1)).toEqual(['1', '└b/ 1'])
+  expect(await drawTree(client, 'nothing', 1)).toEqual(['0'])
 })
 
 test('a tree counts the keys that it omits without reading them', async () => {
   const many = Array.from({ length: 5000 }, (_, i) => `users/${String(i).padStart(4, '0')}`)
-  const { client, told } = clientOf([...many, 'a/1', 'zoo/1'])
-  expect(await drawn(client, '', 1)).toEqual(['5002', '│a/ 1', '│users/ 5000', '└zoo/ 1'])
-  expect((await drawn(client, '', 2, 2)).slice(3, 7)).toEqual([
+  const { client, told: returned } = fakeClient([...many, 'a/1', 'zoo/1'])
+  expect(await drawTree(client, '', 1)).toEqual(['5002', '│a/ 1', '│users/ 5000', '└zoo/ 1'])
+  expect((await drawTree(client, '', 2, 2)).slice(3, 7)).toEqual([
     ...['│users/ 5000', '││0000', '││0001', '│└+4998'],
   ])
-  expect(told.keys).toBeLessThan(2500)
-  expect(await drawn(client, 'users/', 1)).toHaveLength(5001)
+  expect(returned.keys).toBeLessThan(2500)
+  expect(await drawTree(client, 'users/', 1)).toHaveLength(5001)
 })
 
 test('indents JSON without changing its content, prints text as is, and hex-dumps the rest', () => {
@@ -97,15 +111,15 @@ test('indents JSON without changing its content, prints text as is, and hex-dump
 })
 
 test('a diff shows changed lines, and notes a missing final newline', () => {
-  const between = (one: string | undefined, other: string | undefined) =>
-    diffValues(bytesOf(one), bytesOf(other), plain)
-  expect(between('{"a":1,"b":2}', '{"a":1,"b":3}')).toBe(
+  const diff = (before: string | undefined, after: string | undefined) =>
+    diffValues(bytesOf(before), bytesOf(after), plain)
+  expect(diff('{"a":1,"b":2}', '{"a":1,"b":3}')).toBe(
     '@@ -1,4 +1,4 @@\n {\n   "a": 1,\n-  "b": 2\n+  "b": 3\n }\n',
   )
-  expect(between('a', 'a')).toBe('')
-  expect(between(undefined, 'a')).toBe('@@ -1,0 +1,1 @@\n+a\n')
-  expect(between('a', 'a\n')).toMatch(/^-a\n\\ No newline at end of file\n\+a$/m)
-  expect(between('{"a":1}', '{ "a":1 }')).toMatch(/differ only in formatting/)
+  expect(diff('a', 'a')).toBe('')
+  expect(diff(undefined, 'a')).toBe('@@ -1,0 +1,1 @@\n+a\n')
+  expect(diff('a', 'a\n')).toMatch(/^-a\n\\ No newline at end of file\n\+a$/m)
+  expect(diff('{"a":1}', '{ "a":1 }')).toMatch(/differ only in formatting/)
 })
 
 test('parses key@revision, and keys that contain an @', () => {
@@ -116,22 +130,22 @@ test('parses key@revision, and keys that contain an @', () => {
 })
 
 test('--explain reports which member responded and where the time went', async () => {
-  let said = ''
+  let output = ''
   const stderr = vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
-    said += text
+    output += text
     return true
   })
   onTestFinished(() => stderr.mockRestore())
   const timing = 'trace;desc=1f, edge;dur=1, member;dur=143;desc=m2, commit;dur=141'
   const headers = { 'server-timing': timing }
-  const ask = withExplain(async () => new Response('{}', { status: 503, headers }))
-  await ask('http://a:1/v3/kv/put', { body: '{}' })
-  await ask('http://a:1/version', {})
-  expect(said).toMatch(
+  const explainedFetch = withExplain(async () => new Response('{}', { status: 503, headers }))
+  await explainedFetch('http://a:1/v3/kv/put', { body: '{}' })
+  await explainedFetch('http://a:1/version', {})
+  expect(output).toMatch(
     /^kv\/put +\d+ ms {2}network \d+ \+ edge 1 \+ m2 143 \(commit 141\), failed with HTTP 503\n$/,
   )
   await expect(
     withExplain(() => Promise.reject(new Error('no')))('http://b:2/v3/kv/put', {}),
   ).rejects.toThrow('no')
-  expect(said).toMatch(/no response from b:2\n$/)
+  expect(output).toMatch(/no response from b:2\n$/)
 })

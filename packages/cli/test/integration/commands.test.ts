@@ -22,23 +22,23 @@ beforeAll(async () => {
   url = await waitForUrl(start(args, { direct: true }))
 })
 
-function begin(...args: readonly string[]): ChildProcess {
+function spawnCli(...args: readonly string[]): ChildProcess {
   const program = join(root, 'packages/cli/bin/quorate.js')
   return spawn(process.execPath, [program, '--endpoints', url, ...args])
 }
 
 /** Resolves when the child has written `expected` to stdout. */
-function written(child: ChildProcess, what: string): Promise<void> {
+function waitForOutput(child: ChildProcess, expected: string): Promise<void> {
   let output = ''
   return new Promise((resolve) => {
     child.stdout?.on('data', (chunk: Buffer) => {
       output += chunk
-      if (output.includes(what)) resolve()
+      if (output.includes(expected)) resolve()
     })
   })
 }
 
-function end(child: ChildProcess): Promise<number | null> {
+function waitForExit(child: ChildProcess): Promise<number | null> {
   return new Promise((resolve) => child.once('close', resolve))
 }
 
@@ -50,8 +50,11 @@ async function quorate(...args: readonly string[]): Promise<string> {
 }
 
 test('lock holds the lock while its command runs, and exits with the command’s code', async () => {
-  const child = begin('lock', 'door', '--', 'sh', '-c', 'echo "$ETCD_LOCK_KEY"; exit 7')
-  const [output = '', code] = await Promise.all([child.stdout && text(child.stdout), end(child)])
+  const child = spawnCli('lock', 'door', '--', 'sh', '-c', 'echo "$ETCD_LOCK_KEY"; exit 7')
+  const [output = '', code] = await Promise.all([
+    child.stdout && text(child.stdout),
+    waitForExit(child),
+  ])
   expect(output).toMatch(/^door\/[0-9a-f]+\n$/)
   expect(code).toBe(7)
   expect(await quorate('get', '--prefix', 'door/')).toBe('')
@@ -62,48 +65,48 @@ test('lock holds the lock until its command exits, despite repeated SIGTERMs', a
   const busy = join(dir, 'busy')
   writeFileSync(busy, '')
   const script = 'echo runs; while [ -e "$0" ]; do sleep 0.1; done; exit 3'
-  const child = begin('lock', 'hall', '--', 'sh', '-c', script, busy)
-  await written(child, 'runs')
-  const ended = end(child)
+  const child = spawnCli('lock', 'hall', '--', 'sh', '-c', script, busy)
+  await waitForOutput(child, 'runs')
+  const exited = waitForExit(child)
   for (let i = 0; i < 3; i++) {
     child.kill('SIGTERM')
     await sleep(100)
   }
   expect(await quorate('get', '--prefix', 'hall/', '--keys-only')).toContain('hall/')
   rmSync(busy)
-  expect(await ended).toBe(3)
+  expect(await exited).toBe(3)
   expect(await quorate('get', '--prefix', 'hall/')).toBe('')
 })
 
 test('lock terminates its command when the lock is lost', async () => {
   // The TTL is long enough that the lease does not expire on a busy machine before it is revoked.
-  const child = begin('lock', 'yard', '--ttl', '5', '--', 'sh', '-c', 'echo runs; exec sleep 60')
-  await written(child, 'runs')
+  const child = spawnCli('lock', 'yard', '--ttl', '5', '--', 'sh', '-c', 'echo runs; exec sleep 60')
+  await waitForOutput(child, 'runs')
   const error = child.stderr && text(child.stderr)
   const key = await quorate('get', '--prefix', 'yard/', '--keys-only')
   const [, lease = ''] = /yard\/(\w+)/.exec(key) ?? []
-  await Promise.all([end(child), quorate('lease', 'revoke', lease)])
+  await Promise.all([waitForExit(child), quorate('lease', 'revoke', lease)])
   expect(child.exitCode).toBe(1)
   expect(await error).toContain('the lock was lost')
 })
 
 test('a waiter acquires the lock when the holder is interrupted', async () => {
-  const first = begin('lock', 'gate')
-  await written(first, 'gate/')
-  const second = begin('lock', 'gate', 'echo', 'mine')
-  const said = written(second, 'mine')
-  const [firstEnd, secondEnd] = [end(first), end(second)]
+  const first = spawnCli('lock', 'gate')
+  await waitForOutput(first, 'gate/')
+  const second = spawnCli('lock', 'gate', 'echo', 'mine')
+  const printed = waitForOutput(second, 'mine')
+  const [firstExit, secondExit] = [waitForExit(first), waitForExit(second)]
   first.kill('SIGINT')
-  expect(await firstEnd).toBe(0)
-  await said
-  expect(await secondEnd).toBe(0)
+  expect(await firstExit).toBe(0)
+  await printed
+  expect(await secondExit).toBe(0)
 })
 
 test('watch finishes printing large events before it runs its command', async () => {
   const value = 'x'.repeat(100_000)
   const q = connect({ url })
   for (let i = 0; i < 5; i++) await q.put('long', value)
-  const watch = begin('watch', 'long', '--rev', '1', '--', 'sh', '-c', 'echo ran; kill $PPID')
+  const watch = spawnCli('watch', 'long', '--rev', '1', '--', 'sh', '-c', 'echo ran; kill $PPID')
   // Leave the pipe full for a moment. A command that started too early would write to it now.
   if (watch.stdout) await once(watch.stdout, 'readable')
   await sleep(200)
@@ -115,7 +118,7 @@ test('lease timetolive prints the exact bytes of attached keys', async () => {
   const q = connect({ url })
   const lease = await q.lease(60)
   for (const key of [Buffer.from([0xff, 0x41]), 'b']) await q.put(key, '', { lease })
-  const child = begin('lease', 'timetolive', lease.id.toString(16), '--keys')
+  const child = spawnCli('lease', 'timetolive', lease.id.toString(16), '--keys')
   const output = child.stdout && (await buffer(child.stdout)).toString('latin1')
   expect(output).toMatch(/ attached keys\(\[(b \xffA|\xffA b)\]\)\n$/)
   await lease.revoke()
@@ -125,32 +128,32 @@ test('make-mirror copies existing keys and later changes', async () => {
   await quorate('put', 'm/1', 'one')
   // --cluster-name applies only to the source.
   const command = ['--cluster-name', 'default', 'make-mirror', `${url}/clusters/default`]
-  const mirror = begin(...command, '--prefix', 'm/', '--dest-prefix', 'copy/')
-  const copied = async (expected: string) => {
+  const mirror = spawnCli(...command, '--prefix', 'm/', '--dest-prefix', 'copy/')
+  const expectCopy = async (expected: string) => {
     await vi.waitFor(async () => expect(await quorate('get', '--prefix', 'copy/')).toBe(expected), {
       timeout: 60_000,
     })
   }
-  await copied('copy/1\none\n')
+  await expectCopy('copy/1\none\n')
   await quorate('put', 'm/2', 'two')
   await quorate('del', 'm/1')
-  await copied('copy/2\ntwo\n')
-  const over = end(mirror)
+  await expectCopy('copy/2\ntwo\n')
+  const exited = waitForExit(mirror)
   mirror.kill('SIGINT')
-  await over
+  await exited
 })
 
 test('make-mirror copies values that do not fit in one transaction', async () => {
   const q = connect({ url })
   const value = 'x'.repeat(100_000)
   await Promise.all(Array.from({ length: 20 }, (_, i) => q.put(`large/${i}`, value)))
-  const mirror = begin('make-mirror', url, '--prefix', 'large/', '--dest-prefix', 'copies/')
-  const over = end(mirror)
+  const mirror = spawnCli('make-mirror', url, '--prefix', 'large/', '--dest-prefix', 'copies/')
+  const exited = waitForExit(mirror)
   await vi.waitFor(async () => expect(await q.count({ prefix: 'copies/' })).toBe(20), {
     timeout: 60_000,
   })
   mirror.kill('SIGINT')
-  await over
+  await exited
 })
 
 test.each([
@@ -169,13 +172,13 @@ test.each([
   'version',
 ])('%s supports every output format', async (command) => {
   for (const format of ['json', 'jsonl', 'fields', 'table']) {
-    const response = await quorate(...command.split(' '), '-w', format)
+    const output = await quorate(...command.split(' '), '-w', format)
     // A response without rows prints nothing as a table or as JSON lines.
-    if (format === 'json') expect(typeof JSON.parse(response)).toBe('object')
-    if (format === 'fields') expect(response).toMatch(/^("\w+" :.*\n|\n)+$/)
+    if (format === 'json') expect(typeof JSON.parse(output)).toBe('object')
+    if (format === 'fields') expect(output).toMatch(/^("\w+" :.*\n|\n)+$/)
     if (format === 'jsonl')
-      for (const line of response.split('\n').slice(0, -1)) expect(line).toMatch(/^\{.*\}$/)
-    if (format === 'table' && response !== '') expect(response).toMatch(/^┌.*┘\n$/s)
+      for (const line of output.split('\n').slice(0, -1)) expect(line).toMatch(/^\{.*\}$/)
+    if (format === 'table' && output !== '') expect(output).toMatch(/^┌.*┘\n$/s)
   }
 })
 
@@ -191,11 +194,11 @@ test('get --stream returns every page at the same revision', async () => {
   }
   const values = await quorate('get', '--prefix', 'many/', '--stream')
   expect(values).toBe(keys.map((key) => `${key}\nx\n`).join(''))
-  const [json, whole] = [
+  const [json, unstreamed] = [
     await quorate('get', '--prefix', 'many/', '--stream', '-w', 'json'),
     await quorate('get', '--prefix', 'many/', '-w', 'json'),
   ]
-  expect(json).toBe(whole)
+  expect(json).toBe(unstreamed)
 })
 
 test('snapshot status describes a snapshot and rejects any other file', async () => {

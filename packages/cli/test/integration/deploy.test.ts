@@ -20,7 +20,7 @@ const { quorate: run, serve } = await vi.importActual<{
 // `deploy` sleeps before it retries an address that is not known yet.
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
 
-const beside = (path: string) => fileURLToPath(new URL(path, import.meta.url).href)
+const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url).href)
 const PASSWORD = "it's $correct"
 const MEMBERS = { name: 'MEMBERS', type: 'durable_object_namespace', class_name: 'QuorateMember' }
 const SECRET = { name: 'QUORATE_ROOT_PASSWORD', type: 'secret_text' }
@@ -32,25 +32,27 @@ const deployed = (...bindings: Binding[]): Account => ({
 
 async function setUp(initial: Account = { versions: [], live: [] }) {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
-  const script = `#!/bin/sh\nexec '${process.execPath}' '${beside('fake-wrangler.ts')}' "$@"\n`
+  const script = `#!/bin/sh\nexec '${process.execPath}' '${resolvePath('fake-wrangler.ts')}' "$@"\n`
   writeFileSync(join(dir, 'wrangler'), script, { mode: 0o700 })
   writeFileSync(join(dir, 'account.json'), JSON.stringify(initial))
   const account = (): Account => JSON.parse(readFileSync(join(dir, 'account.json'), 'utf8'))
   let deployment: Deployment | undefined
-  let isKnown = initial.live.length > 0
+  let isReachable = initial.live.length > 0
   const url = await serve(async (request, response) => {
-    const [body, wasKnown] = [await text(request), isKnown]
-    isKnown = true
+    const [body, wasReachable] = [await text(request), isReachable]
+    isReachable = true
     // A new Worker's address takes a moment to become reachable.
-    if (!wasKnown) return void response.writeHead(404).end('<html>')
+    if (!wasReachable) return void response.writeHead(404).end('<html>')
     deployment ??= new Deployment(
       { QUORATE_ROOT_PASSWORD: account().password ?? PASSWORD },
       REMOTE_ORIGIN,
     )
     const { method = '', url: path = '', headers } = request
     const init = { method, headers: headers as Record<string, string>, ...(body && { body }) }
-    const answer = await deployment.fetch(path, init)
-    response.writeHead(answer.status, Object.fromEntries(answer.headers)).end(await answer.text())
+    const upstream = await deployment.fetch(path, init)
+    response
+      .writeHead(upstream.status, Object.fromEntries(upstream.headers))
+      .end(await upstream.text())
   })
   const cwd = process.cwd()
   process.chdir(dir)
@@ -159,13 +161,16 @@ test('an existing Worker gets a password only on request', async () => {
   expect(out).toContain(`QUORATE_PASSWORD='it'\\''s $correct'\n`)
 })
 
-const two = (...bindings: Binding[]) => [...deployed(SECRET).versions, { bindings }]
+const twoVersions = (...bindings: Binding[]) => [...deployed(SECRET).versions, { bindings }]
 
 test.each<[string, Account]>([
   ['Cannot determine', { ...deployed(SECRET), failure: 10000 }],
-  ['No single version', { versions: two(MEMBERS, SECRET), live: [0, 1] }],
-  ['not a Quorate deployment', { versions: two(), live: [1] }],
-  ['add or lose these bindings or secrets: QUORATE_ROOT', { versions: two(MEMBERS), live: [0] }],
+  ['No single version', { versions: twoVersions(MEMBERS, SECRET), live: [0, 1] }],
+  ['not a Quorate deployment', { versions: twoVersions(), live: [1] }],
+  [
+    'add or lose these bindings or secrets: QUORATE_ROOT',
+    { versions: twoVersions(MEMBERS), live: [0] },
+  ],
 ])('deploy stops rather than guess: %s', async (message, before) => {
   const { account, quorate } = await setUp(before)
   const { err, code } = await quorate('deploy')

@@ -51,8 +51,8 @@ test('the cluster survives a member killed from the terminal, and recovers from 
   type('k m1 m3\n')
   expect(await waitFor(() => /m3 .* killed\n.*no quorum/s.test(output), 60_000)).toBe(true)
   const recover = ['--endpoints', url, '--command-timeout', '60s', 'recover', '--yes']
-  const said = execFileSync('node', [join(cli, 'bin/quorate.js'), ...recover], { stdio: 'pipe' })
-  expect(String(said)).toContain('m2 is now the only member')
+  const stdout = execFileSync('node', [join(cli, 'bin/quorate.js'), ...recover], { stdio: 'pipe' })
+  expect(String(stdout)).toContain('m2 is now the only member')
   expect(await waitFor(put, 60_000)).toBe(true)
   child.kill('SIGTERM')
   expect(await exited).toBe(0)
@@ -76,8 +76,8 @@ function installIn(project: string): string {
 function build(): string {
   const copy = temporaryDir(onTestFinished)
   const cli = join(copy, 'packages/cli')
-  const own = ['bin', 'package.json', 'scripts', 'src'].map((name) => `packages/cli/${name}`)
-  for (const path of ['package.json', 'tsconfig.json', 'wrangler.toml', 'scripts', ...own])
+  const cliPaths = ['bin', 'package.json', 'scripts', 'src'].map((name) => `packages/cli/${name}`)
+  for (const path of ['package.json', 'tsconfig.json', 'wrangler.toml', 'scripts', ...cliPaths])
     cpSync(join(root, path), join(copy, path), { recursive: true })
   for (const path of [
     'node_modules',

@@ -46,12 +46,12 @@ test('imports, edits, diffs and exports keys', async () => {
 })
 
 test('edit keeps both versions if the key changed concurrently', async () => {
-  const other = join(dir, 'other.sh')
+  const editor = join(dir, 'other.sh')
   const put = `"${process.execPath}" packages/cli/bin/quorate.js --endpoints ${url} put flag theirs`
-  writeFileSync(other, `cd "${root}" && ${put} >&2; echo mine > "$1"`)
-  const response = await quorate(['edit', 'flag'], { EDITOR: `sh ${other}` })
-  expect(response).toContain('+theirs\n')
-  const [, draft = ''] = /Your changes are saved in (.*)\n/.exec(response) ?? []
+  writeFileSync(editor, `cd "${root}" && ${put} >&2; echo mine > "$1"`)
+  const output = await quorate(['edit', 'flag'], { EDITOR: `sh ${editor}` })
+  expect(output).toContain('+theirs\n')
+  const [, draft = ''] = /Your changes are saved in (.*)\n/.exec(output) ?? []
   expect(readFileSync(draft, 'utf8')).toBe('mine\n')
   expect(await quorate(['get', 'flag'])).toBe('flag\ntheirs\n')
 })
@@ -59,15 +59,15 @@ test('edit keeps both versions if the key changed concurrently', async () => {
 test('tail prints changes as they happen, with control characters escaped', async () => {
   const program = join(root, 'packages/cli/bin/quorate.js')
   const child = spawn(process.execPath, [program, '--endpoints', url, 'tail', 'tail/'])
-  let told = ''
-  child.stdout.on('data', (more: Buffer) => (told += more))
-  const isTold = async () => {
+  let output = ''
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk))
+  const putAndCheckOutput = async () => {
     await quorate(['put', 'tail/a', '\x1b[2J'])
-    return told !== ''
+    return output !== ''
   }
   try {
-    expect(await waitFor(isTold, 30_000)).toBe(true)
-    expect(told).toMatch(/^\d\d:\d\d:\d\d {2}\d+ {2}tail\/a {2}\\x1b\[2J\n/)
+    expect(await waitFor(putAndCheckOutput, 30_000)).toBe(true)
+    expect(output).toMatch(/^\d\d:\d\d:\d\d {2}\d+ {2}tail\/a {2}\\x1b\[2J\n/)
   } finally {
     child.kill()
   }

@@ -26,8 +26,8 @@ afterAll(async () => {
 
 /** Runs a command as root and returns its stdout followed by its stderr. */
 async function quorate(...args: readonly string[]): Promise<string> {
-  const all = ['--endpoints', url, '--user', `root:${PASSWORD}`, ...args]
-  const child = spawn(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...all], {
+  const fullArgs = ['--endpoints', url, '--user', `root:${PASSWORD}`, ...args]
+  const child = spawn(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...fullArgs], {
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   return (await Promise.all([text(child.stdout), text(child.stderr)])).join('')
@@ -39,9 +39,9 @@ test('creates, backs up, restores and deletes clusters', async () => {
     'prod, ready, m1 in weur\n',
   )
   await quorate('--cluster-name', 'prod', 'put', 'a', '1')
-  const made = await quorate('--cluster-name', 'prod', 'backup')
-  const key = /prod\/\S+\.db/.exec(made)?.[0] ?? ''
-  expect(made).toContain(`Created backup ${key}`)
+  const backupOutput = await quorate('--cluster-name', 'prod', 'backup')
+  const key = /prod\/\S+\.db/.exec(backupOutput)?.[0] ?? ''
+  expect(backupOutput).toContain(`Created backup ${key}`)
   expect(await quorate('--cluster-name', 'prod', 'backup', '--list')).toBe(`${key}\n`)
 
   expect(await quorate('--cluster-name', 'again', 'restore', key)).toContain(
@@ -71,8 +71,8 @@ test('migrate copies a live cluster or a snapshot and verifies the hash', async 
   await quorate(...old, 'snapshot', 'save', file)
   const hashes = [`${url}/clusters/old`, file].map(async (from, i) => {
     const args = ['migrate', '--from', from, '--from-user', `root:${PASSWORD}`]
-    const response = await quorate('--cluster-name', `new${i}`, ...args)
-    return /HashKV at revision \d+ is (\d+) on both sides/.exec(response)?.[1] ?? response
+    const output = await quorate('--cluster-name', `new${i}`, ...args)
+    return /HashKV at revision \d+ is (\d+) on both sides/.exec(output)?.[1] ?? output
   })
   const [live = '', saved] = await Promise.all(hashes)
   expect(live).toMatch(/^\d+$/)
@@ -81,20 +81,20 @@ test('migrate copies a live cluster or a snapshot and verifies the hash', async 
 })
 
 test('doctor reports a healthy deployment that requires authentication', async () => {
-  const response = await quorate('doctor')
-  expect(response).toContain('Unauthenticated requests are rejected')
-  expect(response).toContain('The cluster has a quorum')
-  expect(response).toContain('3 members: the cluster tolerates the loss of 1')
-  expect(response).not.toContain('✗')
+  const output = await quorate('doctor')
+  expect(output).toContain('Unauthenticated requests are rejected')
+  expect(output).toContain('The cluster has a quorum')
+  expect(output).toContain('3 members: the cluster tolerates the loss of 1')
+  expect(output).not.toContain('✗')
 })
 
 test('recover rejects a cluster that still has a quorum', async () => {
-  const response = await quorate('recover', '--yes')
-  expect(response).toMatch(/m3 +last log index \d/)
-  expect(response).toContain('still has a quorum (3 of 3 voters)')
+  const output = await quorate('recover', '--yes')
+  expect(output).toMatch(/m3 +last log index \d/)
+  expect(output).toContain('still has a quorum (3 of 3 voters)')
 })
 
 test('tells a user who is not an admin how to authenticate', async () => {
-  const response = await quorate('--user', 'ann:wrong', 'clusters', 'list')
-  expect(response).toMatch(/Error: .*\nAuthenticate with --user root/)
+  const output = await quorate('--user', 'ann:wrong', 'clusters', 'list')
+  expect(output).toMatch(/Error: .*\nAuthenticate with --user root/)
 })

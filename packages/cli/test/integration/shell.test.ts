@@ -14,9 +14,9 @@ import { env } from '../../src/files/text.ts'
 import { quorate, serve } from '../run.ts'
 
 const BIN = join(root, 'packages/cli/bin/quorate.js')
-const PATIENT = ['--command-timeout', '60s']
+const LONG_TIMEOUT = ['--command-timeout', '60s']
 
-const plain = ({ key, value }: Item) => [key, value].map(latin1Text)
+const toLatin1 = ({ key, value }: Item) => [key, value].map(latin1Text)
 
 /** Runs `quorate` with the rest of a shell command line. */
 async function shell(line: string, input: string | Uint8Array = '') {
@@ -28,26 +28,26 @@ async function shell(line: string, input: string | Uint8Array = '') {
 }
 
 test('fails if stdout cannot be written', async () => {
-  const said = await shell('version > /dev/full')
-  expect([said.status, said.stderr]).toEqual([1, 'Error: stdout: no space left on device\n'])
+  const result = await shell('version > /dev/full')
+  expect([result.status, result.stderr]).toEqual([1, 'Error: stdout: no space left on device\n'])
 })
 
 test('prompts for the new password if the flag is empty', async () => {
-  const said = await shell(
+  const result = await shell(
     '--endpoints 127.0.0.1:1 user add ann --new-user-password "" < /dev/null',
   )
-  expect([said.status, said.stderr]).toEqual([128, expect.stringContaining('Password of ann')])
+  expect([result.status, result.stderr]).toEqual([128, expect.stringContaining('Password of ann')])
 })
 
 test('fails instead of waiting if stdin has no password', async () => {
-  const said = await shell('--endpoints 127.0.0.1:1 user add ann < /dev/null')
-  expect(said.status).toBe(128)
-  expect(said.stderr).toContain('Error: no password was given')
+  const result = await shell('--endpoints 127.0.0.1:1 user add ann < /dev/null')
+  expect(result.status).toBe(128)
+  expect(result.stderr).toContain('Error: no password was given')
 })
 
 test('rejects input that is not valid UTF-8, which would name a different key', async () => {
-  const said = await shell(`get "$(printf 'b\\376')"`)
-  expect([said.status, said.stderr]).toEqual([
+  const result = await shell(`get "$(printf 'b\\376')"`)
+  expect([result.status, result.stderr]).toEqual([
     128,
     expect.stringContaining('an argument is not valid UTF-8'),
   ])
@@ -64,8 +64,11 @@ test('reads a new password and its confirmation from stdin, as etcdctl does', as
     bodies.push(await json(request))
     response.end('{}')
   })
-  const said = await shell(`--endpoints ${url} ${PATIENT.join(' ')} user add ann`, 'pw\npw\n')
-  expect(said.status, said.stderr).toBe(0)
+  const result = await shell(
+    `--endpoints ${url} ${LONG_TIMEOUT.join(' ')} user add ann`,
+    'pw\npw\n',
+  )
+  expect(result.status, result.stderr).toBe(0)
   expect(bodies).toMatchObject([{ name: 'ann', password: 'pw' }])
 })
 
@@ -91,7 +94,7 @@ test('the variables that member add prints are safe to source', async () => {
   const members = [{ ID: '1', name, peerURLs: ['http://a:1'] }]
   const url = await serve((_, response) => response.end(JSON.stringify({ header: {}, members })))
   const command = ['member', 'add', 'm2', '--peer-urls', 'http://b:1']
-  const { out } = await quorate(['--endpoints', url, ...PATIENT, ...command], { isTTY: true })
+  const { out } = await quorate(['--endpoints', url, ...LONG_TIMEOUT, ...command], { isTTY: true })
   const input = `${out.slice(out.indexOf('ETCD_NAME'))}printf %s "$ETCD_INITIAL_CLUSTER"`
   expect(execFileSync('sh', { input, encoding: 'utf8' })).toBe(`${name}=http://a:1`)
 })
@@ -107,7 +110,7 @@ test('a shell that sources .env runs nothing and reads every value exactly', asy
     // Only a single quote, a NUL or a final backslash can make a value impossible to quote.
     if (line === null) expect(/['\0]|\\$/.test(value), value).toBe(true)
     else {
-      expect([...env.read(line)].map(plain)).toEqual([plain(item)])
+      expect([...env.read(line)].map(toLatin1)).toEqual([toLatin1(item)])
       lines.push(line)
       written.push(value)
     }
