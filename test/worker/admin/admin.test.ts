@@ -1,6 +1,6 @@
 /**
- * What the owner alone may do, where no password says who that is: root of the default cluster, and
- * of a cluster what is its own.
+ * Authorization in the admin API. Without a root password, root of the default cluster administers
+ * the deployment, and root of any other cluster administers that cluster.
  */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { Method } from '../../../src/worker/context/contract.ts'
@@ -20,7 +20,7 @@ afterEach(() => vi.restoreAllMocks())
 
 type Headers = Record<string, string>
 
-/** Auth comes on; a token of root's, and one of a user without roles. */
+/** Enables auth. Returns the credentials of root and of a user without roles. */
 async function secure(
   d: Deployment,
   prefix: string,
@@ -37,7 +37,7 @@ async function secure(
   return { root: await login('root'), low: await login('low') }
 }
 
-/** The default cluster, and one more. */
+/** Returns an open deployment with the default cluster and one other. */
 async function deployed(env: object = {}, host = REMOTE_ORIGIN) {
   const d = new Deployment({ QUORATE_OPEN: 'true', ...env }, host)
   const name = uniqueName()
@@ -48,7 +48,10 @@ async function deployed(env: object = {}, host = REMOTE_ORIGIN) {
   return { d, name, call }
 }
 
-/** Every call of the owner's, with a name that is not taken and one that is. */
+/**
+ * Returns the admin calls that only root of the default cluster may make, for new and existing
+ * names.
+ */
 const ofHome = (): [string, string][] => [
   ['GET', '/clusters'],
   ['POST', `/clusters/${uniqueName()}`],
@@ -66,10 +69,10 @@ const ofEither = (name: string): [string, string][] => [
 ]
 
 describe.each([
-  ['a deployment that is open', REMOTE_ORIGIN],
-  ['a developer’s machine', LOCAL_ORIGIN],
-])('where auth is on, on %s', (_, host) => {
-  it('in the default cluster, nobody else lists, makes, restores or deletes clusters', async () => {
+  ['an open deployment', REMOTE_ORIGIN],
+  ['a local deployment', LOCAL_ORIGIN],
+])('%s with auth enabled', (_, host) => {
+  it('lets only root of the default cluster list, create, restore and delete clusters', async () => {
     const { d, name, call } = await deployed({}, host)
     const { root, low } = await secure(d, '')
     const strangers: [Headers, number][] = [
@@ -89,10 +92,10 @@ describe.each([
     expect(await call('DELETE', `/clusters/${name}`, root)).toBe(200)
   })
 
-  it('in a cluster, its own root deletes it, or the root of the default one; nobody else', async () => {
+  it("lets only a cluster's root or the default cluster's root delete it", async () => {
     const { d, name, call } = await deployed({}, host)
     const own = await secure(d, `/clusters/${name}`)
-    // That the default cluster asks nobody who he is makes nobody the cluster's root.
+    // Having auth disabled in the default cluster grants no rights in this cluster.
     for (const headers of [{}, { authorization: 'abcdefghijklmnop.1' }, own.low]) {
       for (const [method, path] of ofEither(name))
         expect(await call(method, path, headers)).toBeGreaterThanOrEqual(400)
@@ -100,14 +103,14 @@ describe.each([
     expect(await call('GET', `/clusters/${name}`, own.root)).toBe(200)
     const home = await secure(d, '')
     expect(await call('DELETE', `/clusters/${name}`, home.low)).toBe(401)
-    // Root of one cluster is nobody in the list of all.
+    // Root of a named cluster may not list all clusters.
     expect(await call('GET', '/clusters', own.root)).toBe(401)
     expect(await call('GET', `/clusters/${name}`, home.root)).toBe(200)
     expect(await call('DELETE', `/clusters/${name}`, own.root)).toBe(200)
   })
 })
 
-it('a second try of who was root of the cluster that he has deleted deletes no other, made meanwhile', async () => {
+it('a retry by the root of a deleted cluster does not delete a new cluster of the same name', async () => {
   const { d, name, call } = await deployed()
   const { root } = await secure(d, `/clusters/${name}`)
   const headers = { ...root, 'quorate-request-id': 'cd'.repeat(16) }
@@ -118,16 +121,16 @@ it('a second try of who was root of the cluster that he has deleted deletes no o
   expect(await call('GET', `/clusters/${name}`)).toBe(200)
 })
 
-describe('what an owner names is a name among his own requests:', () => {
+describe('idempotency keys in the admin API are scoped to the caller', () => {
   const ID = { 'quorate-request-id': 'ab'.repeat(16) }
-  const OWNER = { authorization: `Basic ${b64('root:of the owner')}` }
+  const OWNER = { authorization: `Basic ${b64('root:admin password')}` }
   const login = async (d: Deployment): Promise<Headers> => ({
     authorization: String(
       (await d.ok('/v3/auth/authenticate', { name: 'root', password: 'opensesame' })).token,
     ),
   })
   const begun = async () => {
-    const { d, name, call } = await deployed({ QUORATE_ROOT_PASSWORD: 'of the owner' })
+    const { d, name, call } = await deployed({ QUORATE_ROOT_PASSWORD: 'admin password' })
     const { root } = await secure(d, '')
     return {
       d,
@@ -137,9 +140,14 @@ describe('what an owner names is a name among his own requests:', () => {
     }
   }
 
-  it('another’s deletion under it is done, also one of the root of a cluster that was made anew', async () => {
+  it("applies each caller's deletion under the same key, including a recreated cluster's root", async () => {
     const { d, name, root, call } = await begun()
-    for (const who of ['its own root', 'root', 'the owner', 'its own root, of the next one']) {
+    for (const who of [
+      'its own root',
+      'root',
+      'the admin',
+      'its own root, after it was recreated',
+    ]) {
       const own = who.startsWith('its own') ? (await secure(d, `/clusters/${name}`)).root : null
       const headers = own ?? (who === 'root' ? root : OWNER)
       expect([who, await call('DELETE', { ...headers, ...ID })]).toEqual([who, 200])
@@ -148,21 +156,21 @@ describe('what an owner names is a name among his own requests:', () => {
     }
   })
 
-  it('what another makes under it is not what was made', async () => {
+  it("does not treat another caller's creation as a retry", async () => {
     const { name, root, d, call } = await begun()
     await call('DELETE', OWNER)
     const made = await d.ok(`/clusters/${name}`, {}, { ...root, ...ID })
     expect(await call('POST', { ...OWNER, ...ID })).toBe(409)
-    // By the same user, whatever he shows of himself, it is.
+    // The same user's request is a retry, even with a different token.
     expect(await d.ok(`/clusters/${name}`, {}, { ...(await login(d)), ...ID })).toEqual(made)
-    // What was refused stays refused under its id, as ever.
+    // A retry of a rejected request is rejected again.
     await call('DELETE', OWNER)
     expect(await call('POST', { ...OWNER, ...ID })).toBe(409)
     expect(await call('POST', OWNER)).toBe(200)
   })
 
-  it.each(['root', 'the owner'])(
-    'a second try of %s, whose answer was lost, is the first one, and does nothing to what came meanwhile',
+  it.each(['root', 'the admin'])(
+    'a retry by %s after a lost response returns the first result and spares the new cluster',
     async (who) => {
       const { d, name, root, call } = await begun()
       d.fault = ({ methods }) => (methods.includes(Method.CLUSTER_CHANGE) ? 'after' : null)
@@ -179,14 +187,14 @@ describe('what an owner names is a name among his own requests:', () => {
   )
 })
 
-it('where auth is off, everybody is the owner of an open deployment, as before', async () => {
+it('every client is an admin of an open deployment while auth is disabled', async () => {
   const { name, call } = await deployed()
   expect(await call('GET', '/clusters')).toBe(200)
   expect(await call('GET', `/clusters/${name}`)).toBe(200)
   expect(await call('DELETE', `/clusters/${name}`)).toBe(200)
 })
 
-it('a cluster that can’t be asked, for it is not made yet or has lost all it had, can be deleted', async () => {
+it('can delete a cluster that cannot authorize the call because it is uninitialized', async () => {
   const { d, name, call } = await deployed()
   const made = uniqueName()
   d.fault = ({ methods }) => (methods.includes(15) ? 'before' : null)
@@ -199,22 +207,22 @@ it('a cluster that can’t be asked, for it is not made yet or has lost all it h
   expect(await call('DELETE', `/clusters/${name}`)).toBeLessThan(405)
 })
 
-it('the owner’s password counts in an open deployment too', async () => {
-  const { d, name, call } = await deployed({ QUORATE_ROOT_PASSWORD: 'of the owner' })
+it('the root password also works in an open deployment', async () => {
+  const { d, name, call } = await deployed({ QUORATE_ROOT_PASSWORD: 'admin password' })
   await secure(d, '')
   expect(await call('DELETE', `/clusters/${name}`)).toBe(400)
   expect(
     await call('DELETE', `/clusters/${name}`, {
-      authorization: `Basic ${b64('root:of the owner')}`,
+      authorization: `Basic ${b64('root:admin password')}`,
     }),
   ).toBe(200)
 })
 
-describe('where a password is set, a loopback name', () => {
-  const env = { QUORATE_ROOT_PASSWORD: 'of the owner' }
-  const owner = { authorization: `Basic ${b64('root:of the owner')}` }
+describe('a loopback host with a root password set', () => {
+  const env = { QUORATE_ROOT_PASSWORD: 'admin password' }
+  const owner = { authorization: `Basic ${b64('root:admin password')}` }
 
-  it('lets nobody in', async () => {
+  it('requires authentication', async () => {
     const d = new Deployment(env, LOCAL_ORIGIN)
     expect(await d.errorMessage('/v3/kv/put', { key: b64('k') })).toBe(
       'etcdserver: user name is empty',
@@ -224,16 +232,16 @@ describe('where a password is set, a loopback name', () => {
     }
   })
 
-  it('tells root by its token what members count and which backups there are, and no other user', async () => {
+  it("serves metrics and the backup list to root's token, but not to other users", async () => {
     const empty = { list: async () => ({ objects: [], truncated: false }) }
     const d = new Deployment({ ...env, BACKUPS: empty as unknown as R2Bucket }, LOCAL_ORIGIN)
     await d.json('POST', '/clusters/default', {}, owner)
     const login = async (name: string) => {
-      const { token } = await d.ok('/v3/auth/authenticate', { name, password: 'of the owner' })
+      const { token } = await d.ok('/v3/auth/authenticate', { name, password: 'admin password' })
       return { authorization: String(token) }
     }
     const root = await login('root')
-    await d.ok('/v3/auth/user/add', { name: 'ann', password: 'of the owner' }, root)
+    await d.ok('/v3/auth/user/add', { name: 'ann', password: 'admin password' }, root)
     const low = await login('ann')
     for (const path of ['/metrics', '/backups']) {
       expect([path, (await d.fetch(path, { headers: root })).status]).toEqual([path, 200])
@@ -243,7 +251,7 @@ describe('where a password is set, a loopback name', () => {
     expect((await d.fetch('/health', { headers: root })).status).toBe(401)
   })
 
-  it('is closed to what a proxy passes on, whatever that says, and open to the owner', async () => {
+  it('rejects proxied requests unless they carry credentials', async () => {
     const d = new Deployment(env, LOCAL_ORIGIN)
     const passed = { 'x-forwarded-for': '203.0.113.5', 'cf-connecting-ip': '203.0.113.5' }
     expect((await d.json('POST', '/clusters/default', {}, passed))[0]).toBe(401)
@@ -251,7 +259,7 @@ describe('where a password is set, a loopback name', () => {
     expect((await d.json('DELETE', '/clusters/prod', {}, passed))[0]).toBe(401)
     const { token } = await d.ok(
       '/v3/auth/authenticate',
-      { name: 'root', password: 'of the owner' },
+      { name: 'root', password: 'admin password' },
       passed,
     )
     expect(await d.keys('', { authorization: String(token), ...passed })).toEqual([])

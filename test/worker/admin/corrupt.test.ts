@@ -1,6 +1,6 @@
 /**
- * The way out of CORRUPT that docs/guides/operations.md tells, walked by somebody who has nothing but a
- * password: every token has ended.
+ * Follows the procedure in docs/guides/operations.md for recovering from a CORRUPT alarm, as an
+ * operator who has only a password because every token has expired.
  */
 import { describe, expect, test } from 'vitest'
 import { TOKEN_TTL_MS } from '../../../src/limits.ts'
@@ -14,7 +14,7 @@ useCheapHashing()
 useJumpingClock()
 
 let n = 0
-const PASSWORD = 'the owner:s own pässword'
+const PASSWORD = 'the admin:s own pässword'
 const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
 const CORRUPT = 'etcdserver: corrupt cluster'
 const key = { key: b64('k1') }
@@ -26,11 +26,11 @@ async function login(d: Deployment, at: string): Promise<Record<string, string>>
 }
 
 /**
- * A cluster with auth on, one key, and CORRUPT in the name of its third member, whose every token
- * has ended.
+ * Creates a cluster with auth enabled and one key, raises CORRUPT for its third member, and lets
+ * all tokens expire.
  */
 async function corrupt(d: Deployment, closed: boolean) {
-  const name = `rotten-${++n}`
+  const name = `corrupt-${++n}`
   const at = `/clusters/${name}`
   await d.ok(at, {}, closed ? OWNER : {})
   if (!closed) {
@@ -59,12 +59,12 @@ async function members(d: Deployment, at: string, token: Record<string, string>)
 }
 
 describe.each([
-  ['closed', true, { QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN],
+  ['protected', true, { QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN],
   ['open', false, {}, LOCAL_ORIGIN],
 ] as const)(
-  'a cluster that is CORRUPT, with auth on and every token ended, in a deployment that is %s',
+  'a CORRUPT cluster with auth enabled and all tokens expired (%s deployment)',
   (_, closed, env, host) => {
-    test('is put right by the steps of docs/guides/operations.md', async () => {
+    test('can be repaired by the steps in docs/guides/operations.md', async () => {
       const d = new Deployment(env, host)
       const { at, third } = await corrupt(d, closed)
       const root = await login(d, at)
@@ -90,7 +90,7 @@ describe.each([
       expect(await d.keys(at, root)).toEqual(['k1', 'k2'])
     })
 
-    test('lets users in, and the root of it change who they are', async () => {
+    test('still allows logins and auth changes', async () => {
       const d = new Deployment(env, host)
       const { at } = await corrupt(d, closed)
       const root = await login(d, at)
@@ -105,7 +105,7 @@ describe.each([
       const { token } = await d.ok(`${at}/v3/auth/authenticate`, { name: 'ann', password: 'q' })
       const ann = { authorization: String(token) }
       expect(await d.ok(`${at}/v3/kv/range`, key, ann)).toMatchObject({ count: '1' })
-      // Why is the alarm's matter, not hers: as in etcd.
+      // As in etcd, the alarm takes precedence over her missing write permission.
       expect(await d.errorMessage(`${at}/v3/kv/put`, key, ann)).toBe(CORRUPT)
       for (const [call, body] of [
         ['user/revoke', { name: 'ann', role: 'r' }],

@@ -13,8 +13,8 @@ afterEach(() => vi.restoreAllMocks())
 
 type Headers = Record<string, string>
 
-test('root is told who has changed what, and nobody else is', async () => {
-  const password = 'of the owner'
+test('only root can read the change history', async () => {
+  const password = 'admin password'
   const d = new Deployment({ QUORATE_ROOT_PASSWORD: password }, LOCAL_ORIGIN)
   const owner = { authorization: `Basic ${b64(`root:${password}`)}` }
   await d.json('POST', '/clusters/default', {}, owner)

@@ -4,14 +4,14 @@ import { quorate } from '../../../src/proto/generated/member.js'
 import { type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { edge } from '../fake.ts'
 
-/** A member whose cluster has these alarms, and nothing else wrong. */
+/** Returns an edge whose cluster has these alarms and is otherwise healthy. */
 function alarmed(names: string) {
   const alarms = names.split(' ').map((name) => ({ type: name === 'NOSPACE' ? 1 : 2 }))
   const body = quorate.member.Flags.encode({ alarms }).finish()
   return edge((call: ClientCall) => {
     const asked = call.method === Method.CHECK ? new TextDecoder().decode(call.body) : ''
     return asked === 'alarms' && names !== ''
-      ? { code: Code.FailedPrecondition, message: 'for people', body }
+      ? { code: Code.FailedPrecondition, message: 'human-readable text', body }
       : {}
   })
 }

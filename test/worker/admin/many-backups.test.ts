@@ -1,6 +1,6 @@
 /**
- * Backups where there are many clusters, and who is let in by what knows no cluster: the schedule,
- * and certificates.
+ * Backups in a deployment with many clusters, and the two forms of access that span clusters:
+ * scheduled jobs and client certificates.
  */
 import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../../src/limits.ts'
@@ -16,10 +16,10 @@ useCheapHashing()
 useJumpingClock()
 
 const key = (text: string) => ({ key: b64(text) })
-const PASSWORD = 'the owner:s own pässword'
+const PASSWORD = 'the admin:s own pässword'
 const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
 
-/** Node has none. */
+/** A stand-in for the Workers class, which Node lacks. */
 class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
   constructor(size: number) {
     let left = size
@@ -37,7 +37,7 @@ beforeAll(() => {
   vi.stubGlobal('FixedLengthStream', FixedLengthStream)
 })
 
-/** A bucket in memory, as R2 has it. */
+/** Returns an in-memory R2 bucket. */
 function bucket(): { readonly BACKUPS: R2Bucket; readonly files: Map<string, Uint8Array> } {
   const files = new Map<string, Uint8Array>()
   const body = (bytes: Uint8Array): Response => new Response(bytes as BodyInit)
@@ -77,7 +77,7 @@ async function login(d: Deployment, name: string): Promise<Record<string, string
 }
 
 describe('backups', () => {
-  test('are each cluster’s own, and one may begin with that of another', async () => {
+  test('are stored per cluster and can be restored into another cluster', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
     const [a, b, c] = [uniqueName(), uniqueName(), uniqueName()]
@@ -100,14 +100,14 @@ describe('backups', () => {
       revision: '2',
     })
     expect(await d.keys(`/clusters/${c}`)).toEqual([`k-${a}`])
-    // Made anew under its name it has others: nothing is taken for unchanged.
+    // A recreated cluster gets a new backup, even though its name and revision are the same.
     await d.ok(`/clusters/${a}`, {}, {}, 'DELETE')
     await d.ok(`/clusters/${a}`)
-    await d.ok(`/clusters/${a}/v3/kv/put`, key('k-anew'))
+    await d.ok(`/clusters/${a}/v3/kv/put`, key('k-recreated'))
     expect(await d.ok(`/clusters/${a}/backup`)).toMatchObject({ made: true, revision: '2' })
   })
 
-  test('by schedule are made of every cluster that is named, also where auth is on', async () => {
+  test('run on a schedule for every configured cluster, even with auth enabled', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
     const [a, b] = [uniqueName(), uniqueName()]
@@ -118,7 +118,7 @@ describe('backups', () => {
     expect([...files.keys()].map((name) => name.split('/')[0]).sort()).toEqual(
       ['default', a, b].sort(),
     )
-    // Each has its turn, should there be time for one alone.
+    // The order rotates, in case a run has time for only one cluster.
     const first = new Set<string | undefined>()
     for (const day of [22, 23, 24]) {
       files.clear()
@@ -135,7 +135,7 @@ describe('backups', () => {
 })
 
 describe('a backup', () => {
-  test('has all that was answered before, though a member that is behind is asked for it', async () => {
+  test('includes every acknowledged write, even if the first member tried is behind', async () => {
     const { BACKUPS } = bucket()
     const d = new Deployment({ BACKUPS })
     const name = uniqueName()
@@ -145,7 +145,7 @@ describe('a backup', () => {
     const members = readList(d.cluster, name).clusters.flatMap((record) =>
       membersOf(d.cluster, record),
     )
-    // The edge asks m1 first, and does not know that it is cut off.
+    // The edge tries m1 first, unaware that it is partitioned.
     const [m1, ...others] = members
     m1?.partition(others)
     d.cluster.run(5000)
@@ -156,7 +156,7 @@ describe('a backup', () => {
     expect(second.made).toBe(true)
   })
 
-  test('wakes nobody where nothing has happened since the last one', async () => {
+  test('does not wake the cluster if nothing has changed since the last backup', async () => {
     const { BACKUPS } = bucket()
     const d = new Deployment({ BACKUPS })
     const name = uniqueName()
@@ -169,12 +169,12 @@ describe('a backup', () => {
     expect(d.cluster.asleep).toBe(true)
   })
 
-  test('is the one that stays, though another was made in the same second', async () => {
+  test('is kept over an older backup from the same second', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
-    // As text, r10 comes before r9.
+    // In string order, r10 sorts before r9.
     for (let i = 2; i <= 9; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
     for (const at of ['9', '10', '11']) {
       expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, revision: at })
@@ -183,13 +183,13 @@ describe('a backup', () => {
     }
   })
 
-  test('with the latest state stays, though one that was asked for later is older', async () => {
+  test('with the latest state is kept, even if another has a later timestamp', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
     const { key: made } = await d.ok(`/clusters/${name}/backup`)
-    // Its quorum round took long: by then another had been asked for.
+    // Simulate a backup whose quorum round was slow, so that another started in the meantime.
     const latest = String(made)
       .replace(/-i\d+-/, '-i900-')
       .replace(/\/\d{4}/, '/2020')
@@ -205,7 +205,7 @@ describe('a backup', () => {
     ['all', 21],
     ['9999999', 21],
     ['', 14],
-  ])('stays where QUORATE_BACKUP_KEEP is "%s", and %i in all', async (keep, kept) => {
+  ])('with QUORATE_BACKUP_KEEP="%s" leaves %i backups', async (keep, kept) => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: keep })
     const name = uniqueName()
@@ -216,7 +216,7 @@ describe('a backup', () => {
     expect(files.size).toBe(kept)
   })
 
-  test('is the last on the list if it is the newest, whatever else lies there', async () => {
+  test('is listed last if it is the newest, whatever else is in the bucket', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
     const name = uniqueName()
@@ -227,7 +227,7 @@ describe('a backup', () => {
     expect(backups).toEqual(keys.map((key) => `${name}/${key}`))
   })
 
-  test('that was cut off with the machine takes the place of none, and goes', async () => {
+  test('that was truncated by a crash is removed and does not count as current', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
     const name = uniqueName()
@@ -239,7 +239,7 @@ describe('a backup', () => {
     expect([...files.values()].every((file) => file.length % 512 === 32)).toBe(true)
   })
 
-  test('is made though its bucket fails now and then; one that goes on failing is named', async () => {
+  test('retries transient bucket errors and reports persistent ones', async () => {
     const { BACKUPS, files } = bucket()
     const d = new Deployment({ BACKUPS })
     const name = uniqueName()
@@ -269,8 +269,8 @@ describe('a backup', () => {
   })
 })
 
-describe('who shows a certificate', () => {
-  test('is that user in every cluster that has one of the name', async () => {
+describe('a client certificate', () => {
+  test('identifies the user of that name in every cluster', async () => {
     const d = new Deployment(
       { QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_CLIENT_CERT_AUTH: 'true' },
       REMOTE_ORIGIN,
@@ -305,7 +305,10 @@ describe('who shows a certificate', () => {
 })
 
 describe("a tenant's admin", () => {
-  /** A closed deployment with a named cluster, and a token of that cluster's root. */
+  /**
+   * Returns a deployment that requires authentication, a named cluster, and that cluster's root
+   * token.
+   */
   async function tenant(keep = '') {
     const { BACKUPS, files } = bucket()
     const env = { BACKUPS, QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_BACKUP_KEEP: keep }
@@ -333,7 +336,7 @@ describe("a tenant's admin", () => {
     )
   }
 
-  test("finds no hash of the owner's password in a snapshot, even after a restore", async () => {
+  test("finds no hash of the deployment's root password in a snapshot, even after a restore", async () => {
     const { d, name } = await tenant()
     expect(await hasOwnersHash(d, 'default')).toBe(true)
     expect(await hasOwnersHash(d, name)).toBe(false)
@@ -345,7 +348,7 @@ describe("a tenant's admin", () => {
     }
   })
 
-  test("cannot test guesses at the owner's password through another user", async () => {
+  test("cannot test guesses at the deployment's root password through another user", async () => {
     const { d, path, admin } = await tenant()
     await d.ok(`${path}/v3/auth/user/add`, { name: 'ann', password: 'x' }, admin)
     const hashedPassword = b64('$quorate-owner$')
@@ -359,20 +362,23 @@ describe("a tenant's admin", () => {
       )
   })
 
-  test.each(['2', '0'])('cannot push out or pile up backups if %s are kept', async (keep) => {
-    const { files, admin, backUp } = await tenant(keep)
-    const most = Number(keep) || 14
-    const keys = [(await backUp(OWNER))[1].key]
-    for (let i = 0; i < most; i++) keys.push((await backUp(admin))[1].key)
-    expect(await backUp(admin)).toMatchObject([
-      429,
-      { message: expect.stringMatching(/too many backups/) },
-    ])
-    expect([...files.keys()]).toEqual(keys)
-    expect(await backUp(OWNER)).toMatchObject([200, { made: true, removed: [] }])
-  })
+  test.each(['2', '0'])(
+    'cannot evict or accumulate backups with QUORATE_BACKUP_KEEP=%s',
+    async (keep) => {
+      const { files, admin, backUp } = await tenant(keep)
+      const most = Number(keep) || 14
+      const keys = [(await backUp(OWNER))[1].key]
+      for (let i = 0; i < most; i++) keys.push((await backUp(admin))[1].key)
+      expect(await backUp(admin)).toMatchObject([
+        429,
+        { message: expect.stringMatching(/too many backups/) },
+      ])
+      expect([...files.keys()]).toEqual(keys)
+      expect(await backUp(OWNER)).toMatchObject([200, { made: true, removed: [] }])
+    },
+  )
 
-  test('replaces old backups of admins one at a time', async () => {
+  test('replaces old admin backups one at a time', async () => {
     const { files, name, admin, backUp } = await tenant('2')
     const old = [10, 11].map((day) => `${name}/200001${day}T030000Z-r1-i1-a.admin.db`)
     for (const one of old) files.set(one, new Uint8Array(32))

@@ -1,7 +1,4 @@
-/**
- * `POST /members/<name>/recover`: who may, what is asked of the member, and what the caller is
- * told.
- */
+/** Tests `POST /members/<name>/recover`: authorization, the calls to members, and the response. */
 import { describe, expect, it } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { fromU64 } from '../../../src/proto/int64.ts'
@@ -18,13 +15,13 @@ const made: CallResponse = {
     lost: ['m1'],
   }).finish(),
 }
-/** What a member says that was asked who is in the cluster. */
+/** Returns a MEMBER_ADDRESSES response that lists `names`. */
 const listOf = (...names: readonly string[]): CallResponse => ({
   body: quorate.member.MemberAddresses.encode({
     members: names.map((name) => ({ name })),
   }).finish(),
 })
-/** A member that is alone, or whose others are dead. */
+/** A script for a member that has no live peers. */
 const alone = ({ method }: ClientCall): CallResponse =>
   method === Method.MEMBER_ADDRESSES ? listOf('m2') : made
 const owner = { authorization: `Basic ${btoa('root:opensesame')}` }
@@ -32,7 +29,7 @@ const CLOSED = { QUORATE_ROOT_PASSWORD: 'opensesame' }
 const forced = (body: Uint8Array): boolean => quorate.member.RecoverRequest.decode(body).force
 
 describe('recover', () => {
-  it('asks the member of the path, and says what may be lost', async () => {
+  it('calls the member in the path and reports what may have been lost', async () => {
     const { post, asked } = edge(alone)
     const response = await post('/clusters/shop/members/m2/recover', '')
     expect(response.status).toBe(200)
@@ -53,7 +50,7 @@ describe('recover', () => {
     expect(forced(asked[1]?.body ?? new Uint8Array(0))).toBe(false)
   })
 
-  it('passes on force, and a token', async () => {
+  it('forwards force and the token', async () => {
     const { post, asked } = edge(alone)
     expect(
       (await post('/members/m2/recover', { force: true }, { authorization: 'abc.1' })).status,
@@ -63,7 +60,7 @@ describe('recover', () => {
   })
 
   it.each(['{"force":1}', '{"force":true,"x":1}', '[]', '"x"', '{', '{"forced":true}'])(
-    'refuses %s',
+    'rejects the body %s',
     async (body) => {
       const { post, asked } = edge(alone)
       const response = await post('/members/m2/recover', body)
@@ -72,7 +69,7 @@ describe('recover', () => {
     },
   )
 
-  it('asks the others itself, since the member may only be cut off from them', async () => {
+  it('checks the other members directly, in case the member is only partitioned from them', async () => {
     const seen = new Map([
       ['m1', ['m1', 'm2', 'm3']],
       ['m2', ['m1', 'm2', 'm3']],
@@ -92,12 +89,12 @@ describe('recover', () => {
     ])
     expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
     expect((await post('/members/m2/recover', { force: true })).status).toBe(200)
-    // It was removed, and says who is there without it.
+    // m1 has been removed, so the membership that it reports no longer includes it.
     seen.set('m1', ['m2', 'm3'])
     expect((await post('/members/m2/recover', '')).status).toBe(200)
   })
 
-  it('is refused where the member does not say in time who the others are', async () => {
+  it('fails if the member does not report the membership in time', async () => {
     const silent = { code: 14, message: 'etcdserver: request timed out' }
     const { post, asked } = edge(({ method }) =>
       method === Method.MEMBER_ADDRESSES ? silent : made,
@@ -106,9 +103,9 @@ describe('recover', () => {
     expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
   })
 
-  it('tells how many voters live only to who may recover', async () => {
+  it('reveals the number of live voters only to callers who may recover', async () => {
     const { cluster, root, ann } = createAuthCluster()
-    // No quorum confirms anything to this member.
+    // This member cannot reach a quorum to confirm credentials.
     cluster.m2.partition()
     const { post, asked } = edge(
       ({ method, body, token = '' }) =>
@@ -124,7 +121,7 @@ describe('recover', () => {
     )
   })
 
-  it('is of a member alone, and by POST', async () => {
+  it('requires a member in the path and the POST method', async () => {
     const { post, fetch, asked } = edge(alone)
     for (const path of ['/recover', '/clusters/shop/recover'])
       expect((await post(path)).status).toBe(404)
@@ -132,7 +129,7 @@ describe('recover', () => {
     expect(asked).toEqual([])
   })
 
-  it('is for the owner, where the deployment is closed', async () => {
+  it('requires the admin password if the deployment has one', async () => {
     const { fetch, asked } = edge(alone)
     const url = 'https://quorate.example/members/m2/recover'
     const ask = (headers: Record<string, string>) => fetch(url, { method: 'POST', headers }, CLOSED)

@@ -1,6 +1,6 @@
 /**
- * Restores and backups where there are many clusters: from the edge down to the members, cut off
- * anywhere, and deleted half way.
+ * End-to-end restores into named clusters, including restores that are interrupted or deleted at
+ * any step.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
@@ -18,10 +18,10 @@ useCheapHashing()
 useJumpingClock()
 
 const key = (text: string) => ({ key: b64(text) })
-const PASSWORD = 'the owner:s own pässword'
+const PASSWORD = 'the admin:s own pässword'
 const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
 
-/** The snapshot of a cluster with two keys. */
+/** Creates a cluster with `keys` and returns its snapshot. */
 async function fileOf(
   d: Deployment,
   owner?: Record<string, string>,
@@ -54,7 +54,7 @@ async function restore(
   return [response.status, (await response.json()) as Json]
 }
 
-/** As workerd's disk service: reads alone. */
+/** Returns a read-only fake of workerd's disk service. */
 function filesOf(files: Readonly<Record<string, Uint8Array>>): Fetcher {
   const fetch = async (url: string, init?: RequestInit): Promise<Response> => {
     const file = files[new URL(url).pathname.slice(1)]
@@ -75,12 +75,12 @@ function initialMemberOf(d: Deployment, name: string): ClusterMember {
   const [initialMember] = readList(d.cluster, name).clusters.flatMap((record) =>
     membersOf(d.cluster, record),
   )
-  if (initialMember === undefined) throw new Error('it has founders')
+  if (initialMember === undefined) throw new Error('the cluster has no initial members')
   return initialMember
 }
 
-describe('a restore into a cluster of its own', () => {
-  test('is listed as any other, with the members and regions that are asked for', async () => {
+describe('a restore into a new cluster', () => {
+  test('creates an ordinary cluster with the requested members and regions', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
     const name = uniqueName()
@@ -105,7 +105,7 @@ describe('a restore into a cluster of its own', () => {
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2', 'k3'])
   })
 
-  test('tells how far it is, where that is asked for, and is answered last', async () => {
+  test('reports progress on request and ends with the result', async () => {
     const d = new Deployment()
     const large = uniqueName()
     await d.ok(`/clusters/${large}`)
@@ -125,11 +125,11 @@ describe('a restore into a cluster of its own', () => {
     expect(restored).toEqual(restored.toSorted((a, b) => a - b))
     expect(restored.at(-1)).toBeLessThan(Number(lines[0]?.size))
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2', 'k3'])
-    // What is refused at once has its status.
+    // An immediate rejection still sets the HTTP status.
     expect((await d.fetch(path, { method: 'POST', body: await fileOf(d) })).status).toBe(409)
   })
 
-  test('that is refused on its way says so in the last line', async () => {
+  test('reports a later failure in the last line', async () => {
     const response = await withProgress(async (report) => {
       report({ restored: '1' })
       throw Errors.noSpace()
@@ -145,7 +145,7 @@ describe('a restore into a cluster of its own', () => {
     ['?members=a,b&regions=wnam', 'members and regions must have the same length'],
     ['?bump-revision=5', 'must be used together'],
     ['?from=nowhere/x.db', 'bucket'],
-  ])('%s is refused, and nothing is on record', async (query, message) => {
+  ])('rejects %s without registering the cluster', async (query, message) => {
     const d = new Deployment()
     const name = uniqueName()
     const [status, json] = await restore(d, `/clusters/${name}/restore${query}`, new Uint8Array(1))
@@ -155,13 +155,13 @@ describe('a restore into a cluster of its own', () => {
   })
 
   test.each([
-    ['a word', bytes('hello')],
-    ['nothing', new Uint8Array(0)],
-    ['a page of the web', bytes(`<!doctype html>${'<p>404</p>'.repeat(10_000)}`)],
-    ['zeros with room for a sum', new Uint8Array(512 * 100 + 32)],
-    ['a database of another program', bytes('SQLite format 3\0'.padEnd(4096 + 32, '\0'))],
+    ['plain text', bytes('hello')],
+    ['an empty file', new Uint8Array(0)],
+    ['an HTML page', bytes(`<!doctype html>${'<p>404</p>'.repeat(10_000)}`)],
+    ['zeros with the size of a snapshot and its hash', new Uint8Array(512 * 100 + 32)],
+    ['a SQLite database', bytes('SQLite format 3\0'.padEnd(4096 + 32, '\0'))],
   ])(
-    'of %s is refused as no snapshot, by any name and however it is sent, and nothing is on record',
+    'rejects %s as an invalid snapshot, from any source, without registering the cluster',
     async (_, file) => {
       const d = new Deployment({ BACKUP_FILES: filesOf({ 'x/page.db': file }) })
       const message = 'quorate: invalid snapshot: it is not an etcd (bbolt) database'
@@ -185,7 +185,7 @@ describe('a restore into a cluster of its own', () => {
     },
   )
 
-  test('from a key that is none is refused, and nothing is on record', async () => {
+  test('rejects a missing backup key without registering the cluster', async () => {
     const d = new Deployment({ BACKUP_FILES: filesOf({}) })
     const name = uniqueName()
     const response = await restore(
@@ -204,7 +204,7 @@ describe('a restore into a cluster of its own', () => {
     [32, 100, 'quorate: invalid snapshot: it is truncated'],
     [32, 0, 'quorate: the snapshot has no hash. Set skip-hash-check=true to restore it anyway'],
   ])(
-    'of a file that says it is %d + %d bytes short is refused before any of it is read',
+    'rejects a file that is %d + %d bytes short by its Content-Length',
     async (sum, more, message) => {
       const d = new Deployment()
       const file = await fileOf(d)
@@ -216,14 +216,14 @@ describe('a restore into a cluster of its own', () => {
         { message },
       ])
       expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
-      // Whoever does not say how long it is hears the same at its end.
+      // Without Content-Length, the same error is returned at the end of the upload.
       expect(await restore(d, `/clusters/${name}/restore`, short)).toMatchObject([400, { message }])
     },
   )
 })
 
-describe('a restore that is interrupted', () => {
-  test('of a file that turns out to be damaged is on record until it is deleted, or restored after all', async () => {
+describe('an interrupted restore', () => {
+  test('of a corrupt file stays registered until it is deleted or retried', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
     const name = uniqueName()
@@ -240,7 +240,7 @@ describe('a restore that is interrupted', () => {
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
   })
 
-  test('under a name that its caller has used is the same one, or another: then it is refused, and not answered as if it were done', async () => {
+  test('is rejected if it reuses an idempotency key with different parameters or another file', async () => {
     const files: Record<string, Uint8Array> = {}
     const d = new Deployment({ BACKUP_FILES: filesOf(files) })
     const [file, other] = [await fileOf(d), await fileOf(d, undefined, ['k1', 'k3'])]
@@ -270,7 +270,7 @@ describe('a restore that is interrupted', () => {
   })
 
   test.each(['upload', 'bucket'] as const)(
-    'does not pass for one of another file (%s)',
+    'cannot be resumed with a different file (%s)',
     async (way) => {
       const files: Record<string, Uint8Array> = {}
       const d = new Deployment({ BACKUP_FILES: filesOf(files) })
@@ -281,7 +281,7 @@ describe('a restore that is interrupted', () => {
         way === 'upload'
           ? restore(d, `/clusters/${name}/restore`, from === 'file' ? file : other)
           : restore(d, `/clusters/${name}/restore?from=x/${from}.db`, new Uint8Array(1))
-      // Its members are there, and the list never hears of it.
+      // The members are created, but the cluster list is never updated.
       let created = false
       d.fault = ({ methods }) => {
         created ||= methods.includes(Method.CREATE)
@@ -298,7 +298,7 @@ describe('a restore that is interrupted', () => {
     },
   )
 
-  test('does not go on with one that is being made without a state', async () => {
+  test('cannot resume the creation of an empty cluster', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
     const name = uniqueName()
@@ -314,7 +314,7 @@ describe('a restore that is interrupted', () => {
   })
 
   test.each(['before', 'after'] as const)(
-    'goes on wherever it was cut off, %s a call is delivered',
+    'can be resumed after a fault at any call (%s delivery)',
     async (fault) => {
       const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
       await d.ok('/clusters/default', {}, OWNER)
@@ -339,7 +339,7 @@ describe('a restore that is interrupted', () => {
         expect(status).toBeGreaterThanOrEqual(400)
         const { state } = await shown(d, name, OWNER)
         const again = await restore(d, path, file, { headers: OWNER })
-        // Cut off behind the last step: it is there, and says so.
+        // If the fault hit after the last step, the cluster already exists.
         if (state === 'ready')
           expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
         else expect(again).toEqual([200, { cluster: name, revision: '3', compact_revision: '-1' }])
@@ -349,7 +349,7 @@ describe('a restore that is interrupted', () => {
     },
   )
 
-  test('whose caller leaves is no mistake of ours', async () => {
+  test('logs no internal error if the client disconnects', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
@@ -377,7 +377,7 @@ describe('a restore that is interrupted', () => {
     expect(logged.mock.calls).toEqual([])
   })
 
-  test('that is deleted half way leaves nothing of what was brought, and its name is free', async () => {
+  test('can be deleted at any step, which removes its data and frees the name', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
     const left: number[] = []
@@ -404,11 +404,11 @@ describe('a restore that is interrupted', () => {
     }
     expect(left[0]).toBe(0)
     expect(left.length).toBeGreaterThan(5)
-    // Tables of a store that was being filled.
+    // Some iterations must have had partially restored tables to delete.
     expect(Math.max(...left.slice(0, -1))).toBeGreaterThan(5)
   })
 
-  test('of which nobody hears any more is removed by an alarm, and may be made again', async () => {
+  test('is removed by an alarm if it is abandoned, and can be restarted', async () => {
     const d = new Deployment()
     const file = await fileOf(d)
     const name = uniqueName()
