@@ -21,7 +21,7 @@ afterEach(() => vi.restoreAllMocks())
 type Headers = Record<string, string>
 
 /** Enables auth. Returns the credentials of root and of a user without roles. */
-async function secure(
+async function enableAuth(
   d: Deployment,
   prefix: string,
 ): Promise<{ readonly root: Headers; readonly low: Headers }> {
@@ -38,7 +38,7 @@ async function secure(
 }
 
 /** Returns an open deployment with the default cluster and one other. */
-async function deployed(env: object = {}, host = REMOTE_ORIGIN) {
+async function openDeployment(env: object = {}, host = REMOTE_ORIGIN) {
   const d = new Deployment({ QUORATE_OPEN: 'true', ...env }, host)
   const name = uniqueName()
   await d.ok('/clusters/default')
@@ -52,7 +52,7 @@ async function deployed(env: object = {}, host = REMOTE_ORIGIN) {
  * Returns the admin calls that only root of the default cluster may make, for new and existing
  * names.
  */
-const ofHome = (): [string, string][] => [
+const deploymentCalls = (): [string, string][] => [
   ['GET', '/clusters'],
   ['POST', `/clusters/${uniqueName()}`],
   ['POST', `/clusters/${uniqueName()}/restore?from=x%2Fy.db`],
@@ -62,7 +62,7 @@ const ofHome = (): [string, string][] => [
   ['POST', '/clusters/default'],
   ['DELETE', '/clusters/default'],
 ]
-const ofEither = (name: string): [string, string][] => [
+const clusterCalls = (name: string): [string, string][] => [
   ['GET', `/clusters/${name}`],
   ['GET', `/clusters/${name}/backups`],
   ['DELETE', `/clusters/${name}`],
@@ -73,16 +73,16 @@ describe.each([
   ['a local deployment', LOCAL_ORIGIN],
 ])('%s with auth enabled', (_, host) => {
   it('lets only root of the default cluster list, create, restore and delete clusters', async () => {
-    const { d, name, call } = await deployed({}, host)
-    const { root, low } = await secure(d, '')
-    const strangers: [Headers, number][] = [
+    const { d, name, call } = await openDeployment({}, host)
+    const { root, low } = await enableAuth(d, '')
+    const unauthorized: [Headers, number][] = [
       [{}, 400],
       [{ authorization: 'abcdefghijklmnop.1' }, 401],
       [{ authorization: `Basic ${b64('root:opensesame')}` }, 401],
       [low, 403],
     ]
-    for (const [headers, status] of strangers) {
-      for (const [method, path] of [...ofHome(), ...ofEither(name)]) {
+    for (const [headers, status] of unauthorized) {
+      for (const [method, path] of [...deploymentCalls(), ...clusterCalls(name)]) {
         expect([method, path, await call(method, path, headers)]).toEqual([method, path, status])
       }
     }
@@ -93,26 +93,26 @@ describe.each([
   })
 
   it("lets only a cluster's root or the default cluster's root delete it", async () => {
-    const { d, name, call } = await deployed({}, host)
-    const own = await secure(d, `/clusters/${name}`)
+    const { d, name, call } = await openDeployment({}, host)
+    const own = await enableAuth(d, `/clusters/${name}`)
     // Having auth disabled in the default cluster grants no rights in this cluster.
     for (const headers of [{}, { authorization: 'abcdefghijklmnop.1' }, own.low]) {
-      for (const [method, path] of ofEither(name))
+      for (const [method, path] of clusterCalls(name))
         expect(await call(method, path, headers)).toBeGreaterThanOrEqual(400)
     }
     expect(await call('GET', `/clusters/${name}`, own.root)).toBe(200)
-    const home = await secure(d, '')
-    expect(await call('DELETE', `/clusters/${name}`, home.low)).toBe(401)
+    const defaultUsers = await enableAuth(d, '')
+    expect(await call('DELETE', `/clusters/${name}`, defaultUsers.low)).toBe(401)
     // Root of a named cluster may not list all clusters.
     expect(await call('GET', '/clusters', own.root)).toBe(401)
-    expect(await call('GET', `/clusters/${name}`, home.root)).toBe(200)
+    expect(await call('GET', `/clusters/${name}`, defaultUsers.root)).toBe(200)
     expect(await call('DELETE', `/clusters/${name}`, own.root)).toBe(200)
   })
 })
 
 it('a retry by the root of a deleted cluster does not delete a new cluster of the same name', async () => {
-  const { d, name, call } = await deployed()
-  const { root } = await secure(d, `/clusters/${name}`)
+  const { d, name, call } = await openDeployment()
+  const { root } = await enableAuth(d, `/clusters/${name}`)
   const headers = { ...root, 'quorate-request-id': 'cd'.repeat(16) }
   expect(await call('DELETE', `/clusters/${name}`, headers)).toBe(200)
   expect(await call('DELETE', `/clusters/${name}`, headers)).toBe(404)
@@ -123,15 +123,15 @@ it('a retry by the root of a deleted cluster does not delete a new cluster of th
 
 describe('idempotency keys in the admin API are scoped to the caller', () => {
   const ID = { 'quorate-request-id': 'ab'.repeat(16) }
-  const OWNER = { authorization: `Basic ${b64('root:admin password')}` }
+  const ADMIN = { authorization: `Basic ${b64('root:admin password')}` }
   const login = async (d: Deployment): Promise<Headers> => ({
     authorization: String(
       (await d.ok('/v3/auth/authenticate', { name: 'root', password: 'opensesame' })).token,
     ),
   })
-  const begun = async () => {
-    const { d, name, call } = await deployed({ QUORATE_ROOT_PASSWORD: 'admin password' })
-    const { root } = await secure(d, '')
+  const setUp = async () => {
+    const { d, name, call } = await openDeployment({ QUORATE_ROOT_PASSWORD: 'admin password' })
+    const { root } = await enableAuth(d, '')
     return {
       d,
       name,
@@ -141,75 +141,77 @@ describe('idempotency keys in the admin API are scoped to the caller', () => {
   }
 
   it("applies each caller's deletion under the same key, including a recreated cluster's root", async () => {
-    const { d, name, root, call } = await begun()
-    for (const who of [
+    const { d, name, root, call } = await setUp()
+    for (const caller of [
       'its own root',
       'root',
       'the admin',
       'its own root, after it was recreated',
     ]) {
-      const own = who.startsWith('its own') ? (await secure(d, `/clusters/${name}`)).root : null
-      const headers = own ?? (who === 'root' ? root : OWNER)
-      expect([who, await call('DELETE', { ...headers, ...ID })]).toEqual([who, 200])
-      expect([who, await call('GET', OWNER)]).toEqual([who, 404])
-      expect([who, await call('POST', OWNER)]).toEqual([who, 200])
+      const own = caller.startsWith('its own')
+        ? (await enableAuth(d, `/clusters/${name}`)).root
+        : null
+      const headers = own ?? (caller === 'root' ? root : ADMIN)
+      expect([caller, await call('DELETE', { ...headers, ...ID })]).toEqual([caller, 200])
+      expect([caller, await call('GET', ADMIN)]).toEqual([caller, 404])
+      expect([caller, await call('POST', ADMIN)]).toEqual([caller, 200])
     }
   })
 
   it("does not treat another caller's creation as a retry", async () => {
-    const { name, root, d, call } = await begun()
-    await call('DELETE', OWNER)
-    const made = await d.ok(`/clusters/${name}`, {}, { ...root, ...ID })
-    expect(await call('POST', { ...OWNER, ...ID })).toBe(409)
+    const { name, root, d, call } = await setUp()
+    await call('DELETE', ADMIN)
+    const created = await d.ok(`/clusters/${name}`, {}, { ...root, ...ID })
+    expect(await call('POST', { ...ADMIN, ...ID })).toBe(409)
     // The same user's request is a retry, even with a different token.
-    expect(await d.ok(`/clusters/${name}`, {}, { ...(await login(d)), ...ID })).toEqual(made)
+    expect(await d.ok(`/clusters/${name}`, {}, { ...(await login(d)), ...ID })).toEqual(created)
     // A retry of a rejected request is rejected again.
-    await call('DELETE', OWNER)
-    expect(await call('POST', { ...OWNER, ...ID })).toBe(409)
-    expect(await call('POST', OWNER)).toBe(200)
+    await call('DELETE', ADMIN)
+    expect(await call('POST', { ...ADMIN, ...ID })).toBe(409)
+    expect(await call('POST', ADMIN)).toBe(200)
   })
 
   it.each(['root', 'the admin'])(
     'a retry by %s after a lost response returns the first result and spares the new cluster',
-    async (who) => {
-      const { d, name, root, call } = await begun()
+    async (caller) => {
+      const { d, name, root, call } = await setUp()
       d.fault = ({ methods }) => (methods.includes(Method.CLUSTER_CHANGE) ? 'after' : null)
-      expect(await call('DELETE', { ...(who === 'root' ? root : OWNER), ...ID })).toBe(503)
+      expect(await call('DELETE', { ...(caller === 'root' ? root : ADMIN), ...ID })).toBe(503)
       d.fault = () => null
-      expect(await call('POST', OWNER)).toBe(200)
-      const again = { ...(who === 'root' ? await login(d) : OWNER), ...ID }
-      const tries = await Promise.all(
+      expect(await call('POST', ADMIN)).toBe(200)
+      const again = { ...(caller === 'root' ? await login(d) : ADMIN), ...ID }
+      const retries = await Promise.all(
         [1, 2].map(() => d.json('DELETE', `/clusters/${name}`, {}, again)),
       )
-      for (const told of tries) expect(told).toEqual([200, { name, state: 'deleted' }])
-      expect(await call('GET', OWNER)).toBe(200)
+      for (const result of retries) expect(result).toEqual([200, { name, state: 'deleted' }])
+      expect(await call('GET', ADMIN)).toBe(200)
     },
   )
 })
 
 it('every client is an admin of an open deployment while auth is disabled', async () => {
-  const { name, call } = await deployed()
+  const { name, call } = await openDeployment()
   expect(await call('GET', '/clusters')).toBe(200)
   expect(await call('GET', `/clusters/${name}`)).toBe(200)
   expect(await call('DELETE', `/clusters/${name}`)).toBe(200)
 })
 
 it('can delete a cluster that cannot authorize the call because it is uninitialized', async () => {
-  const { d, name, call } = await deployed()
-  const made = uniqueName()
+  const { d, name, call } = await openDeployment()
+  const created = uniqueName()
   d.fault = ({ methods }) => (methods.includes(15) ? 'before' : null)
-  d.unreachable.add(`${made}/m1`)
-  await d.json('POST', `/clusters/${made}`, {})
+  d.unreachable.add(`${created}/m1`)
+  await d.json('POST', `/clusters/${created}`, {})
   d.fault = () => null
   d.unreachable.clear()
-  expect(await call('DELETE', `/clusters/${made}`)).toBe(200)
+  expect(await call('DELETE', `/clusters/${created}`)).toBe(200)
   expect(await call('DELETE', `/clusters/${name}`)).toBe(200)
   expect(await call('DELETE', `/clusters/${name}`)).toBeLessThan(405)
 })
 
 it('the root password also works in an open deployment', async () => {
-  const { d, name, call } = await deployed({ QUORATE_ROOT_PASSWORD: 'admin password' })
-  await secure(d, '')
+  const { d, name, call } = await openDeployment({ QUORATE_ROOT_PASSWORD: 'admin password' })
+  await enableAuth(d, '')
   expect(await call('DELETE', `/clusters/${name}`)).toBe(400)
   expect(
     await call('DELETE', `/clusters/${name}`, {
@@ -220,7 +222,7 @@ it('the root password also works in an open deployment', async () => {
 
 describe('a loopback host with a root password set', () => {
   const env = { QUORATE_ROOT_PASSWORD: 'admin password' }
-  const owner = { authorization: `Basic ${b64('root:admin password')}` }
+  const admin = { authorization: `Basic ${b64('root:admin password')}` }
 
   it('requires authentication', async () => {
     const d = new Deployment(env, LOCAL_ORIGIN)
@@ -235,7 +237,7 @@ describe('a loopback host with a root password set', () => {
   it("serves metrics and the backup list to root's token, but not to other users", async () => {
     const empty = { list: async () => ({ objects: [], truncated: false }) }
     const d = new Deployment({ ...env, BACKUPS: empty as unknown as R2Bucket }, LOCAL_ORIGIN)
-    await d.json('POST', '/clusters/default', {}, owner)
+    await d.json('POST', '/clusters/default', {}, admin)
     const login = async (name: string) => {
       const { token } = await d.ok('/v3/auth/authenticate', { name, password: 'admin password' })
       return { authorization: String(token) }
@@ -253,15 +255,15 @@ describe('a loopback host with a root password set', () => {
 
   it('rejects proxied requests unless they carry credentials', async () => {
     const d = new Deployment(env, LOCAL_ORIGIN)
-    const passed = { 'x-forwarded-for': '203.0.113.5', 'cf-connecting-ip': '203.0.113.5' }
-    expect((await d.json('POST', '/clusters/default', {}, passed))[0]).toBe(401)
-    expect((await d.json('POST', '/clusters/default', {}, { ...passed, ...owner }))[0]).toBe(200)
-    expect((await d.json('DELETE', '/clusters/prod', {}, passed))[0]).toBe(401)
+    const proxied = { 'x-forwarded-for': '203.0.113.5', 'cf-connecting-ip': '203.0.113.5' }
+    expect((await d.json('POST', '/clusters/default', {}, proxied))[0]).toBe(401)
+    expect((await d.json('POST', '/clusters/default', {}, { ...proxied, ...admin }))[0]).toBe(200)
+    expect((await d.json('DELETE', '/clusters/prod', {}, proxied))[0]).toBe(401)
     const { token } = await d.ok(
       '/v3/auth/authenticate',
       { name: 'root', password: 'admin password' },
-      passed,
+      proxied,
     )
-    expect(await d.keys('', { authorization: String(token), ...passed })).toEqual([])
+    expect(await d.keys('', { authorization: String(token), ...proxied })).toEqual([])
   })
 })

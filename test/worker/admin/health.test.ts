@@ -5,12 +5,12 @@ import { type ClientCall, Method } from '../../../src/worker/context/contract.ts
 import { edge } from '../fake.ts'
 
 /** Returns an edge whose cluster has these alarms and is otherwise healthy. */
-function alarmed(names: string) {
+function edgeWithAlarms(names: string) {
   const alarms = names.split(' ').map((name) => ({ type: name === 'NOSPACE' ? 1 : 2 }))
   const body = quorate.member.Flags.encode({ alarms }).finish()
   return edge((call: ClientCall) => {
-    const asked = call.method === Method.CHECK ? new TextDecoder().decode(call.body) : ''
-    return asked === 'alarms' && names !== ''
+    const check = call.method === Method.CHECK ? new TextDecoder().decode(call.body) : ''
+    return check === 'alarms' && names !== ''
       ? { code: Code.FailedPrecondition, message: 'human-readable text', body }
       : {}
   })
@@ -24,7 +24,7 @@ test.each([
   ['NOSPACE CORRUPT', '?exclude=NOSPACE&exclude=CORRUPT', 'true', ''],
   ['CORRUPT', '?serializable=true', 'false', 'ALARM CORRUPT'],
 ])('alarms "%s", /health%s: %s %s', async (names, query, health, reason) => {
-  const response = await alarmed(names).fetch(`/health${query}`)
+  const response = await edgeWithAlarms(names).fetch(`/health${query}`)
   expect([response.status, JSON.parse(await response.text())]).toEqual([
     health === 'true' ? 200 : 503,
     { health, reason },

@@ -22,13 +22,13 @@ const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString
 /** A stand-in for the Workers class, which Node lacks. */
 class FixedLengthStream extends TransformStream<Uint8Array, Uint8Array> {
   constructor(size: number) {
-    let left = size
+    let remaining = size
     super({
       transform(chunk, controller) {
-        left -= chunk.length
+        remaining -= chunk.length
         controller.enqueue(chunk)
       },
-      flush: () => expect(left).toBe(0),
+      flush: () => expect(remaining).toBe(0),
     })
   }
 }
@@ -161,10 +161,10 @@ describe('a backup', () => {
     const d = new Deployment({ BACKUPS })
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
-    const { key: made } = await d.ok(`/clusters/${name}/backup`)
+    const { key: firstKey } = await d.ok(`/clusters/${name}/backup`)
     d.cluster.sleep(30_000)
     const { wakes } = d.cluster
-    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ key: made, made: false })
+    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ key: firstKey, made: false })
     expect(d.cluster.wakes).toBe(wakes)
     expect(d.cluster.asleep).toBe(true)
   })
@@ -176,9 +176,9 @@ describe('a backup', () => {
     await d.ok(`/clusters/${name}`)
     // In string order, r10 sorts before r9.
     for (let i = 2; i <= 9; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
-    for (const at of ['9', '10', '11']) {
-      expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, revision: at })
-      expect([...files.keys()]).toEqual([expect.stringContaining(`-r${at}-`)])
+    for (const revision of ['9', '10', '11']) {
+      expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, revision })
+      expect([...files.keys()]).toEqual([expect.stringContaining(`-r${revision}-`)])
       await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
     }
   })
@@ -188,15 +188,15 @@ describe('a backup', () => {
     const d = new Deployment({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
-    const { key: made } = await d.ok(`/clusters/${name}/backup`)
+    const { key: firstKey } = await d.ok(`/clusters/${name}/backup`)
     // Simulate a backup whose quorum round was slow, so that another started in the meantime.
-    const latest = String(made)
+    const latest = String(firstKey)
       .replace(/-i\d+-/, '-i900-')
       .replace(/\/\d{4}/, '/2020')
-    files.set(latest, files.get(String(made)) ?? new Uint8Array(0))
+    files.set(latest, files.get(String(firstKey)) ?? new Uint8Array(0))
     await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
     const { removed } = await d.ok(`/clusters/${name}/backup`)
-    expect(removed).toEqual([made])
+    expect(removed).toEqual([firstKey])
     expect([...files.keys()]).toContain(latest)
   })
 
@@ -232,9 +232,9 @@ describe('a backup', () => {
     const d = new Deployment({ BACKUPS })
     const name = uniqueName()
     await d.ok(`/clusters/${name}`)
-    const { key: cut } = await d.ok(`/clusters/${name}/backup`)
-    const later = String(cut).replace(/\d{8}T/, '20990101T')
-    files.set(later, files.get(String(cut))?.subarray(0, 4096) ?? new Uint8Array(0))
+    const { key: original } = await d.ok(`/clusters/${name}/backup`)
+    const later = String(original).replace(/\d{8}T/, '20990101T')
+    files.set(later, files.get(String(original))?.subarray(0, 4096) ?? new Uint8Array(0))
     expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, removed: [later] })
     expect([...files.values()].every((file) => file.length % 512 === 32)).toBe(true)
   })
@@ -246,11 +246,11 @@ describe('a backup', () => {
     await d.ok(`/clusters/${name}`)
     let failures = 2
     const { list, put } = BACKUPS
-    let isCut = false
+    let shouldFail = false
     Object.assign(BACKUPS, {
       put: async (name: string, file: ReadableStream<Uint8Array>) => {
-        isCut = !isCut
-        if (!isCut) return put.call(BACKUPS, name, file)
+        shouldFail = !shouldFail
+        if (!shouldFail) return put.call(BACKUPS, name, file)
         await file.getReader().read()
         throw new Error('we encountered an internal error')
       },
@@ -278,7 +278,7 @@ describe('a client certificate', () => {
     const [a, b] = [uniqueName(), uniqueName()]
     for (const name of ['default', a, b]) await d.ok(`/clusters/${name}`, {}, OWNER)
     await d.ok(`/clusters/${a}/v3/auth/user/add`, { name: 'ann', password: 'x' }, await login(d, a))
-    const shown = (CN: string): object => ({
+    const certificate = (CN: string): object => ({
       tlsClientAuth: {
         certPresented: '1',
         certVerified: 'SUCCESS',
@@ -288,11 +288,11 @@ describe('a client certificate', () => {
     })
     const users = async (prefix: string): Promise<[number, Json]> =>
       d.json('POST', `${prefix}/v3/auth/user/list`, {})
-    d.cf = shown('root')
+    d.cf = certificate('root')
     expect(await users('')).toMatchObject([200, { users: ['root'] }])
     expect(await users(`/clusters/${a}`)).toMatchObject([200, { users: ['ann', 'root'] }])
     expect(await users(`/clusters/${b}`)).toMatchObject([200, { users: ['root'] }])
-    d.cf = shown('ann')
+    d.cf = certificate('ann')
     expect(await users(`/clusters/${a}`)).toMatchObject([
       403,
       { message: 'etcdserver: permission denied' },
@@ -314,7 +314,7 @@ describe("a tenant's admin", () => {
     const env = { BACKUPS, QUORATE_ROOT_PASSWORD: PASSWORD, QUORATE_BACKUP_KEEP: keep }
     const d = new Deployment(env, REMOTE_ORIGIN)
     const name = uniqueName()
-    for (const one of ['default', name]) await d.ok(`/clusters/${one}`, {}, OWNER)
+    for (const entry of ['default', name]) await d.ok(`/clusters/${entry}`, {}, OWNER)
     const admin = await login(d, name)
     const path = `/clusters/${name}`
     const backUp = async (headers: Record<string, string>) => {
@@ -324,7 +324,7 @@ describe("a tenant's admin", () => {
     return { d, BACKUPS, files, name, path, admin, backUp }
   }
 
-  async function hasOwnersHash(d: Deployment, name: string): Promise<boolean> {
+  async function hasRootPasswordHash(d: Deployment, name: string): Promise<boolean> {
     const response = await d.fetch(`/clusters/${name}/snapshot`, { headers: await login(d, name) })
     expect(response.status).toBe(200)
     const file = Buffer.from(await response.arrayBuffer()).toString('latin1')
@@ -338,13 +338,13 @@ describe("a tenant's admin", () => {
 
   test("finds no hash of the deployment's root password in a snapshot, even after a restore", async () => {
     const { d, name } = await tenant()
-    expect(await hasOwnersHash(d, 'default')).toBe(true)
-    expect(await hasOwnersHash(d, name)).toBe(false)
+    expect(await hasRootPasswordHash(d, 'default')).toBe(true)
+    expect(await hasRootPasswordHash(d, name)).toBe(false)
     for (const source of ['default', name]) {
       const { key: from } = await d.ok(`/clusters/${source}/backup`, {}, await login(d, source))
       const copy = uniqueName()
       await d.ok(`/clusters/${copy}/restore?from=${from}`, {}, OWNER)
-      expect(await hasOwnersHash(d, copy)).toBe(false)
+      expect(await hasRootPasswordHash(d, copy)).toBe(false)
     }
   })
 
@@ -366,9 +366,9 @@ describe("a tenant's admin", () => {
     'cannot evict or accumulate backups with QUORATE_BACKUP_KEEP=%s',
     async (keep) => {
       const { files, admin, backUp } = await tenant(keep)
-      const most = Number(keep) || 14
+      const limit = Number(keep) || 14
       const keys = [(await backUp(OWNER))[1].key]
-      for (let i = 0; i < most; i++) keys.push((await backUp(admin))[1].key)
+      for (let i = 0; i < limit; i++) keys.push((await backUp(admin))[1].key)
       expect(await backUp(admin)).toMatchObject([
         429,
         { message: expect.stringMatching(/too many backups/) },
@@ -381,7 +381,7 @@ describe("a tenant's admin", () => {
   test('replaces old admin backups one at a time', async () => {
     const { files, name, admin, backUp } = await tenant('2')
     const old = [10, 11].map((day) => `${name}/200001${day}T030000Z-r1-i1-a.admin.db`)
-    for (const one of old) files.set(one, new Uint8Array(32))
+    for (const entry of old) files.set(entry, new Uint8Array(32))
     expect(await backUp(admin)).toMatchObject([200, { removed: [old[0]] }])
     expect((await backUp(admin))[0]).toBe(429)
   })

@@ -6,7 +6,7 @@ import { type CallResponse, type ClientCall, Method } from '../../../src/worker/
 import { createAuthCluster } from '../../harness/auth-cluster.ts'
 import { edge } from '../fake.ts'
 
-const made: CallResponse = {
+const recovered: CallResponse = {
   body: quorate.member.Recovered.encode({
     cluster: fromU64(7n),
     member: fromU64(9n),
@@ -16,21 +16,21 @@ const made: CallResponse = {
   }).finish(),
 }
 /** Returns a MEMBER_ADDRESSES response that lists `names`. */
-const listOf = (...names: readonly string[]): CallResponse => ({
+const memberList = (...names: readonly string[]): CallResponse => ({
   body: quorate.member.MemberAddresses.encode({
     members: names.map((name) => ({ name })),
   }).finish(),
 })
 /** A script for a member that has no live peers. */
-const alone = ({ method }: ClientCall): CallResponse =>
-  method === Method.MEMBER_ADDRESSES ? listOf('m2') : made
-const owner = { authorization: `Basic ${btoa('root:opensesame')}` }
-const CLOSED = { QUORATE_ROOT_PASSWORD: 'opensesame' }
-const forced = (body: Uint8Array): boolean => quorate.member.RecoverRequest.decode(body).force
+const soleSurvivor = ({ method }: ClientCall): CallResponse =>
+  method === Method.MEMBER_ADDRESSES ? memberList('m2') : recovered
+const admin = { authorization: `Basic ${btoa('root:opensesame')}` }
+const AUTH_REQUIRED = { QUORATE_ROOT_PASSWORD: 'opensesame' }
+const isForced = (body: Uint8Array): boolean => quorate.member.RecoverRequest.decode(body).force
 
 describe('recover', () => {
   it('calls the member in the path and reports what may have been lost', async () => {
-    const { post, asked } = edge(alone)
+    const { post, asked } = edge(soleSurvivor)
     const response = await post('/clusters/shop/members/m2/recover', '')
     expect(response.status).toBe(200)
     const body = (await response.json()) as Record<string, unknown>
@@ -47,22 +47,22 @@ describe('recover', () => {
       [Method.MEMBER_ADDRESSES, target],
       [Method.RECOVER, target],
     ])
-    expect(forced(asked[1]?.body ?? new Uint8Array(0))).toBe(false)
+    expect(isForced(asked[1]?.body ?? new Uint8Array(0))).toBe(false)
   })
 
   it('forwards force and the token', async () => {
-    const { post, asked } = edge(alone)
+    const { post, asked } = edge(soleSurvivor)
     expect(
       (await post('/members/m2/recover', { force: true }, { authorization: 'abc.1' })).status,
     ).toBe(200)
-    expect(forced(asked[0]?.body ?? new Uint8Array(0))).toBe(true)
+    expect(isForced(asked[0]?.body ?? new Uint8Array(0))).toBe(true)
     expect(asked[0]).toMatchObject({ token: 'abc.1' })
   })
 
   it.each(['{"force":1}', '{"force":true,"x":1}', '[]', '"x"', '{', '{"forced":true}'])(
     'rejects the body %s',
     async (body) => {
-      const { post, asked } = edge(alone)
+      const { post, asked } = edge(soleSurvivor)
       const response = await post('/members/m2/recover', body)
       expect(response.status).toBe(400)
       expect(asked).toEqual([])
@@ -70,18 +70,20 @@ describe('recover', () => {
   )
 
   it('checks the other members directly, in case the member is only partitioned from them', async () => {
-    const seen = new Map([
+    const memberships = new Map([
       ['m1', ['m1', 'm2', 'm3']],
       ['m2', ['m1', 'm2', 'm3']],
     ])
     const { post, asked } = edge((call) => {
       const { member } = asked.at(-1)?.target ?? {}
-      const names = seen.get(member ?? '')
-      if (call.method !== Method.MEMBER_ADDRESSES) return made
-      return names === undefined ? { code: 14, message: 'etcdserver: no leader' } : listOf(...names)
+      const names = memberships.get(member ?? '')
+      if (call.method !== Method.MEMBER_ADDRESSES) return recovered
+      return names === undefined
+        ? { code: 14, message: 'etcdserver: no leader' }
+        : memberList(...names)
     })
-    const refused = await post('/members/m2/recover', '')
-    expect([refused.status, await refused.text()]).toEqual([
+    const rejected = await post('/members/m2/recover', '')
+    expect([rejected.status, await rejected.text()]).toEqual([
       400,
       expect.stringContaining(
         'quorate: cannot recover: the cluster still has a quorum (2 of 3 voters)',
@@ -90,14 +92,14 @@ describe('recover', () => {
     expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
     expect((await post('/members/m2/recover', { force: true })).status).toBe(200)
     // m1 has been removed, so the membership that it reports no longer includes it.
-    seen.set('m1', ['m2', 'm3'])
+    memberships.set('m1', ['m2', 'm3'])
     expect((await post('/members/m2/recover', '')).status).toBe(200)
   })
 
   it('fails if the member does not report the membership in time', async () => {
-    const silent = { code: 14, message: 'etcdserver: request timed out' }
+    const timeout = { code: 14, message: 'etcdserver: request timed out' }
     const { post, asked } = edge(({ method }) =>
-      method === Method.MEMBER_ADDRESSES ? silent : made,
+      method === Method.MEMBER_ADDRESSES ? timeout : recovered,
     )
     expect((await post('/members/m2/recover', '')).status).toBeGreaterThan(500)
     expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
@@ -113,16 +115,19 @@ describe('recover', () => {
           .member(asked.at(-1)?.target.member ?? '')
           .tryCall({ method, body, token }) as CallResponse,
     )
-    const told = async (headers = {}) => (await post('/members/m2/recover', '', headers)).text()
-    expect(await told()).toContain('etcdserver: user name is empty')
-    expect(await told({ authorization: ann.token })).toContain('etcdserver: permission denied')
-    expect(await told({ authorization: root.token })).toContain(
+    const responseText = async (headers = {}) =>
+      (await post('/members/m2/recover', '', headers)).text()
+    expect(await responseText()).toContain('etcdserver: user name is empty')
+    expect(await responseText({ authorization: ann.token })).toContain(
+      'etcdserver: permission denied',
+    )
+    expect(await responseText({ authorization: root.token })).toContain(
       'still has a quorum (3 of 3 voters)',
     )
   })
 
   it('requires a member in the path and the POST method', async () => {
-    const { post, fetch, asked } = edge(alone)
+    const { post, fetch, asked } = edge(soleSurvivor)
     for (const path of ['/recover', '/clusters/shop/recover'])
       expect((await post(path)).status).toBe(404)
     expect((await fetch('/members/m2/recover')).status).toBe(501)
@@ -130,13 +135,14 @@ describe('recover', () => {
   })
 
   it('requires the admin password if the deployment has one', async () => {
-    const { fetch, asked } = edge(alone)
+    const { fetch, asked } = edge(soleSurvivor)
     const url = 'https://quorate.example/members/m2/recover'
-    const ask = (headers: Record<string, string>) => fetch(url, { method: 'POST', headers }, CLOSED)
-    expect((await ask({})).status).toBe(401)
-    expect((await ask({ authorization: `Basic ${btoa('root:wrong')}` })).status).toBe(401)
+    const recover = (headers: Record<string, string>) =>
+      fetch(url, { method: 'POST', headers }, AUTH_REQUIRED)
+    expect((await recover({})).status).toBe(401)
+    expect((await recover({ authorization: `Basic ${btoa('root:wrong')}` })).status).toBe(401)
     expect(asked).toEqual([])
-    expect((await ask(owner)).status).toBe(200)
+    expect((await recover(admin)).status).toBe(200)
     expect(asked[1]).toMatchObject({ method: Method.RECOVER, authRequired: true })
     expect(asked[1]?.token).toBeUndefined()
   })

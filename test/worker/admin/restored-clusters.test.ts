@@ -19,17 +19,17 @@ useJumpingClock()
 
 const key = (text: string) => ({ key: b64(text) })
 const PASSWORD = 'the admin:s own pässword'
-const OWNER = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
+const ADMIN = { authorization: `Basic ${Buffer.from(`root:${PASSWORD}`).toString('base64')}` }
 
 /** Creates a cluster with `keys` and returns its snapshot. */
-async function fileOf(
+async function createSnapshot(
   d: Deployment,
-  owner?: Record<string, string>,
+  admin?: Record<string, string>,
   keys: readonly string[] = ['k1', 'k2'],
 ): Promise<Uint8Array> {
   const name = uniqueName()
-  await d.ok(`/clusters/${name}`, {}, owner)
-  const headers = owner === undefined ? {} : await login(d, name)
+  await d.ok(`/clusters/${name}`, {}, admin)
+  const headers = admin === undefined ? {} : await login(d, name)
   for (const k of keys) await d.ok(`/clusters/${name}/v3/kv/put`, key(k), headers)
   return new Uint8Array(
     await (await d.fetch(`/clusters/${name}/snapshot`, { headers })).arrayBuffer(),
@@ -55,7 +55,7 @@ async function restore(
 }
 
 /** Returns a read-only fake of workerd's disk service. */
-function filesOf(files: Readonly<Record<string, Uint8Array>>): Fetcher {
+function diskService(files: Readonly<Record<string, Uint8Array>>): Fetcher {
   const fetch = async (url: string, init?: RequestInit): Promise<Response> => {
     const file = files[new URL(url).pathname.slice(1)]
     if (file === undefined) return new Response(null, { status: 404 })
@@ -68,10 +68,10 @@ function filesOf(files: Readonly<Record<string, Uint8Array>>): Fetcher {
   return { fetch } as unknown as Fetcher
 }
 
-const shown = async (d: Deployment, name: string, headers = {}): Promise<Json> =>
+const describeCluster = async (d: Deployment, name: string, headers = {}): Promise<Json> =>
   (await d.json('GET', `/clusters/${name}`, undefined, headers))[1]
 
-function initialMemberOf(d: Deployment, name: string): ClusterMember {
+function firstInitialMember(d: Deployment, name: string): ClusterMember {
   const [initialMember] = readList(d.cluster, name).clusters.flatMap((record) =>
     membersOf(d.cluster, record),
   )
@@ -82,7 +82,7 @@ function initialMemberOf(d: Deployment, name: string): ClusterMember {
 describe('a restore into a new cluster', () => {
   test('creates an ordinary cluster with the requested members and regions', async () => {
     const d = new Deployment()
-    const file = await fileOf(d)
+    const file = await createSnapshot(d)
     const name = uniqueName()
     const at = `/clusters/${name}/restore?members=a,b,c&regions=weur,eeur,auto`
     expect(await restore(d, at, file)).toEqual([
@@ -94,10 +94,10 @@ describe('a restore into a new cluster', () => {
       { name: 'b', region: 'eeur' },
       { name: 'c', region: 'auto' },
     ]
-    expect(await shown(d, name)).toMatchObject({ name, state: 'ready', members })
+    expect(await describeCluster(d, name)).toMatchObject({ name, state: 'ready', members })
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
     const { header } = (await d.ok(`/clusters/${name}/v3/kv/put`, key('k3'))) as { header: Json }
-    expect(header).toMatchObject({ revision: '4', cluster_id: (await shown(d, name)).id })
+    expect(header).toMatchObject({ revision: '4', cluster_id: (await describeCluster(d, name)).id })
     expect(await restore(d, `/clusters/${name}/restore`, file)).toMatchObject([
       409,
       { message: `quorate: cluster ${name} already exists` },
@@ -126,7 +126,9 @@ describe('a restore into a new cluster', () => {
     expect(restored.at(-1)).toBeLessThan(Number(lines[0]?.size))
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2', 'k3'])
     // An immediate rejection still sets the HTTP status.
-    expect((await d.fetch(path, { method: 'POST', body: await fileOf(d) })).status).toBe(409)
+    expect((await d.fetch(path, { method: 'POST', body: await createSnapshot(d) })).status).toBe(
+      409,
+    )
   })
 
   test('reports a later failure in the last line', async () => {
@@ -163,7 +165,7 @@ describe('a restore into a new cluster', () => {
   ])(
     'rejects %s as an invalid snapshot, from any source, without registering the cluster',
     async (_, file) => {
-      const d = new Deployment({ BACKUP_FILES: filesOf({ 'x/page.db': file }) })
+      const d = new Deployment({ BACKUP_FILES: diskService({ 'x/page.db': file }) })
       const message = 'quorate: invalid snapshot: it is not an etcd (bbolt) database'
       for (const query of ['', '?skip-hash-check=true']) {
         const name = uniqueName()
@@ -173,11 +175,11 @@ describe('a restore into a new cluster', () => {
         ])
         expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
         const from = `/clusters/${name}/restore?from=x/page.db${query.replace('?', '&')}`
-        const kept =
+        const expected =
           file.length === 0
             ? [404, { message: 'quorate: backup x/page.db does not exist' }]
             : [400, { message }]
-        expect(await restore(d, from, new Uint8Array(1))).toMatchObject(kept)
+        expect(await restore(d, from, new Uint8Array(1))).toMatchObject(expected)
         expect((await d.json('GET', `/clusters/${name}`))[0]).toBe(404)
         await d.ok(`/clusters/${name}`)
       }
@@ -186,7 +188,7 @@ describe('a restore into a new cluster', () => {
   )
 
   test('rejects a missing backup key without registering the cluster', async () => {
-    const d = new Deployment({ BACKUP_FILES: filesOf({}) })
+    const d = new Deployment({ BACKUP_FILES: diskService({}) })
     const name = uniqueName()
     const response = await restore(
       d,
@@ -205,10 +207,10 @@ describe('a restore into a new cluster', () => {
     [32, 0, 'quorate: the snapshot has no hash. Set skip-hash-check=true to restore it anyway'],
   ])(
     'rejects a file that is %d + %d bytes short by its Content-Length',
-    async (sum, more, message) => {
+    async (hashBytes, extraBytes, message) => {
       const d = new Deployment()
-      const file = await fileOf(d)
-      const short = file.slice(0, file.length - sum - more)
+      const file = await createSnapshot(d)
+      const short = file.slice(0, file.length - hashBytes - extraBytes)
       const name = uniqueName()
       const headers = { 'content-length': String(short.length) }
       expect(await restore(d, `/clusters/${name}/restore`, short, { headers })).toMatchObject([
@@ -225,11 +227,11 @@ describe('a restore into a new cluster', () => {
 describe('an interrupted restore', () => {
   test('of a corrupt file stays registered until it is deleted or retried', async () => {
     const d = new Deployment()
-    const file = await fileOf(d)
+    const file = await createSnapshot(d)
     const name = uniqueName()
     const damaged = file.with(file.length - 40, 1 ^ (file.at(-40) ?? 0))
     expect((await restore(d, `/clusters/${name}/restore`, damaged))[0]).toBe(500)
-    expect(await shown(d, name)).toMatchObject({ state: 'creating' })
+    expect(await describeCluster(d, name)).toMatchObject({ state: 'creating' })
     expect(await d.errorMessage(`/clusters/${name}`)).toContain(
       `POST /clusters/${name}/restore to resume`,
     )
@@ -242,12 +244,15 @@ describe('an interrupted restore', () => {
 
   test('is rejected if it reuses an idempotency key with different parameters or another file', async () => {
     const files: Record<string, Uint8Array> = {}
-    const d = new Deployment({ BACKUP_FILES: filesOf(files) })
-    const [file, other] = [await fileOf(d), await fileOf(d, undefined, ['k1', 'k3'])]
+    const d = new Deployment({ BACKUP_FILES: diskService(files) })
+    const [file, other] = [
+      await createSnapshot(d),
+      await createSnapshot(d, undefined, ['k1', 'k3']),
+    ]
     Object.assign(files, { 'x/one.db': file, 'x/two.db': other })
     expect(other.length).toBe(file.length)
     const headers = { 'quorate-request-id': 'ab'.repeat(16) }
-    const ways: [string, Uint8Array][] = [
+    const variants: [string, Uint8Array][] = [
       ['', file],
       ['?bump-revision=5&mark-compacted=true', file],
       ['?skip-hash-check=true', file],
@@ -255,15 +260,15 @@ describe('an interrupted restore', () => {
       ['?from=x/two.db', new Uint8Array(1)],
       ['', other],
     ]
-    for (const [first, brought] of ways.slice(0, -1)) {
+    for (const [first, firstUpload] of variants.slice(0, -1)) {
       const path = `/clusters/${uniqueName()}/restore`
-      const told = await restore(d, path + first, brought, { headers })
-      expect([first, told[0]]).toEqual([first, 200])
-      for (const [query, upload] of ways) {
+      const firstResult = await restore(d, path + first, firstUpload, { headers })
+      expect([first, firstResult[0]]).toEqual([first, 200])
+      for (const [query, upload] of variants) {
         const again = await restore(d, path + query, upload, { headers })
-        const same = query === first && upload === brought
+        const same = query === first && upload === firstUpload
         if (same || (query === first && query.includes('from')))
-          expect([first, query, again]).toEqual([first, query, told])
+          expect([first, query, again]).toEqual([first, query, firstResult])
         else expect([first, query, again[0]]).toEqual([first, query, 409])
       }
     }
@@ -271,14 +276,17 @@ describe('an interrupted restore', () => {
 
   test.each(['upload', 'bucket'] as const)(
     'cannot be resumed with a different file (%s)',
-    async (way) => {
+    async (source) => {
       const files: Record<string, Uint8Array> = {}
-      const d = new Deployment({ BACKUP_FILES: filesOf(files) })
-      const [file, other] = [await fileOf(d), await fileOf(d, undefined, ['k1', 'k3'])]
+      const d = new Deployment({ BACKUP_FILES: diskService(files) })
+      const [file, other] = [
+        await createSnapshot(d),
+        await createSnapshot(d, undefined, ['k1', 'k3']),
+      ]
       Object.assign(files, { 'x/file.db': file, 'x/other.db': other })
       const name = uniqueName()
-      const ask = (from: 'file' | 'other') =>
-        way === 'upload'
+      const restoreFrom = (from: 'file' | 'other') =>
+        source === 'upload'
           ? restore(d, `/clusters/${name}/restore`, from === 'file' ? file : other)
           : restore(d, `/clusters/${name}/restore?from=x/${from}.db`, new Uint8Array(1))
       // The members are created, but the cluster list is never updated.
@@ -287,20 +295,20 @@ describe('an interrupted restore', () => {
         created ||= methods.includes(Method.CREATE)
         return created && methods.includes(Method.CLUSTER_CHANGE) ? 'before' : null
       }
-      expect((await ask('file'))[0]).toBe(503)
+      expect((await restoreFrom('file'))[0]).toBe(503)
       d.fault = () => null
-      expect(await ask('other')).toMatchObject([
+      expect(await restoreFrom('other')).toMatchObject([
         409,
         { message: expect.stringContaining('is being restored from a different snapshot') },
       ])
-      expect((await ask('file'))[0]).toBe(200)
+      expect((await restoreFrom('file'))[0]).toBe(200)
       expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
     },
   )
 
   test('cannot resume the creation of an empty cluster', async () => {
     const d = new Deployment()
-    const file = await fileOf(d)
+    const file = await createSnapshot(d)
     const name = uniqueName()
     d.fault = ({ methods }) => (methods.includes(Method.CREATE) ? 'before' : null)
     expect((await d.json('POST', `/clusters/${name}`))[0]).toBe(503)
@@ -317,8 +325,8 @@ describe('an interrupted restore', () => {
     'can be resumed after a fault at any call (%s delivery)',
     async (fault) => {
       const d = new Deployment({ QUORATE_ROOT_PASSWORD: PASSWORD }, REMOTE_ORIGIN)
-      await d.ok('/clusters/default', {}, OWNER)
-      const file = await fileOf(d, OWNER)
+      await d.ok('/clusters/default', {}, ADMIN)
+      const file = await createSnapshot(d, ADMIN)
       for (let at = 1; ; at++) {
         const name = uniqueName()
         const path = `/clusters/${name}/restore`
@@ -329,7 +337,7 @@ describe('an interrupted restore', () => {
           caller.abort()
           return calls === at ? fault : 'before'
         }
-        const [status] = await restore(d, path, file, { headers: OWNER, signal: caller.signal })
+        const [status] = await restore(d, path, file, { headers: ADMIN, signal: caller.signal })
         d.fault = () => null
         if (calls < at) {
           expect(status).toBe(200)
@@ -337,13 +345,13 @@ describe('an interrupted restore', () => {
           return
         }
         expect(status).toBeGreaterThanOrEqual(400)
-        const { state } = await shown(d, name, OWNER)
-        const again = await restore(d, path, file, { headers: OWNER })
+        const { state } = await describeCluster(d, name, ADMIN)
+        const again = await restore(d, path, file, { headers: ADMIN })
         // If the fault hit after the last step, the cluster already exists.
         if (state === 'ready')
           expect(again[1].message).toBe(`quorate: cluster ${name} already exists`)
         else expect(again).toEqual([200, { cluster: name, revision: '3', compact_revision: '-1' }])
-        expect(await shown(d, name, OWNER)).toMatchObject({ state: 'ready' })
+        expect(await describeCluster(d, name, ADMIN)).toMatchObject({ state: 'ready' })
         expect(await d.keys(`/clusters/${name}`, await login(d, name))).toEqual(['k1', 'k2'])
       }
     },
@@ -351,7 +359,7 @@ describe('an interrupted restore', () => {
 
   test('logs no internal error if the client disconnects', async () => {
     const d = new Deployment()
-    const file = await fileOf(d)
+    const file = await createSnapshot(d)
     const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
     onTestFinished(() => logged.mockRestore())
     const chunks = [file.slice(0, 4096)]
@@ -362,8 +370,8 @@ describe('an interrupted restore', () => {
         else controller.enqueue(chunk)
       },
     })
-    const cut = { body: upload, duplex: 'half' } as RequestInit
-    expect(await restore(d, `/clusters/${uniqueName()}/restore`, file, cut)).toMatchObject([
+    const truncated = { body: upload, duplex: 'half' } as RequestInit
+    expect(await restore(d, `/clusters/${uniqueName()}/restore`, file, truncated)).toMatchObject([
       400,
       { message: 'unexpected EOF' },
     ])
@@ -379,8 +387,8 @@ describe('an interrupted restore', () => {
 
   test('can be deleted at any step, which removes its data and frees the name', async () => {
     const d = new Deployment()
-    const file = await fileOf(d)
-    const left: number[] = []
+    const file = await createSnapshot(d)
+    const storedCounts: number[] = []
     for (let stop = 1; ; stop++) {
       const name = uniqueName()
       const caller = new AbortController()
@@ -392,8 +400,8 @@ describe('an interrupted restore', () => {
       }
       await restore(d, `/clusters/${name}/restore`, file, { signal: caller.signal })
       d.fault = () => null
-      const initialMember = initialMemberOf(d, name)
-      left.push(storedNames(initialMember).length)
+      const initialMember = firstInitialMember(d, name)
+      storedCounts.push(storedNames(initialMember).length)
       expect(await d.ok(`/clusters/${name}`, {}, {}, 'DELETE')).toEqual({ name, state: 'deleted' })
       d.cluster.run(10_000)
       expect(storedNames(initialMember)).toEqual(['member.departed'])
@@ -402,22 +410,22 @@ describe('an interrupted restore', () => {
       expect(await d.keys(`/clusters/${name}`)).toEqual([])
       if (steps < stop) break
     }
-    expect(left[0]).toBe(0)
-    expect(left.length).toBeGreaterThan(5)
+    expect(storedCounts[0]).toBe(0)
+    expect(storedCounts.length).toBeGreaterThan(5)
     // Some iterations must have had partially restored tables to delete.
-    expect(Math.max(...left.slice(0, -1))).toBeGreaterThan(5)
+    expect(Math.max(...storedCounts.slice(0, -1))).toBeGreaterThan(5)
   })
 
   test('is removed by an alarm if it is abandoned, and can be restarted', async () => {
     const d = new Deployment()
-    const file = await fileOf(d)
+    const file = await createSnapshot(d)
     const name = uniqueName()
     let calls = 0
     d.fault = ({ methods }) => (methods.includes(Method.RESTORE) && ++calls >= 4 ? 'before' : null)
     await restore(d, `/clusters/${name}/restore`, file)
     d.fault = () => null
     d.cluster.run(1_300_000)
-    expect(storedNames(initialMemberOf(d, name))).toEqual([])
+    expect(storedNames(firstInitialMember(d, name))).toEqual([])
     expect((await restore(d, `/clusters/${name}/restore`, file))[0]).toBe(200)
     expect(await d.keys(`/clusters/${name}`)).toEqual(['k1', 'k2'])
   })
