@@ -97,14 +97,14 @@ export class IdempotentCalls {
     const { world, prng } = this
     const keyIndex = prng.int(this.keys.length)
     const gapMs = prng.pick([0, 0, 20, 300])
-    const drawCall = () => ({ user: prng.pick(CALLERS), drawRequest: this.drawRequest(keyIndex) })
+    const drawCall = () => ({ user: prng.pick(CALLERS), request: this.drawRequest(keyIndex) })
     const first = drawCall()
     for (let i = prng.between(1, 4); i > 0; i--) {
       // Repeat the call, or vary the caller, the request or both.
       const roll = prng.float()
       const other = drawCall()
       const user = roll < 0.6 && roll >= 0.3 ? other.user : roll < 0.75 ? first.user : other.user
-      const request = roll < 0.6 ? first.drawRequest : other.drawRequest
+      const request = roll < 0.6 ? first.request : other.request
       world.loop.after(gapMs * i * prng.float(), () => this.invoke(keyIndex, user, request))
     }
   }
