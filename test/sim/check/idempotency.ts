@@ -44,11 +44,12 @@ function expectedResponses({ logged }: Replayed): {
 function groupCalls(
   ops: readonly IdempotentOp[],
   replayed: Replayed,
-  secured: boolean,
+  authEnabled: boolean,
   others: ReadonlySet<string>,
 ): Map<string, Group> {
   // With auth off, all callers have the same identity.
-  const keyOf = (user: string, request: unknown) => JSON.stringify([secured ? user : '', request])
+  const keyOf = (user: string, request: unknown) =>
+    JSON.stringify([authEnabled ? user : '', request])
   const groups = new Map<string, Group>()
   for (const op of ops) {
     const key = keyOf(op.user, op.request)
@@ -67,12 +68,12 @@ function groupCalls(
 export function checkIdempotency(
   ops: readonly IdempotentOp[],
   replayed: Replayed,
-  secured: boolean,
+  authEnabled: boolean,
   others: ReadonlySet<string>,
 ): Op[] {
   const { responses, model } = expectedResponses(replayed)
   const written: Op[] = []
-  for (const group of groupCalls(ops, replayed, secured, others).values()) {
+  for (const group of groupCalls(ops, replayed, authEnabled, others).values()) {
     const { entries } = group
     const first = entries.find((e) => e.first)
     const other = entries.find((e) => e.requestId !== entries[0]?.requestId)
