@@ -1,4 +1,4 @@
-/** The command line itself, without a cluster. */
+/** Argument parsing and command behavior, without a cluster. */
 import { once } from 'node:events'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
-test('every command says what it does, and gives examples that it takes', async () => {
+test('every command has a description and examples that parse', async () => {
   const commandOf = await parser()
   const program = await programWith()
   for (const leaf of leafCommands(program)) {
@@ -40,10 +40,13 @@ test('a value that the client rejects is reported as a bad argument', async () =
   expect(code).toBe(128)
 })
 
-/** Up to a pipe, or to what is said of it. `quorate etcd` has flags of its own. */
+/**
+ * Matches a command up to a pipe, a redirection or a comment. Skips `quorate etcd`, which has its
+ * own flags.
+ */
 const COMMAND = /^(?:npx )?(?:quorate|etcdctl) (?!etcd )(.*?)(?= [|<>]| +#| {3,}|$)/
 
-test('every command in the documentation is one that it takes', async () => {
+test('every command in the documentation parses', async () => {
   const pages = globSync('{README,docs/**/*}.md', { cwd: root }).map((file) =>
     readFileSync(join(root, file), 'utf8'),
   )
@@ -74,14 +77,14 @@ async function parser(): Promise<(line: string) => Promise<string>> {
   }
 }
 
-test('times are written as Go writes them', () => {
+test('parses Go durations', () => {
   expect(['500ms', '5s', '1m30s', '1.5h'].map(parseDuration)).toEqual([
     500, 5000, 90_000, 5_400_000,
   ])
   for (const text of ['', '5', '5 s', 'soon']) expect(() => parseDuration(text)).toThrow(/1m30s/)
 })
 
-test('an endpoint may have no scheme, and the environment says what flags do not', async () => {
+test('an endpoint’s scheme is optional, and environment variables fill in for missing flags', async () => {
   process.env.ETCDCTL_ENDPOINTS = 'a:1, http://b:2'
   process.env.ETCDCTL_HEX = 'x'
   try {
@@ -104,7 +107,7 @@ test('an endpoint may have no scheme, and the environment says what flags do not
   }
 })
 
-test('a variable that is empty is none, and one of a flag says yes or no as in Go', async () => {
+test('ignores empty variables, and parses boolean variables as Go does', async () => {
   const set = async (variables: Readonly<Record<string, string>>) => {
     for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value)
     const program = await programWith('version')
@@ -127,7 +130,7 @@ test('a variable that is empty is none, and one of a flag says yes or no as in G
   for (const text of ['1', 't', 'True']) expect(await isChecked(text), text).toBe(false)
 })
 
-test('the records of a domain say where a cluster is, those without TLS unless refused', async () => {
+test('discovers endpoints from SRV records, including plaintext ones unless disabled', async () => {
   const port = (name: string) => (name.startsWith('_etcd-client-ssl._tcp.') ? 1 : 2)
   vi.doMock('node:dns/promises', () => ({
     resolveSrv: async (name: string) => [{ name: 'm1.test', port: port(name) }],
@@ -142,7 +145,7 @@ test('the records of a domain say where a cluster is, those without TLS unless r
   expect(await found('--no-insecure-discovery')).toEqual(['https://m1.test:1'])
 })
 
-test('a range is one key, up to another, a prefix, or from a key on', () => {
+test('builds a range from a key, a range end, --prefix or --from-key', () => {
   const range = (key: string, end?: string, options = {}) => {
     const request = getRequest(key, end, { consistency: 'l', ...options })
     return [request.key, request.range_end].map((one) => one && Buffer.from(one).toString())
@@ -155,7 +158,7 @@ test('a range is one key, up to another, a prefix, or from a key on', () => {
   expect(() => range('a', 'b', { prefix: true })).toThrow('a range end cannot be used')
 })
 
-test('a command may be called by the beginning of its name, if no other begins so', async () => {
+test('accepts an unambiguous prefix of a command name', async () => {
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   const err = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   const said = async (...words: readonly string[]) => {
@@ -166,7 +169,7 @@ test('a command may be called by the beginning of its name, if no other begins s
   }
   expect(await said('mem', 'li', '--help')).toContain('List all members')
   expect(await said('help', 'le', 'gr')).toContain('Create a lease')
-  // compaction, completion
+  // Ambiguous: matches both compaction and completion.
   expect(await said('comp')).toContain("unknown command 'comp'")
   expect(await said('h', 'foo')).toContain("unknown command 'h'")
   out.mockRestore()
@@ -174,17 +177,19 @@ test('a command may be called by the beginning of its name, if no other begins s
   process.exitCode = 0
 })
 
-test('--version says the version of the package, and nothing else', async () => {
+test('--version prints only the package version', async () => {
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   await run(['--version'])
   expect(out.mock.calls).toEqual([[`${manifest.version}\n`]])
   out.mockRestore()
 })
 
-/** Where calls are counted: one that takes a third of its time is made again. */
+/**
+ * For tests that count requests. The client retries after a third of the timeout, so keep it long.
+ */
 const ONE_TRY = ['--command-timeout', '60s'] as const
 
-test('a flag is switched in all of the ways of Go, and a password may be `true`', async () => {
+test('accepts Go’s boolean flag syntax, and accepts `true` as a password', async () => {
   const bodies: unknown[] = []
   const url = await serve(async (request, response) => {
     bodies.push(await json(request))
@@ -195,15 +200,15 @@ test('a flag is switched in all of the ways of Go, and a password may be `true`'
   expect(bodies).toMatchObject([{ name: 'ann', password: 'true' }])
 })
 
-test('a lease is kept alive when nobody has answered for a part of its time', async () => {
+test('lease keep-alive survives an outage that is shorter than the TTL', async () => {
   let wasAway = false
   onTestFinished(() => void vi.useRealTimers())
   const url = await serve((_, response) => {
     const isFirst = out.mock.calls.length === 0
     if (isFirst || wasAway) return response.end(`{"result":{"ID":"7","TTL":"${isFirst ? 12 : 0}"}}`)
     wasAway = true
-    // Longer than a command waits, and shorter than the 8 s that are left. By the clock alone:
-    // a real outage ends when it will on a busy machine.
+    // The outage is longer than the command timeout and shorter than the 8 s left on the lease.
+    // Only the clock moves, because a real outage has no predictable length on a busy machine.
     vi.setSystemTime(Date.now() + 3500)
     return response.destroy()
   })
@@ -213,7 +218,7 @@ test('a lease is kept alive when nobody has answered for a part of its time', as
   expect(wasAway).toBe(true)
 })
 
-test('an answer that is longer than text may be is asked for once', async () => {
+test('does not retry a response that exceeds the maximum string length', async () => {
   let asked = 0
   const url = await serve((_, response) => {
     asked++
@@ -228,7 +233,7 @@ test('an answer that is longer than text may be is asked for once', async () => 
   expect(asked).toBe(1)
 })
 
-test('a certificate that is none is not tried again and again', async () => {
+test('does not retry with an invalid certificate', async () => {
   const file = fileURLToPath(import.meta.url)
   const files = ['--cert', file, '--key', file]
   const call = run(['--endpoints', '127.0.0.1:1', ...files, 'get', 'a'])
@@ -238,12 +243,12 @@ test('a certificate that is none is not tried again and again', async () => {
   })
 })
 
-test('what is no number is said to be none', async () => {
+test('reports a flag value that is not a number', async () => {
   const { code, err } = await quorate('--endpoints 127.0.0.1:1 lock a --ttl soon'.split(' '))
   expect([code, err]).toEqual([1, expect.stringContaining('Expected an integer')])
 })
 
-test('a stream asks for no page before the last one is read', async () => {
+test('get --stream does not request a page until the previous one has been read', async () => {
   let asked = 0
   const value = Buffer.alloc(1_000_000).toString('base64')
   const url = await serve((_, response) => {
@@ -261,7 +266,7 @@ test('a stream asks for no page before the last one is read', async () => {
   expect(output).toHaveLength(4 * 1_000_003)
 })
 
-test('a command that can not be run is said to be the reason', async () => {
+test('names the command in the error if it cannot be spawned', async () => {
   const call = runCommand(['true'], { LONG: 'x'.repeat(3_000_000) })
   await expect(call).rejects.toThrow(/^true: /)
 })

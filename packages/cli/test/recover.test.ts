@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { run } from '../src/program.ts'
 
-/** Each member's log ends with this entry; null: it does not answer. */
+/** The last entry in each member's log, or null if the member is unreachable. */
 const ENDS: Readonly<Record<string, readonly [term: number, index: number] | null>> = {
   m1: [4, 120],
   m2: [5, 90],
@@ -12,7 +12,7 @@ const ENDS: Readonly<Record<string, readonly [term: number, index: number] | nul
   m5: [5, 100],
 }
 
-test('the cluster begins anew from the log that has every acknowledged write that is left', async () => {
+test('recovers from the member whose log has every surviving acknowledged write', async () => {
   const asked: string[] = []
   const server = createServer(({ method, url = '' }, response) => {
     const [, name = ''] = /\/members\/(\w+)\//.exec(url) ?? []
@@ -28,7 +28,7 @@ test('the cluster begins anew from the log that has every acknowledged write tha
     } else {
       const [term, index] = ENDS[name] ?? []
       if (term === undefined) response.destroy()
-      // All of them know as much to be committed, and m1 most.
+      // m1 has the highest commit index, although its log is not the most up to date.
       else
         response.end(
           `etcd_server_proposals_committed_total ${name === 'm1' ? 95 : 90}\nquorate_log_last_term ${term}\nquorate_log_last_index ${index}\n`,

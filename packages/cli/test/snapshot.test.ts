@@ -1,8 +1,8 @@
-/** What becomes of a snapshot on its way to a file. */
+/** Saving a snapshot to a file. */
 import { expect, test } from 'vitest'
 import { receiveSnapshot } from '../src/commands/snapshot.ts'
 
-test('where a disk is full, that is the reason', async () => {
+test('reports a full disk as the cause of the failure', async () => {
   const received = receiveSnapshot(
     async ({ onMessage, onEnd }) => {
       onMessage({ blob: new Uint8Array(512), remaining_bytes: 0n, version: '3.7.0' })

@@ -1,10 +1,10 @@
-/** What `quorate top` makes of what members count. */
+/** How `quorate top` aggregates and displays member metrics. */
 import { expect, test } from 'vitest'
 import { renderTop } from '../src/top/draw.ts'
 import { callCount, callsBetween, parseMetrics, quantile } from '../src/top/metrics.ts'
 import type { ClusterSample, MemberSample } from '../src/top/sample.ts'
 
-/** A member that has answered so many puts, nine of ten within a millisecond. */
+/** The metrics of a member that has served `puts` puts, 90% of them within a millisecond. */
 function counted(puts: number) {
   const line = (le: string, n: number, success = 'true') =>
     `etcd_server_request_duration_seconds_bucket{type="Put",success="${success}",le="${le}"} ${n}`
@@ -18,7 +18,7 @@ function counted(puts: number) {
   )
 }
 
-test('calls are counted since the last look, and from zero where a member has begun anew', () => {
+test('counts calls since the previous sample, or from zero if the member restarted', () => {
   const since = (before: number, after: number) =>
     callsBetween(counted(before), counted(after)).get('Put') ?? new Map()
   expect(callCount(since(100, 150))).toBe(50)
@@ -28,7 +28,7 @@ test('calls are counted since the last look, and from zero where a member has be
   expect(quantile(since(100, 100), 0.5)).toBeUndefined()
 })
 
-test('members are a table as wide as the terminal, and who does not answer is in it', () => {
+test('the member table fits the terminal and includes unreachable members', () => {
   const status = { leader: 1n, raftTerm: 3n, raftIndex: 9n, raftAppliedIndex: 9n, dbSize: 1000n }
   const member = (id: bigint, rest: object) =>
     ({

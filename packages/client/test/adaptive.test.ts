@@ -7,7 +7,7 @@ import { advanceTo, now, quorateVersion, scriptedSockets, useVirtualTime } from 
 
 useVirtualTime()
 
-/** A client of an empty Quorate cluster, and how its calls arrived. */
+/** Creates a client of an empty fake cluster that counts calls by transport. */
 function client(options: { readonly session?: true } = {}) {
   const server = { http: 0, session: 0, pings: [] as number[], isSessionSilent: false }
   const fetch = async (url: string) => {
@@ -45,7 +45,7 @@ test('the twentieth call within a second opens a session', async () => {
   expect(server).toMatchObject({ http: 39, session: 200 })
 })
 
-test('that session is closed one second after its last call', async () => {
+test('an automatic session closes one second after its last call', async () => {
   const { read, server, sockets } = client()
   await read(20)
   await advanceTo(999)
@@ -56,7 +56,7 @@ test('that session is closed one second after its last call', async () => {
   expect(server).toMatchObject({ http: 21, session: 1 })
 })
 
-test('with session: true it stays open until a pong is a third of the heartbeat late', async () => {
+test('with session: true, the session stays open until a pong is a third of the heartbeat late', async () => {
   const { read, server, sockets } = client({ session: true })
   await read(1)
   await advanceTo(27_000)

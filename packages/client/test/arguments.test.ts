@@ -12,7 +12,7 @@ const key = Uint8Array.of(97)
 /** Bypasses the compiler, as JavaScript and parsed JSON do. */
 const untyped = (value: unknown) => value as never
 
-/** A client of a server that accepts everything, and the request bodies it has sent. */
+/** Creates a client of a fake server that accepts everything and records the request bodies. */
 function client(prefix = '') {
   const sent: unknown[] = []
   const fetch = async (_: string, { body }: RequestInit) => {

@@ -6,7 +6,7 @@ import { advanceTo, connectionRefused, now, useVirtualTime } from './scripted.ts
 
 useVirtualTime()
 
-/** An etcd with the one key `flags/dark`, behind the global `fetch`. */
+/** Stubs the global `fetch` with a fake etcd that has one key, `flags/dark`. */
 function etcd(initial: string) {
   let [value, revision] = [initial, 2]
   const server = {

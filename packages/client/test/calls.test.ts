@@ -1,4 +1,4 @@
-/** What becomes of calls, without a cluster. */
+/** Timeouts, retries and cancellation of calls, without a cluster. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { RangeResponse } from '../src/generated/messages.ts'
 import { ServerMessage } from '../src/generated/session.ts'
@@ -18,7 +18,7 @@ import {
 
 useVirtualTime()
 
-test('an answer that has begun may take more than a third of the time to come', async () => {
+test('does not retry after a third of the timeout if the response has started to arrive', async () => {
   let asked = 0
   const fetch = async (): Promise<Response> => {
     asked++
@@ -39,7 +39,7 @@ test('an answer that has begun may take more than a third of the time to come', 
   expect(asked).toBe(1)
 })
 
-test('nor is it asked for again where it comes by a binding', async () => {
+test('does not retry a response that has started to arrive over a binding', async () => {
   let asked = 0
   const call = async () => {
     asked++
@@ -62,7 +62,7 @@ test('nor is it asked for again where it comes by a binding', async () => {
 })
 
 test.each(['fetch', 'send'])(
-  'a waiting call by a binding leaves no session when it is given up at %s',
+  'a blocking call over a binding closes its session when aborted during %s',
   async (at) => {
     const controller = new AbortController()
     const reached = (place: string) => place === at && controller.abort()
@@ -81,7 +81,7 @@ test.each(['fetch', 'send'])(
   },
 )
 
-test('a session tells when an answer has begun, not only when it is whole', async () => {
+test('a session reports the start of a response before the response is complete', async () => {
   const socket = Object.assign(new EventTarget(), { readyState: 1, send() {}, close() {} })
   const session = new Session(socket as unknown as WebSocket, undefined, 60_000)
   onTestFinished(() => session.close())
@@ -99,7 +99,7 @@ test('a session tells when an answer has begun, not only when it is whole', asyn
   expect(await response).toMatchObject({ count: 7n, more: true })
 })
 
-test('a write may have been done where a proxy answers in the place of Quorate', async () => {
+test('a write has an unknown outcome if a proxy responds instead of Quorate', async () => {
   const fetch = async (url: string): Promise<Response> =>
     url.endsWith('/version')
       ? new Response('{}', { headers: { 'quorate-version': '1' } })
@@ -112,7 +112,7 @@ test('a write may have been done where a proxy answers in the place of Quorate',
   }
 })
 
-test('calls need no session where a WebSocket neither opens nor fails', async () => {
+test('falls back to HTTP if a WebSocket neither opens nor fails', async () => {
   const fetch = async () => Response.json({ count: 7 }, { headers: { 'quorate-version': '1' } })
   const Silent = class extends EventTarget {
     close() {}
@@ -125,7 +125,7 @@ test('calls need no session where a WebSocket neither opens nor fails', async ()
   expect(await q.count({ prefix: '' })).toBe(7)
 })
 
-test('the first call waits for a session that is wanted', async () => {
+test('with session: true, the first call waits for the session', async () => {
   const fetch = vi.fn(async () => Response.json({}, { headers: { 'quorate-version': '1' } }))
   const send = vi.fn()
   const Slow = class extends EventTarget {
@@ -149,7 +149,7 @@ test('the first call waits for a session that is wanted', async () => {
   q.close()
 })
 
-test('a call takes no longer where the clock is set back meanwhile', async () => {
+test('setting the clock back does not extend a call’s timeout', async () => {
   const fetch = () => Promise.reject(new TypeError('connect ECONNREFUSED'))
   const q = connect({ url: 'http://away.test', timeout: 3000, session: false, fetch })
   const onEnd = vi.fn()
@@ -160,10 +160,10 @@ test('a call takes no longer where the clock is set back meanwhile', async () =>
   expect(onEnd).toHaveBeenCalledOnce()
 })
 
-test('who gives up a cached read ends nobody else’s', async () => {
-  let response = (): void => {}
+test('aborting one cached read does not abort the others', async () => {
+  let release = (): void => {}
   const answered = new Promise<void>((resolve) => {
-    response = resolve
+    release = resolve
   })
   const fetch = () => answered.then(() => Response.json({}))
   const flags = connect({ url: 'http://etcd.test', session: false, fetch }).cached('flags/', {
@@ -174,11 +174,11 @@ test('who gives up a cached read ends nobody else’s', async () => {
   const waiting = flags.getAll()
   controller.abort()
   await expect(gone).rejects.toMatchObject({ code: 'CANCELLED' })
-  response()
+  release()
   expect(await waiting).toEqual([])
 })
 
-test('a cached read may take longer than the client’s calls', async () => {
+test('a cached read can have a longer timeout than the client’s default', async () => {
   const fetch = (_: string, { signal }: RequestInit) =>
     new Promise<Response>((resolve, reject) => {
       setTimeout(() => resolve(Response.json({})), 600)
@@ -190,7 +190,7 @@ test('a cached read may take longer than the client’s calls', async () => {
   expect(await read).toEqual([])
 })
 
-test('a source of tokens that fails once is asked again by the next call', async () => {
+test('the next call retries a token provider that threw', async () => {
   const token = vi
     .fn(() => 'good')
     .mockImplementationOnce(() => {
@@ -202,7 +202,7 @@ test('a source of tokens that fails once is asked again by the next call', async
   expect(await q.count({ prefix: '' })).toBe(7)
 })
 
-test('a source of tokens that says nothing once is asked again by the next call', async () => {
+test('the next call retries a token provider that hung', async () => {
   const token = vi.fn(async () => 'good').mockReturnValueOnce(new Promise(() => {}))
   const fetch = async () => Response.json({ count: 7 })
   const q = connect({ url: 'http://etcd.test', session: false, fetch, token })
@@ -213,7 +213,7 @@ test('a source of tokens that says nothing once is asked again by the next call'
   expect(await q.count({ prefix: '' })).toBe(7)
 })
 
-test('who waits to be logged in by a silent endpoint is logged in by the next one', async () => {
+test('authentication fails over from a silent endpoint to the next', async () => {
   const fetch = async (url: string): Promise<Response> =>
     url.startsWith('http://silent')
       ? new Promise(() => {})
@@ -267,7 +267,7 @@ test('a write that times out has an unknown outcome', async () => {
   expect(await failure).toMatchObject([200, { code: 'DEADLINE_EXCEEDED', outcome: 'unknown' }])
 })
 
-test('a write that was never sent is not done, and can be retried', async () => {
+test('a write that was never sent has the outcome "not done" and is retryable', async () => {
   const q = connect({ url: 'http://down.test', session: false, fetch: connectionRefused })
   const error = q.put('a', '1', { timeout: 200 }).catch((thrown: unknown) => thrown)
   await advanceTo(200)

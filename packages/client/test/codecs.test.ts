@@ -1,4 +1,4 @@
-/** The client's two codecs, each against another one of the same messages. */
+/** Checks the client's protobuf and JSON codecs against independent implementations. */
 
 import { expect, test } from 'vitest'
 import type { MessageName } from '../../../src/proto/json/protojson.ts'
@@ -16,16 +16,16 @@ interface Codec {
   decode(bytes: Uint8Array): unknown
 }
 
-const all = Object.entries(messages).filter(([, one]) => !Array.isArray(one)) as [
+const all = Object.entries(messages).filter(([, type]) => !Array.isArray(type)) as [
   MessageName,
   Message<Value>,
 ][]
 
-/** Fields of which a message has one at most. */
+/** The fields of each `oneof`. A message has at most one of them. */
 const UNIONS = new Map<unknown, readonly string[]>([
   [messages.Compare, ['version', 'create_revision', 'mod_revision', 'value', 'lease']],
   ...[messages.RequestOp, messages.ResponseOp, messages.WatchRequest].map(
-    (one) => [one, Object.keys(one)] as const,
+    (type) => [type, Object.keys(type)] as const,
   ),
 ])
 
@@ -49,7 +49,7 @@ function anyOf([, type]: Field, depth: number): fc.Arbitrary<unknown> {
   }
 }
 
-/** A message as it is when it was read: only messages and members of a union may be missing. */
+/** Generates a message in decoded form: only nested messages and `oneof` fields may be missing. */
 function anyMessage(fields: Fields, depth: number): fc.Arbitrary<Value> {
   const union = UNIONS.get(fields)
   const parts = (left: string | undefined) =>
@@ -68,7 +68,7 @@ function anyMessage(fields: Fields, depth: number): fc.Arbitrary<Value> {
 
 test.each(all)('%s', (name, message) => {
   const codec = (etcd as unknown as Record<string, Codec>)[name]
-  if (codec === undefined) throw new Error(`protobufjs knows no ${name}`)
+  if (codec === undefined) throw new Error(`protobufjs has no message ${name}`)
   fc.assert(
     fc.property(anyMessage(message as Fields, 2), (value) => {
       const bytes = encode(message, value)

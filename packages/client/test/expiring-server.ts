@@ -18,7 +18,7 @@ const REJECTION = { code: EXPIRED.code, text: EXPIRED.message, reason: EXPIRED.r
 const DRAIN_MS = 30_000
 const encoder = new TextEncoder()
 
-/** Where the responses of one call go. */
+/** Receives the responses of one call. */
 interface Sink {
   readonly send: (response: object) => void
   readonly expire: () => void
@@ -52,7 +52,7 @@ class Socket extends EventTarget {
 export class ExpiringServer {
   /** The transport of each watch that was created. */
   readonly watches: Transport[] = []
-  /** When the lease was renewed. */
+  /** The times at which the lease was renewed. */
   readonly renewals: number[] = []
   /** How many of the next keepalives fail with streamExpired. */
   expiringKeepAlives = 0

@@ -1,4 +1,4 @@
-/** An app's Worker with a client at the top of its module, as docs/reference/client.md says. */
+/** An app Worker that creates its client at module scope, as docs/reference/client.md describes. */
 import { env } from 'cloudflare:workers'
 import { type Client, connect, op } from '../../src/index.ts'
 
@@ -31,7 +31,7 @@ const routes: Readonly<Record<string, (q: Client, key: string) => Promise<unknow
 export default {
   async fetch(request: Request, _: unknown, ctx: ExecutionContext): Promise<Response> {
     const [, name = '', key = ''] = new URL(request.url).pathname.split('/')
-    // Nobody waits for it here: the platform does.
+    // The handler does not await this put. The runtime does.
     ctx.waitUntil(q.put(`seen/${key}`, name))
     try {
       return Response.json({ result: await routes[name]?.(q, key) })

@@ -1,4 +1,4 @@
-/** The client by a binding, in a real workerd: as whom it calls, and what it can't reach. */
+/** The client over a service binding in a real workerd: its identity and its access limits. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -37,13 +37,13 @@ beforeAll(async () => {
     OPEN: binding('open', {}),
     SHOP: binding('open', { prefix: 'shop/' }),
     ELSEWHERE: binding('open', { cluster: 'elsewhere' }),
-    MISSPELT: binding('open', { cluster: '../default' }),
+    BAD_CLUSTER: binding('open', { cluster: '../default' }),
     TYPO: binding('open', { prefx: 'shop/' }),
     OTHER: binding('other', {}),
-    NOBODY: binding('closed', {}),
-    ANN: binding('closed', { user: 'ann' }),
-    LOST: binding('closed', { user: 'ann', cluster: 'elsewhere' }),
-    WITHOUT: { type: 'worker', worker: 'open' },
+    NO_USER: binding('secured', {}),
+    ANN: binding('secured', { user: 'ann' }),
+    LOST: binding('secured', { user: 'ann', cluster: 'elsewhere' }),
+    NO_ENTRYPOINT: { type: 'worker', worker: 'open' },
   }
   miniflare = new Miniflare({
     telemetry: { enabled: false },
@@ -51,7 +51,7 @@ beforeAll(async () => {
       workerConfig('app', fileURLToPath(new URL('bound.worker.ts', import.meta.url)), bindings),
       quorate('open', { QUORATE_MEMBERS: 'm1,m2,m3', QUORATE_REGIONS: 'wnam,weur,apac' }),
       quorate('other', { QUORATE_MEMBERS: 'm1' }),
-      quorate('closed', { QUORATE_MEMBERS: 'm1', QUORATE_ROOT_PASSWORD: password }),
+      quorate('secured', { QUORATE_MEMBERS: 'm1', QUORATE_ROOT_PASSWORD: password }),
     ],
   } as ConstructorParameters<typeof Miniflare>[0])
   app = (await miniflare.ready).origin
@@ -63,13 +63,13 @@ async function ask(path: string): Promise<unknown> {
   return response.json()
 }
 
-/** What the app hears. */
+/** Matches the permission error that the app receives. */
 const denied = (message: RegExp) => ({
   code: 'PERMISSION_DENIED',
   message: expect.stringMatching(message),
 })
 
-test('a binding needs nothing but itself', async () => {
+test('a binding works without any other configuration', async () => {
   expect(await ask('OPEN/put/a')).toEqual({ result: 'on' })
   expect(await ask('OPEN/txn/once')).toEqual({ result: true })
   expect(await ask('OPEN/txn/once')).toEqual({ result: false })
@@ -81,11 +81,11 @@ test('a binding needs nothing but itself', async () => {
   expect(many).toEqual(many.map(() => ({ result: 'on' })))
 })
 
-test('the nearest member is asked where a client says where it is', async () => {
+test('reads go to the nearest member if the client gives its location', async () => {
   expect(await ask('OPEN/near/NA,EU,AS')).toEqual({ result: ['m1', 'm2', 'm3'] })
 })
 
-test('isolates share what one of them has read', async () => {
+test('isolates share cached values', async () => {
   expect(await ask('OPEN/shared/flags')).toEqual({ result: 1 })
 })
 
@@ -98,12 +98,12 @@ test('bindings with different props or deployments share no cached values', asyn
   expect(await ask('ELSEWHERE/cached')).toMatchObject({ code: 'NOT_FOUND' })
 })
 
-test('requests that enter a locked section at the same time take turns', async () => {
+test('concurrent requests hold a lock one at a time', async () => {
   const results = await Promise.all(Array.from({ length: 5 }, () => ask('OPEN/lock/l')))
   expect(results.map((one) => (one as { result: number }).result).sort()).toEqual([0, 1, 2, 3, 4])
 })
 
-test('a binding with a prefix reaches no other keys', async () => {
+test('a binding with a prefix cannot access other keys', async () => {
   await ask('OPEN/put/bank/a')
   await ask('OPEN/put/shoq')
   expect(await ask('SHOP/put/shop/a')).toEqual({ result: 'on' })
@@ -121,7 +121,7 @@ test('a binding with a prefix reaches no other keys', async () => {
   expect(await ask('OPEN/all/bank/')).toEqual({ result: ['bank/a'] })
 })
 
-test('an answer brings nothing of what others are answered at the same time', async () => {
+test('a response exposes no bytes of concurrent responses to other callers', async () => {
   const secret = 'a-secret-of-the-bank'
   await ask(`OPEN/put/${secret}`)
   const others = Promise.all(Array.from({ length: 20 }, () => ask(`OPEN/get/${secret}`)))
@@ -130,7 +130,7 @@ test('an answer brings nothing of what others are answered at the same time', as
   expect(result).not.toContain(secret)
 })
 
-test('a binding with a prefix neither ends nor sees a lease of other keys', async () => {
+test('a binding with a prefix cannot revoke or inspect a lease of other keys', async () => {
   const { result: others } = (await ask('OPEN/leased/bank/l')) as { result: string }
   const { result: own } = (await ask('SHOP/leased/shop/l')) as { result: string }
   const refused = denied(/can only access keys with the prefix "shop\/"/)
@@ -151,16 +151,16 @@ test('a binding with a prefix cannot attach keys to a foreign lease or renew it'
   expect(await ask(`SHOP/useLease/${own}`)).toEqual({ result: Array(7).fill('done') })
 })
 
-test('a binding without a user gets nothing from a closed deployment', async () => {
-  const refused = denied(
+test('rejects a binding without a user if the deployment requires authentication', async () => {
+  const authRequired = denied(
     /this deployment requires authentication\. Set user in the binding's props/,
   )
   for (const path of ['get/a', 'put/a', 'watch/a', 'etcdLock/a', 'members'])
-    expect([path, await ask(`NOBODY/${path}`)]).toEqual([path, refused])
+    expect([path, await ask(`NO_USER/${path}`)]).toEqual([path, authRequired])
 })
 
-test('a binding with a user may do what that user may', async () => {
-  const closed = await miniflare.getWorker('closed')
+test('a binding with a user has that user’s permissions', async () => {
+  const closed = await miniflare.getWorker('secured')
   const fetch = (url: string, init?: RequestInit) =>
     closed.fetch(url, init as never) as unknown as Promise<Response>
   const url = 'https://quorate.example.com'
@@ -184,17 +184,18 @@ test('a binding with a user may do what that user may', async () => {
   expect(await ask('ANN/put/b')).toEqual(denied(/permission denied/))
   expect(await ask('ANN/listen/b')).toEqual(denied(/permission denied/))
 
-  // Its props name a cluster that is not there: strangers may not know, whoever wrote them has to.
+  // The props name a cluster that does not exist. Unauthenticated clients must not learn that, but
+  // the binding's author needs to.
   expect(await ask('LOST/get/a')).toMatchObject({ code: 'NOT_FOUND' })
   expect(await ask('LOST/watch/a')).toMatchObject({ code: 'NOT_FOUND' })
 
-  // Not even by root's own token: the binding speaks for ann.
+  // Even with root's token, the binding acts as ann.
   const { token } = await owner.call(Authenticate, { name: 'root', password })
   expect(await ask(`ANN/login/${token}`)).toEqual({ result: 'etcdserver: permission denied' })
 })
 
-test('what a Worker sends by a binding says neither who it is nor what it may', async () => {
-  expect(await ask('NOBODY/forged')).toEqual({
+test('a Worker cannot forge its identity or permissions over a binding', async () => {
+  expect(await ask('NO_USER/forged')).toEqual({
     result: Array.from({ length: 8 }, () => ({
       code: 7,
       text: expect.stringMatching(/Set user in the binding's props/),
@@ -212,18 +213,18 @@ test('what a Worker sends by a binding says neither who it is nor what it may', 
   expect(result).toEqual([7, 3, 3, 3, 13, 12, 12, 7].map(rejection))
 })
 
-test('a binding that is not declared well says so', async () => {
-  expect(await ask('MISSPELT/get/a')).toEqual(denied(/cluster must be/))
+test('a misconfigured binding reports what is wrong', async () => {
+  expect(await ask('BAD_CLUSTER/get/a')).toEqual(denied(/cluster must be/))
   for (const path of ['get/a', 'watch/a'])
     expect(await ask(`TYPO/${path}`)).toEqual(denied(/unknown field "prefx"/))
   expect(await ask('ELSEWHERE/get/a')).toMatchObject({ code: 'NOT_FOUND' })
-  expect(await ask('WITHOUT/get/a')).toEqual({
+  expect(await ask('NO_ENTRYPOINT/get/a')).toEqual({
     code: 'UNIMPLEMENTED',
     message: 'the binding needs the entrypoint QuorateBinding',
   })
 })
 
-test('two configurations of wrangler dev are enough', async () => {
+test('works under wrangler dev with two configuration files', async () => {
   const dir = temporaryDir((cleanUp) => onTestFinished(cleanUp))
   const config = join(dir, 'wrangler.toml')
   const text = `name = "app"
