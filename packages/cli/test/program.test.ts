@@ -23,14 +23,14 @@ vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }))
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 test('every command has a description and examples that parse', async () => {
-  const commandOf = await parser()
+  const parseCommand = await createParser()
   const program = await programWith()
   for (const leaf of leafCommands(program)) {
     expect(leaf.description(), leaf.name()).toMatch(/^[A-Z].*\.$/s)
     const [, examples = ''] = renderHelp(leaf).split('\nExample:\n')
     const lines = [...examples.matchAll(/\bquorate (.*?)(?= [|<>] |$)/gm)]
     expect(lines.length, leaf.name()).toBeGreaterThan(0)
-    for (const [, line = ''] of lines) expect(await commandOf(line), line).toBe(leaf.name())
+    for (const [, line = ''] of lines) expect(await parseCommand(line), line).toBe(leaf.name())
   }
 })
 
@@ -56,12 +56,12 @@ test('every command in the documentation parses', async () => {
     .flatMap(([, , block = '']) => block.replace(/\\\n\s*/g, '').split('\n'))
     .flatMap((line) => COMMAND.exec(line.replace(/<\w[^>]*>/, '1a'))?.[1] ?? [])
   expect(lines.length).toBeGreaterThan(20)
-  const commandOf = await parser()
-  for (const line of lines) expect(await commandOf(line), line).not.toBe('')
+  const parseCommand = await createParser()
+  for (const line of lines) expect(await parseCommand(line), line).not.toBe('')
 })
 
 /** Returns a function that names the command that a line calls, or throws if the line is invalid. */
-async function parser(): Promise<(line: string) => Promise<string>> {
+async function createParser(): Promise<(line: string) => Promise<string>> {
   let name = ''
   const program = await programWith()
   for (const command of leafCommands(program)) {
@@ -108,26 +108,29 @@ test('an endpoint’s scheme is optional, and environment variables fill in for 
 })
 
 test('ignores empty variables, and parses boolean variables as Go does', async () => {
-  const set = async (variables: Readonly<Record<string, string>>) => {
+  const parseWithEnv = async (variables: Readonly<Record<string, string>>) => {
     for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value)
     const program = await programWith('version')
     await program.parseAsync(['version', '-w=json'], { from: 'user' })
     vi.unstubAllEnvs()
     return globalsOf(program)
   }
-  const nothing = await set({})
+  const defaults = await parseWithEnv({})
   const names = ['ENDPOINTS', 'USER', 'CACERT', 'CERT', 'WRITE_OUT', 'INSECURE_SKIP_TLS_VERIFY']
   const empty = names.flatMap((name) => [`QUORATE_${name}`, `ETCDCTL_${name}`])
-  expect(await set(Object.fromEntries(empty.map((name) => [name, ''])))).toEqual(nothing)
-  expect(await set({ QUORATE_USER: '', ETCDCTL_USER: 'ann' })).toEqual({ ...nothing, user: 'ann' })
-  expect(await set({ ETCDCTL_INSECURE_TRANSPORT: 'false' })).toHaveProperty(
+  expect(await parseWithEnv(Object.fromEntries(empty.map((name) => [name, ''])))).toEqual(defaults)
+  expect(await parseWithEnv({ QUORATE_USER: '', ETCDCTL_USER: 'ann' })).toEqual({
+    ...defaults,
+    user: 'ann',
+  })
+  expect(await parseWithEnv({ ETCDCTL_INSECURE_TRANSPORT: 'false' })).toHaveProperty(
     'insecureTransport',
     false,
   )
-  const isChecked = async (text: string) =>
-    !(await set({ ETCDCTL_INSECURE_SKIP_TLS_VERIFY: text })).insecureSkipTlsVerify
-  for (const text of ['0', 'f', 'FALSE', 'no']) expect(await isChecked(text), text).toBe(true)
-  for (const text of ['1', 't', 'True']) expect(await isChecked(text), text).toBe(false)
+  const verifiesTls = async (text: string) =>
+    !(await parseWithEnv({ ETCDCTL_INSECURE_SKIP_TLS_VERIFY: text })).insecureSkipTlsVerify
+  for (const text of ['0', 'f', 'FALSE', 'no']) expect(await verifiesTls(text), text).toBe(true)
+  for (const text of ['1', 't', 'True']) expect(await verifiesTls(text), text).toBe(false)
 })
 
 test('discovers endpoints from SRV records, including plaintext ones unless disabled', async () => {
@@ -136,19 +139,19 @@ test('discovers endpoints from SRV records, including plaintext ones unless disa
     resolveSrv: async (name: string) => [{ name: 'm1.test', port: port(name) }],
   }))
   onTestFinished(() => void vi.doUnmock('node:dns/promises'))
-  const found = async (...flags: readonly string[]) => {
+  const discover = async (...flags: readonly string[]) => {
     const program = await programWith('version')
     await program.parseAsync(['version', '-d', 'a.test', ...flags], { from: 'user' })
     return globalsOf(program).endpoints
   }
-  expect(await found()).toEqual(['https://m1.test:1', 'http://m1.test:2'])
-  expect(await found('--no-insecure-discovery')).toEqual(['https://m1.test:1'])
+  expect(await discover()).toEqual(['https://m1.test:1', 'http://m1.test:2'])
+  expect(await discover('--no-insecure-discovery')).toEqual(['https://m1.test:1'])
 })
 
 test('builds a range from a key, a range end, --prefix or --from-key', () => {
   const range = (key: string, end?: string, options = {}) => {
     const request = getRequest(key, end, { consistency: 'l', ...options })
-    return [request.key, request.range_end].map((one) => one && Buffer.from(one).toString())
+    return [request.key, request.range_end].map((bytes) => bytes && Buffer.from(bytes).toString())
   }
   expect(range('a')).toEqual(['a', undefined])
   expect(range('a', 'c')).toEqual(['a', 'c'])
@@ -161,17 +164,17 @@ test('builds a range from a key, a range end, --prefix or --from-key', () => {
 test('accepts an unambiguous prefix of a command name', async () => {
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   const err = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  const said = async (...words: readonly string[]) => {
+  const outputOf = async (...words: readonly string[]) => {
     out.mockClear()
     err.mockClear()
     await run(words)
     return [...out.mock.calls, ...err.mock.calls].map(([chunk]) => String(chunk)).join('')
   }
-  expect(await said('mem', 'li', '--help')).toContain('List all members')
-  expect(await said('help', 'le', 'gr')).toContain('Create a lease')
+  expect(await outputOf('mem', 'li', '--help')).toContain('List all members')
+  expect(await outputOf('help', 'le', 'gr')).toContain('Create a lease')
   // Ambiguous: matches both compaction and completion.
-  expect(await said('comp')).toContain("unknown command 'comp'")
-  expect(await said('h', 'foo')).toContain("unknown command 'h'")
+  expect(await outputOf('comp')).toContain("unknown command 'comp'")
+  expect(await outputOf('h', 'foo')).toContain("unknown command 'h'")
   out.mockRestore()
   err.mockRestore()
   process.exitCode = 0
@@ -187,7 +190,7 @@ test('--version prints only the package version', async () => {
 /**
  * For tests that count requests. The client retries after a third of the timeout, so keep it long.
  */
-const ONE_TRY = ['--command-timeout', '60s'] as const
+const LONG_TIMEOUT = ['--command-timeout', '60s'] as const
 
 test('accepts Go’s boolean flag syntax, and accepts `true` as a password', async () => {
   const bodies: unknown[] = []
@@ -196,17 +199,20 @@ test('accepts Go’s boolean flag syntax, and accepts `true` as a password', asy
     response.end('{}')
   })
   const command = '--hex=1 user add ann --new-user-password=true'.split(' ')
-  expect(await quorate(['--endpoints', url, ...ONE_TRY, ...command])).toMatchObject({ code: 0 })
+  expect(await quorate(['--endpoints', url, ...LONG_TIMEOUT, ...command])).toMatchObject({
+    code: 0,
+  })
   expect(bodies).toMatchObject([{ name: 'ann', password: 'true' }])
 })
 
 test('lease keep-alive survives an outage that is shorter than the TTL', async () => {
-  let wasAway = false
+  let hadOutage = false
   onTestFinished(() => void vi.useRealTimers())
   const url = await serve((_, response) => {
     const isFirst = out.mock.calls.length === 0
-    if (isFirst || wasAway) return response.end(`{"result":{"ID":"7","TTL":"${isFirst ? 12 : 0}"}}`)
-    wasAway = true
+    if (isFirst || hadOutage)
+      return response.end(`{"result":{"ID":"7","TTL":"${isFirst ? 12 : 0}"}}`)
+    hadOutage = true
     // The outage is longer than the command timeout and shorter than the 8 s left on the lease.
     // Only the clock moves, because a real outage has no predictable length on a busy machine.
     vi.setSystemTime(Date.now() + 3500)
@@ -215,22 +221,22 @@ test('lease keep-alive survives an outage that is shorter than the TTL', async (
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   const endpoint = ['--endpoints', url, '--command-timeout', '3s']
   await run([...endpoint, 'lease', 'keep-alive', '7']).finally(() => out.mockRestore())
-  expect(wasAway).toBe(true)
+  expect(hadOutage).toBe(true)
 })
 
 test('does not retry a response that exceeds the maximum string length', async () => {
-  let asked = 0
+  let requestCount = 0
   const url = await serve((_, response) => {
-    asked++
+    requestCount++
     response.end('{}')
   })
   const decode = vi.spyOn(TextDecoder.prototype, 'decode').mockImplementation(() => {
     throw new RangeError('Invalid string length')
   })
   onTestFinished(() => decode.mockRestore())
-  const call = run(['--endpoints', url, ...ONE_TRY, 'get', 'a'])
+  const call = run(['--endpoints', url, ...LONG_TIMEOUT, 'get', 'a'])
   await expect(call).rejects.toThrow('too large to read')
-  expect(asked).toBe(1)
+  expect(requestCount).toBe(1)
 })
 
 test('does not retry with an invalid certificate', async () => {
@@ -249,19 +255,21 @@ test('reports a flag value that is not a number', async () => {
 })
 
 test('get --stream does not request a page until the previous one has been read', async () => {
-  let asked = 0
+  let requestCount = 0
   const value = Buffer.alloc(1_000_000).toString('base64')
   const url = await serve((_, response) => {
-    asked++
-    response.end(JSON.stringify({ kvs: [{ key: 'YQ==', value }], more: asked < 4, count: '4' }))
+    requestCount++
+    response.end(
+      JSON.stringify({ kvs: [{ key: 'YQ==', value }], more: requestCount < 4, count: '4' }),
+    )
   })
-  const flags = ['--endpoints', url, ...ONE_TRY, '--prefix', '--stream']
+  const flags = ['--endpoints', url, ...LONG_TIMEOUT, '--prefix', '--stream']
   const stdout = new PassThrough()
   onTestFinished(replaceStream('stdout', stdout))
   const running = run(['get', 'a', ...flags]).finally(() => stdout.end())
   await once(stdout, 'readable')
   await settle()
-  expect(asked).toBe(1)
+  expect(requestCount).toBe(1)
   const [output] = await Promise.all([buffer(stdout), running])
   expect(output).toHaveLength(4 * 1_000_003)
 })

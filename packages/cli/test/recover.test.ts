@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { run } from '../src/program.ts'
 
 /** The last entry in each member's log, or null if the member is unreachable. */
-const ENDS: Readonly<Record<string, readonly [term: number, index: number] | null>> = {
+const LAST_ENTRIES: Readonly<Record<string, readonly [term: number, index: number] | null>> = {
   m1: [4, 120],
   m2: [5, 90],
   m3: [5, 101],
@@ -13,20 +13,20 @@ const ENDS: Readonly<Record<string, readonly [term: number, index: number] | nul
 }
 
 test('recovers from the member whose log has every surviving acknowledged write', async () => {
-  const asked: string[] = []
+  const postedUrls: string[] = []
   const server = createServer(({ method, url = '' }, response) => {
     const [, name = ''] = /\/members\/(\w+)\//.exec(url) ?? []
     if (method === 'POST') {
-      asked.push(url)
+      postedUrls.push(url)
       response.end(JSON.stringify({ revision: '7', lost_members: ['m1', 'm2', 'm4', 'm5'] }))
     } else if (name === '') {
       response.end(
-        Object.keys(ENDS)
+        Object.keys(LAST_ENTRIES)
           .map((member) => `quorate_member_region{member="${member}",region="wnam"} 1\n`)
           .join(''),
       )
     } else {
-      const [term, index] = ENDS[name] ?? []
+      const [term, index] = LAST_ENTRIES[name] ?? []
       if (term === undefined) response.destroy()
       // m1 has the highest commit index, although its log is not the most up to date.
       else
@@ -37,12 +37,12 @@ test('recovers from the member whose log has every surviving acknowledged write'
   })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => void server.close())
-  const said = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   await run(['--endpoints', `127.0.0.1:${(server.address() as AddressInfo).port}`, 'recover', '-y'])
-  const text = said.mock.calls.join('')
+  const text = stderr.mock.calls.join('')
   vi.restoreAllMocks()
   expect(text).toContain('m3        last log index 101, term 5\n')
   expect(text).toContain('m4        unreachable\n')
-  expect(asked).toEqual(['/clusters/default/members/m3/recover'])
+  expect(postedUrls).toEqual(['/clusters/default/members/m3/recover'])
 })

@@ -5,7 +5,7 @@ import { callCount, callsBetween, parseMetrics, quantile } from '../src/top/metr
 import type { ClusterSample, MemberSample } from '../src/top/sample.ts'
 
 /** The metrics of a member that has served `puts` puts, 90% of them within a millisecond. */
-function counted(puts: number) {
+function metricsAfter(puts: number) {
   const line = (le: string, n: number, success = 'true') =>
     `etcd_server_request_duration_seconds_bucket{type="Put",success="${success}",le="${le}"} ${n}`
   return parseMetrics(
@@ -20,7 +20,7 @@ function counted(puts: number) {
 
 test('counts calls since the previous sample, or from zero if the member restarted', () => {
   const since = (before: number, after: number) =>
-    callsBetween(counted(before), counted(after)).get('Put') ?? new Map()
+    callsBetween(metricsAfter(before), metricsAfter(after)).get('Put') ?? new Map()
   expect(callCount(since(100, 150))).toBe(50)
   expect(callCount(since(100, 30))).toBe(30)
   expect(quantile(since(0, 100), 0.45)).toBeCloseTo(0.0005)
@@ -39,16 +39,16 @@ test('the member table fits the terminal and includes unreachable members', () =
       metrics: undefined,
       ...rest,
     }) as MemberSample
-  const look = (at: number, puts: number): ClusterSample => ({
+  const sample = (at: number, puts: number): ClusterSample => ({
     ...{ at, leases: 2, alarms: ['NOSPACE'] },
     members: [
-      member(1n, { status, metrics: counted(puts) }),
+      member(1n, { status, metrics: metricsAfter(puts) }),
       member(2n, { status: { ...status, raftAppliedIndex: 7n } }),
       member(3n, {}),
     ],
   })
   const draw = (columns: number) =>
-    renderTop(look(2000, 150), look(1000, 100), { columns, rows: 20 }, (_, text) => text)
+    renderTop(sample(2000, 150), sample(1000, 100), { columns, rows: 20 }, (_, text) => text)
   expect(draw(80)).toEqual([
     'leader m1, term 3, 2 leases',
     'Alarms: NOSPACE',

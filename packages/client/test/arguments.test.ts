@@ -28,9 +28,9 @@ function client(prefix = '') {
   return { q: connect({ url, prefix, fetch, session: false }), sent }
 }
 
-async function expectInvalid(call: () => unknown, what: unknown = call): Promise<void> {
+async function expectInvalid(call: () => unknown, subject: unknown = call): Promise<void> {
   const error = await (async () => call())().catch((thrown: unknown) => thrown)
-  const label = typeof what === 'function' ? String(what) : JSON.stringify(what, bigints)
+  const label = typeof subject === 'function' ? String(subject) : JSON.stringify(subject, bigints)
   expect(error, label).toBeInstanceOf(TypeError)
   expect(error, label).toHaveProperty('code', 'INVALID_ARGUMENT')
 }
@@ -174,17 +174,17 @@ test('numbers must have the right type and range', async () => {
 
 test('conditions, operations and other settings are validated', async () => {
   const { q, sent } = client()
-  const loose = q as unknown as Record<'txn' | 'if' | 'put', (...all: unknown[]) => unknown>
+  const loose = q as unknown as Record<'txn' | 'if' | 'put', (...args: unknown[]) => unknown>
   const condition = op.compare('k', 'mod', '==', 1)
   const signal = new AbortController().signal
   for (const call of [
-    ...['>=', '<=', '=', 'constructor'].map((one) => () => q.if('k', 'mod', untyped(one), 1)),
+    ...['>=', '<=', '=', 'constructor'].map((value) => () => q.if('k', 'mod', untyped(value), 1)),
     ...[() => q.if('k', untyped('revision'), '==', 1), () => q.if('k', 'value', '==', 1)],
     ...[() => q.if(untyped(undefined)), () => loose.if(condition, condition), () => loose.if()],
-    ...[true, null, {}, () => true].map((one) => () => q.put('k', 'v', { if: untyped(one) })),
-    ...[null, 'a', [op.get('a')]].map((one) => () => q.txn().then(untyped(one))),
+    ...[true, null, {}, () => true].map((value) => () => q.put('k', 'v', { if: untyped(value) })),
+    ...[null, 'a', [op.get('a')]].map((value) => () => q.txn().then(untyped(value))),
     ...[() => q.txn().else(untyped(undefined)), () => loose.txn(op.put('k', 'v'))],
-    ...[5, '5', null, {}].map((one) => () => q.put('k', 'v', { lease: untyped(one) })),
+    ...[5, '5', null, {}].map((value) => () => q.put('k', 'v', { lease: untyped(value) })),
     ...[() => q.put('k', 'v', untyped({ ttl: 5 })), () => loose.put('k', 'v', {}, {})],
     ...[() => q.put('k'), () => q.delete(), () => q.getAll(), () => q.watch()],
     ...[() => op.put('k', 'v', untyped({ if: condition })), () => q.get(untyped({ prefix: 'a' }))],

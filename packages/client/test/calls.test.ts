@@ -19,9 +19,9 @@ import {
 useVirtualTime()
 
 test('does not retry after a third of the timeout if the response has started to arrive', async () => {
-  let asked = 0
+  let requestCount = 0
   const fetch = async (): Promise<Response> => {
-    asked++
+    requestCount++
     const body = new ReadableStream({
       async pull(controller) {
         await delay(600)
@@ -36,13 +36,13 @@ test('does not retry after a third of the timeout if the response has started to
   await vi.dynamicImportSettled()
   await advanceTo(1500)
   expect(await count).toBe(7)
-  expect(asked).toBe(1)
+  expect(requestCount).toBe(1)
 })
 
 test('does not retry a response that has started to arrive over a binding', async () => {
-  let asked = 0
+  let requestCount = 0
   const call = async () => {
-    asked++
+    requestCount++
     const body = new ReadableStream({
       async pull(controller) {
         await delay(600)
@@ -58,14 +58,14 @@ test('does not retry a response that has started to arrive over a binding', asyn
   await vi.dynamicImportSettled()
   await advanceTo(1500)
   expect(await count).toBe(7)
-  expect(asked).toBe(1)
+  expect(requestCount).toBe(1)
 })
 
 test.each(['fetch', 'send'])(
   'a blocking call over a binding closes its session when aborted during %s',
   async (at) => {
     const controller = new AbortController()
-    const reached = (place: string) => place === at && controller.abort()
+    const reached = (step: string) => step === at && controller.abort()
     const close = vi.fn()
     const socket = { readyState: 1, accept() {}, send: () => reached('send'), close }
     const fetch = async (): Promise<Response> => {
@@ -85,7 +85,7 @@ test('a session reports the start of a response before the response is complete'
   const socket = Object.assign(new EventTarget(), { readyState: 1, send() {}, close() {} })
   const session = new Session(socket as unknown as WebSocket, undefined, 60_000)
   onTestFinished(() => session.close())
-  const part = (partial: boolean): void => {
+  const deliverPart = (partial: boolean): void => {
     const message = encode(RangeResponse, partial ? { count: 7n } : { more: true })
     const data = encode(ServerMessage, { responses: [{ call: 1, message, partial }] })
     socket.dispatchEvent(new MessageEvent('message', { data: data.slice().buffer }))
@@ -93,9 +93,9 @@ test('a session reports the start of a response before the response is complete'
   const onBegin = vi.fn()
   const context = { token: undefined, signal: new AbortController().signal, onBegin }
   const response = session.call(Range, {}, context)
-  part(true)
+  deliverPart(true)
   expect(onBegin).toHaveBeenCalledOnce()
-  part(false)
+  deliverPart(false)
   expect(await response).toMatchObject({ count: 7n, more: true })
 })
 
@@ -162,18 +162,18 @@ test('setting the clock back does not extend a call’s timeout', async () => {
 
 test('aborting one cached read does not abort the others', async () => {
   let release = (): void => {}
-  const answered = new Promise<void>((resolve) => {
+  const released = new Promise<void>((resolve) => {
     release = resolve
   })
-  const fetch = () => answered.then(() => Response.json({}))
+  const fetch = () => released.then(() => Response.json({}))
   const flags = connect({ url: 'http://etcd.test', session: false, fetch }).cached('flags/', {
     maxStale: 1000,
   })
   const controller = new AbortController()
-  const gone = flags.getAll({ signal: controller.signal })
+  const aborted = flags.getAll({ signal: controller.signal })
   const waiting = flags.getAll()
   controller.abort()
-  await expect(gone).rejects.toMatchObject({ code: 'CANCELLED' })
+  await expect(aborted).rejects.toMatchObject({ code: 'CANCELLED' })
   release()
   expect(await waiting).toEqual([])
 })

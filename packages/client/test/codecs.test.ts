@@ -16,20 +16,20 @@ interface Codec {
   decode(bytes: Uint8Array): unknown
 }
 
-const all = Object.entries(messages).filter(([, type]) => !Array.isArray(type)) as [
+const messageTypes = Object.entries(messages).filter(([, type]) => !Array.isArray(type)) as [
   MessageName,
   Message<Value>,
 ][]
 
 /** The fields of each `oneof`. A message has at most one of them. */
-const UNIONS = new Map<unknown, readonly string[]>([
+const ONEOFS = new Map<unknown, readonly string[]>([
   [messages.Compare, ['version', 'create_revision', 'mod_revision', 'value', 'lease']],
   ...[messages.RequestOp, messages.ResponseOp, messages.WatchRequest].map(
     (type) => [type, Object.keys(type)] as const,
   ),
 ])
 
-function anyOf([, type]: Field, depth: number): fc.Arbitrary<unknown> {
+function anyValue([, type]: Field, depth: number): fc.Arbitrary<unknown> {
   if (typeof type === 'function') return anyMessage(type(), depth - 1)
   if (typeof type === 'object') return fc.constantFrom(...type)
   const small = fc.bigInt({ min: 0n, max: 300n })
@@ -51,30 +51,30 @@ function anyOf([, type]: Field, depth: number): fc.Arbitrary<unknown> {
 
 /** Generates a message in decoded form: only nested messages and `oneof` fields may be missing. */
 function anyMessage(fields: Fields, depth: number): fc.Arbitrary<Value> {
-  const union = UNIONS.get(fields)
-  const parts = (left: string | undefined) =>
+  const oneof = ONEOFS.get(fields)
+  const parts = (chosen: string | undefined) =>
     Object.entries(fields).flatMap(([name, field]): [string, fc.Arbitrary<unknown>][] => {
       const isMessage = typeof field[1] === 'function'
       const isList = field[2] === 'list'
-      if (union?.includes(name) && name !== left) return []
+      if (oneof?.includes(name) && name !== chosen) return []
       if (isMessage && depth <= 0) return isList ? [[name, fc.constant([])]] : []
-      const one = anyOf(field, depth)
-      return [[name, isList ? fc.array(one, { maxLength: 3 }) : one]]
+      const arbitrary = anyValue(field, depth)
+      return [[name, isList ? fc.array(arbitrary, { maxLength: 3 }) : arbitrary]]
     })
   return fc
-    .constantFrom(...(union ?? [undefined]))
-    .chain((left) => fc.record(Object.fromEntries(parts(left)))) as fc.Arbitrary<Value>
+    .constantFrom(...(oneof ?? [undefined]))
+    .chain((chosen) => fc.record(Object.fromEntries(parts(chosen)))) as fc.Arbitrary<Value>
 }
 
-test.each(all)('%s', (name, message) => {
+test.each(messageTypes)('%s', (name, message) => {
   const codec = (etcd as unknown as Record<string, Codec>)[name]
   if (codec === undefined) throw new Error(`protobufjs has no message ${name}`)
   fc.assert(
     fc.property(anyMessage(message as Fields, 2), (value) => {
       const bytes = encode(message, value)
       expect(decode(message, bytes)).toEqual(value)
-      const theirs = codec.encode(codec.decode(bytes)).finish()
-      expect(decode(message, theirs)).toEqual(value)
+      const reencoded = codec.encode(codec.decode(bytes)).finish()
+      expect(decode(message, reencoded)).toEqual(value)
 
       const json = writeJSON(name, bytes)
       expect(fromJSON(message, JSON.parse(new TextDecoder().decode(json)))).toEqual(value)

@@ -165,7 +165,7 @@ export class ExpiringServer {
     socket.onSend = (data) => {
       if (this.#exhausted.has(socket)) return
       for (const { id, method, request } of decode(ClientMessage, data as Uint8Array).calls) {
-        const rpc = RPCS.find((one) => one.method === method) as Rpc
+        const rpc = RPCS.find((candidate) => candidate.method === method) as Rpc
         const more = rpc.path === 'watch' || rpc.path === 'lease/keepalive'
         const sink: Sink = {
           send: (response) => reply({ call: id, message: encode(rpc.response, response), more }),
@@ -181,7 +181,7 @@ export class ExpiringServer {
     return {
       call: (method: number, request: Uint8Array) =>
         new Promise((resolve) => {
-          const rpc = RPCS.find((one) => one.method === method) as Rpc
+          const rpc = RPCS.find((candidate) => candidate.method === method) as Rpc
           this.#serve('binding', rpc, decode(rpc.request, request), {
             send: (response) => resolve(encode(rpc.response, response)),
             expire: () => resolve(REJECTION),

@@ -58,7 +58,7 @@ beforeAll(async () => {
 })
 afterAll(() => miniflare.dispose())
 
-async function ask(path: string): Promise<unknown> {
+async function callApp(path: string): Promise<unknown> {
   const response = await fetch(`${app}/${path}`)
   return response.json()
 }
@@ -70,85 +70,89 @@ const denied = (message: RegExp) => ({
 })
 
 test('a binding works without any other configuration', async () => {
-  expect(await ask('OPEN/put/a')).toEqual({ result: 'on' })
-  expect(await ask('OPEN/txn/once')).toEqual({ result: true })
-  expect(await ask('OPEN/txn/once')).toEqual({ result: false })
-  expect(await ask('OPEN/watch/b')).toEqual({ result: '1' })
-  expect(await ask('OPEN/members')).toEqual({ result: 3 })
-  expect(await ask('OPEN/etcdLock/held')).toEqual({ result: true })
-  expect(await ask('OPEN/large/bytes')).toEqual({ result: { bytes: 3_600_000, count: 4 } })
-  const many = await Promise.all(Array.from({ length: 30 }, (_, i) => ask(`OPEN/put/many-${i}`)))
+  expect(await callApp('OPEN/put/a')).toEqual({ result: 'on' })
+  expect(await callApp('OPEN/txn/once')).toEqual({ result: true })
+  expect(await callApp('OPEN/txn/once')).toEqual({ result: false })
+  expect(await callApp('OPEN/watch/b')).toEqual({ result: '1' })
+  expect(await callApp('OPEN/members')).toEqual({ result: 3 })
+  expect(await callApp('OPEN/etcdLock/held')).toEqual({ result: true })
+  expect(await callApp('OPEN/large/bytes')).toEqual({ result: { bytes: 3_600_000, count: 4 } })
+  const many = await Promise.all(
+    Array.from({ length: 30 }, (_, i) => callApp(`OPEN/put/many-${i}`)),
+  )
   expect(many).toEqual(many.map(() => ({ result: 'on' })))
 })
 
 test('reads go to the nearest member if the client gives its location', async () => {
-  expect(await ask('OPEN/near/NA,EU,AS')).toEqual({ result: ['m1', 'm2', 'm3'] })
+  expect(await callApp('OPEN/near/NA,EU,AS')).toEqual({ result: ['m1', 'm2', 'm3'] })
 })
 
 test('isolates share cached values', async () => {
-  expect(await ask('OPEN/shared/flags')).toEqual({ result: 1 })
+  expect(await callApp('OPEN/shared/flags')).toEqual({ result: 1 })
 })
 
 test('bindings with different props or deployments share no cached values', async () => {
-  await ask('OPEN/put/plans/a')
-  expect(await ask('OPEN/cached')).toEqual({ result: 'on' })
-  expect(await ask('OTHER/cached')).toEqual({ result: null })
-  expect(await ask('SHOP/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
-  expect(await ask('TYPO/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
-  expect(await ask('ELSEWHERE/cached')).toMatchObject({ code: 'NOT_FOUND' })
+  await callApp('OPEN/put/plans/a')
+  expect(await callApp('OPEN/cached')).toEqual({ result: 'on' })
+  expect(await callApp('OTHER/cached')).toEqual({ result: null })
+  expect(await callApp('SHOP/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
+  expect(await callApp('TYPO/cached')).toMatchObject({ code: 'PERMISSION_DENIED' })
+  expect(await callApp('ELSEWHERE/cached')).toMatchObject({ code: 'NOT_FOUND' })
 })
 
 test('concurrent requests hold a lock one at a time', async () => {
-  const results = await Promise.all(Array.from({ length: 5 }, () => ask('OPEN/lock/l')))
-  expect(results.map((one) => (one as { result: number }).result).sort()).toEqual([0, 1, 2, 3, 4])
+  const results = await Promise.all(Array.from({ length: 5 }, () => callApp('OPEN/lock/l')))
+  expect(results.map((response) => (response as { result: number }).result).sort()).toEqual([
+    0, 1, 2, 3, 4,
+  ])
 })
 
 test('a binding with a prefix cannot access other keys', async () => {
-  await ask('OPEN/put/bank/a')
-  await ask('OPEN/put/shoq')
-  expect(await ask('SHOP/put/shop/a')).toEqual({ result: 'on' })
-  expect(await ask('SHOP/all/shop/')).toEqual({ result: ['shop/a'] })
-  expect(await ask('SHOP/watch/shop/b')).toEqual({ result: '1' })
-  expect(await ask('SHOP/lock/shop/l')).toEqual({ result: 0 })
-  expect(await ask('SHOP/etcdLock/shop/m')).toEqual({ result: true })
-  const refused = denied(/can only access keys with the prefix "shop\/"/)
+  await callApp('OPEN/put/bank/a')
+  await callApp('OPEN/put/shoq')
+  expect(await callApp('SHOP/put/shop/a')).toEqual({ result: 'on' })
+  expect(await callApp('SHOP/all/shop/')).toEqual({ result: ['shop/a'] })
+  expect(await callApp('SHOP/watch/shop/b')).toEqual({ result: '1' })
+  expect(await callApp('SHOP/lock/shop/l')).toEqual({ result: 0 })
+  expect(await callApp('SHOP/etcdLock/shop/m')).toEqual({ result: true })
+  const outsidePrefix = denied(/can only access keys with the prefix "shop\/"/)
   for (const path of [
     ...['get/bank/a', 'get/shop', 'put/bank/b', 'delete/', 'delete/sh', 'all/', 'all/bank/'],
     ...['from/shop/a', 'from/', 'txn/bank/c', 'nested/bank/c', 'compare/bank/a'],
     ...['watch/bank/a', 'listen/bank/a', 'listen/', 'lock/bank/l', 'etcdLock/bank/l', 'members'],
   ])
-    expect([path, await ask(`SHOP/${path}`)]).toEqual([path, refused])
-  expect(await ask('OPEN/all/bank/')).toEqual({ result: ['bank/a'] })
+    expect([path, await callApp(`SHOP/${path}`)]).toEqual([path, outsidePrefix])
+  expect(await callApp('OPEN/all/bank/')).toEqual({ result: ['bank/a'] })
 })
 
 test('a response exposes no bytes of concurrent responses to other callers', async () => {
   const secret = 'a-secret-of-the-bank'
-  await ask(`OPEN/put/${secret}`)
-  const others = Promise.all(Array.from({ length: 20 }, () => ask(`OPEN/get/${secret}`)))
-  const { result } = (await ask('SHOP/memory/shop/none')) as { result: string }
+  await callApp(`OPEN/put/${secret}`)
+  const others = Promise.all(Array.from({ length: 20 }, () => callApp(`OPEN/get/${secret}`)))
+  const { result } = (await callApp('SHOP/memory/shop/none')) as { result: string }
   await others
   expect(result).not.toContain(secret)
 })
 
 test('a binding with a prefix cannot revoke or inspect a lease of other keys', async () => {
-  const { result: others } = (await ask('OPEN/leased/bank/l')) as { result: string }
-  const { result: own } = (await ask('SHOP/leased/shop/l')) as { result: string }
-  const refused = denied(/can only access keys with the prefix "shop\/"/)
-  expect(await ask(`SHOP/revoke/${others}`)).toEqual(refused)
-  expect(await ask(`SHOP/keysOf/${others}`)).toEqual(refused)
-  expect(await ask('OPEN/get/bank/l')).toEqual({ result: 'on' })
-  expect(await ask(`SHOP/keysOf/${own}`)).toEqual({ result: ['shop/l'] })
-  expect(await ask(`SHOP/revoke/${own}`)).toEqual({ result: 'revoked' })
-  expect(await ask('SHOP/get/shop/l')).toEqual({ result: null })
+  const { result: others } = (await callApp('OPEN/leased/bank/l')) as { result: string }
+  const { result: own } = (await callApp('SHOP/leased/shop/l')) as { result: string }
+  const outsidePrefix = denied(/can only access keys with the prefix "shop\/"/)
+  expect(await callApp(`SHOP/revoke/${others}`)).toEqual(outsidePrefix)
+  expect(await callApp(`SHOP/keysOf/${others}`)).toEqual(outsidePrefix)
+  expect(await callApp('OPEN/get/bank/l')).toEqual({ result: 'on' })
+  expect(await callApp(`SHOP/keysOf/${own}`)).toEqual({ result: ['shop/l'] })
+  expect(await callApp(`SHOP/revoke/${own}`)).toEqual({ result: 'revoked' })
+  expect(await callApp('SHOP/get/shop/l')).toEqual({ result: null })
 })
 
 test('a binding with a prefix cannot attach keys to a foreign lease or renew it', async () => {
-  const { result: foreign } = (await ask('OPEN/leased/bank/m')) as { result: string }
-  const { result: own } = (await ask('SHOP/leased/shop/n')) as { result: string }
+  const { result: foreign } = (await callApp('OPEN/leased/bank/m')) as { result: string }
+  const { result: own } = (await callApp('SHOP/leased/shop/n')) as { result: string }
   const rejected = expect.stringMatching(/can only access keys with the prefix "shop\/"/)
-  expect(await ask(`SHOP/useLease/${foreign}`)).toEqual({ result: Array(7).fill(rejected) })
-  expect(await ask(`OPEN/keysOf/${foreign}`)).toEqual({ result: ['bank/m'] })
-  expect(await ask(`SHOP/useLease/${own}`)).toEqual({ result: Array(7).fill('done') })
+  expect(await callApp(`SHOP/useLease/${foreign}`)).toEqual({ result: Array(7).fill(rejected) })
+  expect(await callApp(`OPEN/keysOf/${foreign}`)).toEqual({ result: ['bank/m'] })
+  expect(await callApp(`SHOP/useLease/${own}`)).toEqual({ result: Array(7).fill('done') })
 })
 
 test('rejects a binding without a user if the deployment requires authentication', async () => {
@@ -156,46 +160,46 @@ test('rejects a binding without a user if the deployment requires authentication
     /this deployment requires authentication\. Set user in the binding's props/,
   )
   for (const path of ['get/a', 'put/a', 'watch/a', 'etcdLock/a', 'members'])
-    expect([path, await ask(`NO_USER/${path}`)]).toEqual([path, authRequired])
+    expect([path, await callApp(`NO_USER/${path}`)]).toEqual([path, authRequired])
 })
 
 test('a binding with a user has that user’s permissions', async () => {
-  const closed = await miniflare.getWorker('secured')
+  const secured = await miniflare.getWorker('secured')
   const fetch = (url: string, init?: RequestInit) =>
-    closed.fetch(url, init as never) as unknown as Promise<Response>
+    secured.fetch(url, init as never) as unknown as Promise<Response>
   const url = 'https://quorate.example.com'
   const authorization = `Basic ${btoa(`root:${password}`)}`
-  const made = await fetch(`${url}/clusters/default`, {
+  const created = await fetch(`${url}/clusters/default`, {
     method: 'POST',
     headers: { authorization },
   })
-  expect(made.status).toBe(200)
-  expect(await ask('ANN/get/a')).toMatchObject({ code: 'PERMISSION_DENIED' })
+  expect(created.status).toBe(200)
+  expect(await callApp('ANN/get/a')).toMatchObject({ code: 'PERMISSION_DENIED' })
 
-  const owner = connect({ url, username: 'root', password, fetch, session: false })
-  await owner.call(UserAdd, { name: 'ann', password })
-  await owner.call(RoleAdd, { name: 'writer' })
+  const admin = connect({ url, username: 'root', password, fetch, session: false })
+  await admin.call(UserAdd, { name: 'ann', password })
+  await admin.call(RoleAdd, { name: 'writer' })
   const [key, range_end] = ['a', 'b'].map((text) => new TextEncoder().encode(text))
   const perm = { permType: 'READWRITE', key, range_end } as const
-  await owner.call(RoleGrantPermission, { name: 'writer', perm })
-  await owner.call(UserGrantRole, { user: 'ann', role: 'writer' })
-  expect(await ask('ANN/put/a')).toEqual({ result: 'on' })
-  expect(await ask('ANN/watch/a')).toEqual({ result: '1' })
-  expect(await ask('ANN/put/b')).toEqual(denied(/permission denied/))
-  expect(await ask('ANN/listen/b')).toEqual(denied(/permission denied/))
+  await admin.call(RoleGrantPermission, { name: 'writer', perm })
+  await admin.call(UserGrantRole, { user: 'ann', role: 'writer' })
+  expect(await callApp('ANN/put/a')).toEqual({ result: 'on' })
+  expect(await callApp('ANN/watch/a')).toEqual({ result: '1' })
+  expect(await callApp('ANN/put/b')).toEqual(denied(/permission denied/))
+  expect(await callApp('ANN/listen/b')).toEqual(denied(/permission denied/))
 
   // The props name a cluster that does not exist. Unauthenticated clients must not learn that, but
   // the binding's author needs to.
-  expect(await ask('LOST/get/a')).toMatchObject({ code: 'NOT_FOUND' })
-  expect(await ask('LOST/watch/a')).toMatchObject({ code: 'NOT_FOUND' })
+  expect(await callApp('LOST/get/a')).toMatchObject({ code: 'NOT_FOUND' })
+  expect(await callApp('LOST/watch/a')).toMatchObject({ code: 'NOT_FOUND' })
 
   // Even with root's token, the binding acts as ann.
-  const { token } = await owner.call(Authenticate, { name: 'root', password })
-  expect(await ask(`ANN/login/${token}`)).toEqual({ result: 'etcdserver: permission denied' })
+  const { token } = await admin.call(Authenticate, { name: 'root', password })
+  expect(await callApp(`ANN/login/${token}`)).toEqual({ result: 'etcdserver: permission denied' })
 })
 
 test('a Worker cannot forge its identity or permissions over a binding', async () => {
-  expect(await ask('NO_USER/forged')).toEqual({
+  expect(await callApp('NO_USER/forged')).toEqual({
     result: Array.from({ length: 8 }, () => ({
       code: 7,
       text: expect.stringMatching(/Set user in the binding's props/),
@@ -209,16 +213,16 @@ test('a Worker cannot forge its identity or permissions over a binding', async (
     reason: expect.any(String),
     unknown: false,
   })
-  const { result } = (await ask('SHOP/forged')) as { result: unknown[] }
+  const { result } = (await callApp('SHOP/forged')) as { result: unknown[] }
   expect(result).toEqual([7, 3, 3, 3, 13, 12, 12, 7].map(rejection))
 })
 
 test('a misconfigured binding reports what is wrong', async () => {
-  expect(await ask('BAD_CLUSTER/get/a')).toEqual(denied(/cluster must be/))
+  expect(await callApp('BAD_CLUSTER/get/a')).toEqual(denied(/cluster must be/))
   for (const path of ['get/a', 'watch/a'])
-    expect(await ask(`TYPO/${path}`)).toEqual(denied(/unknown field "prefx"/))
-  expect(await ask('ELSEWHERE/get/a')).toMatchObject({ code: 'NOT_FOUND' })
-  expect(await ask('NO_ENTRYPOINT/get/a')).toEqual({
+    expect(await callApp(`TYPO/${path}`)).toEqual(denied(/unknown field "prefx"/))
+  expect(await callApp('ELSEWHERE/get/a')).toMatchObject({ code: 'NOT_FOUND' })
+  expect(await callApp('NO_ENTRYPOINT/get/a')).toEqual({
     code: 'UNIMPLEMENTED',
     message: 'the binding needs the entrypoint QuorateBinding',
   })
