@@ -186,7 +186,7 @@ describe('a deleted cluster', () => {
       unknown: true,
     }
     expect(waiting.response).toMatchObject(deleted)
-    expect(socket.received.at(-1)).toContain('prod was deleted')
+    expect(socket.received.at(-1)).toContain('cluster \\"prod\\" was deleted')
     expect(socket.closed).not.toBeNull()
   })
 
