@@ -108,7 +108,10 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
   expect((await ask(at('b'), 'DELETE')).body).toEqual({ name: 'b', state: 'deleted' })
   for (const watch of [watches[1], posted[1]] as RawWatch[]) {
     expect(
-      await waitFor(() => watch.received().some((text) => text.includes('b was deleted')), WAIT_MS),
+      await waitFor(
+        () => watch.received().some((text) => text.includes('\\"b\\" was deleted')),
+        WAIT_MS,
+      ),
       'told why',
     ).toBe(true)
   }
