@@ -1,4 +1,4 @@
-/** An app's Worker with bindings to Quorate, each with props of its own. */
+/** An app Worker with several bindings to Quorate, each with different props. */
 import { env } from 'cloudflare:workers'
 import { scopeOfBinding } from '../../src/binding.ts'
 import { openSession } from '../../src/binding-calls.ts'
@@ -15,7 +15,7 @@ import {
 import { Session } from '../../src/session.ts'
 
 const bindings = env as unknown as Readonly<Record<string, Binding>>
-const clients = new Map(Object.entries(bindings).map(([name, one]) => [name, connect(one)]))
+const clients = new Map(Object.entries(bindings).map(([name, binding]) => [name, connect(binding)]))
 
 type Route = (q: Client, key: string, binding: Binding) => Promise<unknown>
 
@@ -46,7 +46,7 @@ const routes: Readonly<Record<string, Route>> = {
   },
   nested: (q, key) => q.txn().then(op.put('shop/a', '1'), op.put(key, '1')).commit(),
   compare: (q, key) => q.if(key, 'version', '>', 0).then(op.put('shop/a', '1')).commit(),
-  /** Puts the key with a lease that goes on without its maker, and tells the lease's id. */
+  /** Puts the key with a lease that outlives this request, and returns the lease ID. */
   async leased(q, key) {
     const { id } = await q.lease(60)
     await q.put(key, 'on', { lease: id })
@@ -70,7 +70,9 @@ const routes: Readonly<Record<string, Route>> = {
       q.call(Campaign, { name: name('election'), lease }),
       renewTogether(binding, lease),
     ])
-    return outcomes.map((one) => (one.status === 'fulfilled' ? 'done' : one.reason.message))
+    return outcomes.map((result) =>
+      result.status === 'fulfilled' ? 'done' : result.reason.message,
+    )
   },
   /** Reads `plans/a` through a shared cache that has the same name for every binding. */
   cached: (q) => q.cached('plans/', { maxStale: 600_000, shared: 'flags' }).get('plans/a').text(),
@@ -90,7 +92,7 @@ const routes: Readonly<Record<string, Route>> = {
   async listen(q, key) {
     const watcher = q.watch(key)
     await watcher.started
-    return 'it listens'
+    return 'watch started'
   },
   async lock(q, key) {
     await using lock = await q.lock(key, { ttl: 5 })
@@ -112,7 +114,7 @@ const routes: Readonly<Record<string, Route>> = {
     return { bytes, count }
   },
   members: async (q) => (await q.call(MemberList, {})).members.length,
-  /** The names of the members that answer who is on these continents. */
+  /** For each continent, returns the name of the member that serves a client located there. */
   async near(q, continents, binding) {
     const { members } = await q.call(MemberList, {})
     const request = { key: new TextEncoder().encode('a'), serializable: true }
@@ -123,7 +125,10 @@ const routes: Readonly<Record<string, Route>> = {
       }),
     )
   },
-  /** The calls of twenty isolates that read the same flag a thousand times, one after the other. */
+  /**
+   * Simulates twenty isolates in turn, each reading a flag a thousand times. Returns the number of
+   * calls.
+   */
   async shared(q, key, binding) {
     await q.put(`${key}/a`, 'on')
     let calls = 0
@@ -138,11 +143,13 @@ const routes: Readonly<Record<string, Route>> = {
     for (let isolate = 0; isolate < 20; isolate++) {
       const flags = connect(counted).cached(`${key}/`, { maxStale: 60_000, shared: key })
       for (let i = 0; i < 1000; i++)
-        if ((await flags.get(`${key}/a`).text()) !== 'on') return 'it is on'
+        if ((await flags.get(`${key}/a`).text()) !== 'on') return 'wrong value'
     }
     return calls
   },
-  /** All that an app finds in the memory of its answers, asked for while others ask. */
+  /**
+   * Returns the entire buffers that back twenty concurrent responses, to check for leaked bytes.
+   */
   async memory(_, key, binding) {
     const { call } = binding as unknown as { call(...args: unknown[]): Promise<Uint8Array> }
     const bytes = new TextEncoder().encode(key)
@@ -150,7 +157,7 @@ const routes: Readonly<Record<string, Route>> = {
     const responses = await Promise.all(Array.from({ length: 20 }, () => call(1, range)))
     return responses.map(({ buffer }) => new TextDecoder().decode(new Uint8Array(buffer))).join('')
   },
-  /** What a Worker may send that is none of the client's. */
+  /** Sends calls that the real client never would, and returns the responses. */
   async forged(_, __, binding) {
     const { call } = binding as unknown as { call(...args: unknown[]): Promise<unknown> }
     const range = Uint8Array.of(10, 1, 97)
@@ -172,7 +179,7 @@ const routes: Readonly<Record<string, Route>> = {
     ]
     return responses.map((response) => (response instanceof Uint8Array ? 'done' : response))
   },
-  /** Reads `b` in a session that is opened as, and then told to speak for, somebody else. */
+  /** Reads `b` in a session whose URL, headers and token all claim a different identity. */
   async login(_, token, binding) {
     const url = 'http://localhost/clusters/other/v3/session?user=root'
     const headers = { upgrade: 'websocket', authorization: token, 'quorate-cluster': 'other' }

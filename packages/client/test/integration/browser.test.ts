@@ -1,4 +1,4 @@
-/** The client in a real browser: calls, watches and locks, from a page of another origin. */
+/** The client in a real browser: calls, watches and locks from a cross-origin page. */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { fileURLToPath } from 'node:url'

@@ -32,7 +32,7 @@ describe.each(clusters)('$name', ({ start }) => {
     }
   }
 
-  test('values are read again only if they have changed', async () => {
+  test('reads values again only if they have changed', async () => {
     const readAfter = reader('n/')
     expect(await readAfter(0)).toEqual({ entries: [], calls: ['range'] })
     expect(await readAfter(0.6)).toEqual({ entries: [], calls: ['txn'] })

@@ -1,4 +1,4 @@
-/** Locks, elections, transactions as code, mirrors. */
+/** Locks, elections, software transactional memory (`stm`) and mirrors. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { type Client, connect, type Entry, type Mirror, op } from '../../src/index.ts'
@@ -6,7 +6,7 @@ import { LeaseRevoke, Lock } from '../../src/rpc.ts'
 import { type Server, ways } from './servers.ts'
 import { Wire } from './wire.ts'
 
-describe.each(ways)('$name by $way', ({ start, options }) => {
+describe.each(ways)('$name via $transport', ({ start, options }) => {
   let server: Server
   let q: Client
   beforeAll(async () => {
@@ -25,7 +25,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
   }
 
   describe('a lock', () => {
-    test('has one holder at a time, in the order in which they came', async () => {
+    test('has one holder at a time, in arrival order', async () => {
       const order: number[] = []
       const fences: bigint[] = []
       let holders = 0
@@ -34,7 +34,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
         expect(++holders).toBe(1)
         order.push(i)
         fences.push(lock.fence)
-        // Holds the lock for a round trip, in which a second holder would get in.
+        // Hold the lock for a round trip, which gives a second holder time to show up.
         await q.put('one-holder', String(i))
         holders--
       }
@@ -50,10 +50,10 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(fences).toEqual([...fences].sort((a, b) => Number(a - b)))
     })
 
-    test('guards writes: who has lost it writes nothing more', async () => {
+    test('fences off writes from a holder that has lost it', async () => {
       const lock = await q.lock('guarded')
       await q.put('report', '1', { if: lock.guard() })
-      // As after a long pause: the lease is gone, and its holder has not heard of it.
+      // Simulate a long pause: the lease is gone, but its holder has not noticed yet.
       await q.call(LeaseRevoke, { ID: lock.lease.id })
       await using next = await q.lock('guarded')
       expect(next.fence).toBeGreaterThan(lock.fence)
@@ -66,7 +66,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(await q.tryLock('guarded')).toBeNull()
     })
 
-    test('is taken at once or not at all, if one does not want to wait', async () => {
+    test('tryLock acquires it immediately or returns null', async () => {
       const first = await q.tryLock('try')
       expect(first).not.toBeNull()
       expect(await q.tryLock('try')).toBeNull()
@@ -76,7 +76,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       await second?.release()
     })
 
-    test('is not got by who gave up waiting, and goes on to the next', async () => {
+    test('skips waiters that timed out or were aborted', async () => {
       const first = await q.lock('given-up')
       await expect(q.lock('given-up', { timeout: 300 })).rejects.toMatchObject({
         code: 'DEADLINE_EXCEEDED',
@@ -94,14 +94,14 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(await q.count({ prefix: 'given-up/' })).toBe(1)
     })
 
-    test('is nobody’s where it was given up while a lease that goes on entered its queue', async () => {
+    test('is released if the caller aborts after its key was queued under a shared lease', async () => {
       const controller = new AbortController()
       const giving = connect({
         url: server.url,
         session: false,
         fetch: async (url, init) => {
           const response = await fetch(url, init)
-          // The cluster has done it, and the client has not heard of that yet.
+          // The cluster has committed the transaction, but the client has not seen the response.
           if (url.endsWith('/txn')) controller.abort()
           return response
         },
@@ -115,7 +115,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(lock.lost.aborted).toBe(false)
     })
 
-    test('is the same as etcd’s own', async () => {
+    test('interoperates with etcd’s Lock RPC', async () => {
       const { key } = await q.call(Lock, {
         name: bytes('shared'),
         lease: (await q.lease(10)).id,
@@ -126,7 +126,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(lock.fence).toBeGreaterThan(0n)
     })
 
-    test('may be held with a lease that goes on, and taken by it twice', async () => {
+    test('can use the caller’s lease, is reentrant for that lease, and does not revoke it', async () => {
       await using lease = await q.lease(10)
       const lock = await q.lock('own-lease', { lease })
       expect((await q.lock('own-lease', { lease })).fence).toBe(lock.fence)
@@ -136,7 +136,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     })
   })
 
-  test('an election has one leader, whom the others see', async () => {
+  test('an election has one leader, which observers see', async () => {
     const election = q.election('scheduler')
     expect(await election.leader()).toBeNull()
     const seen: (string | undefined)[] = []
@@ -160,8 +160,8 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     await observed
   })
 
-  describe('a transaction as code', () => {
-    test('loses no update, however many run at once', async () => {
+  describe('stm', () => {
+    test('loses no update under contention', async () => {
       await q.put('stock', '0')
       const add = () =>
         q.stm(async (tx) => {
@@ -174,7 +174,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(before.sort((a, b) => a - b)).toEqual(Array.from({ length: 12 }, (_, i) => i))
     })
 
-    test('sees one moment where it reads several keys at once and writes nothing', async () => {
+    test('reads a consistent snapshot in a read-only transaction with concurrent gets', async () => {
       let isOver = false
       const write = async () => {
         for (let i = 0; !isOver; i++)
@@ -192,7 +192,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       await writing
     })
 
-    test('sees one moment, and its own writes', async () => {
+    test('reads a consistent snapshot and its own writes', async () => {
       await q.txn().then().commit()
       const s = q.namespace('moment/')
       await s.put('a', '1')
@@ -227,7 +227,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       return mirror
     }
 
-    test('has what the cluster has, and follows it', async () => {
+    test('loads the current keys and follows changes', async () => {
       await q.put('flags/dark', 'on')
       await q.put('flags/beta', 'off')
       const told: string[] = []
@@ -244,7 +244,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
       expect(told.slice(-2)).toEqual(['flags/dark', 'flags/beta'])
     })
 
-    test('reads anew where history was compacted while it was cut off', async () => {
+    test('reloads if history was compacted while it was disconnected', async () => {
       const { wire, q: far } = await throughWire()
       await q.put('cut/a', '1')
       await q.put('cut/b', '1')

@@ -1,4 +1,4 @@
-/** The examples do what their READMEs say, in workerd, as their own configurations start them. */
+/** Runs each example in workerd with its own configuration, and checks the claims in its README. */
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import net from 'node:net'
@@ -27,12 +27,12 @@ beforeAll(() => {
 const started: { close(): Promise<void> }[] = []
 afterAll(() => Promise.all(started.map((server) => server.close())))
 
-/** Starts what `npm run example -- …` starts, until the last test is over. */
+/** Starts the same Workers as `npm run example -- …`. They stop after the last test. */
 async function start(...configs: readonly string[]) {
   const server = createTestHarness({ root, workers: configs.map((configPath) => ({ configPath })) })
   started.push(server)
   const { url } = await server.listen()
-  /** As `curl` does it. */
+  /** Sends a request and returns the response body. */
   const curl = async (path: string, method = 'GET', body?: string) => {
     const response = await fetch(new URL(path, url), { method, ...(body && { body }) })
     return response.text()
@@ -41,7 +41,7 @@ async function start(...configs: readonly string[]) {
 }
 
 test.each(['embedded', 'discovery'])(
-  '%s: a lock does not go to a caller who has gone while it waited',
+  '%s: a lock is not granted to a waiter that has disconnected',
   async (example) => {
     const folder = join(root, 'examples', example)
     const { compatibility_flags: flags = [] } = parse(
@@ -49,7 +49,7 @@ test.each(['embedded', 'discovery'])(
     )
     const { config } = workerWithMembers('app', join(folder, 'index.ts'), {})
     const workers = [{ config: { ...config, compatibilityFlags: flags } }]
-    // Not by wrangler's own server, which does not pass on that a caller has gone.
+    // Use Miniflare directly, because wrangler's dev server does not propagate disconnects.
     const miniflare = new Miniflare({ telemetry: { enabled: false }, workers } as never)
     onTestFinished(() => miniflare.dispose())
     const { hostname, port, host, origin } = await miniflare.ready
@@ -78,7 +78,7 @@ test.each(['embedded', 'discovery'])(
   },
 )
 
-test('embedded: counts every visit once, and serves the API below its path', async () => {
+test('embedded: counts every visit once, and serves the API under its path prefix', async () => {
   const { url, curl } = await start('examples/embedded/wrangler.toml')
   const visit = () => curl('/home')
   expect(await visit()).toBe('Visit 1 of /home\n')
@@ -89,7 +89,7 @@ test('embedded: counts every visit once, and serves the API below its path', asy
   const call = { method: 'POST', body }
   const response = await fetch(`${url}/quorate/v3/kv/range`, call)
   expect(await response.json()).toMatchObject({ kvs: [{ value: btoa('6') }] })
-  // A redirect stays below the path.
+  // A redirect stays under the path prefix.
   expect(await (await fetch(`${url}/quorate/v3//kv/range`, call)).json()).toMatchObject({
     kvs: [{ value: btoa('6') }],
   })
@@ -102,7 +102,7 @@ test('embedded: counts every visit once, and serves the API below its path', asy
     expect(entry?.text()).toBe('7')
     break
   }
-  // As deployed, where nobody has said who gets in.
+  // With no access control configured, as in a fresh deployment, other origins are rejected.
   const stranger = await fetch(`${url}/quorate/v3/kv/range`, {
     ...call,
     headers: { origin: 'https://example.com' },
@@ -110,8 +110,8 @@ test('embedded: counts every visit once, and serves the API below its path', asy
   expect(stranger.status).toBe(403)
 })
 
-// These wait for real time to pass, so they run at once. They all start first, because starting
-// takes enough CPU time to cost another example its lease.
+// These tests wait for real time to pass, so they run concurrently. All examples start first,
+// because starting one takes enough CPU time to cost another its lease.
 describe.concurrent('over time', () => {
   type Example = Awaited<ReturnType<typeof start>>
   let flags: Example
@@ -123,7 +123,7 @@ describe.concurrent('over time', () => {
     election = await start('examples/election/wrangler.toml', 'wrangler.toml')
   }, 300_000)
 
-  test('flags: answers what a flag is, two seconds after a change at the latest', async () => {
+  test('flags: serves a changed flag within two seconds', async () => {
     const { curl } = flags
     expect(await curl('/dark')).toBe('off\n')
     await curl('/dark', 'PUT', 'on')
@@ -132,11 +132,11 @@ describe.concurrent('over time', () => {
     expect(await curl('/dark')).toBe('on\n')
   })
 
-  test('cron: one run writes at a time, and one that has lost the lock is refused', async () => {
+  test('cron: one run writes at a time, and a run that lost the lock is rejected', async () => {
     const { server, curl } = cron
     await server.getWorker().scheduled({ cron: '0 3 * * *' })
     expect(await curl('/')).toMatch(/^Report: written by run \d+\n$/)
-    // Either may come first: that one takes its time, and the other one answers at once.
+    // Whichever run gets the lock takes 6 s. The other returns immediately.
     const runs = [curl('/run?seconds=6'), curl('/run?seconds=6')]
     expect(await Promise.race(runs)).toMatch(/^Skipped/)
     await curl('/expire')
@@ -146,7 +146,7 @@ describe.concurrent('over time', () => {
     expect(await curl('/')).toBe(report)
   })
 
-  test('election: another object leads when the leader is gone', async ({ expect }) => {
+  test('election: another object takes over when the leader stops', async ({ expect }) => {
     const { curl } = election
     const status = () => curl('/')
     await curl('/ann', 'POST')
@@ -158,7 +158,7 @@ describe.concurrent('over time', () => {
 })
 
 // Runs alone: its servers exit if they cannot renew their 3 s lease in time.
-test('discovery: the gateway finds servers while they live', async () => {
+test('discovery: the gateway routes only to live servers', async () => {
   const { url, curl } = await start('examples/discovery/wrangler.toml')
   expect(await curl('/hello')).toBe('No servers for hello\n')
   const servers = [1, 2].map(() => {
@@ -175,7 +175,7 @@ test('discovery: the gateway finds servers while they live', async () => {
   await expect.poll(all, { interval: 500 }).toEqual(new Set([second]))
 })
 
-test('live: a page shows what is configured, and every change', async () => {
+test('live: a page shows the current configuration and every change', async () => {
   const { url, curl } = await start('examples/live/wrangler.toml', 'wrangler.toml')
   await curl('/greeting', 'PUT', 'Hello')
   const chrome = await launchBrowser()

@@ -1,4 +1,4 @@
-/** What becomes of calls when endpoints, wires and tokens fail. */
+/** Failover, lost responses and token expiry, against real servers. */
 import { afterAll, beforeAll, describe, expect, type TestContext, test, vi } from 'vitest'
 import { type ConnectOptions, connect } from '../../src/index.ts'
 import { AuthEnable, RoleAdd, UserAdd, UserGrantRole } from '../../src/rpc.ts'
@@ -8,7 +8,10 @@ import { Wire } from './wire.ts'
 
 vi.setConfig({ maxConcurrency: 20 })
 
-/** Not a port that was free a moment ago: a wire or an etcd may be given that one. */
+/**
+ * A fixed port on which nothing listens. A recently freed port could be reassigned to a wire or an
+ * etcd.
+ */
 const NOBODY = 'http://127.0.0.1:2'
 
 async function wireTo({ url }: Server, { onTestFinished }: TestContext): Promise<Wire> {
@@ -24,7 +27,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
   })
   afterAll(() => server.stop())
 
-  test('where one endpoint is down the next is asked, for writes too', async () => {
+  test('reads and writes fail over if an endpoint is down', async () => {
     const asked: string[] = []
     const noted: ConnectOptions['fetch'] = (url, init) => {
       asked.push(new URL(url).origin)
@@ -34,27 +37,27 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     await q.put('failover', '1')
     const other = connect({ urls: [NOBODY, server.url] })
     expect(await other.get('failover').text()).toBe('1')
-    // It stays with the one that has answered.
+    // The client sticks with the endpoint that responded.
     asked.length = 0
     await q.get('failover')
     expect(asked).toEqual([new URL(server.url).origin])
   })
 
-  test('an endpoint that says nothing is left after a third of the time', async (context) => {
+  test('fails over from a silent endpoint after a third of the timeout', async (context) => {
     const wire = await wireTo(server, context)
     wire.state = 'silent'
-    // The endpoint that answers has a third too, and needs it on a busy machine.
+    // The working endpoint also gets a third of the timeout, and needs it on a busy machine.
     const client = () => connect({ urls: [wire.url, server.url], timeout: 9000 })
     const write = async () => {
       if (name === 'Quorate') return client().put('silent', '1')
-      // An etcd may have done it, and knows no names of requests.
+      // etcd has no idempotency keys, so a write that it may have applied cannot be retried.
       const error = await rejection(client().put('silent', '1', { timeout: 1500 }))
       return expect(error.outcome).toBe('unknown')
     }
     await Promise.all([client().get('silent'), write()])
   })
 
-  test('a write whose answer is lost is done once, or its outcome is unknown', async (context) => {
+  test('a write whose response is lost is applied once, or reports an unknown outcome', async (context) => {
     const { expect } = context
     const wire = await wireTo(server, context)
     const q = connect({ url: wire.url })
@@ -62,7 +65,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     await q.get('lost')
     wire.state = 'deaf'
     const call = q.put('lost', 'x')
-    // Others may see the key before the answer has come to the wire.
+    // Other clients may see the key before the response has reached the wire.
     await expect.poll(() => wire.losses).toBeGreaterThan(0)
     await expect.poll(() => direct.get('lost')).not.toBeNull()
     wire.state = 'open'
@@ -89,32 +92,33 @@ describe.concurrent.each(clusters)('$name with auth', ({ name, start }) => {
   })
   afterAll(() => server.stop())
 
-  /** A client whose calls are counted, and whose tokens can be spoilt on the way. */
+  /** Creates a client that counts its logins and can corrupt the token of its next request. */
   function watched(options: ConnectOptions) {
-    const seen = { logins: 0, spoilt: false }
+    const seen = { logins: 0, corruptNextToken: false }
     const counted: ConnectOptions['fetch'] = (url, init) => {
       if (url.endsWith('/authenticate')) seen.logins++
       const headers = new Headers(init.headers)
-      if (seen.spoilt && headers.has('authorization')) headers.set('authorization', 'old.1')
-      seen.spoilt = false
+      if (seen.corruptNextToken && headers.has('authorization'))
+        headers.set('authorization', 'old.1')
+      seen.corruptNextToken = false
       return fetch(url, { ...init, headers })
     }
     return { seen, q: connect({ url: server.url, fetch: counted, ...options }) }
   }
 
-  test('logs in once, and again when its token has ended', async () => {
+  test('logs in once, and again when its token is rejected', async () => {
     const { q, seen } = watched({ username: 'root', password })
     await Promise.all([q.put('a', '1'), q.get('a'), q.get('b')])
     expect(seen.logins).toBe(1)
-    seen.spoilt = true
+    seen.corruptNextToken = true
     expect(await q.get('a').text()).toBe('1')
     expect(seen.logins).toBe(2)
-    seen.spoilt = true
+    seen.corruptNextToken = true
     await q.put('a', '2')
     expect((await q.get('a'))?.version).toBe(2)
   })
 
-  test('a token may come from elsewhere, and its source is asked again', async () => {
+  test('accepts an external token, and calls a token provider again after a rejection', async () => {
     const response = await fetch(`${server.url}/v3/auth/authenticate`, {
       method: 'POST',
       body: JSON.stringify({ name: 'root', password }),
@@ -122,18 +126,18 @@ describe.concurrent.each(clusters)('$name with auth', ({ name, start }) => {
     const { token } = (await response.json()) as { token: string }
     const { q, seen } = watched({ token })
     await q.get('a')
-    seen.spoilt = true
+    seen.corruptNextToken = true
     expect((await rejection(q.get('a'))).code).toBe('UNAUTHENTICATED')
-    const asked: string[] = []
+    const issued: string[] = []
     const source = () => {
-      asked.push(token)
-      return asked.length === 1 ? 'old.1' : token
+      issued.push(token)
+      return issued.length === 1 ? 'old.1' : token
     }
     await watched({ token: source }).q.get('a')
-    expect(asked.length).toBe(2)
+    expect(issued.length).toBe(2)
   })
 
-  test('a wrong password is refused at once', async () => {
+  test('does not retry a wrong password', async () => {
     const { q, seen } = watched({ username: 'root', password: 'wrong' })
     const error = await rejection(q.get('a'))
     expect([error.code, error.outcome]).toEqual(['INVALID_ARGUMENT', 'not done'])

@@ -1,16 +1,16 @@
-/** Reading and writing, against each kind of server. */
+/** Reads and writes against each kind of server. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Client, connect, op } from '../../src/index.ts'
 import { MemberList } from '../../src/rpc.ts'
 import { rejection } from './rejection.ts'
 import { type Server, ways } from './servers.ts'
 
-describe.each(ways)('$name by $way', ({ start, options }) => {
+describe.each(ways)('$name via $transport', ({ start, options }) => {
   let server: Server
   let q: Client
   let spaces = 0
 
-  /** A part of the key space for one test. */
+  /** Returns a fresh namespace for one test. */
   const space = () => q.namespace(`test-${++spaces}/`)
 
   beforeAll(async () => {
@@ -22,7 +22,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     return server.stop()
   })
 
-  test('a key that was put is there, and one that was not is null', async () => {
+  test('get returns a key that was put, and null for a missing key', async () => {
     const s = space()
     const { revision } = await s.put('flags/dark', 'on')
     const flag = await s.get('flags/dark')
@@ -38,7 +38,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(s.revision).toBeGreaterThanOrEqual(revision)
   })
 
-  test('a value comes as text or JSON in one line', async () => {
+  test('get can decode a value as text or JSON', async () => {
     const s = space()
     await s.put('limits', '{"cpu":2}')
     expect(await s.get('limits').json<{ cpu: number }>()).toEqual({ cpu: 2 })
@@ -47,7 +47,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(await s.get('nothing').json()).toBeNull()
   })
 
-  test('keys and values are any bytes, of any length', async () => {
+  test('keys and values can be binary, large or empty', async () => {
     const s = space()
     const value = Uint8Array.from({ length: 300_000 }, (_, i) => (i * 7) & 255)
     await s.put(Uint8Array.of(0, 255, 128), value)
@@ -58,7 +58,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(await s.get('empty').text()).toBe('')
   })
 
-  test('many keys come in one answer or in pages, and a namespace sees its own alone', async () => {
+  test('reads ranges in one response or in pages, limited to the namespace', async () => {
     const s = space()
     await q.put('zzz-outside', 'x')
     const names = Array.from({ length: 25 }, (_, i) => `k${String(i).padStart(2, '0')}`)
@@ -85,7 +85,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     for await (const page of s.list({ prefix: 'k' }, { pageSize: 10 }).pages()) {
       pages.push(page.length)
       listed.push(...page.map(({ key }) => key))
-      // What comes meanwhile is not in the list: all of it is as of one revision.
+      // The list omits this key because all pages are read at the same revision.
       await s.put('k24x', 'late')
     }
     expect(pages).toEqual([10, 10, 5])
@@ -95,12 +95,12 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(listedAlone).toBe(26)
   })
 
-  test('the whole key space is a range, too', async () => {
+  test('an empty prefix or start key selects the whole key space', async () => {
     expect((await q.getAll({ prefix: '' }, { limit: 1 })).count).toBeGreaterThan(0)
     expect(await q.count({ prefix: '' })).toBe(await q.count({ from: '' }))
   })
 
-  test('deletes one key, a prefix, or what one chooses', async () => {
+  test('deletes a key, a prefix or all keys', async () => {
     const s = space()
     for (const key of ['a', 'b/1', 'b/2', 'c/1']) await s.put(key, key)
     expect((await s.delete('a')).deleted).toBe(1)
@@ -111,7 +111,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(await s.count({ prefix: '' })).toBe(0)
   })
 
-  test('a put answers what was there before, and an old revision is there until it is compacted', async () => {
+  test('put returns the previous value, and an old revision is readable until it is compacted', async () => {
     const s = space()
     const { revision } = await s.put('k').value('1')
     expect((await s.put('k', '2', { previous: true })).previous?.text()).toBe('1')
@@ -125,7 +125,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     ])
   })
 
-  test('a transaction does one thing or the other, and its results have types', async () => {
+  test('a transaction runs one of its branches and returns typed results', async () => {
     const s = space()
     const take = (who: string) =>
       s
@@ -150,20 +150,20 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
           .then(op.getAll({ prefix: 'a' })),
       )
       .commit()
-    if (!both.succeeded) throw new Error('there was no condition')
+    if (!both.succeeded) throw new Error('a transaction without conditions must succeed')
     const [put, deleted, inner] = both.results
     expect(put.revision).toBe(deleted.revision)
     expect(deleted.deleted).toBe(1)
     expect(inner.succeeded && inner.results[0].map((entry) => entry.text())).toEqual(['1'])
   })
 
-  test('a transaction without commit says what is missing, and takes no promise', async () => {
+  test('a transaction throws if it is awaited without commit() or given a promise', async () => {
     await expect(async () => await (q.txn() as unknown as Promise<void>)).rejects.toThrow(/commit/)
     const done = q.get('a') as never
     expect(() => q.txn().then(done)).toThrow(/op\.put/)
   })
 
-  test('a write with a condition is done only where that is true', async () => {
+  test('a conditional write is applied only if its condition holds', async () => {
     const s = space()
     const isNew = op.compare('once', 'create', '==', 0)
     const { revision } = await s.put('once', '1', { if: isNew })
@@ -173,7 +173,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(await s.get('once')).toBeNull()
   })
 
-  test('reads are as new as they are asked to be', async () => {
+  test('reads honor the consistency level and minRevision', async () => {
     const s = space()
     await s.put('k', '1')
     for (const consistency of ['linearizable', 'sequential'] as const)
@@ -184,7 +184,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(other.revision).toBeGreaterThanOrEqual(s.revision)
   })
 
-  test('errors have etcd’s code and words', async () => {
+  test('errors have etcd’s code and message', async () => {
     const error = await rejection(q.put('k', 'v', { lease: 12345n }))
     expect(error).toMatchObject({
       code: 'NOT_FOUND',
@@ -195,14 +195,14 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect((await rejection(q.put('', 'v'))).code).toBe('INVALID_ARGUMENT')
   })
 
-  test('what is too large is refused at once', async () => {
+  test('rejects an oversized request without retrying', async () => {
     const large = new Uint8Array(3_000_000)
     const error = await rejection(q.put('k', large, { timeout: 30_000 }))
     expect(error).toMatchObject({ code: 'RESOURCE_EXHAUSTED', retryable: false })
     expect(error.message).toContain('larger than max')
   })
 
-  test('a prefix that is undefined is a mistake, and no prefix', async () => {
+  test('an undefined prefix throws instead of matching every key', async () => {
     const s = space()
     await s.put('k', 'v')
     const prefix = undefined as unknown as string
@@ -211,7 +211,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect(await s.get('k').text()).toBe('v')
   })
 
-  test('a call ends with its signal, and by its deadline', async () => {
+  test('a call fails when its signal aborts or its deadline passes', async () => {
     const why = new Error('enough')
     const error = await rejection(q.get('k', { signal: AbortSignal.abort(why) }))
     expect([error.code, error.cause]).toEqual(['CANCELLED', why])
@@ -219,7 +219,7 @@ describe.each(ways)('$name by $way', ({ start, options }) => {
     expect((await rejection(wait.get('k', { timeout: 300 }))).code).toBe('DEADLINE_EXCEEDED')
   })
 
-  test('all of etcd’s calls are there by their names', async () => {
+  test('call() invokes a raw etcd RPC', async () => {
     const { members, header } = await q.call(MemberList, {})
     expect(members.length).toBeGreaterThan(0)
     expect(typeof members[0]?.ID).toBe('bigint')

@@ -1,6 +1,6 @@
 /**
- * Leases against real servers. They expire in real time, so all tests run at once. ../lease.test.ts
- * checks the client's exact timing.
+ * Leases against real servers. They expire in real time, so all tests run concurrently.
+ * ../lease.test.ts checks the client's exact timing.
  */
 import { once } from 'node:events'
 import { afterAll, beforeAll, describe, test, vi } from 'vitest'
@@ -11,10 +11,10 @@ import { Wire } from './wire.ts'
 
 vi.setConfig({ maxConcurrency: 20 })
 
-/** In seconds. A lease is lost if a busy machine stalls for two thirds of this. */
+/** The lease TTL in seconds. A lease is lost if a busy machine stalls for two thirds of this. */
 const TTL = 8
 
-describe.concurrent.each(ways)('$name by $way', ({ start, options }) => {
+describe.concurrent.each(ways)('$name via $transport', ({ start, options }) => {
   let server: Server
   let q: Client
   beforeAll(async () => {
@@ -58,7 +58,7 @@ describe.concurrent.each(ways)('$name by $way', ({ start, options }) => {
     expect(lease.lost.reason).toMatchObject({ code: 'NOT_FOUND' })
   })
 
-  test('a client that is cut off reports the loss before the server deletes the keys', async ({
+  test('a partitioned client reports the loss before the server deletes the keys', async ({
     expect,
     onTestFinished,
   }) => {
@@ -93,7 +93,7 @@ describe.concurrent.each(ways)('$name by $way', ({ start, options }) => {
     expect((await q.call(LeaseTimeToLive, { ID: lease.id })).TTL).toBeGreaterThan(0n)
   })
 
-  test('a client that is closed keeps nothing alive, and watches no more', async ({ expect }) => {
+  test('closing a client stops its keepalives, watches and lock waits', async ({ expect }) => {
     const closing = connect({ url: server.url, ...options })
     const lease = await closing.lease(TTL)
     await closing.put('closing/a', '1', { lease })

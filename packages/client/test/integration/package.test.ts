@@ -1,4 +1,7 @@
-/** What `npm pack` gives, of the server too, is what a stranger can install, and as small as said. */
+/**
+ * The `npm pack` tarballs of the client and the server install in an empty project, work there, and
+ * have the documented size.
+ */
 import { execFileSync } from 'node:child_process'
 import {
   copyFileSync,
@@ -42,7 +45,7 @@ function run(command: string, ...args: string[]): string {
   }
 }
 
-/** Installs what this repository has, too. */
+/** Links a dependency from this repository's node_modules into the project. */
 function link(name: string): void {
   symlinkSync(join(modules, name), join(project, 'node_modules', name))
 }
@@ -78,31 +81,34 @@ main().catch((error: unknown) => {
 test.each([
   ['@quorate/client', ['dist', 'package.json', 'README.md', 'LICENSE']],
   ['quorate', ['dist', 'types', 'src', 'packages', 'package.json', 'README.md', 'LICENSE']],
-])('%s has what it needs, and nothing else', (name, files) => {
+])('%s contains exactly the expected files', (name, files) => {
   const installed = join(project, 'node_modules', name)
   expect(readdirSync(installed).sort()).toEqual(files.sort())
   expect(existsSync(join(installed, 'node_modules'))).toBe(false)
 })
 
-test('quorate brings the command line', () => {
+test('the quorate package includes the CLI', () => {
   expect(run('npx', '--no', 'quorate', 'version')).toContain('quorate')
   expect(run('npx', '--no', 'quorate', 'help', 'init')).toContain('Usage: quorate init')
 })
 
-test.each(TARBALLS)('%s is right for every way to import it', async (name) => {
-  const tarball = readFileSync(join(project, name))
-  const buffer = tarball.buffer.slice(tarball.byteOffset, tarball.byteOffset + tarball.length)
-  const { messages } = await publint({ pack: { tarball: buffer }, strict: true })
-  expect(messages).toEqual([])
-  const types = await checkPackage(createPackageFromTarballData(tarball), {
-    excludeEntrypoints: ['./etcd.proto'],
-  })
-  const { problems = [] } = types as { readonly problems?: readonly { readonly kind: string }[] }
-  // There are modules only: old ways to resolve them find nothing, and `require` needs a new Node.
-  const old = (problem: object) =>
-    'resolutionKind' in problem && problem.resolutionKind === 'node10'
-  expect(problems.filter((one) => one.kind !== 'CJSResolvesToESM' && !old(one))).toEqual([])
-})
+test.each(TARBALLS)(
+  '%s passes publint and resolves with every supported module resolution',
+  async (name) => {
+    const tarball = readFileSync(join(project, name))
+    const buffer = tarball.buffer.slice(tarball.byteOffset, tarball.byteOffset + tarball.length)
+    const { messages } = await publint({ pack: { tarball: buffer }, strict: true })
+    expect(messages).toEqual([])
+    const types = await checkPackage(createPackageFromTarballData(tarball), {
+      excludeEntrypoints: ['./etcd.proto'],
+    })
+    const { problems = [] } = types as { readonly problems?: readonly { readonly kind: string }[] }
+    // The packages are ESM-only: node10 resolution finds nothing, and `require` needs a recent Node.
+    const old = (problem: object) =>
+      'resolutionKind' in problem && problem.resolutionKind === 'node10'
+    expect(problems.filter((one) => one.kind !== 'CJSResolvesToESM' && !old(one))).toEqual([])
+  },
+)
 
 test.each([
   ['bundler', { module: 'esnext', moduleResolution: 'bundler', lib: ['es2022', 'dom'], types: [] }],
@@ -116,7 +122,7 @@ test.each([
       types: ['@cloudflare/workers-types'],
     },
   ],
-])('its types are right in an empty project: %s', (_, options) => {
+])('the types compile in an empty project: %s', (_, options) => {
   writeFileSync(join(project, 'app.ts'), APP)
   const strict = { strict: true, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true }
   const compilerOptions = { target: 'es2022', ...strict, outDir: 'out', ...options }
@@ -128,7 +134,7 @@ test.each([
   expect(run('node', 'out/app.js')).toBe('UNAVAILABLE\n')
 })
 
-/** What the manual's examples take for granted. */
+/** Ambient declarations for the names that the documentation's examples use without defining. */
 const AROUND = `
 type Client = import('@quorate/client').Client
 declare const q: Client
@@ -161,14 +167,15 @@ declare module 'vitest' {
 }
 `
 
-test('the page of the API is fresh, and each function has an example there', () => {
+test('the API reference is up to date and has an example for every function', () => {
   const dist = join(project, 'node_modules/@quorate/client/dist')
   expect(readFileSync(PAGE, 'utf8') === generate(dist), 'npm run api').toBe(true)
   expect(withoutExample(dist)).toEqual([])
 })
 
-test('all code in the documentation is right', () => {
-  // Those of the API are looked at as they stand in its sources; @quorate/grpc is not installed.
+test('all TypeScript in the documentation compiles', () => {
+  // Skip two pages: the API examples are taken from their sources, and @quorate/grpc is not
+  // installed.
   const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root }).filter(
     (page) => !/(?:client-api|etcd-clients)\.md$/.test(page),
   )
@@ -179,17 +186,17 @@ test('all code in the documentation is right', () => {
   ;[...ofManual, ...ofAPI].forEach((code, i) => {
     writeFileSync(join(project, `example-${i}.ts`), `${code}\nexport {}\n`)
   })
-  writeFileSync(join(project, 'around.d.ts'), AROUND)
+  writeFileSync(join(project, 'ambient.d.ts'), AROUND)
   const compilerOptions = {
     ...{ target: 'es2022', module: 'esnext', moduleResolution: 'bundler', strict: true },
     ...{ noEmit: true, lib: ['es2022'], types: ['@cloudflare/workers-types'] },
   }
-  const include = ['example-*.ts', 'around.d.ts']
+  const include = ['example-*.ts', 'ambient.d.ts']
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, include }))
   run(tsc, '-p', '.')
 })
 
-test('the examples compile where nothing but strict types is asked for', () => {
+test('the examples compile with a plain strict configuration', () => {
   const files = globSync('examples/*/index.ts', { cwd: root }).map((file) => {
     const name = `${basename(dirname(file))}.ts`
     copyFileSync(join(root, file), join(project, name))
@@ -204,7 +211,7 @@ test('the examples compile where nothing but strict types is asked for', () => {
   run(tsc, '-p', '.')
 })
 
-test('tests have a cluster as soon as workerd is there, and say so before', () => {
+test('testCluster asks for workerd if it is missing, and works once it is installed', () => {
   const script = `import { testCluster } from '@quorate/client/testing'
 const cluster = await testCluster().catch(({ message }) => console.log(message))
 if (cluster) console.log((await cluster.connect().put('a', '1')).revision > 1n)`
@@ -214,7 +221,7 @@ if (cluster) console.log((await cluster.connect().put('a', '1')).revision > 1n)`
   expect(run('node', 'test.js')).toBe('true\n')
 })
 
-test('a Worker with a cluster inside is built of what is installed', async () => {
+test('a Worker with an embedded cluster bundles from the installed packages', async () => {
   const entry = join(project, 'embedded.ts')
   copyFileSync(join(root, 'examples/embedded/index.ts'), entry)
   const external = ['cloudflare:*', 'node:*']
@@ -225,7 +232,7 @@ test('a Worker with a cluster inside is built of what is installed', async () =>
   expect(outputFiles[0]?.text).toContain('extends DurableObject')
 })
 
-/** Minified and gzipped, in kB: what a page loads at once, what it may load later, and by file. */
+/** Returns minified, gzipped sizes in kB: loaded initially, loaded on demand, and per file. */
 async function sizes(source: string) {
   const { outputFiles, metafile } = await build({
     stdin: { contents: source, resolveDir: project },
@@ -250,7 +257,7 @@ async function sizes(source: string) {
   return weight
 }
 
-test('it is as small as its README says, and what is not used is left out', async () => {
+test('the bundle has the size stated in the README, and unused code is tree-shaken', async () => {
   const { first, later, files } = await sizes("export { connect } from '@quorate/client'")
   const error = await sizes("export { QuorateError } from '@quorate/client'")
   const of = (...names: string[]) => names.reduce((sum, name) => sum + (files.get(name) ?? 0), 0)

@@ -1,6 +1,9 @@
 import { QuorateError } from '../../src/index.ts'
 
-/** The QuorateError with which a call fails. Throws if it succeeds or fails in another way. */
+/**
+ * Returns the QuorateError that `call` rejects with. Throws if it succeeds or fails with another
+ * error.
+ */
 export async function rejection(call: Promise<unknown>): Promise<QuorateError> {
   const error = await call.then(
     () => undefined,
