@@ -22,9 +22,9 @@ type Route = (q: Client, key: string, binding: Binding) => Promise<unknown>
 /** Sends several keepalives on one stream, which the edge forwards as a batch. */
 async function renewTogether(binding: Binding, ID: bigint): Promise<void> {
   const session = await openSession(binding, undefined, 30_000)
-  let left = 3
+  let remaining = 3
   await new Promise<void>((resolve, onEnd) => {
-    const onMessage = () => --left === 0 && resolve()
+    const onMessage = () => --remaining === 0 && resolve()
     const stream = session.open(LeaseKeepAlive, { ID }, { token: undefined }, { onMessage, onEnd })
     stream.send?.({ ID })
     stream.send?.({ ID })
@@ -108,7 +108,7 @@ const routes: Readonly<Record<string, Route>> = {
     const value = new Uint8Array(900_000).map((_, i) => i & 255)
     for (let i = 0; i < 4; i++) await q.put(`${key}${i}`, value)
     const { bytes, count } = (await q.getAll({ prefix: key })).reduce(
-      ({ bytes, count }, one) => ({ bytes: bytes + one.value.length, count: count + 1 }),
+      ({ bytes, count }, entry) => ({ bytes: bytes + entry.value.length, count: count + 1 }),
       { bytes: 0, count: 0 },
     )
     return { bytes, count }
@@ -132,7 +132,7 @@ const routes: Readonly<Record<string, Route>> = {
   async shared(q, key, binding) {
     await q.put(`${key}/a`, 'on')
     let calls = 0
-    const counted = {
+    const countingBinding = {
       fetch: () => Promise.reject(new Error('no session is needed')),
       scope: () => scopeOfBinding(binding),
       call: (...args: unknown[]) => {
@@ -141,7 +141,7 @@ const routes: Readonly<Record<string, Route>> = {
       },
     }
     for (let isolate = 0; isolate < 20; isolate++) {
-      const flags = connect(counted).cached(`${key}/`, { maxStale: 60_000, shared: key })
+      const flags = connect(countingBinding).cached(`${key}/`, { maxStale: 60_000, shared: key })
       for (let i = 0; i < 1000; i++)
         if ((await flags.get(`${key}/a`).text()) !== 'on') return 'wrong value'
     }

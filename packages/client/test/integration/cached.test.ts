@@ -19,16 +19,19 @@ describe.each(clusters)('$name', ({ start }) => {
   /** Returns a function that moves the clock by `age` times maxStale, and then reads `prefix`. */
   function reader(prefix: string) {
     const calls: string[] = []
-    const counted = (url: string, init: RequestInit) => {
+    const countingFetch = (url: string, init: RequestInit) => {
       calls.push(url.replace(/.*\//, ''))
       return fetch(url, init)
     }
-    const q = connect({ url: server.url, session: false, fetch: counted })
+    const q = connect({ url: server.url, session: false, fetch: countingFetch })
     const cached = q.cached(prefix, { maxStale })
     return async (age: number) => {
       vi.setSystemTime(Date.now() + age * maxStale)
-      const all = await cached.getAll()
-      return { entries: all.map((one) => `${one.key}=${one.text()}`), calls: calls.splice(0) }
+      const current = await cached.getAll()
+      return {
+        entries: current.map((entry) => `${entry.key}=${entry.text()}`),
+        calls: calls.splice(0),
+      }
     }
   }
 

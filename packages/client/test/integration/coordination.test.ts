@@ -29,7 +29,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
       const order: number[] = []
       const fences: bigint[] = []
       let holders = 0
-      const one = async (i: number) => {
+      const contend = async (i: number) => {
         await using lock = await q.lock('one')
         expect(++holders).toBe(1)
         order.push(i)
@@ -39,13 +39,13 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
         holders--
       }
       const first = await q.lock('one')
-      const all: Promise<void>[] = []
+      const contenders: Promise<void>[] = []
       for (let i = 0; i < 6; i++) {
-        all.push(one(i))
+        contenders.push(contend(i))
         await expect.poll(() => q.count({ prefix: 'one/' })).toBe(i + 2)
       }
       await first.release()
-      await Promise.all(all)
+      await Promise.all(contenders)
       expect(order).toEqual([0, 1, 2, 3, 4, 5])
       expect(fences).toEqual([...fences].sort((a, b) => Number(a - b)))
     })
@@ -96,7 +96,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
 
     test('is released if the caller aborts after its key was queued under a shared lease', async () => {
       const controller = new AbortController()
-      const giving = connect({
+      const aborting = connect({
         url: server.url,
         session: false,
         fetch: async (url, init) => {
@@ -106,10 +106,10 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
           return response
         },
       })
-      onTestFinished(() => giving.close())
-      const lease = await giving.lease(30)
+      onTestFinished(() => aborting.close())
+      const lease = await aborting.lease(30)
       await expect(
-        giving.lock('half-way', { lease, signal: controller.signal }),
+        aborting.lock('half-way', { lease, signal: controller.signal }),
       ).rejects.toMatchObject({ code: 'CANCELLED' })
       await using lock = await q.lock('half-way', { timeout: 20_000 })
       expect(lock.lost.aborted).toBe(false)
@@ -175,9 +175,9 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
     })
 
     test('reads a consistent snapshot in a read-only transaction with concurrent gets', async () => {
-      let isOver = false
+      let isDone = false
       const write = async () => {
-        for (let i = 0; !isOver; i++)
+        for (let i = 0; !isDone; i++)
           await q
             .txn()
             .then(op.put('pair/a', String(i)), op.put('pair/b', String(i)))
@@ -188,7 +188,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
         const [a, b] = await q.stm((tx) => Promise.all([tx.get('pair/a'), tx.get('pair/b')]))
         expect(a?.text()).toBe(b?.text())
       }
-      isOver = true
+      isDone = true
       await writing
     })
 
@@ -221,8 +221,12 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
     const texts = (entries: Iterable<Entry>) =>
       Object.fromEntries([...entries].map((entry) => [entry.key, entry.text()]))
 
-    async function mirrorOf(client: Client, prefix: string, told: string[] = []): Promise<Mirror> {
-      const mirror = await client.mirror(prefix, { onChange: (keys) => told.push(...keys) })
+    async function openMirror(
+      client: Client,
+      prefix: string,
+      changedKeys: string[] = [],
+    ): Promise<Mirror> {
+      const mirror = await client.mirror(prefix, { onChange: (keys) => changedKeys.push(...keys) })
       onTestFinished(() => mirror.close())
       return mirror
     }
@@ -230,8 +234,8 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
     test('loads the current keys and follows changes', async () => {
       await q.put('flags/dark', 'on')
       await q.put('flags/beta', 'off')
-      const told: string[] = []
-      const flags = await mirrorOf(q, 'flags/', told)
+      const changedKeys: string[] = []
+      const flags = await openMirror(q, 'flags/', changedKeys)
       expect(texts(flags)).toEqual({ 'flags/dark': 'on', 'flags/beta': 'off' })
       await q.delete('flags/dark')
       const { revision } = await q.put('flags/beta', 'on')
@@ -241,14 +245,14 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
         1,
         null,
       ])
-      expect(told.slice(-2)).toEqual(['flags/dark', 'flags/beta'])
+      expect(changedKeys.slice(-2)).toEqual(['flags/dark', 'flags/beta'])
     })
 
     test('reloads if history was compacted while it was disconnected', async () => {
-      const { wire, q: far } = await throughWire()
+      const { wire, q: remote } = await throughWire()
       await q.put('cut/a', '1')
       await q.put('cut/b', '1')
-      const mirror = await mirrorOf(far, 'cut/')
+      const mirror = await openMirror(remote, 'cut/')
       wire.state = 'deaf'
       wire.cut()
       await q.delete('cut/a')

@@ -60,21 +60,21 @@ test.each(['embedded', 'discovery'])(
         readonly count?: string
       }>
     }
-    const waiting = async () =>
+    const queueLength = async () =>
       (await call('kv/range', { key: btoa('l/'), range_end: btoa('l0') })).count
     await connect({ url: `${origin}/quorate` }).put('a', '1')
     const name = { name: btoa('l') }
     const { key } = await call('lock/lock', name)
     const body = JSON.stringify(name)
-    const leaver = net.connect(Number(port), hostname)
-    leaver.write(
+    const waiterSocket = net.connect(Number(port), hostname)
+    waiterSocket.write(
       `POST /quorate/v3/lock/lock HTTP/1.1\r\nHost: ${host}\r\nContent-Length: ${body.length}\r\n\r\n${body}`,
     )
-    await expect.poll(waiting).toBe('2')
-    leaver.resetAndDestroy()
-    await expect.poll(waiting).toBe('1')
+    await expect.poll(queueLength).toBe('2')
+    waiterSocket.resetAndDestroy()
+    await expect.poll(queueLength).toBe('1')
     await call('lock/unlock', { key })
-    expect(await waiting()).toBeUndefined()
+    expect(await queueLength()).toBeUndefined()
   },
 )
 
@@ -103,11 +103,11 @@ test('embedded: counts every visit once, and serves the API under its path prefi
     break
   }
   // With no access control configured, as in a fresh deployment, other origins are rejected.
-  const stranger = await fetch(`${url}/quorate/v3/kv/range`, {
+  const crossOrigin = await fetch(`${url}/quorate/v3/kv/range`, {
     ...call,
     headers: { origin: 'https://example.com' },
   })
-  expect(stranger.status).toBe(403)
+  expect(crossOrigin.status).toBe(403)
 })
 
 // These tests wait for real time to pass, so they run concurrently. All examples start first,
@@ -168,11 +168,11 @@ test('discovery: the gateway routes only to live servers', async () => {
     return server
   })
   const [first, second] = servers.map(({ pid }) => `hello from process ${pid}\n`)
-  const all = async () =>
+  const responders = async () =>
     new Set(await Promise.all(Array.from({ length: 20 }, () => curl('/hello'))))
-  await expect.poll(all, { interval: 500 }).toEqual(new Set([first, second]))
+  await expect.poll(responders, { interval: 500 }).toEqual(new Set([first, second]))
   servers[0]?.kill('SIGKILL')
-  await expect.poll(all, { interval: 500 }).toEqual(new Set([second]))
+  await expect.poll(responders, { interval: 500 }).toEqual(new Set([second]))
 })
 
 test('live: a page shows the current configuration and every change', async () => {

@@ -12,7 +12,7 @@ vi.setConfig({ maxConcurrency: 20 })
  * A fixed port on which nothing listens. A recently freed port could be reassigned to a wire or an
  * etcd.
  */
-const NOBODY = 'http://127.0.0.1:2'
+const UNREACHABLE = 'http://127.0.0.1:2'
 
 async function wireTo({ url }: Server, { onTestFinished }: TestContext): Promise<Wire> {
   const wire = await Wire.to(url)
@@ -28,19 +28,19 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
   afterAll(() => server.stop())
 
   test('reads and writes fail over if an endpoint is down', async () => {
-    const asked: string[] = []
-    const noted: ConnectOptions['fetch'] = (url, init) => {
-      asked.push(new URL(url).origin)
+    const origins: string[] = []
+    const recordingFetch: ConnectOptions['fetch'] = (url, init) => {
+      origins.push(new URL(url).origin)
       return fetch(url, init)
     }
-    const q = connect({ urls: [NOBODY, server.url], fetch: noted })
+    const q = connect({ urls: [UNREACHABLE, server.url], fetch: recordingFetch })
     await q.put('failover', '1')
-    const other = connect({ urls: [NOBODY, server.url] })
+    const other = connect({ urls: [UNREACHABLE, server.url] })
     expect(await other.get('failover').text()).toBe('1')
     // The client sticks with the endpoint that responded.
-    asked.length = 0
+    origins.length = 0
     await q.get('failover')
-    expect(asked).toEqual([new URL(server.url).origin])
+    expect(origins).toEqual([new URL(server.url).origin])
   })
 
   test('fails over from a silent endpoint after a third of the timeout', async (context) => {
@@ -93,9 +93,9 @@ describe.concurrent.each(clusters)('$name with auth', ({ name, start }) => {
   afterAll(() => server.stop())
 
   /** Creates a client that counts its logins and can corrupt the token of its next request. */
-  function watched(options: ConnectOptions) {
+  function instrumentedClient(options: ConnectOptions) {
     const seen = { logins: 0, corruptNextToken: false }
-    const counted: ConnectOptions['fetch'] = (url, init) => {
+    const countingFetch: ConnectOptions['fetch'] = (url, init) => {
       if (url.endsWith('/authenticate')) seen.logins++
       const headers = new Headers(init.headers)
       if (seen.corruptNextToken && headers.has('authorization'))
@@ -103,11 +103,11 @@ describe.concurrent.each(clusters)('$name with auth', ({ name, start }) => {
       seen.corruptNextToken = false
       return fetch(url, { ...init, headers })
     }
-    return { seen, q: connect({ url: server.url, fetch: counted, ...options }) }
+    return { seen, q: connect({ url: server.url, fetch: countingFetch, ...options }) }
   }
 
   test('logs in once, and again when its token is rejected', async () => {
-    const { q, seen } = watched({ username: 'root', password })
+    const { q, seen } = instrumentedClient({ username: 'root', password })
     await Promise.all([q.put('a', '1'), q.get('a'), q.get('b')])
     expect(seen.logins).toBe(1)
     seen.corruptNextToken = true
@@ -124,21 +124,21 @@ describe.concurrent.each(clusters)('$name with auth', ({ name, start }) => {
       body: JSON.stringify({ name: 'root', password }),
     })
     const { token } = (await response.json()) as { token: string }
-    const { q, seen } = watched({ token })
+    const { q, seen } = instrumentedClient({ token })
     await q.get('a')
     seen.corruptNextToken = true
     expect((await rejection(q.get('a'))).code).toBe('UNAUTHENTICATED')
     const issued: string[] = []
-    const source = () => {
+    const provider = () => {
       issued.push(token)
       return issued.length === 1 ? 'old.1' : token
     }
-    await watched({ token: source }).q.get('a')
+    await instrumentedClient({ token: provider }).q.get('a')
     expect(issued.length).toBe(2)
   })
 
   test('does not retry a wrong password', async () => {
-    const { q, seen } = watched({ username: 'root', password: 'wrong' })
+    const { q, seen } = instrumentedClient({ username: 'root', password: 'wrong' })
     const error = await rejection(q.get('a'))
     expect([error.code, error.outcome]).toEqual(['INVALID_ARGUMENT', 'not done'])
     expect(seen.logins).toBe(1)

@@ -8,10 +8,10 @@ import { type Server, ways } from './servers.ts'
 describe.each(ways)('$name via $transport', ({ start, options }) => {
   let server: Server
   let q: Client
-  let spaces = 0
+  let namespaceCount = 0
 
   /** Returns a fresh namespace for one test. */
-  const space = () => q.namespace(`test-${++spaces}/`)
+  const namespace = () => q.namespace(`test-${++namespaceCount}/`)
 
   beforeAll(async () => {
     server = await start()
@@ -23,7 +23,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('get returns a key that was put, and null for a missing key', async () => {
-    const s = space()
+    const s = namespace()
     const { revision } = await s.put('flags/dark', 'on')
     const flag = await s.get('flags/dark')
     expect(flag?.key).toBe('flags/dark')
@@ -39,7 +39,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('get can decode a value as text or JSON', async () => {
-    const s = space()
+    const s = namespace()
     await s.put('limits', '{"cpu":2}')
     expect(await s.get('limits').json<{ cpu: number }>()).toEqual({ cpu: 2 })
     expect(await s.get('limits').text()).toBe('{"cpu":2}')
@@ -48,7 +48,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('keys and values can be binary, large or empty', async () => {
-    const s = space()
+    const s = namespace()
     const value = Uint8Array.from({ length: 300_000 }, (_, i) => (i * 7) & 255)
     await s.put(Uint8Array.of(0, 255, 128), value)
     const found = await s.get(Buffer.of(0, 255, 128))
@@ -59,7 +59,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('reads ranges in one response or in pages, limited to the namespace', async () => {
-    const s = space()
+    const s = namespace()
     await q.put('zzz-outside', 'x')
     const names = Array.from({ length: 25 }, (_, i) => `k${String(i).padStart(2, '0')}`)
     await Promise.all(names.map((name) => s.put(name, name)))
@@ -67,8 +67,8 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
     expect(all.map(({ key }) => key)).toEqual(names)
     expect(all.count).toBe(25)
     expect(all.revision).toBe(s.revision)
-    const some = await s.getAll({ prefix: 'k1' }, { limit: 3, sort: 'key', descending: true })
-    expect([some.map(({ key }) => key), some.count]).toEqual([['k19', 'k18', 'k17'], 10])
+    const limited = await s.getAll({ prefix: 'k1' }, { limit: 3, sort: 'key', descending: true })
+    expect([limited.map(({ key }) => key), limited.count]).toEqual([['k19', 'k18', 'k17'], 10])
     expect((await s.getAll({ from: 'k20', to: 'k23' })).map(({ key }) => key)).toEqual([
       'k20',
       'k21',
@@ -90,9 +90,9 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
     }
     expect(pages).toEqual([10, 10, 5])
     expect(listed).toEqual(names)
-    let listedAlone = 0
-    for await (const _ of s.list({ prefix: '' })) listedAlone++
-    expect(listedAlone).toBe(26)
+    let listedCount = 0
+    for await (const _ of s.list({ prefix: '' })) listedCount++
+    expect(listedCount).toBe(26)
   })
 
   test('an empty prefix or start key selects the whole key space', async () => {
@@ -101,7 +101,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('deletes a key, a prefix or all keys', async () => {
-    const s = space()
+    const s = namespace()
     for (const key of ['a', 'b/1', 'b/2', 'c/1']) await s.put(key, key)
     expect((await s.delete('a')).deleted).toBe(1)
     expect((await s.delete('a')).deleted).toBe(0)
@@ -112,7 +112,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('put returns the previous value, and an old revision is readable until it is compacted', async () => {
-    const s = space()
+    const s = namespace()
     const { revision } = await s.put('k').value('1')
     expect((await s.put('k', '2', { previous: true })).previous?.text()).toBe('1')
     expect(await s.get('k', { revision }).text()).toBe('1')
@@ -126,16 +126,16 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('a transaction runs one of its branches and returns typed results', async () => {
-    const s = space()
-    const take = (who: string) =>
+    const s = namespace()
+    const claim = (name: string) =>
       s
         .if('room', 'version', '==', 0)
-        .then(op.put('room', who), op.count({ prefix: '' }))
+        .then(op.put('room', name), op.count({ prefix: '' }))
         .else(op.get('room'))
         .commit()
-    const first = await take('ann')
+    const first = await claim('ann')
     expect(first.succeeded && first.results[1]).toBe(1)
-    const second = await take('bob')
+    const second = await claim('bob')
     expect(!second.succeeded && second.results[0]?.text()).toBe('ann')
     expect(second.revision).toBe(first.revision)
     await s.put('a', '1')
@@ -164,7 +164,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('a conditional write is applied only if its condition holds', async () => {
-    const s = space()
+    const s = namespace()
     const isNew = op.compare('once', 'create', '==', 0)
     const { revision } = await s.put('once', '1', { if: isNew })
     const error = await rejection(s.put('once', '2', { if: isNew }))
@@ -174,7 +174,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('reads honor the consistency level and minRevision', async () => {
-    const s = space()
+    const s = namespace()
     await s.put('k', '1')
     for (const consistency of ['linearizable', 'sequential'] as const)
       expect(await s.get('k', { consistency }).text()).toBe('1')
@@ -203,7 +203,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('an undefined prefix throws instead of matching every key', async () => {
-    const s = space()
+    const s = namespace()
     await s.put('k', 'v')
     const prefix = undefined as unknown as string
     await expect(s.delete({ prefix })).rejects.toThrow(TypeError)
@@ -212,11 +212,11 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
   })
 
   test('a call fails when its signal aborts or its deadline passes', async () => {
-    const why = new Error('enough')
-    const error = await rejection(q.get('k', { signal: AbortSignal.abort(why) }))
-    expect([error.code, error.cause]).toEqual(['CANCELLED', why])
-    const wait = connect({ url: server.url, fetch: () => new Promise(() => {}) })
-    expect((await rejection(wait.get('k', { timeout: 300 }))).code).toBe('DEADLINE_EXCEEDED')
+    const reason = new Error('enough')
+    const error = await rejection(q.get('k', { signal: AbortSignal.abort(reason) }))
+    expect([error.code, error.cause]).toEqual(['CANCELLED', reason])
+    const hanging = connect({ url: server.url, fetch: () => new Promise(() => {}) })
+    expect((await rejection(hanging.get('k', { timeout: 300 }))).code).toBe('DEADLINE_EXCEEDED')
   })
 
   test('call() invokes a raw etcd RPC', async () => {

@@ -64,12 +64,12 @@ describe.concurrent.each(ways)('$name via $transport', ({ start, options }) => {
   }) => {
     const wire = await Wire.to(server.url)
     onTestFinished(() => wire.close())
-    const far = connect({ url: wire.url, ...options })
-    onTestFinished(() => far.close())
-    await far.get('held')
+    const remote = connect({ url: wire.url, ...options })
+    onTestFinished(() => remote.close())
+    await remote.get('held')
     // The client counts from when it sends the grant, the server from when it receives it.
     wire.lag = 2000
-    const { id, lost } = await far.lease(TTL - 2, { timeout: 60_000 })
+    const { id, lost } = await remote.lease(TTL - 2, { timeout: 60_000 })
     wire.state = 'silent'
     await expiryOf('held', id)
     expect(lost.aborted).toBe(true)
@@ -78,9 +78,9 @@ describe.concurrent.each(ways)('$name via $transport', ({ start, options }) => {
   test('a lease survives connections that keep breaking', async ({ expect, onTestFinished }) => {
     const wire = await Wire.to(server.url)
     onTestFinished(() => wire.close())
-    const far = connect({ url: wire.url, ...options })
-    onTestFinished(() => far.close())
-    await using lease = await far.lease(TTL)
+    const remote = connect({ url: wire.url, ...options })
+    onTestFinished(() => remote.close())
+    await using lease = await remote.lease(TTL)
     const cuts = setInterval(() => wire.cut(), 2000)
     onTestFinished(() => clearInterval(cuts))
     const loseOneResponse = async () => {
@@ -103,13 +103,13 @@ describe.concurrent.each(ways)('$name via $transport', ({ start, options }) => {
       for await (const _ of changes);
     }
     const ends = [read(watcher), read(closing.election('closing').observe())]
-    const waits = q.lock('closing/lock').then(async (lock) => {
+    const contended = q.lock('closing/lock').then(async (lock) => {
       const next = closing.lock('closing/lock')
       next.catch(() => {})
       await expect.poll(() => q.count({ prefix: 'closing/lock/' })).toBe(2)
       return { lock, next }
     })
-    const { lock, next } = await waits
+    const { lock, next } = await contended
     await watcher.started
     closing.close()
     await Promise.all(ends)

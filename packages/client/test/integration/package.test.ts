@@ -26,11 +26,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { copyOfRepository } from '../../../../test/harness/repository.ts'
 import { examples, generate, PAGE, withoutExample } from '../../scripts/api.ts'
 
-const home = fileURLToPath(new URL('../..', import.meta.url))
+const clientDir = fileURLToPath(new URL('../..', import.meta.url))
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 const modules = fileURLToPath(new URL('../../../../node_modules', import.meta.url))
 const tsc = join(modules, '.bin/tsc')
-const { version } = JSON.parse(readFileSync(join(home, 'package.json'), 'utf8')) as {
+const { version } = JSON.parse(readFileSync(join(clientDir, 'package.json'), 'utf8')) as {
   readonly version: string
 }
 const TARBALLS = [`quorate-client-${version}.tgz`, `quorate-${version}.tgz`]
@@ -104,9 +104,11 @@ test.each(TARBALLS)(
     })
     const { problems = [] } = types as { readonly problems?: readonly { readonly kind: string }[] }
     // The packages are ESM-only: node10 resolution finds nothing, and `require` needs a recent Node.
-    const old = (problem: object) =>
+    const isNode10 = (problem: object) =>
       'resolutionKind' in problem && problem.resolutionKind === 'node10'
-    expect(problems.filter((one) => one.kind !== 'CJSResolvesToESM' && !old(one))).toEqual([])
+    expect(
+      problems.filter((problem) => problem.kind !== 'CJSResolvesToESM' && !isNode10(problem)),
+    ).toEqual([])
   },
 )
 
@@ -135,7 +137,7 @@ test.each([
 })
 
 /** Ambient declarations for the names that the documentation's examples use without defining. */
-const AROUND = `
+const AMBIENT = `
 type Client = import('@quorate/client').Client
 declare const q: Client
 declare const { connect, op, QuorateError }: typeof import('@quorate/client')
@@ -179,14 +181,14 @@ test('all TypeScript in the documentation compiles', () => {
   const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root }).filter(
     (page) => !/(?:client-api|etcd-clients)\.md$/.test(page),
   )
-  const manual = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n')
-  const ofManual = [...manual.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code ?? '')
-  expect(ofManual.length).toBeGreaterThan(10)
-  const ofAPI = examples(join(project, 'node_modules/@quorate/client/dist'))
-  ;[...ofManual, ...ofAPI].forEach((code, i) => {
+  const docs = pages.map((page) => readFileSync(join(root, page), 'utf8')).join('\n')
+  const docExamples = [...docs.matchAll(/^```ts\n(.*?)^```/gms)].map(([, code]) => code ?? '')
+  expect(docExamples.length).toBeGreaterThan(10)
+  const apiExamples = examples(join(project, 'node_modules/@quorate/client/dist'))
+  ;[...docExamples, ...apiExamples].forEach((code, i) => {
     writeFileSync(join(project, `example-${i}.ts`), `${code}\nexport {}\n`)
   })
-  writeFileSync(join(project, 'ambient.d.ts'), AROUND)
+  writeFileSync(join(project, 'ambient.d.ts'), AMBIENT)
   const compilerOptions = {
     ...{ target: 'es2022', module: 'esnext', moduleResolution: 'bundler', strict: true },
     ...{ noEmit: true, lib: ['es2022'], types: ['@cloudflare/workers-types'] },
@@ -239,29 +241,30 @@ async function sizes(source: string) {
     ...{ bundle: true, minify: true, format: 'esm', target: 'es2022', write: false },
     ...{ splitting: true, outdir: 'out', metafile: true },
   })
-  const atOnce = new Set<string>()
+  const eager = new Set<string>()
   const load = (name: string): void => {
-    atOnce.add(name)
+    eager.add(name)
     for (const { kind, path } of metafile.outputs[name]?.imports ?? [])
-      if (kind === 'import-statement' && !atOnce.has(path)) load(path)
+      if (kind === 'import-statement' && !eager.has(path)) load(path)
   }
   load('out/stdin.js')
-  const weight = { first: 0, later: 0, files: new Map<string, number>() }
+  const totals = { first: 0, later: 0, files: new Map<string, number>() }
   for (const [name, { bytes, inputs }] of Object.entries(metafile.outputs)) {
     const contents = outputFiles.find(({ path }) => path.endsWith(name))?.contents ?? ''
     const kB = gzipSync(contents, { level: 9 }).length / 1000
-    weight[atOnce.has(name) ? 'first' : 'later'] += kB
+    totals[eager.has(name) ? 'first' : 'later'] += kB
     for (const [file, { bytesInOutput }] of Object.entries(inputs))
-      weight.files.set(basename(file, '.js'), (kB * bytesInOutput) / bytes)
+      totals.files.set(basename(file, '.js'), (kB * bytesInOutput) / bytes)
   }
-  return weight
+  return totals
 }
 
 test('the bundle has the size stated in the README, and unused code is tree-shaken', async () => {
   const { first, later, files } = await sizes("export { connect } from '@quorate/client'")
   const error = await sizes("export { QuorateError } from '@quorate/client'")
-  const of = (...names: string[]) => names.reduce((sum, name) => sum + (files.get(name) ?? 0), 0)
-  const readme = readFileSync(join(home, 'README.md'), 'utf8')
+  const sizeOf = (...names: string[]) =>
+    names.reduce((sum, name) => sum + (files.get(name) ?? 0), 0)
+  const readme = readFileSync(join(clientDir, 'README.md'), 'utf8')
   const stated = [...readme.matchAll(/^\| (.*?) +\| +([\d.]+) \|$/gm)]
   expect(stated.map(([, part]) => part)).toEqual([
     '`connect` (total)',
@@ -272,8 +275,8 @@ test('the bundle has the size stated in the README, and unused code is tree-shak
   ])
   const measured = [
     first,
-    of('watch', 'streams', 'mirror', 'cached'),
-    of('lease', 'lock', 'election'),
+    sizeOf('watch', 'streams', 'mirror', 'cached'),
+    sizeOf('lease', 'lock', 'election'),
     error.first,
     later,
   ]
