@@ -1,11 +1,11 @@
-/** Who stands in a queue, and for how long, where the cluster is away. */
+/** A lock's queue entry is cleaned up even if the cluster is temporarily unreachable. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { connect } from '../src/index.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-/** An etcd with one queue, where one lease may have a place. */
+/** A fake etcd with one lock queue that holds at most one entry. */
 function etcd() {
   const own = { key: 'bC85', create_revision: 10 }
   const cluster = { isTaken: false, isAway: false, losesResponses: false }
@@ -23,7 +23,7 @@ function etcd() {
   return { cluster, q: connect({ url: 'http://etcd.test', session: false, fetch }) }
 }
 
-test('a lock with a lease that goes on is released when the cluster is back', async () => {
+test('a lock on the caller’s lease is released when the cluster is reachable again', async () => {
   const { cluster, q } = etcd()
   const lease = await q.lease(30)
   const lock = await q.lock('l', { lease })
@@ -37,7 +37,7 @@ test('a lock with a lease that goes on is released when the cluster is back', as
   await lease.revoke()
 })
 
-test('a place that was taken without an answer is left by who has given it up', async () => {
+test('a waiter that times out deletes its queue entry even if the response to its put was lost', async () => {
   const { cluster, q } = etcd()
   const lease = await q.lease(30)
   cluster.losesResponses = true

@@ -23,7 +23,7 @@ async function started(transport: (typeof TRANSPORTS)[number]) {
   return { server, q }
 }
 
-describe.each(TRANSPORTS)('by %s', (transport) => {
+describe.each(TRANSPORTS)('via %s', (transport) => {
   test.each(['expire', 'drain'] as const)('a watch gets each event once: %s', async (end) => {
     const { server, q } = await started(transport)
     const seen: string[] = []
@@ -102,7 +102,7 @@ test('a raw keepalive stream ends with streamExpired when its session drains', a
   expect(listener.onEnd.mock.calls).toMatchObject([[{ reason: 'streamExpired', retryable: true }]])
 })
 
-test('a keepalive by binding opens no session', async () => {
+test('a keepalive over a binding opens no session', async () => {
   const { server, q } = await started('binding')
   await q.lease(9)
   await settle(3000)

@@ -1,4 +1,4 @@
-/** What watches tell, without a cluster. */
+/** Watch delivery, heartbeats and reconnects, without a cluster. */
 import { expect, test } from 'vitest'
 import { b64, bytes } from '../../../test/harness/encoding.ts'
 import { connect, type Watcher } from '../src/index.ts'
@@ -33,13 +33,13 @@ function revisionsOf(watcher: Watcher): bigint[] {
   return revisions
 }
 
-test('a new watch misses nothing at a member that is behind', async () => {
+test('a new watch misses nothing on a lagging member', async () => {
   const header = (revision: number) => ({ cluster_id: '7', revision })
   const events = (from: number, to: number) =>
     Array.from({ length: to - from + 1 }, (_, i) => ({
       kv: { key: 'aw==', mod_revision: from + i },
     }))
-  // What a member tells as it catches up: each message has the revision of its store.
+  // The member is catching up. Each message has the current revision of its store.
   const messages = [
     { header: header(90), created: true },
     { header: header(150), events: events(91, 99) },
@@ -61,7 +61,7 @@ test('a new watch misses nothing at a member that is behind', async () => {
   expect(told).toEqual(Array.from({ length: 50 }, (_, i) => BigInt(101 + i)))
 })
 
-test('who observes an election hears on where history was compacted while he was cut off', async () => {
+test('an election observer resumes if history was compacted while it was disconnected', async () => {
   const header = { cluster_id: '7', revision: 100 }
   const streams = [
     { header, created: true },
@@ -79,7 +79,7 @@ test('who observes an election hears on where history was compacted while he was
   expect(streams).toEqual([])
 })
 
-test('one revision may delete more keys than a function call takes arguments', async () => {
+test('handles a revision with more events than a function call can take arguments', async () => {
   const keys = 150_000
   expect(() => Math.max(...Array<number>(keys))).toThrow(RangeError)
   const events = Array(keys).fill('{"type":"DELETE","kv":{"key":"YQ==","mod_revision":"2"}}')
@@ -148,7 +148,7 @@ test('a watch resumes on a new WebSocket if a pong is a third of the heartbeat l
   expect(starts[1]).toBe('6')
 })
 
-test('a watch by POST is renewed after each heartbeat of silence', async () => {
+test('a watch over POST is renewed after each heartbeat of silence', async () => {
   const requests: { at: number; start: unknown }[] = []
   const fetch = async (_: string, { body }: RequestInit) => {
     requests.push({ at: now(), start: JSON.parse(String(body)).create_request.start_revision })

@@ -1,4 +1,4 @@
-/** Every route through the port reports the client's address, and a client cannot replace it. */
+/** Every route through the proxy reports the client's address, and a client cannot forge it. */
 import { expect, test } from 'vitest'
 import { fakePort } from './fake.ts'
 
@@ -11,7 +11,7 @@ const EMPTY = Buffer.alloc(0)
 const subjectOf = (assertion: unknown): unknown =>
   JSON.parse(Buffer.from(String(assertion).split('.')[1] ?? '', 'base64url').toString()).sub
 
-test('calls in a session, by gRPC and JSON, and logins', async () => {
+test('reports the address for gRPC calls, JSON calls and logins', async () => {
   const { client, raw, calls, requests, upgrades, until } = await fakePort({}, OPTIONS)
   void client().call('/etcdserverpb.KV/Range', EMPTY, { [HEADER]: 'forged' })
   raw('POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}')
@@ -29,8 +29,8 @@ test('calls in a session, by gRPC and JSON, and logins', async () => {
 
 test.each([
   ['a plain request', ''],
-  ['an offer of HTTP/2', 'Connection: Upgrade\r\nUpgrade: h2c\r\n'],
-])('%s and the request behind it', async (_, headers) => {
+  ['an h2c upgrade request', 'Connection: Upgrade\r\nUpgrade: h2c\r\n'],
+])('reports the address for %s and the request pipelined after it', async (_, headers) => {
   const { raw, requests, until } = await fakePort({}, OPTIONS)
   raw(`GET /a HTTP/1.1\r\n${FORGED}${headers}\r\nGET /b HTTP/1.1\r\n${FORGED}\r\n`)
   for (const i of [0, 1]) {
@@ -40,7 +40,7 @@ test.each([
   }
 })
 
-test('a WebSocket; nothing behind a rejected upgrade reaches the cluster', async () => {
+test('reports the address for a WebSocket, and forwards nothing after a rejected upgrade', async () => {
   const { raw, cluster } = await fakePort({}, OPTIONS)
   const seen = new Promise<readonly [unknown, string]>((resolve) => {
     cluster.removeAllListeners('upgrade').on('upgrade', ({ headers }, socket, head) => {

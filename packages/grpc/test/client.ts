@@ -1,4 +1,4 @@
-/** A gRPC client of bytes, for what a real client never sends. */
+/** A raw gRPC client that can send bytes that a real client never would. */
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2'
 import type { SecureContextOptions } from 'node:tls'
 
@@ -8,7 +8,7 @@ export interface End {
   readonly reason?: string
 }
 
-/** A message as gRPC frames it. */
+/** Wraps a message in a gRPC frame. */
 export function frame(message: Uint8Array, flag = 0): Buffer {
   const head = Buffer.alloc(5)
   head[0] = flag
@@ -16,7 +16,7 @@ export function frame(message: Uint8Array, flag = 0): Buffer {
   return Buffer.concat([head, message])
 }
 
-/** Guards one call: what has come of it. */
+/** One call, with the messages and status received so far. */
 export class Call {
   readonly stream: ClientHttp2Stream
   readonly messages: Buffer[] = []
@@ -49,7 +49,7 @@ export class Call {
     this.ended = new Promise((resolve) => stream.once('close', () => resolve(status)))
   }
 
-  /** Resolves when so many messages have come. */
+  /** Resolves when `count` messages have arrived. */
   async has(count: number): Promise<void> {
     while (this.messages.length < count) {
       await new Promise<void>((resolve) => {
@@ -63,7 +63,7 @@ export class Call {
   }
 }
 
-/** Guards one HTTP/2 connection. */
+/** A client on one HTTP/2 connection. */
 export class Client {
   readonly session: ClientHttp2Session
 
@@ -72,7 +72,7 @@ export class Client {
     this.session.on('error', () => {})
   }
 
-  /** Begins a call and sends nothing. */
+  /** Opens a call without sending a message. */
   begin(path: string, headers: Readonly<Record<string, string>> = {}): Call {
     return new Call(
       this.session.request({
@@ -85,7 +85,7 @@ export class Client {
     )
   }
 
-  /** A call with one request, to its end. */
+  /** Sends one request and waits for the call to end. */
   async call(
     path: string,
     request: Uint8Array,
@@ -101,7 +101,7 @@ export class Client {
   }
 }
 
-/** Bytes from the seeded `Math.random`. */
+/** Returns random bytes from the seeded `Math.random`. */
 export function noise(length: number): Buffer {
   return Buffer.from(Uint8Array.from({ length }, () => Math.random() * 256))
 }

@@ -1,4 +1,4 @@
-/** A few compressed bytes cannot keep the port from serving other clients. */
+/** A few highly compressed bytes cannot keep the proxy from serving other clients. */
 import { gzipSync } from 'node:zlib'
 import { Writer } from 'protobufjs/minimal.js'
 import { expect, test } from 'vitest'
@@ -26,7 +26,7 @@ test('highly compressed messages of a stream are read in order, one per turn', a
   const sent = () => messages.flatMap(({ requests }) => requests ?? [])
   await until(() => sent().find(({ last }) => last))
   expect(sent().map(({ request }) => request?.[1])).toEqual([...leases, undefined])
-  // The port sends one session message per turn of the event loop.
+  // The proxy sends one session message per turn of the event loop.
   expect(messages.filter(({ requests }) => requests?.length).length).toBeGreaterThan(2)
 })
 

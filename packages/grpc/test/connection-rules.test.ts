@@ -68,7 +68,7 @@ test('idle streams that require a leader share a monitor, and end when it is los
   await settle()
   stopTimers()
   first.socket.terminate()
-  // The port sets its retry timer when it notices the loss.
+  // The proxy sets its retry timer when it notices the loss.
   while (vi.getTimerCount() === 0) await settle()
   await vi.advanceTimersByTimeAsync(1000)
   const monitor = await until(() => watches[1])

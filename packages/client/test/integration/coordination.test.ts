@@ -253,7 +253,7 @@ describe.each(ways)('$name via $transport', ({ start, options }) => {
       await q.put('cut/a', '1')
       await q.put('cut/b', '1')
       const mirror = await openMirror(remote, 'cut/')
-      wire.state = 'deaf'
+      wire.state = 'dropResponses'
       wire.cut()
       await q.delete('cut/a')
       await q.put('cut/b', '2')

@@ -63,7 +63,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     const q = connect({ url: wire.url })
     const direct = connect({ url: server.url })
     await q.get('lost')
-    wire.state = 'deaf'
+    wire.state = 'dropResponses'
     const call = q.put('lost', 'x')
     // Other clients may see the key before the response has reached the wire.
     await expect.poll(() => wire.losses).toBeGreaterThan(0)

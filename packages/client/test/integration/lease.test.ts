@@ -84,7 +84,7 @@ describe.concurrent.each(ways)('$name via $transport', ({ start, options }) => {
     const cuts = setInterval(() => wire.cut(), 2000)
     onTestFinished(() => clearInterval(cuts))
     const loseOneResponse = async () => {
-      wire.state = 'deaf'
+      wire.state = 'dropResponses'
       await expect.poll(() => wire.losses).toBeGreaterThan(0)
       wire.state = 'open'
     }

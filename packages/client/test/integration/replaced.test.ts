@@ -1,4 +1,4 @@
-/** A client that stays, while another cluster takes the place of the one that it has known. */
+/** A long-lived client whose cluster is replaced by a different one at the same address. */
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { type SharedCluster, sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, connect } from '../../src/index.ts'
@@ -12,7 +12,10 @@ beforeAll(async () => {
   await connect({ url: replacement.url, session: false }).put('flags/dark', 'new')
 })
 
-/** A client, and what has its address lead to the other cluster, which has fewer revisions. */
+/**
+ * Returns a client and a function that points its address at the replacement, which has fewer
+ * revisions.
+ */
 function client(): { readonly q: Client; readonly replace: () => void } {
   let isReplaced = false
   const sockets = new Set<WebSocket>()
@@ -39,7 +42,7 @@ function client(): { readonly q: Client; readonly replace: () => void } {
   return { q, replace }
 }
 
-test('what is cached is not taken for what the other has', async () => {
+test('a cache drops the values of the original cluster', async () => {
   const { q, replace } = client()
   const flags = q.cached('flags/', { maxStale: 100 })
   const dark = () => flags.get('flags/dark').text()
@@ -76,7 +79,7 @@ test.each([
   expect((await cached.getAll()).map((one) => `${one.key}=${one.text()}`)).toEqual(after)
 })
 
-test('a mirror reads the other', async () => {
+test('a mirror reloads from the replacement', async () => {
   const { q, replace } = client()
   const flags = await q.mirror('flags/')
   expect(flags.get('flags/dark')?.text()).toBe('old 9')
@@ -84,7 +87,7 @@ test('a mirror reads the other', async () => {
   await expect.poll(() => flags.get('flags/dark')?.text()).toBe('new')
 })
 
-test('a watch that would go on says so, and a new one hears what changes', async () => {
+test('an existing watch fails instead of resuming, and a new watch receives changes', async () => {
   const { q, replace } = client()
   const watcher = q.watch('flags/light')
   await watcher.started
@@ -101,7 +104,7 @@ test('a watch that would go on says so, and a new one hears what changes', async
   }
 })
 
-test('a new watch is not deaf until the other has come as far as the first', async () => {
+test('a new watch receives changes before the replacement reaches the original’s revision', async () => {
   const { q, replace } = client()
   await q.get('flags/dark')
   replace()
@@ -114,7 +117,7 @@ test('a new watch is not deaf until the other has come as far as the first', asy
   }
 })
 
-test('a sequential read does not wait for a revision of the first for ever', async () => {
+test('a sequential read does not wait forever for a revision of the original', async () => {
   const { q, replace } = client()
   await q.get('flags/dark')
   replace()

@@ -56,25 +56,25 @@ export async function startEtcd(): Promise<Server> {
   }
 }
 
-/** Servers, and how calls get there. */
+/** A kind of server and the transport that the client uses to reach it. */
 export interface Way extends Kind {
   readonly way: string
   readonly options: Pick<ConnectOptions, 'session'>
 }
 
-/** Servers with a port of their own. */
+/** Servers that each listen on their own port. */
 export const kinds: readonly Kind[] = [
   { name: 'Quorate', start: startQuorate },
   { name: 'etcd', start: startEtcd },
 ]
 
-/** Cheaper than `kinds`: Quorate is a cluster of the shared deployment, so its URL has a path. */
+/** Cheaper than `kinds`: Quorate is a cluster in the shared deployment, so its URL has a path. */
 export const clusters: readonly Kind[] = [
   { name: 'Quorate', start: startCluster },
   { name: 'etcd', start: startEtcd },
 ]
 
 export const ways: readonly Way[] = [
-  ...clusters.map((kind) => ({ ...kind, way: 'calls', options: { session: false } })),
-  { name: 'Quorate', start: startCluster, way: 'a session', options: { session: true } },
+  ...clusters.map((kind) => ({ ...kind, way: 'HTTP', options: { session: false } })),
+  { name: 'Quorate', start: startCluster, way: 'session', options: { session: true } },
 ]

@@ -1,4 +1,4 @@
-/** Sessions: when there is one, what it carries, and what becomes of it. */
+/** When the client opens a session, which calls use it, and how it recovers from failures. */
 import { setImmediate } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
@@ -9,7 +9,7 @@ import { Wire } from './wire.ts'
 
 const password = 'a good password'
 let url: string
-/** A deployment of this file's own, which requires authentication. */
+/** A deployment used only by this file. It requires authentication. */
 let own: Server
 let etcd: Server
 beforeAll(async () => {
@@ -22,10 +22,10 @@ beforeAll(async () => {
 afterAll(() => Promise.all([own.stop(), etcd.stop()]))
 
 interface Seen {
-  /** Calls over HTTP, by the end of their path. */
+  /** The last path segment of each HTTP call. */
   calls: string[]
   readonly sockets: WebSocket[]
-  /** Binary messages that were sent. */
+  /** The number of binary messages sent. */
   messages: number
 }
 
@@ -54,14 +54,17 @@ function client(url: string, options: Omit<ConnectOptions, 'url'> = {}): { q: Cl
   return { q, seen }
 }
 
-/** Calls wait one second for a session, and then go without it: this reads until one carries them. */
+/**
+ * Reads until a call goes through a session. Calls wait one second for a session, then fall back to
+ * HTTP.
+ */
 async function awaitSession(q: Client, seen: Seen): Promise<void> {
   const read = () => q.get('none').then(() => seen.messages)
   await expect.poll(read).toBeGreaterThan(0)
   seen.calls = seen.calls.filter((call) => call !== 'range')
 }
 
-test('carries all calls of one turn in one message', async () => {
+test('sends all calls of one tick in one message', async () => {
   const { q, seen } = client(url, { session: true })
   await awaitSession(q, seen)
   await q.put('together', '1')
@@ -73,7 +76,7 @@ test('carries all calls of one turn in one message', async () => {
 })
 
 // ../adaptive.test.ts checks how many calls open it, and how long it stays idle.
-test('is opened for a burst of calls, and closed when it is idle', async () => {
+test('opens a session for a burst of calls, and closes it when idle', async () => {
   const { q, seen } = client(url)
   for (let i = 0; i < 5; i++) await q.get('few')
   expect(seen.sockets.length).toBe(0)
@@ -82,13 +85,13 @@ test('is opened for a burst of calls, and closed when it is idle', async () => {
   expect(await q.get('few')).toBeNull()
 })
 
-test('is not asked of an etcd', async () => {
+test('does not open a session to etcd', async () => {
   const { q, seen } = client(etcd.url, { session: true })
   for (let i = 0; i < 50; i++) await q.put('a', String(i))
   expect(seen.sockets.length).toBe(0)
 })
 
-test('doubles no write and loses none while it breaks again and again', async () => {
+test('neither duplicates nor loses writes when the session breaks repeatedly', async () => {
   const wire = await Wire.to(url)
   onTestFinished(() => wire.close())
   const { q, seen } = client(wire.url, { session: true })
@@ -99,7 +102,7 @@ test('doubles no write and loses none while it breaks again and again', async ()
     await awaitSession(q, seen)
     const first = put(15)
     await Promise.race(first)
-    // These are on their way when the connection breaks.
+    // These writes are in flight when the connection breaks.
     const second = put(15)
     await setImmediate()
     await setImmediate()
@@ -110,7 +113,7 @@ test('doubles no write and loses none while it breaks again and again', async ()
   expect(seen.sockets.length).toBeGreaterThan(1)
 })
 
-test('that says nothing more is left for another way', async () => {
+test('retries on another transport if the session goes silent', async () => {
   const wire = await Wire.to(url)
   onTestFinished(() => wire.close())
   const { q, seen } = client(wire.url, { session: true })
@@ -120,12 +123,12 @@ test('that says nothing more is left for another way', async () => {
   const call = q.put('silent', '2', { timeout: 6000 })
   await expect.poll(() => wire.losses).toBeGreaterThan(0)
   wire.state = 'open'
-  // What was on the wire is lost; the server never answers it.
+  // The wire dropped the first attempt, so the server never responds to it.
   await call
   expect((await q.get('silent'))?.version).toBe(2)
 })
 
-test('carries large values, and much at a time', async () => {
+test('a session carries large values and many of them at once', async () => {
   // Not on the shared deployment: writing this much would stall other test files.
   const { q } = client(own.url, { username: 'root', password, session: true, timeout: 50_000 })
   const value = new Uint8Array(900_000).map((_, i) => i & 255)
@@ -135,7 +138,7 @@ test('carries large values, and much at a time', async () => {
   for (const entry of all) expect(Buffer.compare(entry.value, value)).toBe(0)
 })
 
-test('goes on with another token when its own has ended', async () => {
+test('a session continues with a new token when the old one is invalidated', async () => {
   const root = connect({ url: own.url, username: 'root', password })
   await root.call(UserAdd, { name: 'ann', password })
   await root.call(UserGrantRole, { user: 'ann', role: 'root' })
@@ -145,7 +148,7 @@ test('goes on with another token when its own has ended', async () => {
   const watcher = q.watch('a')
   onTestFinished(() => watcher.close())
   await watcher.started
-  // Ends all her tokens.
+  // This invalidates all of ann's tokens.
   await root.call(UserChangePassword, { name: 'ann', password })
   await q.put('a', '2')
   expect((await q.get('a'))?.version).toBe(2)

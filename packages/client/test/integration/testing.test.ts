@@ -1,4 +1,4 @@
-/** What an app's author can do to a cluster in a test. */
+/** The test clusters of `@quorate/client/testing`, as an app's tests use them. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { beforeAll, expect, test } from 'vitest'
@@ -13,7 +13,7 @@ beforeAll(() => {
   process.chdir(root)
 })
 
-test('each cluster is a new one', async () => {
+test('each test cluster is independent', async () => {
   await using a = await testCluster()
   await using b = await testCluster({ members: 1 })
   await a.connect().put('flag', 'on')
@@ -22,7 +22,7 @@ test('each cluster is a new one', async () => {
   expect([a.members, b.members]).toEqual([['m1', 'm2', 'm3'], ['m1']])
 })
 
-test('a cluster goes on without one member, and without two once they are back', async () => {
+test('a cluster tolerates one partitioned member, and recovers from two after heal()', async () => {
   await using cluster = await testCluster()
   const q = cluster.connect()
   await q.put('a', '1')
@@ -35,7 +35,7 @@ test('a cluster goes on without one member, and without two once they are back',
   expect(await q.get('a').text()).toBe('4')
 })
 
-test('another leads when the leader is killed, and nothing is lost', async () => {
+test('killLeader() elects a new leader without losing data', async () => {
   await using cluster = await testCluster()
   const q = cluster.connect()
   await q.put('a', '1')
@@ -51,7 +51,7 @@ test('another leads when the leader is killed, and nothing is lost', async () =>
   }
 })
 
-test('time passes: who held a lock has lost it to the next, and its writes are refused', async () => {
+test('advance() expires a lock, and the former holder’s writes are rejected', async () => {
   await using cluster = await testCluster()
   const [q, other] = [cluster.connect(), cluster.connect()]
   const lock = await q.lock('report', { ttl: 3600 })
@@ -65,7 +65,7 @@ test('time passes: who held a lock has lost it to the next, and its writes are r
   })
 })
 
-test('without a majority it says at once that nobody leads, and no lease ends', async () => {
+test('advance() and leader() fail immediately without a quorum', async () => {
   await using cluster = await testCluster()
   await cluster.connect().lease(30)
   const leader = await cluster.leader()
@@ -75,7 +75,7 @@ test('without a majority it says at once that nobody leads, and no lease ends', 
   await expect(cluster.leader()).rejects.toThrow(why)
 })
 
-test('a test that runs as a page would, in happy-dom, may command it', async () => {
+test('a page on localhost, as in happy-dom, may send commands', async () => {
   await using cluster = await testCluster({ members: 1 })
   const url = new URL(cluster.url.replace('/clusters/', '/testing?cluster='))
   const headers = { origin: 'http://localhost:3000' }
@@ -93,7 +93,7 @@ test('a page from another site may not send commands', async () => {
   expect(response.status).toBe(403)
 })
 
-test('who uses it wrongly hears what is right', async () => {
+test('invalid arguments produce errors that list the valid values', async () => {
   await expect(testCluster({ members: 0 })).rejects.toThrow(
     'members must be an integer from 1 to 9, got 0',
   )
@@ -105,9 +105,9 @@ test('who uses it wrongly hears what is right', async () => {
 test.each([
   ['ends', ''],
   ['is killed', "process.kill(process.pid, 'SIGKILL')"],
-  // The terminal tells all that was started in it.
+  // A terminal sends the signal to the whole process group.
   ['is ended by Ctrl-C', "process.kill(0, 'SIGINT')"],
-])('the server is gone when the test run %s', async (_, end) => {
+])('the server exits when the test run %s', async (_, end) => {
   const script = `import { testCluster } from './packages/client/src/testing/index.ts'
 const cluster = await testCluster({ members: 1 })
 process.stdout.write(cluster.url, () => { ${end} })`
@@ -128,10 +128,10 @@ process.stdout.write(cluster.url, () => { ${end} })`
   await expect.poll(isGone).toBe(true)
 })
 
-test('in a Worker, the tests of its author reach a cluster by the binding', () => {
+test('tests that run in workerd reach a cluster through the binding', () => {
   const vitest = join(root, 'node_modules/vitest/vitest.mjs')
   const directory = join(root, 'packages/client/test/workers')
-  // Nobody has to ask Cloudflare where this machine is.
+  // Do not fetch this machine's location from Cloudflare.
   const env = { ...process.env, CLOUDFLARE_CF_FETCH_ENABLED: 'false' }
   execFileSync(process.execPath, [vitest, 'run', '--root', directory], { cwd: root, env })
 })

@@ -1,4 +1,4 @@
-/** Watches: everything once and in order, whatever happens to wires and servers. */
+/** Watches deliver every change once and in order, despite network and server failures. */
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import {
   type Change,
@@ -16,7 +16,10 @@ vi.setConfig({ maxConcurrency: 20 })
 
 const HEARTBEAT_MS = 1500
 
-/** What a watch has told so far; it goes on reading. */
+/**
+ * Reads a watch in the background. Returns a growing array of changes and a promise for the final
+ * error, if any.
+ */
 function told(watcher: Watcher): { readonly changes: Change[]; readonly end: Promise<unknown> } {
   const changes: Change[] = []
   const read = async () => {
@@ -28,9 +31,9 @@ function told(watcher: Watcher): { readonly changes: Change[]; readonly end: Pro
 const values = (changes: readonly Change[]) => changes.map(({ entry }) => entry?.text())
 
 const WAYS = [
-  { way: 'WebSocket', session: false },
-  { way: 'POST', session: false, WebSocket: BlockedWebSocket },
-  { way: 'session', session: true },
+  { transport: 'WebSocket', session: false },
+  { transport: 'POST', session: false, WebSocket: BlockedWebSocket },
+  { transport: 'session', session: true },
 ] as const
 
 describe.concurrent.each(clusters)('$name', ({ name, start }) => {
@@ -57,13 +60,11 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     return { wire, q: client({ ...options, url: wire.url }) }
   }
 
-  describe.each(ways)('by $way', { concurrent: false }, ({ way, ...transport }) => {
-    const options = { ...transport, prefix: `${way}/` }
+  describe.each(ways)('via $transport', { concurrent: false }, ({ transport, ...settings }) => {
+    const options = { ...settings, prefix: `${transport}/` }
 
-    test('tells what is put and deleted from now on, with what was there before', async ({
-      expect,
-    }) => {
-      const q = client(options).namespace('told/')
+    test('delivers later puts and deletes, with the previous values', async ({ expect }) => {
+      const q = client(options).namespace('changes/')
       await q.put('a', 'old')
       const watcher = q.watch({ prefix: '' }, { previous: true })
       const { changes } = told(watcher)
@@ -79,7 +80,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       expect(revision).toBeGreaterThan(began)
     })
 
-    test('begins in the past, and tells only what is asked for', async ({ expect }) => {
+    test('starts at a past revision and filters by event type', async ({ expect }) => {
       const q = client(options).namespace('past/')
       const { revision } = await q.put('a', '1')
       await q.put('b', '2')
@@ -88,7 +89,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       await expect.poll(() => values(changes)).toEqual(['1', '2'])
     })
 
-    test('one that is made while nothing can be reached begins when it can', async ({ expect }) => {
+    test('starts once it can connect if its first connection breaks', async ({ expect }) => {
       const direct = client({ prefix: options.prefix })
       await direct.put('first', '1')
       const { wire, q } = await throughWire(options)
@@ -100,7 +101,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       await expect.poll(() => [values(changes), values(second.changes)]).toEqual([['1'], ['1']])
     })
 
-    test('ends quietly when it is closed, or with its signal', async ({ expect }) => {
+    test('ends without an error when its signal aborts', async ({ expect }) => {
       const controller = new AbortController()
       const q = client(options)
       const watcher = q.watch('a', { signal: controller.signal })
@@ -112,15 +113,15 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     })
   })
 
-  // These wait for heartbeats and reconnects, so they run at once.
-  describe.each(ways)('by $way, over time', ({ way, ...transport }) => {
-    const options = { ...transport, prefix: `${way}/` }
+  // These tests wait for heartbeats and reconnects, so they run concurrently.
+  describe.each(ways)('via $transport, over time', ({ transport, ...settings }) => {
+    const options = { ...settings, prefix: `${transport}/` }
     let direct: Client
     beforeAll(() => {
       direct = client({ prefix: options.prefix })
     })
 
-    test('misses nothing and tells nothing twice while its connection breaks again and again', async ({
+    test('neither skips nor repeats changes when its connection breaks repeatedly', async ({
       expect,
     }) => {
       const { wire, q } = await throughWire(options)
@@ -136,7 +137,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       await expect.poll(() => values(changes)).toEqual(expected)
     })
 
-    test('is not deaf for long where the wire is cut silently', async ({ expect }) => {
+    test('detects a silently dropped connection and resumes', async ({ expect }) => {
       const { wire, q } = await throughWire({ ...options, heartbeat: HEARTBEAT_MS })
       const watcher = q.watch('silent')
       const { changes } = told(watcher)
@@ -145,7 +146,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       await expect.poll(() => values(changes)).toEqual(['1'])
       wire.state = 'silent'
       await direct.put('silent', '2')
-      // The client notices the silence and reconnects, at first in vain.
+      // The client notices the silence and reconnects, but the wire is still down.
       const { connections } = wire
       await expect.poll(() => wire.connections).toBeGreaterThan(connections)
       expect(values(changes)).toEqual(['1'])
@@ -174,12 +175,12 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       const { changes } = told(watcher)
       await watcher.started
       // A POST cannot be pinged, so the client renews it.
-      await expect.poll(() => (way === 'POST' ? posts : pings)).toBeGreaterThan(2)
+      await expect.poll(() => (transport === 'POST' ? posts : pings)).toBeGreaterThan(2)
       await direct.put('quiet', '1')
       await expect.poll(() => values(changes)).toEqual(['1'])
     })
 
-    test('leaves no connection behind, whatever there is still to tell', async ({ expect }) => {
+    test('closes its connection even if changes are still unread', async ({ expect }) => {
       const { wire, q } = await throughWire(options)
       const watcher = q.watch('left')
       const closed = q.watch('left')
@@ -193,17 +194,17 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
         break
       }
       closed.close()
-      // That of a session is everybody's.
-      if (way === 'session') q.close()
-      // Node keeps what a single call has used for some seconds more.
+      // A session's connection belongs to the client, not to one watch.
+      if (transport === 'session') q.close()
+      // Node keeps the idle connection of a unary call open for a few more seconds.
       await expect.poll(() => wire.open).toBe(0)
     })
   })
 
-  test('slow readers receive every change, by every transport', { concurrent: false }, async ({
+  test('slow readers receive every change on every transport', { concurrent: false }, async ({
     expect,
   }) => {
-    const watchers = ways.map(({ way: _, ...options }) => client(options).watch('slow'))
+    const watchers = ways.map(({ transport: _, ...options }) => client(options).watch('slow'))
     await Promise.all(watchers.map(({ started }) => started))
     const direct = client()
     for (let i = 0; i < 1300; i += 50)
@@ -221,9 +222,9 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
   })
 
   test.for(ways)(
-    'a watch by $way that starts at a compacted revision reports where history begins',
+    'a watch via $transport that starts at a compacted revision reports the compact revision',
     { concurrent: false },
-    async ({ way: _, ...options }) => {
+    async ({ transport: _, ...options }) => {
       const q = client(options)
       const { revision } = await q.put('compacted', '1')
       await q.put('compacted', '2')

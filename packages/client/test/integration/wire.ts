@@ -1,20 +1,19 @@
-/** A wire between client and server that a test can cut, silence, or lose answers on. */
 import { connect, createServer, type Socket } from 'node:net'
 
-/** Guards a proxy on a port of its own, and the connections through it. */
+/** A TCP proxy between client and server that a test can cut, silence or make drop responses. */
 export class Wire {
   readonly url: string
   /**
-   * - `open`: it carries everything.
-   * - `deaf`: what the server says is lost, and the connection breaks.
-   * - `silent`: it carries nothing and tells nobody, as a cable that is unplugged.
+   * - `open`: forwards everything.
+   * - `dropResponses`: drops the server's data and resets the connection.
+   * - `silent`: drops everything and reports no error, like an unplugged cable.
    */
-  state: 'open' | 'deaf' | 'silent' = 'open'
-  /** Connections accepted so far. */
+  state: 'open' | 'dropResponses' | 'silent' = 'open'
+  /** The number of connections accepted so far. */
   connections = 0
-  /** Pieces of bytes that were lost so far. */
+  /** The number of chunks dropped so far. */
   losses = 0
-  /** Milliseconds that what the client says is on its way. */
+  /** How long the client's data is delayed, in milliseconds. */
   lag = 0
   readonly #sockets = new Set<Socket>()
   readonly #close: () => void
@@ -39,10 +38,10 @@ export class Wire {
           wire.#sockets.delete(from)
           if (wire.state !== 'silent') to.destroy()
         })
-        // As TCP, it delivers nothing behind a gap: no client could notice what is missing.
+        // Like TCP, deliver nothing after a gap. A client could not detect the missing bytes.
         let hasGap = false
         from.on('data', (bytes) => {
-          const isDeaf = wire.state === 'deaf' && from === far
+          const isDeaf = wire.state === 'dropResponses' && from === far
           if (isDeaf) near.resetAndDestroy()
           hasGap ||= isDeaf || wire.state === 'silent'
           if (hasGap) wire.losses++
@@ -59,17 +58,17 @@ export class Wire {
     return wire
   }
 
-  /** Ends of connections that are open now. */
+  /** The number of open sockets, two per connection. */
   get open(): number {
     return this.#sockets.size
   }
 
-  /** Breaks every connection that is open now. */
+  /** Resets every open connection. */
   cut(): void {
     for (const socket of this.#sockets) socket.resetAndDestroy()
   }
 
-  /** Also refuses new ones. */
+  /** Stops listening and resets every open connection. */
   close(): void {
     this.#close()
     this.cut()

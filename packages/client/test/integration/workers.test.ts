@@ -75,16 +75,16 @@ test('reads, writes and watches, with one client for all requests', async () => 
   const many = await Promise.all(Array.from({ length: 20 }, (_, i) => ask(`keys/many-${i}`)))
   expect(many).toEqual(many.map(() => ({ result: 'on' })))
   const q = connect({ url: server.url, username: 'root', password })
-  // No answer has waited for that write.
+  // The Worker responded without waiting for this write.
   await expect.poll(() => q.get('seen/a').text()).toBe('keys')
 })
 
-test('locks a section that requests enter at the same time', async () => {
+test('concurrent requests hold a lock one at a time', async () => {
   const results = await Promise.all(Array.from({ length: 5 }, () => ask('lock/l')))
   expect(results.map((one) => (one as { result: number }).result).sort()).toEqual([0, 1, 2, 3, 4])
 })
 
-test('a request that is cut off harms no other', async () => {
+test('an aborted request does not affect later requests', async () => {
   for (let i = 0; i < 10; i++) {
     const signal = AbortSignal.timeout(3 * i)
     await fetch(`${app}/lock/cut`, { signal }).catch(() => {})

@@ -1,4 +1,3 @@
-/** `wrangler dev`, as a person starts it. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { dirname, join } from 'node:path'
@@ -6,8 +5,8 @@ import { onTestFinished } from 'vitest'
 import { root, temporaryDir, waitFor } from '../../../../test/harness/processes.ts'
 
 /**
- * Starts the Workers of these configurations, in the folder of the first, until the test is over;
- * returns the first's URL.
+ * Runs `wrangler dev` with these configurations, in the directory of the first, until the test
+ * ends. Returns the URL of the first Worker.
  */
 export async function wranglerDev(...configs: readonly [string, ...string[]]): Promise<string> {
   const dir = temporaryDir((cleanUp) => onTestFinished(cleanUp))
@@ -30,8 +29,8 @@ export async function wranglerDev(...configs: readonly [string, ...string[]]): P
   onTestFinished(async () => {
     if (child.pid === undefined) return
     const exited = child.exitCode === null && child.signalCode === null && once(child, 'exit')
-    // The whole group: it leaves its workerd behind where it is ended alone, and one that it starts
-    // at that moment hears of nothing.
+    // Signal the whole process group, because killing only wrangler orphans its workerd. Follow up
+    // with SIGKILL, because a workerd that is just starting misses the SIGTERM.
     for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
       try {
         process.kill(-child.pid, signal)

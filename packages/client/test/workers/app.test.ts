@@ -1,4 +1,4 @@
-/** `@quorate/client/testing` where tests run in workerd, beside the app's Worker. */
+/** `@quorate/client/testing` in tests that run in workerd alongside the app's Worker. */
 import { env, exports } from 'cloudflare:workers'
 import { expect, test } from 'vitest'
 import type { Binding } from '../../src/index.ts'
@@ -9,21 +9,21 @@ const { default: app } = exports as unknown as { readonly default: Fetcher }
 
 const visit = async () => (await app.fetch('http://app/')).text()
 
-test.each(['one', 'another'])('the app finds an empty cluster in each test: %s', async () => {
+test.each(['one', 'another'])('the app gets an empty cluster in each test: %s', async () => {
   await using cluster = await testCluster({ binding })
   expect(await visit()).toBe('1')
   expect(await visit()).toBe('2')
   expect(await cluster.connect().get('visits').text()).toBe('2')
 })
 
-test('the app goes on when the leader is killed', async () => {
+test('the app keeps working when the leader is killed', async () => {
   await using cluster = await testCluster({ binding })
   expect(await visit()).toBe('1')
   await cluster.killLeader()
   expect(await visit()).toBe('2')
 })
 
-test('time passes for the app too', async () => {
+test('advance() expires leases', async () => {
   await using cluster = await testCluster({ binding })
   const q = cluster.connect()
   await q.put('session', 'ann', { lease: await q.lease(60) })
@@ -31,6 +31,6 @@ test('time passes for the app too', async () => {
   expect(await q.get('session')).toBe(null)
 })
 
-test('without a binding it says what is missing', async () => {
+test('testCluster explains that it needs a binding', async () => {
   await expect(testCluster()).rejects.toThrow('testCluster({ binding: env.QUORATE })')
 })

@@ -1,4 +1,4 @@
-/** An app that counts visits, each once. */
+/** An app that counts each visit exactly once. */
 import { env } from 'cloudflare:workers'
 import { type Binding, connect } from '../../src/index.ts'
 
