@@ -72,9 +72,9 @@ test('gRPC: a put is read back and reaches a watch', async () => {
   const client = new Client(inject('deployment'))
   onTestFinished(() => client.close())
   const key = bytes('flag')
-  const watch = client.begin('/etcdserverpb.Watch/Watch')
+  const watch = client.open('/etcdserverpb.Watch/Watch')
   watch.send(etcd.WatchRequest.encode({ createRequest: { key } }).finish())
-  await watch.has(1)
+  await watch.waitForMessages(1)
 
   const put = etcd.PutRequest.encode({ key, value: bytes('on') }).finish()
   expect(await client.call('/etcdserverpb.KV/Put', put)).toMatchObject({ code: 0 })
@@ -83,7 +83,7 @@ test('gRPC: a put is read back and reaches a watch', async () => {
   const read = messages.flatMap((message) => etcd.RangeResponse.decode(message).kvs)
   expect(read.map(({ value }) => text(value))).toEqual(['on'])
 
-  await watch.has(2)
+  await watch.waitForMessages(2)
   const events = watch.messages.flatMap((message) => etcd.WatchResponse.decode(message).events)
   expect(events.map(({ kv }) => text(kv?.value))).toEqual(['on'])
 })

@@ -7,17 +7,17 @@ afterEach(() => void vi.useRealTimers())
 
 /** A fake etcd with one lock queue that holds at most one entry. */
 function etcd() {
-  const own = { key: 'bC85', create_revision: 10 }
-  const cluster = { isTaken: false, isAway: false, losesResponses: false }
+  const queueEntry = { key: 'bC85', create_revision: 10 }
+  const cluster = { isQueued: false, isDown: false, losesResponses: false }
   const fetch = async (url: string, { body }: RequestInit): Promise<Response> => {
-    if (cluster.isAway) throw new TypeError('connect ECONNREFUSED')
-    const succeeded = !cluster.isTaken
-    if (String(body).includes('request_put')) cluster.isTaken = true
-    if (String(body).includes('request_delete_range')) cluster.isTaken = false
+    if (cluster.isDown) throw new TypeError('connect ECONNREFUSED')
+    const succeeded = !cluster.isQueued
+    if (String(body).includes('request_put')) cluster.isQueued = true
+    if (String(body).includes('request_delete_range')) cluster.isQueued = false
     if (cluster.losesResponses && url.endsWith('/txn')) throw new TypeError('read ECONNRESET')
-    const found = { response_range: { kvs: [own] } }
+    const found = { response_range: { kvs: [queueEntry] } }
     const responses = [succeeded ? { response_put: {} } : found, found]
-    const header = { revision: cluster.isTaken ? 10 : 9 }
+    const header = { revision: cluster.isQueued ? 10 : 9 }
     return Response.json({ header, ID: 9, TTL: 30, succeeded, responses })
   }
   return { cluster, q: connect({ url: 'http://etcd.test', session: false, fetch }) }
@@ -27,13 +27,13 @@ test('a lock on the caller’s lease is released when the cluster is reachable a
   const { cluster, q } = etcd()
   const lease = await q.lease(30)
   const lock = await q.lock('l', { lease })
-  cluster.isAway = true
-  const left = lock[Symbol.asyncDispose]()
+  cluster.isDown = true
+  const released = lock[Symbol.asyncDispose]()
   await vi.advanceTimersByTimeAsync(8000)
-  cluster.isAway = false
+  cluster.isDown = false
   await vi.advanceTimersByTimeAsync(3000)
-  await left
-  expect([cluster.isTaken, lease.lost.aborted]).toEqual([false, false])
+  await released
+  expect([cluster.isQueued, lease.lost.aborted]).toEqual([false, false])
   await lease.revoke()
 })
 
@@ -41,15 +41,15 @@ test('a waiter that times out deletes its queue entry even if the response to it
   const { cluster, q } = etcd()
   const lease = await q.lease(30)
   cluster.losesResponses = true
-  const given = expect(q.lock('l', { lease, timeout: 2000 })).rejects.toMatchObject({
+  const timedOut = expect(q.lock('l', { lease, timeout: 2000 })).rejects.toMatchObject({
     code: 'DEADLINE_EXCEEDED',
   })
   await vi.advanceTimersByTimeAsync(1500)
-  expect(cluster.isTaken).toBe(true)
+  expect(cluster.isQueued).toBe(true)
   await vi.advanceTimersByTimeAsync(1000)
   cluster.losesResponses = false
   await vi.advanceTimersByTimeAsync(3000)
-  await given
-  expect([cluster.isTaken, lease.lost.aborted]).toEqual([false, false])
+  await timedOut
+  expect([cluster.isQueued, lease.lost.aborted]).toEqual([false, false])
   await lease.revoke()
 })

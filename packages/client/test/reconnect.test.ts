@@ -14,7 +14,7 @@ async function settle(ms = 0): Promise<void> {
   await vi.dynamicImportSettled()
 }
 
-async function started(transport: (typeof TRANSPORTS)[number]) {
+async function setUp(transport: (typeof TRANSPORTS)[number]) {
   const server = new ExpiringServer()
   const q = server.connect(transport)
   onTestFinished(() => q.close())
@@ -25,7 +25,7 @@ async function started(transport: (typeof TRANSPORTS)[number]) {
 
 describe.each(TRANSPORTS)('via %s', (transport) => {
   test.each(['expire', 'drain'] as const)('a watch gets each event once: %s', async (end) => {
-    const { server, q } = await started(transport)
+    const { server, q } = await setUp(transport)
     const seen: string[] = []
     void (async () => {
       for await (const { entry } of q.watch('k')) seen.push(entry?.text() ?? '')
@@ -47,7 +47,7 @@ describe.each(TRANSPORTS)('via %s', (transport) => {
   })
 
   test('an observer sees what was proclaimed while it had no stream', async () => {
-    const { server, q } = await started(transport)
+    const { server, q } = await setUp(transport)
     server.put('e/1', 'first')
     const seen: unknown[] = []
     void (async () => {
@@ -62,7 +62,7 @@ describe.each(TRANSPORTS)('via %s', (transport) => {
   })
 
   test('a keepalive that fails with streamExpired is retried at once', async () => {
-    const { server, q } = await started(transport)
+    const { server, q } = await setUp(transport)
     const lease = await q.lease(9)
     server.expiringKeepAlives = 1
     await settle(10_000)
@@ -72,7 +72,7 @@ describe.each(TRANSPORTS)('via %s', (transport) => {
 })
 
 test('a keepalive that waits in a draining session moves to a new one at once', async () => {
-  const { server, q } = await started('session')
+  const { server, q } = await setUp('session')
   const lease = await q.lease(9)
   server.exhaust()
   await advanceTo(3100)
@@ -85,7 +85,7 @@ test('a keepalive that waits in a draining session moves to a new one at once', 
 })
 
 test('a session in which a call has expired gets no more calls', async () => {
-  const { server, q } = await started('session')
+  const { server, q } = await setUp('session')
   await q.lease(9)
   server.expiringKeepAlives = 1
   await settle(4000)
@@ -93,7 +93,7 @@ test('a session in which a call has expired gets no more calls', async () => {
 })
 
 test('a raw keepalive stream ends with streamExpired when its session drains', async () => {
-  const { server, q } = await started('session')
+  const { server, q } = await setUp('session')
   const listener = { onMessage: vi.fn(), onEnd: vi.fn() }
   await q.open(LeaseKeepAlive, { ID: 7n }, new AbortController().signal, listener)
   await settle()
@@ -103,7 +103,7 @@ test('a raw keepalive stream ends with streamExpired when its session drains', a
 })
 
 test('a keepalive over a binding opens no session', async () => {
-  const { server, q } = await started('binding')
+  const { server, q } = await setUp('binding')
   await q.lease(9)
   await settle(3000)
   expect([server.renewals, server.sessionCount]).toEqual([[3000], 0])

@@ -15,7 +15,7 @@ import {
 useVirtualTime()
 
 /** Options for a client that watches with POST requests. */
-const BY_POST = { url: 'http://etcd.test', session: false, WebSocket: BlockedWebSocket }
+const VIA_POST = { url: 'http://etcd.test', session: false, WebSocket: BlockedWebSocket }
 
 const CREATED = '{"result":{"header":{"revision":"1"},"created":true}}'
 
@@ -25,7 +25,7 @@ function putAt(revision: number): string {
 }
 
 /** Reads in the background. The returned array grows by the revision of each change. */
-function revisionsOf(watcher: Watcher): bigint[] {
+function collectRevisions(watcher: Watcher): bigint[] {
   const revisions: bigint[] = []
   void (async () => {
     for await (const { revision } of watcher) revisions.push(revision)
@@ -49,16 +49,16 @@ test('a new watch misses nothing on a lagging member', async () => {
     url.endsWith('/watch')
       ? new Response(messages.map((result) => `${JSON.stringify({ result })}\n`).join(''))
       : Response.json({ header: header(100) })
-  const q = connect({ ...BY_POST, fetch })
+  const q = connect({ ...VIA_POST, fetch })
   await q.put('k', '1')
   const watcher = q.watch('k')
-  const told: bigint[] = []
+  const revisions: bigint[] = []
   for await (const { revision, changes } of watcher.batches()) {
-    for (const change of changes) told.push(change.revision)
+    for (const change of changes) revisions.push(change.revision)
     if (revision >= 150n) break
   }
   expect(await watcher.started).toBe(100n)
-  expect(told).toEqual(Array.from({ length: 50 }, (_, i) => BigInt(101 + i)))
+  expect(revisions).toEqual(Array.from({ length: 50 }, (_, i) => BigInt(101 + i)))
 })
 
 test('an election observer resumes if history was compacted while it was disconnected', async () => {
@@ -70,7 +70,7 @@ test('an election observer resumes if history was compacted while it was disconn
   const kvs = [{ key: b64('job/9'), value: b64('ann'), create_revision: 5, mod_revision: 5 }]
   const fetch = async (url: string): Promise<Response> =>
     Response.json(url.endsWith('/watch') ? { result: streams.shift() } : { header, kvs })
-  const q = connect({ ...BY_POST, fetch })
+  const q = connect({ ...VIA_POST, fetch })
   const leaders = q.election('job').observe()
   const seen = Promise.all([leaders.next(), leaders.next()])
   await advanceTo(1000)
@@ -85,7 +85,7 @@ test('handles a revision with more events than a function call can take argument
   const events = Array(keys).fill('{"type":"DELETE","kv":{"key":"YQ==","mod_revision":"2"}}')
   const deleted = `{"result":{"header":{"revision":"2"},"events":[${events.join()}]}}`
   const fetch = async () => new Response(`${CREATED}\n${deleted}\n`)
-  using watcher = connect({ ...BY_POST, fetch }).watch({ prefix: '' })
+  using watcher = connect({ ...VIA_POST, fetch }).watch({ prefix: '' })
   const { value } = await watcher.batches().next()
   expect(value.changes.length).toBe(keys)
 })
@@ -96,13 +96,13 @@ test('backs off if the server ends every watch at once', async () => {
     attempts.push(now())
     return new Response(`${CREATED}\n`)
   }
-  revisionsOf(connect({ ...BY_POST, fetch }).watch('a'))
+  collectRevisions(connect({ ...VIA_POST, fetch }).watch('a'))
   await advanceTo(4000)
   expect(attempts).toEqual([0, 25, 75, 175, 375, 775, 1575, 2575, 3575])
 })
 
 test('a watch that never connects fails at the first attempt after the timeout', async () => {
-  const watcher = connect({ ...BY_POST, timeout: 500, fetch: connectionRefused }).watch('a')
+  const watcher = connect({ ...VIA_POST, timeout: 500, fetch: connectionRefused }).watch('a')
   const first = watcher[Symbol.asyncIterator]().next()
   const failure = first.catch((error: unknown) => [now(), error])
   await advanceTo(60_000)
@@ -124,7 +124,7 @@ function watchWithPongsUntil(ms: number) {
   })
   const fetch = async () => quorateVersion()
   const options = { url: 'http://quorate.test', session: false, heartbeat: 9000, fetch, WebSocket }
-  return { pings, starts, sockets, revisions: revisionsOf(connect(options).watch('a')) }
+  return { pings, starts, sockets, revisions: collectRevisions(connect(options).watch('a')) }
 }
 
 test('an idle watch stays on one WebSocket, and pings once per heartbeat', async () => {
@@ -155,7 +155,7 @@ test('a watch over POST is renewed after each heartbeat of silence', async () =>
     const lines = requests.length === 3 ? `${CREATED}\n${putAt(2)}\n` : `${CREATED}\n`
     return new Response(new ReadableStream({ start: (stream) => stream.enqueue(bytes(lines)) }))
   }
-  const revisions = revisionsOf(connect({ ...BY_POST, heartbeat: 9000, fetch }).watch('a'))
+  const revisions = collectRevisions(connect({ ...VIA_POST, heartbeat: 9000, fetch }).watch('a'))
   await advanceTo(30_000)
   expect(requests).toMatchObject([
     { at: 0 },

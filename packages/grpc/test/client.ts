@@ -2,7 +2,7 @@
 import { type ClientHttp2Session, type ClientHttp2Stream, connect } from 'node:http2'
 import type { SecureContextOptions } from 'node:tls'
 
-export interface End {
+export interface CallStatus {
   readonly code: number
   readonly text: string
   readonly reason?: string
@@ -20,13 +20,13 @@ export function frame(message: Uint8Array, flag = 0): Buffer {
 export class Call {
   readonly stream: ClientHttp2Stream
   readonly messages: Buffer[] = []
-  readonly ended: Promise<End>
-  #rest: Buffer = Buffer.alloc(0)
+  readonly ended: Promise<CallStatus>
+  #buffered: Buffer = Buffer.alloc(0)
   #onMessage: (() => void) | null = null
 
   constructor(stream: ClientHttp2Stream) {
     this.stream = stream
-    let status: End = { code: -1, text: 'no status' }
+    let status: CallStatus = { code: -1, text: 'no status' }
     const read = (headers: Record<string, unknown>): void => {
       if (headers['grpc-status'] === undefined) return
       const text = decodeURIComponent(String(headers['grpc-message'] ?? ''))
@@ -38,11 +38,14 @@ export class Call {
     stream.on('trailers', read)
     stream.on('error', () => {})
     stream.on('data', (chunk: Buffer) => {
-      this.#rest = Buffer.concat([this.#rest, chunk])
-      while (this.#rest.length >= 5 && this.#rest.length >= 5 + this.#rest.readUInt32BE(1)) {
-        const end = 5 + this.#rest.readUInt32BE(1)
-        this.messages.push(this.#rest.subarray(5, end))
-        this.#rest = this.#rest.subarray(end)
+      this.#buffered = Buffer.concat([this.#buffered, chunk])
+      while (
+        this.#buffered.length >= 5 &&
+        this.#buffered.length >= 5 + this.#buffered.readUInt32BE(1)
+      ) {
+        const end = 5 + this.#buffered.readUInt32BE(1)
+        this.messages.push(this.#buffered.subarray(5, end))
+        this.#buffered = this.#buffered.subarray(end)
       }
       this.#onMessage?.()
     })
@@ -50,7 +53,7 @@ export class Call {
   }
 
   /** Resolves when `count` messages have arrived. */
-  async has(count: number): Promise<void> {
+  async waitForMessages(count: number): Promise<void> {
     while (this.messages.length < count) {
       await new Promise<void>((resolve) => {
         this.#onMessage = resolve
@@ -73,7 +76,7 @@ export class Client {
   }
 
   /** Opens a call without sending a message. */
-  begin(path: string, headers: Readonly<Record<string, string>> = {}): Call {
+  open(path: string, headers: Readonly<Record<string, string>> = {}): Call {
     return new Call(
       this.session.request({
         ':method': 'POST',
@@ -90,8 +93,8 @@ export class Client {
     path: string,
     request: Uint8Array,
     headers: Readonly<Record<string, string>> = {},
-  ): Promise<End & { readonly messages: readonly Buffer[] }> {
-    const call = this.begin(path, headers)
+  ): Promise<CallStatus & { readonly messages: readonly Buffer[] }> {
+    const call = this.open(path, headers)
     call.stream.end(frame(request))
     return { ...(await call.ended), messages: call.messages }
   }

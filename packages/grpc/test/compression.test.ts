@@ -17,8 +17,8 @@ function keepAlive(lease: number, padding: number): Buffer {
 
 test('highly compressed messages of a stream are read in order, one per turn', async () => {
   const { client, messages, until } = await fakePort()
-  const own = client()
-  const call = own.begin(KEEP_ALIVE, GZIP)
+  const grpc = client()
+  const call = grpc.open(KEEP_ALIVE, GZIP)
   call.stream.write(keepAlive(1, 0))
   await until(() => messages.find(({ calls }) => calls?.length))
   const leases = [2, 3, 4, 5, 6, 7, 8, 9]
@@ -33,7 +33,7 @@ test('highly compressed messages of a stream are read in order, one per turn', a
 test('a highly compressed unary request arrives whole', async () => {
   const { client, calls, until } = await fakePort()
   client()
-    .begin(PUT, GZIP)
+    .open(PUT, GZIP)
     .stream.end(frame(gzipSync(Buffer.alloc(1_000_000)), 1))
   expect((await until(() => calls[0])).request).toHaveLength(1_000_000)
 })
@@ -44,7 +44,7 @@ test.each([
   ['toString', 12],
 ])('an oversized message with the encoding %s gets code %i', async (encoding, code) => {
   const { client } = await fakePort()
-  const call = client().begin(PUT, { 'grpc-encoding': encoding })
+  const call = client().open(PUT, { 'grpc-encoding': encoding })
   call.stream.end(frame(gzipSync(Buffer.alloc(3_000_000)), 1))
   expect(await call.ended).toMatchObject({ code })
 })

@@ -38,12 +38,12 @@ test('a client that does not acknowledge a ping is disconnected', async () => {
 test('a client that acknowledges a ping is pinged again', async () => {
   const { client } = await fakePort({}, { keepalive: { intervalMs: 1, timeoutMs: 3_600_000 } })
   stopTimers()
-  const own = client()
-  const { session } = own
+  const grpc = client()
+  const { session } = grpc
   for (let i = 0; i < 2; i++) {
     await settle()
     // This call is ordered after the acknowledgement of the previous ping.
-    await own.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
+    await grpc.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
     await Promise.all([once(session, 'ping'), vi.advanceTimersByTimeAsync(MIN_INTERVAL_MS)])
   }
   expect(session.destroyed).toBe(false)
@@ -57,12 +57,12 @@ test('the limit on concurrent streams is announced', async () => {
 
 test('idle streams that require a leader share a monitor, and end when it is lost', async () => {
   const { client, watches, until } = await fakePort()
-  const own = client()
+  const grpc = client()
   const paths = ['/v3electionpb.Election/Observe', '/etcdserverpb.Lease/LeaseKeepAlive']
-  const streams = paths.map((path) => own.begin(path, HAS_LEADER))
+  const streams = paths.map((path) => grpc.open(path, HAS_LEADER))
   streams[0]?.stream.end(frame(Buffer.alloc(0)))
-  const other = own.begin('/etcdserverpb.Lease/LeaseKeepAlive')
-  await own.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
+  const other = grpc.open('/etcdserverpb.Lease/LeaseKeepAlive')
+  await grpc.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))
   // The monitor survives the loss of its socket.
   const first = await until(() => watches[0])
   await settle()

@@ -9,7 +9,7 @@ const CHUNK = Buffer.alloc(256 * 1024)
 /** Starts a long response. `roundTrip` sends all that the window allows, and returns the MiB. */
 async function download(path: string, part: { more: true } | { partial: true }) {
   const { client, calls, messages, until } = await fakePort()
-  const { stream } = client().begin(path)
+  const { stream } = client().open(path)
   stream.removeAllListeners('data').end(frame(Buffer.alloc(0)))
   const call = await until(() => calls[0])
   const grants = () =>

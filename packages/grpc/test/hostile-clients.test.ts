@@ -74,7 +74,7 @@ test('clients that vanish in mid-call, and bytes that are no protocol', async ()
     }
     const client = new Client(url)
     const calls = Array.from({ length: 10 }, (_, n) =>
-      client.begin(`/etcdserverpb.${paths[n % paths.length]}`),
+      client.open(`/etcdserverpb.${paths[n % paths.length]}`),
     )
     for (const call of calls) call.stream.write(message)
     for (const call of calls) if (Math.random() < 0.5) call.stream.end()
@@ -92,7 +92,7 @@ test('clients that vanish in mid-call, and bytes that are no protocol', async ()
 
 /** Sends twenty messages with one field of a MiB, a text; how many have left. */
 function flood(client: Client, path: string): () => number {
-  const { stream } = client.begin(path, { 'grpc-timeout': '1H' })
+  const { stream } = client.open(path, { 'grpc-timeout': '1H' })
   const message = frame(
     Buffer.concat([Buffer.of(0x12, 0x80, 0x80, 0x40), Buffer.alloc(2 ** 20, 'a')]),
   )
@@ -127,7 +127,7 @@ test('a call that logs in is read no further until that is answered', async () =
 
 test('a health watch takes one request, however many its client sends', async () => {
   const client = (await fakePort()).client()
-  const watch = client.begin('/grpc.health.v1.Health/Watch')
+  const watch = client.open('/grpc.health.v1.Health/Watch')
   for (let i = 0; i < 100; i++) watch.send(Buffer.alloc(0))
   expect(await watch.ended).toMatchObject({ code: 13 })
   expect(watch.messages).toEqual([])

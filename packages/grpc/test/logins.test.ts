@@ -98,7 +98,7 @@ test.each([
   const port = await fakePort(script)
   const client = port.client()
   const path = '/etcdserverpb.KV/Range'
-  const calls = Array.from({ length: 200 }, (_, i) => client.begin(path, { token: `bad ${i}` }))
+  const calls = Array.from({ length: 200 }, (_, i) => client.open(path, { token: `bad ${i}` }))
   for (const { stream } of calls) stream.write(frame(Buffer.alloc(0)))
   await port.until(() => tried.length > 10)
   for (const { stream } of calls) stream.close(code)

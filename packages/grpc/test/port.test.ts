@@ -44,7 +44,7 @@ test.each([
 test('a message that is none ends its call alone', async () => {
   const client = (await fakePort(ECHO)).client()
   for (const path of ['etcdserverpb.Lease/LeaseKeepAlive', 'grpc.health.v1.Health/Check']) {
-    const call = client.begin(`/${path}`)
+    const call = client.open(`/${path}`)
     call.stream.end(frame(Buffer.of(0x0a, 0xff)))
     expect(await call.ended).toMatchObject({ code: 13 })
   }

@@ -9,7 +9,7 @@ const RESPONSE = Buffer.concat([...KEYS, COUNT])
 
 test('a range whose session is cut before its first chunk has left is asked for anew', async () => {
   const { client, calls, until } = await fakePort()
-  const call = client().begin('/etcdserverpb.KV/RangeStream')
+  const call = client().open('/etcdserverpb.KV/RangeStream')
   call.stream.end(frame(Buffer.of(0x0a, 1, 65, 0x12, 1, 67)))
   const first = await until(() => calls[0])
   // A key, and the beginning of the next one.

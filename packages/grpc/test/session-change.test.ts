@@ -23,7 +23,7 @@ test.each(CHANGES)('when a session %s, unanswered keepalives are sent again', as
     messages
       .flatMap(({ calls, requests }) => [...(calls ?? []), ...(requests ?? [])])
       .flatMap(({ request }) => (request?.length ? [request[1]] : []))
-  const stream = client().begin(KEEP_ALIVE)
+  const stream = client().open(KEEP_ALIVE)
   for (const lease of [1, 1, 2, 0]) stream.send(renewal(lease))
   const first = await until(() => leases().length === 4 && calls[0])
   for (const lease of [1, 2]) first.respond({ message: renewed(lease), more: true })
@@ -39,7 +39,7 @@ test.each(CHANGES)('when a session %s, unanswered keepalives are sent again', as
 
 test('an idle keepalive stream leaves a draining session, and its next request is sent', async () => {
   const { client, calls, sessions, until } = await fakePort()
-  const stream = client().begin(KEEP_ALIVE)
+  const stream = client().open(KEEP_ALIVE)
   stream.send(renewal(1))
   const first = await until(() => calls[0])
   first.respond({ message: renewed(1), more: true })
@@ -55,7 +55,7 @@ test('an idle keepalive stream leaves a draining session, and its next request i
 
 test.each(CHANGES)('when a session %s, an observer continues where it was', async (_, change) => {
   const { client, calls, until } = await fakePort()
-  const observer = client().begin('/v3electionpb.Election/Observe')
+  const observer = client().open('/v3electionpb.Election/Observe')
   observer.stream.end(frame(Buffer.alloc(0)))
   const first = await until(() => calls[0])
   const kv = { key: Buffer.from('a'), modRevision: 7 }

@@ -55,7 +55,7 @@ test('a wait ends at its limit', async () => {
 
 test('a login with many messages logs in once', async () => {
   const { client, requests, until } = await fakePort()
-  const login = client().begin(AUTHENTICATE)
+  const login = client().open(AUTHENTICATE)
   login.stream.write(Buffer.concat(Array(50).fill(frame(EMPTY))))
   const { response } = await until(() => requests[0])
   response.end('{"token":"t"}')

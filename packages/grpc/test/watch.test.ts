@@ -17,7 +17,7 @@ const NO_LEADER = { code: 14, message: 'etcdserver: no leader', reason: 'noLeade
 
 test("the socket carries the caller's token, address and hasleader", async () => {
   const { client, watches, until } = await fakePort({}, { secret: 'x'.repeat(32) })
-  client().begin(WATCH, { token: 'mine', hasleader: 'true', 'quorate-client-token': 'forged' })
+  client().open(WATCH, { token: 'mine', hasleader: 'true', 'quorate-client-token': 'forged' })
   const { headers } = await until(() => watches[0])
   expect(headers).toMatchObject({ authorization: 'mine', 'grpc-metadata-hasleader': 'true' })
   const [, claims = ''] = String(headers['quorate-client-token']).split('.')
@@ -26,7 +26,7 @@ test("the socket carries the caller's token, address and hasleader", async () =>
 
 test('requests that arrive together are sent in one message', async () => {
   const { client, watches, until } = await fakePort()
-  const call = client().begin(WATCH)
+  const call = client().open(WATCH)
   const { received } = await until(() => watches[0])
   const requests = Buffer.concat(Array(500).fill(frame(CREATE)))
   call.stream.write(requests)
@@ -36,7 +36,7 @@ test('requests that arrive together are sent in one message', async () => {
 test('a watch outlives its half-close and the replacement of a session', async () => {
   const { client, calls, watches, until } = await fakePort()
   const own = client()
-  const call = own.begin(WATCH)
+  const call = own.open(WATCH)
   call.stream.end(frame(CREATE))
   const put = own.call('/etcdserverpb.KV/Put', EMPTY)
   const first = await until(() => watches[0]?.received[0] && calls[0])
@@ -46,7 +46,7 @@ test('a watch outlives its half-close and the replacement of a session', async (
   second.respond()
   await put
   watches[0]?.socket.send(Buffer.concat([frame(Buffer.of(1)), frame(Buffer.of(2))]))
-  await call.has(2)
+  await call.waitForMessages(2)
   expect(call.messages).toEqual([Buffer.of(1), Buffer.of(2)])
   expect(watches.map(({ received }) => received.length)).toEqual([1])
 })
@@ -59,7 +59,7 @@ test.each([
   'if the member %s, the stream ends with Unavailable after its events',
   async (_, end, reason) => {
     const { client, watches, until } = await fakePort()
-    const call = client().begin(WATCH)
+    const call = client().open(WATCH)
     const { socket } = await until(() => watches[0])
     socket.send(frame(Buffer.of(1)), () => end(socket))
     expect(await call.ended).toMatchObject({ code: 14, reason })
@@ -69,7 +69,7 @@ test.each([
 
 test('a stream that requires a leader fails at once if there is none', async () => {
   const { client, upgrades } = await fakePort(rejecting(NO_LEADER))
-  const { ended } = client().begin(WATCH, { hasleader: 'true' })
+  const { ended } = client().open(WATCH, { hasleader: 'true' })
   expect(await ended).toEqual({ code: 14, text: NO_LEADER.message, reason: 'noLeader' })
   expect(upgrades).toHaveLength(1)
 })
@@ -79,10 +79,10 @@ test.each([
   ['InvalidArgument', { code: 3, message: 'no user', reason: 'userEmpty' }],
 ])('after %s, each new watch is cancelled and the stream stays open', async (name, error) => {
   const { client, upgrades } = await fakePort(rejecting(error))
-  const call = client().begin(WATCH)
+  const call = client().open(WATCH)
   const progress = etcd.WatchRequest.encode({ progressRequest: {} }).finish()
   for (const request of [CREATE, progress, CREATE]) call.send(request)
-  await call.has(2)
+  await call.waitForMessages(2)
   await settle()
   const cancelReason = `rpc error: code = ${name} desc = ${error.message}`
   const rejection = { header: {}, created: true, canceled: true, cancelReason }
@@ -95,7 +95,7 @@ test.each([
 
 test('events stay with the member while the client does not read', async () => {
   const { client, watches, until } = await fakePort()
-  const call = client().begin(WATCH)
+  const call = client().open(WATCH)
   call.stream.pause()
   const { socket } = await until(() => watches[0])
   let sent = 0
@@ -104,12 +104,12 @@ test('events stay with the member while the client does not read', async () => {
   await settle(() => sent)
   expect(sent).toBeLessThan(COUNT / 2)
   call.stream.resume()
-  await call.has(COUNT)
+  await call.waitForMessages(COUNT)
 })
 
 test('requests stay with the client while the member does not read', async () => {
   const { client, watches, until } = await fakePort()
-  const { stream } = client().begin(WATCH)
+  const { stream } = client().open(WATCH)
   const { socket, received } = await until(() => watches[0])
   socket.pause()
   let sent = 0
@@ -126,20 +126,20 @@ test('a socket holds a slot until its stream is cancelled', async () => {
   const take = vi.spyOn(STREAMS, 'take')
   onTestFinished(() => take.mockRestore())
   const own = client()
-  const first = own.begin(WATCH)
+  const first = own.open(WATCH)
   const { socket } = await until(() => watches[0])
   // Use up the other slots of the connection.
   const [connection] = take.mock.calls[0] ?? []
   expect(() => {
     while (connection) onTestFinished(STREAMS.take(connection))
   }).toThrow('per connection')
-  expect(await own.begin(WATCH).ended).toMatchObject({ code: 14, reason: 'tooManyRequests' })
-  client().begin(WATCH)
+  expect(await own.open(WATCH).ended).toMatchObject({ code: 14, reason: 'tooManyRequests' })
+  client().open(WATCH)
   await until(() => watches[1])
   first.stream.close()
   await until(() => socket.readyState === WebSocket.CLOSED)
   await settle()
-  own.begin(WATCH)
+  own.open(WATCH)
   await until(() => watches[2])
 })
 
@@ -148,7 +148,7 @@ test('a connection has few handshakes in progress, even if it cancels its stream
   const { client, upgrades, until } = await fakePort({ onUpgrade: (_, __, go) => held.push(go) })
   const own = client()
   for (let round = 0; round < 3; round++) {
-    const calls = Array.from({ length: 100 }, () => own.begin(WATCH))
+    const calls = Array.from({ length: 100 }, () => own.open(WATCH))
     await own.call(HEALTH, EMPTY)
     await until(() => upgrades[31])
     for (const { stream } of calls) stream.close(8)

@@ -3,10 +3,10 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { bytes } from '../../../../test/harness/encoding.ts'
 import { type Client, connect, type Entry, type Mirror, op } from '../../src/index.ts'
 import { LeaseRevoke, Lock } from '../../src/rpc.ts'
-import { type Server, ways } from './servers.ts'
+import { type Server, targets } from './servers.ts'
 import { Wire } from './wire.ts'
 
-describe.each(ways)('$name via $transport', ({ start, options }) => {
+describe.each(targets)('$name via $transport', ({ start, options }) => {
   let server: Server
   let q: Client
   beforeAll(async () => {

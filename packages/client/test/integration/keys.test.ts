@@ -3,9 +3,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { type Client, connect, op } from '../../src/index.ts'
 import { MemberList } from '../../src/rpc.ts'
 import { rejection } from './rejection.ts'
-import { type Server, ways } from './servers.ts'
+import { type Server, targets } from './servers.ts'
 
-describe.each(ways)('$name via $transport', ({ start, options }) => {
+describe.each(targets)('$name via $transport', ({ start, options }) => {
   let server: Server
   let q: Client
   let namespaceCount = 0

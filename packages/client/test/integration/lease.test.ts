@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { afterAll, beforeAll, describe, test, vi } from 'vitest'
 import { type Client, connect } from '../../src/index.ts'
 import { LeaseGrant, LeaseRevoke, LeaseTimeToLive } from '../../src/rpc.ts'
-import { type Server, ways } from './servers.ts'
+import { type Server, targets } from './servers.ts'
 import { Wire } from './wire.ts'
 
 vi.setConfig({ maxConcurrency: 20 })
@@ -14,7 +14,7 @@ vi.setConfig({ maxConcurrency: 20 })
 /** The lease TTL in seconds. A lease is lost if a busy machine stalls for two thirds of this. */
 const TTL = 8
 
-describe.concurrent.each(ways)('$name via $transport', ({ start, options }) => {
+describe.concurrent.each(targets)('$name via $transport', ({ start, options }) => {
   let server: Server
   let q: Client
   beforeAll(async () => {

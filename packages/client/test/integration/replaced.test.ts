@@ -19,10 +19,10 @@ beforeAll(async () => {
 function client(): { readonly q: Client; readonly replace: () => void } {
   let isReplaced = false
   const sockets = new Set<WebSocket>()
-  const now = (url: string) => (isReplaced ? url.replace(original.name, replacement.name) : url)
+  const route = (url: string) => (isReplaced ? url.replace(original.name, replacement.name) : url)
   class Socket extends WebSocket {
     constructor(url: string, protocols: string[]) {
-      super(now(url), protocols)
+      super(route(url), protocols)
       sockets.add(this)
     }
   }
@@ -31,7 +31,7 @@ function client(): { readonly q: Client; readonly replace: () => void } {
     cluster: original.name,
     session: false,
     timeout: 6000,
-    fetch: (url, init) => fetch(now(url), init),
+    fetch: (url, init) => fetch(route(url), init),
     WebSocket: Socket,
   })
   onTestFinished(() => q.close())
@@ -76,7 +76,7 @@ test.each([
   names.shift()
   onTestFinished(() => void vi.useRealTimers())
   vi.setSystemTime(Date.now() + age * 600_000)
-  expect((await cached.getAll()).map((one) => `${one.key}=${one.text()}`)).toEqual(after)
+  expect((await cached.getAll()).map((entry) => `${entry.key}=${entry.text()}`)).toEqual(after)
 })
 
 test('a mirror reloads from the replacement', async () => {
@@ -95,10 +95,10 @@ test('an existing watch fails instead of resuming, and a new watch receives chan
   await expect(watcher[Symbol.asyncIterator]().next()).rejects.toMatchObject({
     code: 'OUT_OF_RANGE',
   })
-  const another = q.watch('flags/light')
-  await another.started
+  const fresh = q.watch('flags/light')
+  await fresh.started
   await q.put('flags/light', 'on')
-  for await (const { entry } of another) {
+  for await (const { entry } of fresh) {
     expect(entry?.text()).toBe('on')
     break
   }

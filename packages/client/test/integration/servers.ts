@@ -10,7 +10,7 @@ export interface Server {
   readonly stop: () => Promise<void>
 }
 
-export interface Kind {
+export interface ServerKind {
   readonly name: 'Quorate' | 'etcd'
   readonly start: () => Promise<Server>
 }
@@ -57,24 +57,24 @@ export async function startEtcd(): Promise<Server> {
 }
 
 /** A kind of server and the transport that the client uses to reach it. */
-export interface Way extends Kind {
-  readonly way: string
+export interface Target extends ServerKind {
+  readonly transport: string
   readonly options: Pick<ConnectOptions, 'session'>
 }
 
 /** Servers that each listen on their own port. */
-export const kinds: readonly Kind[] = [
+export const kinds: readonly ServerKind[] = [
   { name: 'Quorate', start: startQuorate },
   { name: 'etcd', start: startEtcd },
 ]
 
 /** Cheaper than `kinds`: Quorate is a cluster in the shared deployment, so its URL has a path. */
-export const clusters: readonly Kind[] = [
+export const clusters: readonly ServerKind[] = [
   { name: 'Quorate', start: startCluster },
   { name: 'etcd', start: startEtcd },
 ]
 
-export const ways: readonly Way[] = [
-  ...clusters.map((kind) => ({ ...kind, way: 'HTTP', options: { session: false } })),
-  { name: 'Quorate', start: startCluster, way: 'session', options: { session: true } },
+export const targets: readonly Target[] = [
+  ...clusters.map((kind) => ({ ...kind, transport: 'HTTP', options: { session: false } })),
+  { name: 'Quorate', start: startCluster, transport: 'session', options: { session: true } },
 ]

@@ -10,16 +10,16 @@ import { Wire } from './wire.ts'
 const password = 'a good password'
 let url: string
 /** A deployment used only by this file. It requires authentication. */
-let own: Server
+let secured: Server
 let etcd: Server
 beforeAll(async () => {
-  ;[{ url }, own, etcd] = await Promise.all([
+  ;[{ url }, secured, etcd] = await Promise.all([
     sharedCluster(),
     startQuorateWithAuth(password),
     startEtcd(),
   ])
 })
-afterAll(() => Promise.all([own.stop(), etcd.stop()]))
+afterAll(() => Promise.all([secured.stop(), etcd.stop()]))
 
 interface Seen {
   /** The last path segment of each HTTP call. */
@@ -31,9 +31,9 @@ interface Seen {
 
 function client(url: string, options: Omit<ConnectOptions, 'url'> = {}): { q: Client; seen: Seen } {
   const seen: Seen = { calls: [], sockets: [], messages: 0 }
-  class Counted extends WebSocket {
-    constructor(at: string, protocols: string[]) {
-      super(at, protocols)
+  class CountingWebSocket extends WebSocket {
+    constructor(target: string, protocols: string[]) {
+      super(target, protocols)
       seen.sockets.push(this)
     }
     override send(data: Parameters<WebSocket['send']>[0]): void {
@@ -43,11 +43,11 @@ function client(url: string, options: Omit<ConnectOptions, 'url'> = {}): { q: Cl
   }
   const q = connect({
     url,
-    fetch: (at, init) => {
-      seen.calls.push(at.replace(/.*\//, ''))
-      return fetch(at, init)
+    fetch: (target, init) => {
+      seen.calls.push(target.replace(/.*\//, ''))
+      return fetch(target, init)
     },
-    WebSocket: Counted,
+    WebSocket: CountingWebSocket,
     ...options,
   })
   onTestFinished(() => q.close())
@@ -69,8 +69,8 @@ test('sends all calls of one tick in one message', async () => {
   await awaitSession(q, seen)
   await q.put('together', '1')
   const { messages } = seen
-  const all = await Promise.all(Array.from({ length: 200 }, () => q.get('together').text()))
-  expect(new Set(all)).toEqual(new Set(['1']))
+  const results = await Promise.all(Array.from({ length: 200 }, () => q.get('together').text()))
+  expect(new Set(results)).toEqual(new Set(['1']))
   expect(seen.messages - messages).toBe(1)
   expect(seen.calls).toEqual(['version'])
 })
@@ -130,19 +130,19 @@ test('retries on another transport if the session goes silent', async () => {
 
 test('a session carries large values and many of them at once', async () => {
   // Not on the shared deployment: writing this much would stall other test files.
-  const { q } = client(own.url, { username: 'root', password, session: true, timeout: 50_000 })
+  const { q } = client(secured.url, { username: 'root', password, session: true, timeout: 50_000 })
   const value = new Uint8Array(900_000).map((_, i) => i & 255)
   await Promise.all(Array.from({ length: 12 }, (_, i) => q.put(`large/${i}`, value)))
-  const all = await q.getAll({ prefix: 'large/' })
-  expect(all.length).toBe(12)
-  for (const entry of all) expect(Buffer.compare(entry.value, value)).toBe(0)
+  const results = await q.getAll({ prefix: 'large/' })
+  expect(results.length).toBe(12)
+  for (const entry of results) expect(Buffer.compare(entry.value, value)).toBe(0)
 })
 
 test('a session continues with a new token when the old one is invalidated', async () => {
-  const root = connect({ url: own.url, username: 'root', password })
+  const root = connect({ url: secured.url, username: 'root', password })
   await root.call(UserAdd, { name: 'ann', password })
   await root.call(UserGrantRole, { user: 'ann', role: 'root' })
-  const { q, seen } = client(own.url, { username: 'ann', password, session: true })
+  const { q, seen } = client(secured.url, { username: 'ann', password, session: true })
   await awaitSession(q, seen)
   await q.put('a', '1')
   const watcher = q.watch('a')

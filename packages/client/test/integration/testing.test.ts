@@ -70,9 +70,9 @@ test('advance() and leader() fail immediately without a quorum', async () => {
   await cluster.connect().lease(30)
   const leader = await cluster.leader()
   await cluster.cutOff(...cluster.members.filter((member) => member !== leader))
-  const why = 'no leader: too many members are cut off'
-  await expect(cluster.advance(60_000)).rejects.toThrow(why)
-  await expect(cluster.leader()).rejects.toThrow(why)
+  const message = 'no leader: too many members are cut off'
+  await expect(cluster.advance(60_000)).rejects.toThrow(message)
+  await expect(cluster.leader()).rejects.toThrow(message)
 })
 
 test('a page on localhost, as in happy-dom, may send commands', async () => {

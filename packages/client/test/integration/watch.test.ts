@@ -20,7 +20,7 @@ const HEARTBEAT_MS = 1500
  * Reads a watch in the background. Returns a growing array of changes and a promise for the final
  * error, if any.
  */
-function told(watcher: Watcher): { readonly changes: Change[]; readonly end: Promise<unknown> } {
+function collect(watcher: Watcher): { readonly changes: Change[]; readonly end: Promise<unknown> } {
   const changes: Change[] = []
   const read = async () => {
     for await (const change of watcher) changes.push(change)
@@ -30,21 +30,21 @@ function told(watcher: Watcher): { readonly changes: Change[]; readonly end: Pro
 
 const values = (changes: readonly Change[]) => changes.map(({ entry }) => entry?.text())
 
-const WAYS = [
+const TRANSPORTS = [
   { transport: 'WebSocket', session: false },
   { transport: 'POST', session: false, WebSocket: BlockedWebSocket },
   { transport: 'session', session: true },
 ] as const
 
 describe.concurrent.each(clusters)('$name', ({ name, start }) => {
-  const ways = WAYS.filter(({ session }) => name === 'Quorate' || !session)
+  const transports = TRANSPORTS.filter(({ session }) => name === 'Quorate' || !session)
   const opened: (Client | Wire)[] = []
   let server: Server
   beforeAll(async () => {
     server = await start()
   })
   afterAll(() => {
-    for (const one of opened) one.close()
+    for (const resource of opened) resource.close()
     return server.stop()
   })
 
@@ -60,61 +60,65 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     return { wire, q: client({ ...options, url: wire.url }) }
   }
 
-  describe.each(ways)('via $transport', { concurrent: false }, ({ transport, ...settings }) => {
-    const options = { ...settings, prefix: `${transport}/` }
+  describe.each(transports)(
+    'via $transport',
+    { concurrent: false },
+    ({ transport, ...settings }) => {
+      const options = { ...settings, prefix: `${transport}/` }
 
-    test('delivers later puts and deletes, with the previous values', async ({ expect }) => {
-      const q = client(options).namespace('changes/')
-      await q.put('a', 'old')
-      const watcher = q.watch({ prefix: '' }, { previous: true })
-      const { changes } = told(watcher)
-      const began = await watcher.started
-      const { revision } = await q.put('a', '1')
-      await q.delete('a')
-      await expect.poll(() => changes.length).toBe(2)
-      expect(changes).toMatchObject([
-        { type: 'put', key: 'a', revision },
-        { type: 'delete', key: 'a', entry: null, revision: revision + 1n },
-      ])
-      expect(changes.map(({ previous }) => previous?.text())).toEqual(['old', '1'])
-      expect(revision).toBeGreaterThan(began)
-    })
+      test('delivers later puts and deletes, with the previous values', async ({ expect }) => {
+        const q = client(options).namespace('changes/')
+        await q.put('a', 'old')
+        const watcher = q.watch({ prefix: '' }, { previous: true })
+        const { changes } = collect(watcher)
+        const startRevision = await watcher.started
+        const { revision } = await q.put('a', '1')
+        await q.delete('a')
+        await expect.poll(() => changes.length).toBe(2)
+        expect(changes).toMatchObject([
+          { type: 'put', key: 'a', revision },
+          { type: 'delete', key: 'a', entry: null, revision: revision + 1n },
+        ])
+        expect(changes.map(({ previous }) => previous?.text())).toEqual(['old', '1'])
+        expect(revision).toBeGreaterThan(startRevision)
+      })
 
-    test('starts at a past revision and filters by event type', async ({ expect }) => {
-      const q = client(options).namespace('past/')
-      const { revision } = await q.put('a', '1')
-      await q.put('b', '2')
-      await q.delete('a')
-      const { changes } = told(q.watch().all({ startRevision: revision, only: 'put' }))
-      await expect.poll(() => values(changes)).toEqual(['1', '2'])
-    })
+      test('starts at a past revision and filters by event type', async ({ expect }) => {
+        const q = client(options).namespace('past/')
+        const { revision } = await q.put('a', '1')
+        await q.put('b', '2')
+        await q.delete('a')
+        const { changes } = collect(q.watch().all({ startRevision: revision, only: 'put' }))
+        await expect.poll(() => values(changes)).toEqual(['1', '2'])
+      })
 
-    test('starts once it can connect if its first connection breaks', async ({ expect }) => {
-      const direct = client({ prefix: options.prefix })
-      await direct.put('first', '1')
-      const { wire, q } = await throughWire(options)
-      const { changes } = told(q.watch('reconnect', { startRevision: direct.revision + 1n }))
-      wire.cut()
-      const second = told(q.watch('reconnect', { startRevision: direct.revision + 1n }))
-      wire.cut()
-      await direct.put('reconnect', '1')
-      await expect.poll(() => [values(changes), values(second.changes)]).toEqual([['1'], ['1']])
-    })
+      test('starts once it can connect if its first connection breaks', async ({ expect }) => {
+        const direct = client({ prefix: options.prefix })
+        await direct.put('first', '1')
+        const { wire, q } = await throughWire(options)
+        const { changes } = collect(q.watch('reconnect', { startRevision: direct.revision + 1n }))
+        wire.cut()
+        const second = collect(q.watch('reconnect', { startRevision: direct.revision + 1n }))
+        wire.cut()
+        await direct.put('reconnect', '1')
+        await expect.poll(() => [values(changes), values(second.changes)]).toEqual([['1'], ['1']])
+      })
 
-    test('ends without an error when its signal aborts', async ({ expect }) => {
-      const controller = new AbortController()
-      const q = client(options)
-      const watcher = q.watch('a', { signal: controller.signal })
-      const { end } = told(watcher)
-      await watcher.started
-      controller.abort()
-      expect(await end).toBeUndefined()
-      expect(await told(q.watch('a', { signal: controller.signal })).end).toBeUndefined()
-    })
-  })
+      test('ends without an error when its signal aborts', async ({ expect }) => {
+        const controller = new AbortController()
+        const q = client(options)
+        const watcher = q.watch('a', { signal: controller.signal })
+        const { end } = collect(watcher)
+        await watcher.started
+        controller.abort()
+        expect(await end).toBeUndefined()
+        expect(await collect(q.watch('a', { signal: controller.signal })).end).toBeUndefined()
+      })
+    },
+  )
 
   // These tests wait for heartbeats and reconnects, so they run concurrently.
-  describe.each(ways)('via $transport, over time', ({ transport, ...settings }) => {
+  describe.each(transports)('via $transport, over time', ({ transport, ...settings }) => {
     const options = { ...settings, prefix: `${transport}/` }
     let direct: Client
     beforeAll(() => {
@@ -126,7 +130,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     }) => {
       const { wire, q } = await throughWire(options)
       const watcher = q.watch({ prefix: 'broken/' })
-      const { changes } = told(watcher)
+      const { changes } = collect(watcher)
       await watcher.started
       const expected: string[] = []
       for (let i = 0; i < 60; i++) {
@@ -140,7 +144,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     test('detects a silently dropped connection and resumes', async ({ expect }) => {
       const { wire, q } = await throughWire({ ...options, heartbeat: HEARTBEAT_MS })
       const watcher = q.watch('silent')
-      const { changes } = told(watcher)
+      const { changes } = collect(watcher)
       await watcher.started
       await direct.put('silent', '1')
       await expect.poll(() => values(changes)).toEqual(['1'])
@@ -159,20 +163,25 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       /** The most pings on one connection. Each is sent only after the previous one got a reply. */
       let pings = 0
       let posts = 0
-      class Counted extends WebSocket {
+      class CountingWebSocket extends WebSocket {
         #sent = 0
         override send(data: Parameters<WebSocket['send']>[0]): void {
           pings = Math.max(pings, this.#sent++)
           super.send(data)
         }
       }
-      const counted = (url: string, init: RequestInit) => {
+      const countingFetch = (url: string, init: RequestInit) => {
         if (url.endsWith('/watch')) posts++
         return fetch(url, init)
       }
-      const q = client({ heartbeat: HEARTBEAT_MS, WebSocket: Counted, fetch: counted, ...options })
+      const q = client({
+        heartbeat: HEARTBEAT_MS,
+        WebSocket: CountingWebSocket,
+        fetch: countingFetch,
+        ...options,
+      })
       const watcher = q.watch('quiet')
-      const { changes } = told(watcher)
+      const { changes } = collect(watcher)
       await watcher.started
       // A POST cannot be pinged, so the client renews it.
       await expect.poll(() => (transport === 'POST' ? posts : pings)).toBeGreaterThan(2)
@@ -204,7 +213,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
   test('slow readers receive every change on every transport', { concurrent: false }, async ({
     expect,
   }) => {
-    const watchers = ways.map(({ transport: _, ...options }) => client(options).watch('slow'))
+    const watchers = transports.map(({ transport: _, ...options }) => client(options).watch('slow'))
     await Promise.all(watchers.map(({ started }) => started))
     const direct = client()
     for (let i = 0; i < 1300; i += 50)
@@ -221,7 +230,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
     }
   })
 
-  test.for(ways)(
+  test.for(transports)(
     'a watch via $transport that starts at a compacted revision reports the compact revision',
     { concurrent: false },
     async ({ transport: _, ...options }) => {
@@ -229,7 +238,7 @@ describe.concurrent.each(clusters)('$name', ({ name, start }) => {
       const { revision } = await q.put('compacted', '1')
       await q.put('compacted', '2')
       await q.compact(q.revision)
-      const error = await told(q.watch('compacted', { startRevision: revision })).end
+      const error = await collect(q.watch('compacted', { startRevision: revision })).end
       expect(error).toBeInstanceOf(QuorateError)
       expect(error).toMatchObject({ code: 'OUT_OF_RANGE', compactRevision: q.revision })
     },

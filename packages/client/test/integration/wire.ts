@@ -25,12 +25,12 @@ export class Wire {
 
   static async to(target: string): Promise<Wire> {
     const { hostname, port, pathname } = new URL(target)
-    const server = createServer((near) => {
+    const server = createServer((client) => {
       wire.connections++
-      const far = connect({ host: hostname, port: Number(port) })
+      const upstream = connect({ host: hostname, port: Number(port) })
       for (const [from, to] of [
-        [near, far],
-        [far, near],
+        [client, upstream],
+        [upstream, client],
       ] as const) {
         wire.#sockets.add(from)
         from.on('error', () => {})
@@ -41,11 +41,11 @@ export class Wire {
         // Like TCP, deliver nothing after a gap. A client could not detect the missing bytes.
         let hasGap = false
         from.on('data', (bytes) => {
-          const isDeaf = wire.state === 'dropResponses' && from === far
-          if (isDeaf) near.resetAndDestroy()
-          hasGap ||= isDeaf || wire.state === 'silent'
+          const dropsResponse = wire.state === 'dropResponses' && from === upstream
+          if (dropsResponse) client.resetAndDestroy()
+          hasGap ||= dropsResponse || wire.state === 'silent'
           if (hasGap) wire.losses++
-          else if (wire.lag > 0 && from === near) setTimeout(() => to.write(bytes), wire.lag)
+          else if (wire.lag > 0 && from === client) setTimeout(() => to.write(bytes), wire.lag)
           else to.write(bytes)
         })
       }

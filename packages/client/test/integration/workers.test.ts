@@ -13,14 +13,14 @@ import { type Server, startQuorateWithAuth } from './servers.ts'
 const password = 'a good password'
 let server: Server
 let app: string
-const ends: (() => void)[] = []
+const cleanUps: (() => void)[] = []
 
 beforeAll(async () => {
   server = await startQuorateWithAuth(password)
   app = await startWorker()
 })
 afterAll(async () => {
-  for (const end of ends) end()
+  for (const cleanUp of cleanUps) cleanUp()
   await server.stop()
 })
 
@@ -51,7 +51,7 @@ const config :Workerd.Config = (
   const child = spawn('node_modules/.bin/workerd', args, {
     stdio: ['ignore', 'inherit', 'inherit', 'pipe'],
   })
-  ends.push(() => {
+  cleanUps.push(() => {
     child.kill('SIGKILL')
     rmSync(dir, { recursive: true, force: true })
   })
@@ -62,17 +62,17 @@ const config :Workerd.Config = (
   throw new Error('workerd exited before it listened')
 }
 
-async function ask(path: string): Promise<unknown> {
+async function callApp(path: string): Promise<unknown> {
   const response = await fetch(`${app}/${path}`)
   return response.json()
 }
 
 test('reads, writes and watches, with one client for all requests', async () => {
-  expect(await ask('keys/a')).toEqual({ result: 'on' })
-  expect(await ask('txn/once')).toEqual({ result: true })
-  expect(await ask('txn/once')).toEqual({ result: false })
-  expect(await ask('watch/b')).toEqual({ result: '1' })
-  const many = await Promise.all(Array.from({ length: 20 }, (_, i) => ask(`keys/many-${i}`)))
+  expect(await callApp('keys/a')).toEqual({ result: 'on' })
+  expect(await callApp('txn/once')).toEqual({ result: true })
+  expect(await callApp('txn/once')).toEqual({ result: false })
+  expect(await callApp('watch/b')).toEqual({ result: '1' })
+  const many = await Promise.all(Array.from({ length: 20 }, (_, i) => callApp(`keys/many-${i}`)))
   expect(many).toEqual(many.map(() => ({ result: 'on' })))
   const q = connect({ url: server.url, username: 'root', password })
   // The Worker responded without waiting for this write.
@@ -80,8 +80,10 @@ test('reads, writes and watches, with one client for all requests', async () => 
 })
 
 test('concurrent requests hold a lock one at a time', async () => {
-  const results = await Promise.all(Array.from({ length: 5 }, () => ask('lock/l')))
-  expect(results.map((one) => (one as { result: number }).result).sort()).toEqual([0, 1, 2, 3, 4])
+  const results = await Promise.all(Array.from({ length: 5 }, () => callApp('lock/l')))
+  expect(results.map((response) => (response as { result: number }).result).sort()).toEqual([
+    0, 1, 2, 3, 4,
+  ])
 })
 
 test('an aborted request does not affect later requests', async () => {
@@ -89,5 +91,5 @@ test('an aborted request does not affect later requests', async () => {
     const signal = AbortSignal.timeout(3 * i)
     await fetch(`${app}/lock/cut`, { signal }).catch(() => {})
   }
-  expect(await ask('keys/after')).toEqual({ result: 'on' })
+  expect(await callApp('keys/after')).toEqual({ result: 'on' })
 })

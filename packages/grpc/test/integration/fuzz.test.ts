@@ -64,9 +64,9 @@ test('the process, and the calls and watch of a bystander, survive', async () =>
     bystander.close()
     attacker.close()
   })
-  const watch = bystander.begin('/etcdserverpb.Watch/Watch', root)
+  const watch = bystander.open('/etcdserverpb.Watch/Watch', root)
   watch.send(etcd.WatchRequest.encode({ createRequest: { key } }).finish())
-  await watch.has(1)
+  await watch.waitForMessages(1)
 
   const encodings = new Encodings(SEED)
   for (const [i, [path, name]] of allMethods().entries()) {
@@ -75,7 +75,7 @@ test('the process, and the calls and watch of a bystander, survive', async () =>
       { length: isDuplex ? CALLS_PER_DUPLEX : CALLS_PER_METHOD },
       async (_, n) => {
         // Locks and observers may wait forever.
-        const call = attacker.begin(path, { ...ann, 'grpc-timeout': '1S' })
+        const call = attacker.open(path, { ...ann, 'grpc-timeout': '1S' })
         const requests = Array.from({ length: isDuplex && n % 4 === 0 ? 8 : 1 }, () =>
           frame(encodings.message(name, levelOf(n))),
         )
@@ -89,7 +89,7 @@ test('the process, and the calls and watch of a bystander, survive', async () =>
     expect([path, broken]).toEqual([path, []])
     const put = etcd.PutRequest.encode({ key }).finish()
     expect(await bystander.call('/etcdserverpb.KV/Put', put, root), path).toMatchObject({ code: 0 })
-    await Promise.race([watch.has(i + 2), watch.ended])
+    await Promise.race([watch.waitForMessages(i + 2), watch.ended])
     const { events } = etcd.WatchResponse.decode(watch.messages[i + 1] ?? Buffer.alloc(0))
     expect([path, events.map(({ kv }) => Number(kv?.version))]).toEqual([path, [i + 1]])
   }

@@ -29,7 +29,7 @@ function bytesOf(kvs: readonly etcd.KeyValue.$Properties[]): Buffer {
 }
 
 async function heard(call: Call, events: number): Promise<void> {
-  while (versions(call).length < events) await call.has(call.messages.length + 1)
+  while (versions(call).length < events) await call.waitForMessages(call.messages.length + 1)
 }
 
 describe.each(kinds)('$name', (kind) => {
@@ -133,7 +133,7 @@ describe.each(kinds)('$name', (kind) => {
     [`${KV}/RangeStream`, 2, 13, 'cardinality violation: received multiple request messages'],
     ['/grpc.health.v1.Health/Watch', 2, 13, 'cardinality violation: received multiple request'],
   ])('%s with %i messages ends with code %i', async (path, count, code, words) => {
-    const call = client.begin(path)
+    const call = client.open(path)
     call.stream.end(Buffer.concat(Array(count).fill(frame(rangeOf({ key: bytes('x') })))))
     expect(await call.ended).toMatchObject({ code, text: expect.stringContaining(words) })
     expect(call.messages).toHaveLength(code === 0 ? 1 : 0)
@@ -150,7 +150,7 @@ describe.each(kinds)('$name', (kind) => {
   })
 
   test('a request may come compressed', async () => {
-    const call = client.begin(`${KV}/Put`, { 'grpc-encoding': 'gzip' })
+    const call = client.open(`${KV}/Put`, { 'grpc-encoding': 'gzip' })
     call.stream.end(frame(gzipSync(putOf('packed', 'x')), 1))
     expect(await call.ended).toMatchObject({ code: 0 })
   })
@@ -193,9 +193,9 @@ describe.each(kinds)('$name', (kind) => {
   test('a watcher that reads nothing costs no other anything', async () => {
     const [slow, quick] = [new Client(server.url), new Client(server.url)]
     const begin = async (own: Client): Promise<Call> => {
-      const call = own.begin('/etcdserverpb.Watch/Watch')
+      const call = own.open('/etcdserverpb.Watch/Watch')
       call.send(watchOf('busy'))
-      await call.has(1)
+      await call.waitForMessages(1)
       return call
     }
     const [sleeper, reader] = await Promise.all([begin(slow), begin(quick)])
@@ -224,11 +224,11 @@ describe.each(kinds)('$name', (kind) => {
     expect(alive.messages.map((m) => Number(etcd.LeaseKeepAliveResponse.decode(m).TTL))).toEqual([
       60,
     ])
-    const watch = client.begin('/etcdserverpb.Watch/Watch')
+    const watch = client.open('/etcdserverpb.Watch/Watch')
     watch.stream.end(frame(watchOf('later')))
-    await watch.has(1)
+    await watch.waitForMessages(1)
     await client.call(`${KV}/Put`, putOf('later', 'x'))
-    await watch.has(2)
+    await watch.waitForMessages(2)
     watch.stream.close()
   })
 
@@ -237,7 +237,7 @@ describe.each(kinds)('$name', (kind) => {
     const path = '/v3lockpb.Lock/Lock'
     const held = await client.call(path, lock('door'))
     const [first] = held.messages.map((message) => etcd.LockResponse.decode(message))
-    const second = client.begin(path, { 'grpc-timeout': '300m' })
+    const second = client.open(path, { 'grpc-timeout': '300m' })
     second.stream.end(frame(lock('door')))
     await second.ended
     const unlock = etcd.UnlockRequest.encode({ key: first?.key ?? bytes('') }).finish()

@@ -25,11 +25,11 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   let startRevision = 1
   /** Resumes the watch as etcd's clients do, and kills workerd after `count` events in total. */
   const killAfter = async (count: number): Promise<void> => {
-    const watch = client.begin('/etcdserverpb.Watch/Watch')
+    const watch = client.open('/etcdserverpb.Watch/Watch')
     const createRequest = { key: bytes('a'), startRevision }
     watch.send(etcd.WatchRequest.encode({ createRequest }).finish())
     for (let read = 0; versions.length < count; read++) {
-      await watch.has(read + 1)
+      await watch.waitForMessages(read + 1)
       for (const { kv } of etcd.WatchResponse.decode(watch.messages[read] ?? bytes('')).events) {
         versions.push(Number(kv?.version))
         startRevision = Number(kv?.modRevision) + 1
@@ -40,20 +40,20 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   }
   const grant = etcd.LeaseGrantRequest.encode({ ID: 5, TTL: 60 }).finish()
   await client.call('/etcdserverpb.Lease/LeaseGrant', grant)
-  const alive = client.begin('/etcdserverpb.Lease/LeaseKeepAlive')
+  const alive = client.open('/etcdserverpb.Lease/LeaseKeepAlive')
   const renew = etcd.LeaseKeepAliveRequest.encode({ ID: 5 }).finish()
   alive.send(renew)
-  await alive.has(1)
+  await alive.waitForMessages(1)
   const campaign = { name: bytes('chief'), lease: 5, value: bytes('first') }
   const won = await client.call(
     '/v3electionpb.Election/Campaign',
     etcd.CampaignRequest.encode(campaign).finish(),
   )
   const [leader] = won.messages.map((message) => etcd.CampaignResponse.decode(message).leader)
-  const observer = client.begin('/v3electionpb.Election/Observe')
+  const observer = client.open('/v3electionpb.Election/Observe')
   observer.stream.end(frame(etcd.LeaderRequest.encode({ name: campaign.name }).finish()))
   // An observer hears nothing of what was proclaimed before it began.
-  await observer.has(1)
+  await observer.waitForMessages(1)
   const proclaimed = ['first']
 
   // An event arrives at about the time of its write's response, so each kill hits a call in flight.
@@ -80,7 +80,7 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   const everything = etcd.RangeRequest.encode({ key: bytes('a'), rangeEnd: bytes('c') }).finish()
   const [range = bytes('')] = (await client.call('/etcdserverpb.KV/Range', everything)).messages
   expect(etcd.RangeResponse.decode(range).kvs.map((kv) => Number(kv.version))).toEqual([200, 200])
-  await observer.has(proclaimed.length)
+  await observer.waitForMessages(proclaimed.length)
   const observed = observer.messages.map((message) => etcd.LeaderResponse.decode(message).kv?.value)
   expect(observed.map((value) => Buffer.from(value ?? []).toString())).toEqual(proclaimed)
 
