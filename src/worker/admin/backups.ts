@@ -118,8 +118,8 @@ function latestOf(keys: readonly string[], cluster: bigint): string | undefined 
  * Backs up a cluster. The backup is linearizable, so it includes every acknowledged write. A
  * cluster that has not changed since its last backup is not woken.
  *
- * Backups by the deployment's admin and by cluster admins (`byClusterAdmin`) are counted separately, and
- * neither kind replaces the other.
+ * Backups by the deployment's admin and by cluster admins (`byClusterAdmin`) are counted
+ * separately, and neither kind replaces the other.
  *
  * Throws if the member or the bucket fails. The bucket is then unchanged, unless deleting an old
  * backup failed, in which case the new one exists.
