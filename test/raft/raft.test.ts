@@ -264,7 +264,7 @@ describe('changes of membership', () => {
     n.out()
     expect(n.log().at(-1)).toBe('3.1')
     expect(() => n.raft.applyConfChange(singleChange(ConfChangeType.AddNode, id(5)))).toThrow(
-      'refused',
+      'rejected',
     )
     expect(showConf(n.raft.applyConfChange(LEAVE_JOINT))).toBe('v1,2,4')
   })
