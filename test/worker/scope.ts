@@ -14,7 +14,7 @@ const clock = {
   setTimer: (ms: number, fn: () => void) => setTimeout(fn, ms),
 }
 
-/** An anonymous caller of the default cluster, with a memory budget of its own. */
+/** Returns the context of an anonymous call to the default cluster, with its own memory budget. */
 export function testContext<E extends object>(
   ports: EdgePorts<E>,
   overrides: Partial<CallContext<E>> = {},
@@ -46,7 +46,7 @@ export function testBudget(bytes = MEMORY_BUDGET_BYTES): MemoryBudget {
   return new MemoryBudget(bytes, clock)
 }
 
-/** The same caller, making an HTTP request. */
+/** Returns the same context as `testContext`, for an HTTP request. */
 export function testRequest(ports: EdgePorts<object>, request: Request): RequestContext<object> {
   const { pathname: path } = new URL(request.url)
   return { ...testContext(ports), request, headers: new RequestHeaders(request.headers), path }

@@ -1,4 +1,4 @@
-/** What the edge tells members beside the calls, and what it finds out about their time. */
+/** The metadata that travels with calls: trace IDs, timings and the edge's request counters. */
 import { expect, test, vi } from 'vitest'
 import { EDGE_COUNTS_MS } from '../../../src/limits.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
@@ -11,9 +11,9 @@ import { broken, fakeMembers, read, write } from '../fake.ts'
 useJumpingClock()
 
 let clusters = 0
-const newCluster = () => ({ cluster: `told${++clusters}`, member: null })
+const newCluster = () => ({ cluster: `metadata${++clusters}`, member: null })
 
-test('a read carries its name, a write only one that is not its request id', async () => {
+test('a read carries its trace ID, and a write only if it differs from the request ID', async () => {
   const { caller, sent } = fakeMembers()
   const target = newCluster()
   const one = new Trace(null)
@@ -26,7 +26,7 @@ test('a read carries its name, a write only one that is not its request id', asy
   expect(two.id).toBe('07'.repeat(16))
 })
 
-test('a call that another member had to answer has the name at both, and the times of both', async () => {
+test('a call that fails over keeps its trace ID and reports the time across both members', async () => {
   const { caller, sent, members } = fakeMembers()
   const target = newCluster()
   members.set(`${target.cluster}/m1`, broken)
@@ -44,43 +44,45 @@ test('a call that another member had to answer has the name at both, and the tim
   expect(Number(member)).toBe(30)
 })
 
-test('what the edge has counted is not lost for names that anybody makes up', async () => {
-  const { caller, reportedCounts: told } = fakeMembers()
+test('requests for arbitrary cluster names do not evict the counters of real clusters', async () => {
+  const { caller, reportedCounts } = fakeMembers()
   const [target, other] = [newCluster(), newCluster()]
   const ask = (cluster: typeof target) => clusterClient(cluster, caller).call(read(Method.METRICS))
   await ask(target)
   countRequest(target.cluster, '/v3/kv/put', 200)
-  for (let i = 0; i < 10_000; i++) countRequest(`nobody${i}`, 'other', 401)
+  for (let i = 0; i < 10_000; i++) countRequest(`unknown${i}`, 'other', 401)
   countRequest(other.cluster, '/v3/kv/put', 200)
   await ask(target)
   await ask(other)
-  expect(told).toEqual([
+  expect(reportedCounts).toEqual([
     { counts: [{ path: '/v3/kv/put', status: 200, count: 1 }], limited: 0 },
     { counts: [{ path: '/v3/kv/put', status: 200, count: 1 }], limited: 0 },
   ])
 })
 
-test('what the edge has counted rides with a list, at most once in a while, and whenever somebody looks', async () => {
-  const { caller, reportedCounts: told } = fakeMembers()
+test('counters piggyback on a batch at most once per interval, and on every metrics call', async () => {
+  const { caller, reportedCounts } = fakeMembers()
   const target = newCluster()
   const ask = (method: Method) => clusterClient(target, caller).call(read(method))
   countRequest(target.cluster, '/v3/kv/put', 200)
   countRequest(target.cluster, '/v3/kv/put', 200)
   countRequest(`${target.cluster}x`, '/v3/kv/put', 200)
   await ask(Method.RANGE)
-  expect(told).toEqual([{ counts: [{ path: '/v3/kv/put', status: 200, count: 2 }], limited: 0 }])
+  expect(reportedCounts).toEqual([
+    { counts: [{ path: '/v3/kv/put', status: 200, count: 2 }], limited: 0 },
+  ])
   countLimited(target.cluster)
   await ask(Method.RANGE)
-  expect(told).toHaveLength(1)
+  expect(reportedCounts).toHaveLength(1)
   await ask(Method.METRICS)
-  expect(told.slice(1)).toEqual([{ counts: [], limited: 1 }])
+  expect(reportedCounts.slice(1)).toEqual([{ counts: [], limited: 1 }])
   countRequest(target.cluster, 'other', 404)
   vi.setSystemTime(Date.now() + EDGE_COUNTS_MS)
   await ask(Method.RANGE)
-  expect(told.slice(2)).toEqual([
+  expect(reportedCounts.slice(2)).toEqual([
     { counts: [{ path: 'other', status: 404, count: 1 }], limited: 0 },
   ])
   vi.setSystemTime(Date.now() + EDGE_COUNTS_MS)
   await ask(Method.RANGE)
-  expect(told).toHaveLength(3)
+  expect(reportedCounts).toHaveLength(3)
 })

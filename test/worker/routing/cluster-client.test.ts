@@ -13,7 +13,7 @@ import { broken, clusterRecord, fakeMembers, read, respondWith, silent, write } 
 
 useJumpingClock()
 
-/** A cluster of its own for each test: what an isolate remembers is by name. */
+/** Each test uses its own cluster, because the isolate caches state by cluster name. */
 let clusters = 0
 const newCluster = () => {
   const cluster = `c${++clusters}`
@@ -24,8 +24,8 @@ const uninitialized = Errors.uninitialized('it does not belong to a cluster yet'
 const noLeader = Errors.noLeader().fields
 const unknown = { ...Errors.timeout().fields, unknown: true }
 
-describe('lists', () => {
-  test('calls that come while a list is out travel together in the next', async () => {
+describe('batching', () => {
+  test('calls that arrive while a batch is in flight share the next batch', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, async (calls) => {
@@ -46,7 +46,7 @@ describe('lists', () => {
     expect(fake.sent.map(({ calls }) => calls.length)).toEqual([1, 49])
   })
 
-  test('a list that does not come back does not hold up the next ones, and those are few', async () => {
+  test('a stalled batch does not block later ones, up to MAX_BATCHES_IN_FLIGHT', async () => {
     const fake = fakeMembers()
     const target = { ...newCluster(), member: 'm1' }
     fake.members.set(`${target.cluster}/m1`, silent)
@@ -56,11 +56,11 @@ describe('lists', () => {
       await new Promise((resolve) => setTimeout(resolve, 1.2 * SLOW_MS))
     }
     expect(fake.sent.length).toBe(MAX_BATCHES_IN_FLIGHT)
-    // Calls that wait are counted over all clusters: none is left to the next tests.
+    // Pending calls are counted across all clusters, so leave none for later tests.
     await Promise.all(calls)
   })
 
-  test('a sender that is cut off is found out: the others hear that nothing is known, and the queue lives', async () => {
+  test('a batch without a response ends as unknown, and the queue keeps working', async () => {
     const fake = fakeMembers()
     const target = { ...newCluster(), member: 'm1' }
     fake.members.set(`${target.cluster}/m1`, silent)
@@ -72,7 +72,7 @@ describe('lists', () => {
     })
   })
 
-  test('a caller who waits long and is gone before its call is sent is not sent for', async () => {
+  test('a queued call is dropped if its caller aborts before it is sent', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     let release = () => {}
@@ -83,7 +83,7 @@ describe('lists', () => {
     })
     const pause = () => new Promise((resolve) => setTimeout(resolve, SLOW_MS + 20))
     const sent: Promise<unknown>[] = []
-    // A list that is out for long holds up no other, until there are too many.
+    // Slow batches do not block others until the in-flight limit is reached.
     for (let i = 1; i <= MAX_BATCHES_IN_FLIGHT; i++) {
       sent.push(clusterClient(target, fake.caller).call(write(Method.PUT, i)))
       await pause()
@@ -103,7 +103,7 @@ describe('lists', () => {
     ])
   })
 
-  test('too many that wait are refused, and there is room again when they are answered', async () => {
+  test('rejects calls when too many are pending, and accepts them again once those complete', async () => {
     const fake = fakeMembers()
     const target = { ...newCluster(), member: 'm1' }
     let release = () => {}
@@ -136,27 +136,27 @@ describe('lists', () => {
   test.each([
     ['a put', Method.PUT, [], 0, 'quorum'],
     ['a linearizable range', Method.RANGE, [0x0a, 1, 0x61], 0, 'quorum'],
-    ['one of many keys', Method.RANGE, [0x0a, 1, 0x61, 0x12, 1, 0x62], 0, 'ranges'],
+    ['a linearizable multi-key range', Method.RANGE, [0x0a, 1, 0x61, 0x12, 1, 0x62], 0, 'ranges'],
     ['a serializable range', Method.RANGE, [0x0a, 1, 0x61, 0x38, 1], 0, 'local'],
     [
-      'a serializable one of many keys',
+      'a serializable multi-key range',
       Method.RANGE,
       [0x0a, 1, 0x61, 0x12, 1, 0x62, 0x38, 1],
       0,
       'localRanges',
     ],
-    ['the next page of one', Method.NEXT, [], 0, 'localRanges'],
+    ['the next page of a range', Method.NEXT, [], 0, 'localRanges'],
     ['a range whose key looks like the flag', Method.RANGE, [0x0a, 2, 0x38, 1], 0, 'quorum'],
     ['a range that waits for a revision', Method.RANGE, [0x38, 1], 5, 'slow'],
     ['a compaction', Method.COMPACT, [], 0, 'slow'],
     ['a status', Method.STATUS, [], 0, 'local'],
-  ] as const)('%s travels with its like', (_, method, body, minRevision, lane) => {
+  ] as const)('%s is assigned to the right lane', (_, method, body, minRevision, lane) => {
     expect(laneOf({ method, body: Uint8Array.from(body), minRevision })).toBe(lane)
   })
 })
 
-describe('members', () => {
-  test('a write whose member breaks goes to the next with the same request id, marked as a second try', async () => {
+describe('failover', () => {
+  test('retries a write on the next member with the same request ID, marked as a retry', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, broken)
@@ -171,7 +171,7 @@ describe('members', () => {
     ])
   })
 
-  test('a write that a member did not accept goes to the next as a first try', async () => {
+  test('sends a write that a member rejected to the next member as a first attempt', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, respondWith(noLeader))
@@ -181,7 +181,7 @@ describe('members', () => {
     expect(fake.sent[1]?.calls[0]?.retry).toBe(false)
   })
 
-  test('a write of which nobody knows is said to be unknown, also where a later member refuses it', async () => {
+  test("keeps a write's outcome unknown even if later members reject it", async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, respondWith(unknown))
@@ -190,7 +190,7 @@ describe('members', () => {
     expect(await clusterClient(target, fake.caller).call(write(Method.PUT, 7))).toEqual(unknown)
   })
 
-  test('a read is asked of the next member as often as need be, and what was said last is said', async () => {
+  test('retries a read on other members and returns the last error', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, broken)
@@ -201,7 +201,7 @@ describe('members', () => {
     )
   })
 
-  test('a refusal that is no outage is final', async () => {
+  test('does not retry an error that is not transient', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     const rejection = {
@@ -215,7 +215,7 @@ describe('members', () => {
     expect(fake.sent.length).toBe(1)
   })
 
-  test('who asks for a member gets that member or nothing', async () => {
+  test('does not fail over if the caller names a member', async () => {
     const fake = fakeMembers()
     const { cluster } = newCluster()
     fake.members.set(`${cluster}/m2`, broken)
@@ -229,7 +229,7 @@ describe('members', () => {
     ).toMatchObject({ code: 5 })
   })
 
-  test('a member that is silent is left for the next one in time', async () => {
+  test('fails over from an unresponsive member before the deadline', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, silent)
@@ -240,7 +240,7 @@ describe('members', () => {
     expect(fake.sent[1]?.object).toBe(`${target.cluster}/m2`)
   })
 
-  test('a call that breaks the member takes no other with it for good', async () => {
+  test('a call that crashes the member does not permanently fail the rest of its batch', async () => {
     const fake = fakeMembers()
     const target = { ...newCluster(), member: 'm1' }
     fake.members.set(`${target.cluster}/m1`, async (calls) => {
@@ -259,7 +259,7 @@ describe('members', () => {
     ])
   })
 
-  test('a page is asked where the answer before it came from', async () => {
+  test('fetches a page from the member that sent the previous response', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, broken)
@@ -271,7 +271,7 @@ describe('members', () => {
     expect(fake.sent.at(-1)?.object).toBe(`${target.cluster}/m2`)
   })
 
-  test('a page that its member has lost is asked of all others, a piece of a snapshot of nobody else', async () => {
+  test('fails over for a lost page, but not for a snapshot chunk', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     const client = clusterClient(target, fake.caller)
@@ -288,7 +288,7 @@ describe('members', () => {
       fake.members.set(`${target.cluster}/${member}`, (calls) => calls.map(() => gone))
     expect((await client.call(read(Method.NEXT))).code ?? 0).toBe(0)
     expect(asked()).toEqual(['m1', 'm2', 'm3'])
-    // From then on of the one that had it.
+    // Later pages come from the member that served this one.
     await client.call(read(Method.NEXT))
     expect(asked()).toEqual(['m3'])
     fake.members.set(`${target.cluster}/m3`, (calls) => calls.map(() => gone))
@@ -296,7 +296,7 @@ describe('members', () => {
     expect(asked()).toEqual(['m3'])
   })
 
-  test('all members hear that an answer is still being taken, also where one is silent or broken', async () => {
+  test('sends HOLD to every member, even if one fails', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     const client = clusterClient(target, fake.caller)
@@ -307,7 +307,7 @@ describe('members', () => {
     expect(fake.sent.map(({ object }) => object.split('/')[1]).sort()).toEqual(['m1', 'm2', 'm3'])
   })
 
-  test('the leader is asked first where distance says nothing, the nearest where it does', async () => {
+  test("tries the nearest member first, or the leader if the caller's location is unknown", async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.leader = 'm3'
@@ -320,8 +320,8 @@ describe('members', () => {
   })
 })
 
-describe('tickets', () => {
-  test('a call that a list left open is asked for by its ticket', async () => {
+describe('deferred responses', () => {
+  test('fetches a deferred response by its ticket', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, (calls) => {
@@ -332,7 +332,7 @@ describe('tickets', () => {
     expect([...(response.body ?? [])]).toEqual([77])
   })
 
-  test('a ticket of another life is worth nothing: the call is tried again', async () => {
+  test('retries the call if the ticket is from an earlier incarnation', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, (calls) => {
@@ -348,8 +348,8 @@ describe('tickets', () => {
   })
 })
 
-describe('a cluster that is not there', () => {
-  test('is made once by itself on a laptop, if it is the default one', async () => {
+describe('an uninitialized cluster', () => {
+  test('is created once on demand in local development, if it is the default cluster', async () => {
     const fake = fakeMembers({ autoCreate: true })
     let born = false
     let created = 0
@@ -378,7 +378,7 @@ describe('a cluster that is not there', () => {
     ).toEqual(['default/m1'])
   })
 
-  test('is not made elsewhere: the caller is told how', async () => {
+  test('is not created otherwise, and the error explains how to create it', async () => {
     const fake = fakeMembers()
     for (const member of ['m1', 'm2', 'm3'])
       fake.members.set(`default/${member}`, respondWith(uninitialized))
@@ -389,7 +389,7 @@ describe('a cluster that is not there', () => {
     expect(response.message).toContain('Create it with POST /clusters/default')
   })
 
-  test('is there if one member says so, whatever a blank one says', async () => {
+  test('is not assumed from one uninitialized member if another responds', async () => {
     const fake = fakeMembers()
     const target = newCluster()
     fake.members.set(`${target.cluster}/m1`, respondWith(uninitialized))
@@ -399,7 +399,7 @@ describe('a cluster that is not there', () => {
   })
 })
 
-describe('nearness', () => {
+describe('proximity', () => {
   test.each([
     ['Paris', { latitude: '48.85', longitude: '2.35' }, 'weur'],
     ['Warsaw', { latitude: '52.2', longitude: '21.0' }, 'eeur'],
@@ -409,7 +409,7 @@ describe('nearness', () => {
     ['Singapore', { latitude: '1.35', longitude: '103.8' }, 'apac-se'],
     ['Sydney', { latitude: '-33.9', longitude: '151.2' }, 'oc'],
     ['somewhere in Africa', { continent: 'AF' }, 'afr'],
-  ])('%s is nearest to its region', (_, cf, region) => {
+  ])('maps %s to its nearest region', (_, cf, region) => {
     const place = callerPoint(cf)
     expect(place && [...REGIONS].sort((a, b) => distance(place, a) - distance(place, b))[0]).toBe(
       region,
@@ -424,7 +424,7 @@ describe('nearness', () => {
     { latitude: 'x', longitude: 'y' },
     { latitude: '999', longitude: '0' },
     { continent: 5 },
-  ])('nothing is known from %j', (cf) => {
+  ])('finds no location in %j', (cf) => {
     expect(callerPoint(cf)).toBeNull()
   })
 })

@@ -23,7 +23,7 @@ let cluster: Cluster
 let m1: ClusterMember
 let fake: Fake
 let clusters = 0
-/** Milliseconds by which the member's clock is ahead of the edge's. */
+/** How far the member's clock is ahead of the edge's, in milliseconds. */
 let skew = 0
 
 beforeEach(() => {
@@ -137,7 +137,7 @@ test('the edge does not revive a delayed attempt whose caller has retried elsewh
   expect(stored()).toEqual({ value: 'new', version: 2 })
 })
 
-test('time in the queue of the edge counts for a retry, but not for a first attempt', async () => {
+test("time in the edge's queue counts toward the age of a retry, but not of a first attempt", async () => {
   const slow = Promise.withResolvers<void>()
   behave(async (calls) => {
     behave(serve)

@@ -1,6 +1,6 @@
 /**
- * What a caller sees when members refuse, hang or die, with a real member's state behind all doors:
- * nothing is ever done twice.
+ * What a caller sees when members reject calls, hang or crash. All scripted members share the state
+ * of one real member, so the tests can check that no write is applied twice.
  */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
@@ -19,7 +19,7 @@ import { etcd } from '../../proto/generated/etcd.js'
 import { type BatchHandler, broken, type Fake, fakeMembers, respondWith, silent } from '../fake.ts'
 
 const { Method } = quorate.member
-/** Nearest to m1, then m2, then m3. */
+/** A caller that is nearest to m1, then m2, then m3. */
 const CALLER = { cf: { latitude: '39', longitude: '-119' } }
 const noLeader: CallResponse = Errors.noLeader().fields
 const unknown: CallResponse = { ...Errors.timeout().fields, unknown: true }
@@ -46,7 +46,9 @@ function behave(member: string, behaviour: BatchHandler): void {
   fake.members.set(`failover-${clusters}/${member}`, behaviour)
 }
 
-/** All doors lead to the same state, as those of one cluster do. */
+/**
+ * Runs calls on the one real member, so that all scripted members share state as a cluster does.
+ */
 const serves: BatchHandler = (calls) => {
   const responses: (CallResponse | null)[] = calls.map(() => null)
   m1.instance.calls(calls, (i, response) => {
@@ -63,7 +65,7 @@ const hangsAfterwards: BatchHandler = async (calls, object) => {
   await serves(calls, object)
   return new Promise(() => {})
 }
-/** Cut off from the others, it waits for them as long as its caller lets it. */
+/** A partitioned member, which waits for a quorum until the call times out. */
 const cutOff: BatchHandler = async (calls) => {
   await new Promise((resolve) =>
     setTimeout(resolve, Math.max(...calls.map((call) => call.timeoutMs ?? 0))),
@@ -71,7 +73,7 @@ const cutOff: BatchHandler = async (calls) => {
   return calls.map((call) => (call.requestId?.length ? unknown : Errors.timeout().fields))
 }
 
-/** A put with a request id of its own. */
+/** Sends a put with a new request ID. */
 function put(key: string, timeoutMs = 7000, caller: Caller = fake.caller): Promise<CallResponse> {
   const requestId = numberedId(++ids)
   const body = etcd.PutRequest.encode({ key: bytes(key), value: bytes('v') }).finish()
@@ -96,7 +98,7 @@ function get(serializable: boolean): Promise<CallResponse> {
   })
 }
 
-/** Its answer, and how many milliseconds it took. */
+/** Returns a call's response and its duration in milliseconds. */
 async function timed(call: Promise<CallResponse>): Promise<{ response: CallResponse; ms: number }> {
   const from = Date.now()
   let end = 0
@@ -108,14 +110,14 @@ async function timed(call: Promise<CallResponse>): Promise<{ response: CallRespo
   return { response: await done, ms: end - from }
 }
 
-/** How often a key was written. */
+/** Returns the number of times that a key was written. */
 function version(key: string): number {
   const body = etcd.RangeRequest.encode({ key: bytes(key) }).finish()
   const response = m1.call({ method: Method.RANGE, body })
   return toNumber(etcd.RangeResponse.decode(response.body ?? new Uint8Array(0)).kvs[0]?.version)
 }
 
-/** Who was asked, in this order; again and again counts once. */
+/** Returns the members that were called, in order, with consecutive repeats collapsed. */
 const asked = () =>
   fake.sent.map(({ object }) => object.split('/')[1]).filter((m, i, all) => m !== all[i - 1])
 
@@ -123,23 +125,26 @@ describe('a write', () => {
   const tooLate = respondWith({ ...Errors.writeTooOld().fields, unknown: true })
 
   test.each([
-    ['refuses', respondWith(noLeader), 50],
-    ['breaks before it has done anything', broken, 50],
-    ['dies in the midst of its answer', diesMidResponse, 50],
+    ['rejects it', respondWith(noLeader), 50],
+    ['crashes before applying it', broken, 50],
+    ['crashes while responding', diesMidResponse, 50],
     ['hangs', silent, 3400],
-    ['does it and hangs', hangsAfterwards, 3400],
-    ['is cut off from the others', cutOff, 3000],
-    ['has too much to do', respondWith(Errors.stopped().fields), 50],
-  ])('whose nearest member %s is done once, by the next', async (_, behaviour, within) => {
-    behave('m1', behaviour)
-    const { response, ms } = await timed(put('k'))
-    expect(response.code ?? 0).toBe(0)
-    expect(ms).toBeLessThanOrEqual(within)
-    expect(version('k')).toBe(1)
-    expect(asked().slice(0, 2)).toEqual(['m1', 'm2'])
-  })
+    ['applies it and hangs', hangsAfterwards, 3400],
+    ['is partitioned', cutOff, 3000],
+    ['has stopped', respondWith(Errors.stopped().fields), 50],
+  ])(
+    'is applied once, through the next member, if the nearest %s',
+    async (_, behaviour, within) => {
+      behave('m1', behaviour)
+      const { response, ms } = await timed(put('k'))
+      expect(response.code ?? 0).toBe(0)
+      expect(ms).toBeLessThanOrEqual(within)
+      expect(version('k')).toBe(1)
+      expect(asked().slice(0, 2)).toEqual(['m1', 'm2'])
+    },
+  )
 
-  test('is done once by the farthest where the two before it die in the midst of their answers', async () => {
+  test('is applied once if the two nearest members crash while responding', async () => {
     behave('m1', diesMidResponse)
     behave('m2', diesMidResponse)
     expect((await timed(put('k'))).response.code ?? 0).toBe(0)
@@ -147,17 +152,17 @@ describe('a write', () => {
     expect(asked().slice(0, 3)).toEqual(['m1', 'm2', 'm3'])
   })
 
-  test('that all members do and none answers was done once, and is said to be unknown', async () => {
+  test('is applied once and reported as unknown if every member crashes while responding', async () => {
     for (const member of ['m1', 'm2', 'm3']) behave(member, diesMidResponse)
     expect((await timed(put('k'))).response).toEqual(unknown)
     expect(version('k')).toBe(1)
   })
 
-  test('says at the next member how old it is, and goes on where that one can not know', async () => {
-    const asked: (readonly [string, boolean, number])[] = []
+  test('carries its age on a retry, and moves on if it is too old for that member', async () => {
+    const attempts: (readonly [string, boolean, number])[] = []
     const note = (member: string, behaviour: BatchHandler) =>
       behave(member, (calls, object) => {
-        for (const { retry, ageMs } of calls) asked.push([member, retry ?? false, ageMs ?? 0])
+        for (const { retry, ageMs } of calls) attempts.push([member, retry ?? false, ageMs ?? 0])
         return behaviour(calls, object)
       })
     note('m1', cutOff)
@@ -165,22 +170,22 @@ describe('a write', () => {
     note('m3', serves)
     const { response, ms } = await timed(put('k'))
     expect(response.code).toBeFalsy()
-    expect(asked.map(([member, retry]) => [member, retry])).toEqual([
+    expect(attempts.map(([member, retry]) => [member, retry])).toEqual([
       ['m1', false],
       ['m2', true],
       ['m3', true],
     ])
-    expect(asked[1]?.[2]).toBe(ms)
+    expect(attempts[1]?.[2]).toBe(ms)
     expect(ms).toBeGreaterThan(1000)
   })
 
-  test('that comes too late for all ends so that it is not sent again', async () => {
+  test('fails with a non-retryable error if it is too old for every member', async () => {
     for (const member of ['m1', 'm2', 'm3']) behave(member, tooLate)
     const { response } = await timed(put('k'))
     expect([response.code, response.unknown]).toEqual([4, true])
   })
 
-  test('that none has done says so in a way that may be read as "not done"', async () => {
+  test('fails with a definite error if no member accepted it', async () => {
     for (const member of ['m1', 'm2', 'm3']) behave(member, respondWith(noLeader))
     const { response } = await timed(put('k'))
     expect(response.unknown ?? false).toBe(false)
@@ -189,21 +194,21 @@ describe('a write', () => {
 
   test.each([
     ['too many requests', Errors.tooManyRequests().fields],
-    ['no space, by its quota', Errors.noSpace().fields],
-    ['a token it does not know', Errors.invalidAuthToken().fields],
-    ['a token of an old auth revision', Errors.authOldRevision().fields],
-    ['a missing permission', Errors.permissionDenied().fields],
-    ['a corruption alarm', Errors.corrupt().fields],
-    ['it is still a learner', Errors.learnerNotSupported().fields],
+    ['quota exceeded', Errors.noSpace().fields],
+    ['invalid token', Errors.invalidAuthToken().fields],
+    ['old auth revision', Errors.authOldRevision().fields],
+    ['permission denied', Errors.permissionDenied().fields],
+    ['corruption alarm', Errors.corrupt().fields],
+    ['member is a learner', Errors.learnerNotSupported().fields],
   ])(
-    'that may be done is not said to be refused by a second member that turns it away: %s',
+    'stays unknown if it may have been applied and a later member rejects it: %s',
     async (_, rejection) => {
       behave('m1', diesMidResponse)
       behave('m2', respondWith(rejection))
       behave('m3', respondWith(rejection))
       expect((await timed(put('k'))).response).toEqual(unknown)
       expect(version('k')).toBe(1)
-      // Who was asked first and for nothing else may say so.
+      // On a first attempt, the same rejection is definite.
       behave('m1', respondWith(rejection))
       vi.advanceTimersByTime(60_000)
       expect((await timed(put('other'))).response).toMatchObject(rejection)
@@ -216,7 +221,7 @@ describe('a write', () => {
     expect(version('k')).toBe(1)
   })
 
-  test('whatever members do, is done at most once; exactly once where it is said to be done; not where it is refused', async () => {
+  test('is applied exactly once on success, never on rejection, and at most once otherwise', async () => {
     const prng = new Prng(7n, 'failover')
     const ways = [
       serves,
@@ -258,7 +263,7 @@ describe('a write', () => {
 })
 
 describe('a member that hangs', () => {
-  test('costs a caller its patience now and then, and not every caller', async () => {
+  test('delays only an occasional probe, not every caller', async () => {
     behave('m1', silent)
     const slow: number[] = []
     const calls: Promise<void>[] = []
@@ -275,14 +280,15 @@ describe('a member that hangs', () => {
     }
     await vi.advanceTimersByTimeAsync(12_000)
     await Promise.all(calls)
-    // Those that came before anybody knew; then one who looks after 1, 2, 4, 8 and 16 seconds.
+    // Calls are slow until the hang is detected. After that, only the probes at intervals of 1, 2,
+    // 4, 8 and 16 seconds are.
     const first = slow.filter((at) => at < 3400).length
     expect(first).toBeLessThanOrEqual(68)
     expect(slow.length - first).toBeLessThanOrEqual(5)
     expect(slow.length - first).toBeGreaterThanOrEqual(3)
   })
 
-  test('is asked first again as soon as somebody found it well', async () => {
+  test('is preferred again as soon as a probe succeeds', async () => {
     behave('m1', silent)
     await timed(put('k'))
     behave('m1', serves)
@@ -292,7 +298,7 @@ describe('a member that hangs', () => {
     expect(fake.sent.map(({ object }) => object.split('/')[1])).toEqual(['m1', 'm1'])
   })
 
-  test('may be one that is cut off: what it can answer alone it is still asked', async () => {
+  test('still gets serializable reads, since it may only be partitioned', async () => {
     behave('m1', (calls, object) =>
       calls.every((call) => call.method === Method.RANGE)
         ? serves(calls, object)
@@ -312,7 +318,7 @@ describe('a member that hangs', () => {
     ])
   })
 
-  test('is not known by a caller who had no time to lose', async () => {
+  test('is not inferred from calls with very short timeouts', async () => {
     behave('m1', async (calls, object) => {
       await new Promise((resolve) => setTimeout(resolve, 100))
       return serves(calls, object)
@@ -324,18 +330,18 @@ describe('a member that hangs', () => {
   })
 })
 
-test('an outage is longer each time it is found to go on, half a minute at most, and forgotten when it is over', () => {
+test('the circuit breaker backs off exponentially up to 30 s and resets on success', () => {
   const breaker = new CircuitBreaker()
   let now = 0
   const lengths: number[] = []
   for (let n = 0; n < 8; n++) {
     breaker.onFailure('m', now)
-    breaker.onFailure('m', now + 1) // out together with the first
+    breaker.onFailure('m', now + 1) // A call that was in flight together with the first.
     const from = now
     while (breaker.isOpen('m', now)) now += 100
     lengths.push(now - from)
     breaker.tryHalfOpen('m', now)
-    expect(breaker.isOpen('m', now), 'the others wait for who looks').toBe(true)
+    expect(breaker.isOpen('m', now), 'other calls wait for the probe').toBe(true)
     now += 50
   }
   expect(lengths).toEqual([1000, 2000, 4000, 8000, 16_000, 30_000, 30_000, 30_000])

@@ -14,7 +14,7 @@ import {
 
 useJumpingClock()
 
-type Kind = 'takes' | 'lost' | 'uninitialized' | 'restoring' | 'leaderless' | 'full'
+type Kind = 'accepts' | 'unreachable' | 'uninitialized' | 'restoring' | 'leaderless' | 'full'
 
 const REJECTIONS = {
   uninitialized: Errors.uninitialized('it does not belong to a cluster yet').fields,
@@ -23,7 +23,10 @@ const REJECTIONS = {
   full: { code: 8, message: 'full' },
 } as const
 
-/** Members of a cluster that behave as named, and the requests they got. */
+/**
+ * Scripts the members of a cluster according to `kinds`. Returns the fake and a function that opens
+ * a watch stream.
+ */
 function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
   const fake = fakeMembers()
   fake.members.set(
@@ -31,11 +34,13 @@ function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
     respondWith(lookupResponse(clusterRecord(cluster, Object.keys(kinds)))),
   )
   for (const [name, kind] of Object.entries(kinds))
-    if (kind === 'lost') fake.members.set(`${cluster}/${name}`, broken)
+    if (kind === 'unreachable') fake.members.set(`${cluster}/${name}`, broken)
   fake.accept = (object) => {
-    const kind = kinds[object.slice(cluster.length + 1)] ?? 'lost'
-    if (kind === 'lost') throw new Error('gone')
-    return kind === 'takes' ? Object.assign(new FakeSocket(), { member: object }) : REJECTIONS[kind]
+    const kind = kinds[object.slice(cluster.length + 1)] ?? 'unreachable'
+    if (kind === 'unreachable') throw new Error('gone')
+    return kind === 'accepts'
+      ? Object.assign(new FakeSocket(), { member: object })
+      : REJECTIONS[kind]
   }
   const open = (member: string | null = null, token: string | null = null) =>
     openMemberWatch({ cluster, member }, fake.caller, {
@@ -50,37 +55,49 @@ function members(cluster: string, kinds: Readonly<Record<string, Kind>>) {
 }
 
 test.each<[Readonly<Record<string, Kind>>, string]>([
-  [{ a: 'takes', b: 'takes' }, 'a'],
-  [{ a: 'lost', b: 'takes' }, 'b'],
-  [{ a: 'uninitialized', b: 'restoring', c: 'takes' }, 'c'],
-  [{ a: 'leaderless', b: 'takes' }, 'b'],
-])('a stream goes to the first member that takes it: %j', async (kinds, expected) => {
+  [{ a: 'accepts', b: 'accepts' }, 'a'],
+  [{ a: 'unreachable', b: 'accepts' }, 'b'],
+  [{ a: 'uninitialized', b: 'restoring', c: 'accepts' }, 'c'],
+  [{ a: 'leaderless', b: 'accepts' }, 'b'],
+])('opens the stream at the first member that accepts it: %j', async (kinds, expected) => {
   const cluster = Object.values(kinds).join('-')
   const { open } = members(cluster, kinds)
   expect(await open()).toMatchObject({ member: `${cluster}/${expected}` })
 })
 
 test.each<[string, Readonly<Record<string, Kind>>, string]>([
-  ['nobody can be reached', { a: 'lost', b: 'lost' }, 'etcdserver: request timed out'],
-  ['all are blank', { a: 'uninitialized', b: 'uninitialized' }, 'have lost their data'],
-  ['some are blank and none takes it', { a: 'uninitialized', b: 'restoring' }, 'later'],
-  ['a refusal is final', { a: 'full', b: 'takes' }, 'full'],
-])('no stream where %s', async (what, kinds, message) => {
+  [
+    'no member is reachable',
+    { a: 'unreachable', b: 'unreachable' },
+    'etcdserver: request timed out',
+  ],
+  [
+    'all members are uninitialized',
+    { a: 'uninitialized', b: 'uninitialized' },
+    'have lost their data',
+  ],
+  [
+    'some members are uninitialized and none accepts it',
+    { a: 'uninitialized', b: 'restoring' },
+    'later',
+  ],
+  ['an error is not retryable', { a: 'full', b: 'accepts' }, 'full'],
+])('fails to open a stream if %s', async (what, kinds, message) => {
   await expect(members(what.replaceAll(' ', '-'), kinds).open()).rejects.toThrow(message)
 })
 
-test('a named member is asked, and nobody else', async () => {
-  const { open, fake } = members('named', { a: 'takes', b: 'lost' })
+test('does not fail over if the caller names a member', async () => {
+  const { open, fake } = members('named', { a: 'accepts', b: 'unreachable' })
   await expect(open('b')).rejects.toThrow('etcdserver: request timed out')
   await expect(open('z')).rejects.toThrow('etcdserver: member not found')
-  // Who the others are they may be asked, but not to watch.
+  // Other members may be called for the member list, but never for the watch.
   const opened = fake.upgrades
   expect(opened.length).toBeGreaterThan(0)
   expect(opened.every(({ url }) => url.includes('/named/b?'))).toBe(true)
 })
 
-test('nothing of the caller but leader and token goes with it, once the token is found to be good', async () => {
-  const { open, fake } = members('plain', { a: 'takes' })
+test('validates the token first, then forwards only the token and the leader requirement', async () => {
+  const { open, fake } = members('plain', { a: 'accepts' })
   fake.members.set('plain/a', (calls) => {
     expect(fake.upgrades).toEqual([])
     return calls.map(() => ({}))

@@ -17,7 +17,7 @@ import type { WatchSocket } from '../watch-socket.ts'
 
 useJumpingClock()
 
-/** Long enough for several calls in a row, and shorter than WATCH_AGAIN_MS. */
+/** Waits long enough for several consecutive calls, but less than WATCH_RETRY_MS. */
 const settled = () => pause(30)
 
 // The edge tracks waiters by key across requests, so every test must end its own.
@@ -28,7 +28,7 @@ afterEach(async () => {
   expect(trackedKeyCount()).toBe(0)
 })
 
-/** The key and start revision of a socket's watch. */
+/** Returns the key and start revision of a socket's watch. */
 function watchOf({ sent }: WatchSocket) {
   const { key, start_revision } = JSON.parse(sent[0] ?? '').create_request
   return { key: unb64(key), from: Number(start_revision) }
@@ -36,8 +36,8 @@ function watchOf({ sent }: WatchSocket) {
 
 function over({ d }: LockQueue) {
   /**
-   * A call that need not be answered at once: as from the internet, where nobody is probed, or as
-   * on a laptop.
+   * Starts a call that may block. The client is remote by default. With `loopback`, it is local,
+   * and the edge probes whether it is still connected.
    */
   const begin = (
     path: string,
@@ -75,7 +75,7 @@ function over({ d }: LockQueue) {
 const lockOf = (lease: number, name = 'l') => ({ name: b64(name), lease: String(lease) })
 
 describe('lock', () => {
-  test('a lock that is free is had by one transaction; one that is held already, too', async () => {
+  test('acquires a free or already owned lock with one transaction', async () => {
     const queue = new LockQueue()
     const { ask, asked } = over(queue)
     const want = {
@@ -88,7 +88,7 @@ describe('lock', () => {
     expect(queue.order).toEqual(['l/1'])
   })
 
-  test('without a lease one of a minute is granted', async () => {
+  test('grants a 60-second lease if the request has none', async () => {
     const queue = new LockQueue()
     const { ask, asked } = over(queue)
     const { body } = await ask('/v3/lock/lock', { name: b64('l') })
@@ -98,7 +98,7 @@ describe('lock', () => {
     expect(asked[0]).toMatchObject({ method: Method.LEASE_GRANT, body: new Uint8Array([8, 60]) })
   })
 
-  test('who waits watches the one key before its own, and is woken in order', async () => {
+  test("each waiter watches only its predecessor's key, and waiters acquire in order", async () => {
     const queue = new LockQueue()
     const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
@@ -118,7 +118,7 @@ describe('lock', () => {
     expect(queue.d.sockets.every((s) => s.closed)).toBe(true)
   })
 
-  test('one in the middle that leaves lets nobody in before its turn', async () => {
+  test('a waiter that leaves the middle of the queue does not let the next one skip ahead', async () => {
     const queue = new LockQueue()
     const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
@@ -134,7 +134,7 @@ describe('lock', () => {
     expect(c.response?.status).toBe(200)
   })
 
-  test('a socket that breaks is opened again where it broke off, and misses nothing', async () => {
+  test('reopens a broken watch at the same revision and misses no event', async () => {
     const queue = new LockQueue()
     const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
@@ -148,7 +148,7 @@ describe('lock', () => {
     expect(queue.d.sockets.map((s) => watchOf(s).from)).toEqual([3, 3])
   })
 
-  test('who waits does so at members that know a leader, however long none does', async () => {
+  test('watches only at members that have a leader, and retries until one does', async () => {
     const queue = new LockQueue()
     const watch = vi.spyOn(queue.d.ports, 'watch')
     const { begin, ask } = over(queue)
@@ -165,7 +165,7 @@ describe('lock', () => {
     expect(requireLeader).toEqual([true, true, true, true])
   })
 
-  test('a watch that a compaction has overtaken is no error: it is looked again', async () => {
+  test('reads the queue again if its watch was compacted', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
     queue.put('l/2')
@@ -186,7 +186,7 @@ describe('lock', () => {
     expect(queue.d.sockets[0]?.received.at(-1)).toContain('compact_revision')
   })
 
-  test('who sets a time and waits for longer leaves nothing behind', async () => {
+  test('a waiter that times out leaves no key or watch behind', async () => {
     const queue = new LockQueue()
     const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
@@ -201,7 +201,7 @@ describe('lock', () => {
     expect(queue.d.sockets[0]?.closed).toBe(true)
   })
 
-  test('whose key is gone when its turn comes has no lock', async () => {
+  test("fails if the waiter's key was deleted before its turn", async () => {
     const queue = new LockQueue()
     const { begin, ask } = over(queue)
     await ask('/v3/lock/lock', lockOf(1))
@@ -235,14 +235,14 @@ describe('lock', () => {
       2,
       'etcdserver: key is not provided',
     ],
-  ])('%s %j is refused with code %i: %s', async (path, body, code, message) => {
+  ])('rejects %s %j with code %i: %s', async (path, body, code, message) => {
     expect(await over(new LockQueue()).ask(path, body)).toMatchObject({
       status: 500,
       body: { code, message },
     })
   })
 
-  test('what is no word of etcd keeps its code', async () => {
+  test('keeps the status code of an error that etcd does not have', async () => {
     const { post } = edge(() => Errors.uninitialized('it belongs to no cluster').fields)
     expect((await post('/v3/lock/lock', lockOf(1))).status).toBe(503)
     const late = edge(() => Errors.timeout().fields)
@@ -250,7 +250,7 @@ describe('lock', () => {
   })
 })
 
-/** A client whose answers to some calls are held up until a test lets them go. */
+/** Returns a client whose responses to the calls that match `slow` are held until `release`. */
 function slowOver(queue: LockQueue, slow: (call: ClientCall) => boolean) {
   const held: (() => void)[] = []
   queue.d.intercept = async (call, route) => {
@@ -273,16 +273,16 @@ async function readerOf({ response }: { response: Response | null }) {
   return { reader, first: new TextDecoder().decode(first.value) }
 }
 
-describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
+describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
   const isTxn = ({ method }: ClientCall): boolean => method === Method.TXN
   const isRange = ({ method }: ClientCall): boolean => method === Method.RANGE
 
   test.each([{ laptop: false }, { laptop: true }])(
-    'before it is known that it has entered: %j',
+    'leaves no key if it disconnects while its enqueue is in flight: %j',
     async (where) => {
       const queue = new LockQueue()
       const { begin, held, release } = slowOver(queue, isTxn)
-      const b = begin(path, ask(2), where)
+      const b = begin(path, requestFor(2), where)
       await settled()
       expect([queue.order, held.length]).toEqual([['l/2'], 1])
       b.caller.abort()
@@ -295,23 +295,23 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     },
   )
 
-  test('while it waits', async () => {
+  test('leaves no key if it disconnects while waiting', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
     const { begin } = over(queue)
-    const b = begin(path, ask(2))
+    const b = begin(path, requestFor(2))
     await settled()
     b.caller.abort()
     await settled()
     expect(queue.order).toEqual(['l/1'])
   })
 
-  test('while it is looked whether its turn has come', async () => {
+  test('leaves no key if it disconnects while the edge checks the queue', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
     let hold = false
     const { begin, release } = slowOver(queue, (call) => hold && isRange(call))
-    const b = begin(path, ask(2))
+    const b = begin(path, requestFor(2))
     await settled()
     hold = true
     queue.delete('l/1')
@@ -323,17 +323,17 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
   })
 
   test.each(['abort', 'cancel'] as const)(
-    'when it has won and was not told yet: %s',
+    'leaves no key if it disconnects after winning but before the response: %s',
     async (how) => {
       const queue = new LockQueue()
       queue.put('l/1')
       const { begin } = over(queue)
-      const b = begin(path, ask(2), { laptop: true })
+      const b = begin(path, requestFor(2), { laptop: true })
       await settled()
       queue.delete('l/1')
       await b.done
       const { reader, first } = await readerOf(b)
-      expect(() => JSON.parse(first), 'nobody takes the beginning for an answer').toThrow()
+      expect(() => JSON.parse(first), 'the first chunk must not parse as a response').toThrow()
       if (how === 'abort') b.caller.abort()
       else await reader.cancel()
       await settled()
@@ -341,20 +341,20 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     },
   )
 
-  test('nor when it was free, and its caller is not there to hear so', async () => {
+  test('leaves no key if it disconnects before the response to an uncontended call', async () => {
     const queue = new LockQueue()
     const { begin } = over(queue)
-    const b = begin(path, ask(2), { laptop: true })
+    const b = begin(path, requestFor(2), { laptop: true })
     await b.done
     await (await readerOf(b)).reader.cancel()
     await settled()
     expect(queue.order).toEqual([])
   })
 
-  test('what it was told is its own, also if it leaves then', async () => {
+  test('keeps its key if it disconnects after the response', async () => {
     const queue = new LockQueue()
     const { begin } = over(queue)
-    const b = begin(path, ask(2), { laptop: true })
+    const b = begin(path, requestFor(2), { laptop: true })
     await b.done
     const { reader, first } = await readerOf(b)
     const last = await reader.read()
@@ -367,25 +367,25 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(queue.order).toEqual(['l/2'])
   })
 
-  test('what it had before stays, whatever becomes of its asking again', async () => {
+  test('keeps a key that it already held if it aborts a repeated call', async () => {
     const queue = new LockQueue()
     const { begin } = over(queue)
-    await begin(path, ask(1)).text()
-    const again = begin(path, ask(1))
+    await begin(path, requestFor(1)).text()
+    const again = begin(path, requestFor(1))
     again.caller.abort()
     await settled()
     expect(queue.order).toEqual(['l/1'])
   })
 
-  test('one that tries again with the same lease has it, whenever it is heard that the first try has left', async () => {
+  test('wins on a retry with the same lease, however late the first disconnect is noticed', async () => {
     const before = trackedKeyCount()
     for (const late of [false, true]) {
       const queue = new LockQueue()
       queue.put('l/1')
       const { begin } = over(queue)
       const [first, second] = [
-        begin(path, ask(2), { laptop: true }),
-        begin(path, ask(2), { laptop: true }),
+        begin(path, requestFor(2), { laptop: true }),
+        begin(path, requestFor(2), { laptop: true }),
       ]
       await settled()
       if (!late) first.caller.abort()
@@ -399,15 +399,15 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     }
   })
 
-  test('what others left at a key holds up nobody who comes to it later', async () => {
+  test('leaves no state that blocks a later call for the same key', async () => {
     const before = trackedKeyCount()
     const queue = new LockQueue()
     queue.put('l/1')
-    const { begin, ask: call } = over(queue)
-    const gone = begin(path, ask(2))
+    const { begin, ask } = over(queue)
+    const gone = begin(path, requestFor(2))
     await settled()
     queue.delete('l/2')
-    const stays = begin(path, ask(2))
+    const stays = begin(path, requestFor(2))
     await settled()
     gone.caller.abort()
     await settled()
@@ -415,17 +415,17 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(JSON.parse(await stays.text())).toMatchObject({ header: {} })
     await settled()
     expect(trackedKeyCount()).toBe(before)
-    const again = await Promise.race([call(path, ask(2)), pause(2 * WATCH_RETRY_MS)])
+    const again = await Promise.race([ask(path, requestFor(2)), pause(2 * WATCH_RETRY_MS)])
     expect(again).toMatchObject({ status: 200 })
     expect(queue.order).toEqual(['l/2'])
   })
 
-  test('of very many with the same lease, of whom nobody heard that they left, the oldest wait no more', async () => {
+  test('has its oldest calls evicted if too many wait with the same lease', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
     const { begin } = over(queue)
     const calls = Array.from({ length: MAX_LOCK_CALLS_PER_LEASE + 3 }, () =>
-      begin(path, ask(2), { laptop: true }),
+      begin(path, requestFor(2), { laptop: true }),
     )
     await pause(LOCK_CALLS_CHECK_MS + 500)
     const over3 = [500, 500, 500]
@@ -440,26 +440,26 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(queue.d.sockets.filter((socket) => !socket.closed)).toHaveLength(
       MAX_LOCK_CALLS_PER_LEASE,
     )
-    expect(queue.order, 'the others have their place').toEqual(['l/1', 'l/2'])
+    expect(queue.order, 'the remaining calls keep their position').toEqual(['l/1', 'l/2'])
     for (const call of calls) call.caller.abort()
     await settled()
     expect(queue.order).toEqual(['l/1'])
   })
 
-  test('nobody comes to a key that is being given up', async () => {
+  test('makes a new call wait until its key has been deleted', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
     let hold = false
     const { begin, asked, release } = slowOver(queue, (call) => hold && isTxn(call))
-    const first = begin(path, ask(2))
+    const first = begin(path, requestFor(2))
     await settled()
     hold = true
     first.caller.abort()
     await settled()
-    const calls = asked.length
-    const second = begin(path, ask(2))
+    const callCount = asked.length
+    const second = begin(path, requestFor(2))
     await settled()
-    expect(asked, 'the second has to wait').toHaveLength(calls)
+    expect(asked, 'the second call must wait').toHaveLength(callCount)
     hold = false
     release()
     await pause(2 * WATCH_RETRY_MS)
@@ -468,10 +468,10 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(queue.order).toEqual(['l/2'])
   })
 
-  test('a deadline that passes while it enters is told in time, and nothing stays', async () => {
+  test('gets a timely error and leaves no key if the deadline passes during its enqueue', async () => {
     const queue = new LockQueue()
     const { begin, release } = slowOver(queue, isTxn)
-    const b = begin(path, ask(2), { headers: { 'grpc-timeout': '50m' } })
+    const b = begin(path, requestFor(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
     expect([b.response?.status, await b.response?.json()]).toMatchObject([
       504,
@@ -484,14 +484,14 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
     expect(queue.order).toEqual([])
   })
 
-  test('nor where it was not heard what came of its entering', async () => {
+  test('leaves no key if the outcome of its enqueue is unknown', async () => {
     const queue = new LockQueue()
     const { begin, asked } = over(queue)
     queue.d.intercept = async (call, route) => {
       const done = await route()
       return call === asked[0] ? { ...Errors.timeout().fields, unknown: true } : done
     }
-    const b = begin(path, ask(2))
+    const b = begin(path, requestFor(2))
     await b.done
     expect([b.response?.status, await b.response?.json()]).toMatchObject([
       500,
@@ -503,14 +503,14 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
   })
 
   test.each([{ laptop: false }, { laptop: true }])(
-    'a refusal says so by its status, however late: %j',
+    'gets an error as the HTTP status, however long it has waited: %j',
     async (where) => {
       const queue = new LockQueue()
       queue.put('l/1')
       const { begin } = over(queue)
-      const b = begin(path, ask(2), { ...where, headers: { 'grpc-timeout': '3S' } })
+      const b = begin(path, requestFor(2), { ...where, headers: { 'grpc-timeout': '3S' } })
       await pause(2500)
-      expect(b.response, 'nothing is said before it is known').toBe(null)
+      expect(b.response, 'no headers are sent before the result is known').toBe(null)
       await b.done
       expect([b.response?.status, await b.response?.json()]).toMatchObject([504, { code: 4 }])
       expect(queue.order).toEqual(['l/1'])
@@ -518,7 +518,7 @@ describe.each(WAITS)('who leaves gets nothing: %s', (path, ask) => {
   )
 })
 
-test('a proclamation, a resignation and a release are done under the caller’s own name, so once', async () => {
+test("proclaim, resign and unlock use the client's idempotency key", async () => {
   const queue = new LockQueue()
   const { asked, begin, ask } = over(queue)
   const { body } = await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
@@ -530,19 +530,19 @@ test('a proclamation, a resignation and a release are done under the caller’s 
     ['/v3/lock/unlock', { key: b64('l/1') }],
   ] as const) {
     await begin(path, request, { headers: { 'quorate-request-id': name } }).done
-    const { clientAssignedId: named, requestId = '' } = asked.at(-1) ?? {}
-    expect([named, Buffer.from(requestId).toString('hex')], path).toEqual([true, name])
+    const { clientAssignedId, requestId = '' } = asked.at(-1) ?? {}
+    expect([clientAssignedId, Buffer.from(requestId).toString('hex')], path).toEqual([true, name])
   }
-  // A lease that is granted on the way to a lock is another write.
+  // The lease grant for a lock is a separate write, so neither write uses the key.
   await begin('/v3/lock/lock', { name: b64('l') }, { headers: { 'quorate-request-id': name } }).done
-  expect(asked.slice(-2).map(({ clientAssignedId: named }) => named)).toEqual([
+  expect(asked.slice(-2).map(({ clientAssignedId }) => clientAssignedId)).toEqual([
     undefined,
     undefined,
   ])
 })
 
 describe('election', () => {
-  test('who campaigns leads when those before are gone; the header is that of its candidature', async () => {
+  test('a candidate leads once its predecessors are gone, with the header of its enqueue', async () => {
     const queue = new LockQueue()
     const { begin, ask } = over(queue)
     const first = await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
@@ -564,12 +564,12 @@ describe('election', () => {
     })
     expect(
       (await ask('/v3/election/resign', { leader })).status,
-      'it leads no more, and so what',
+      'resigning twice is not an error',
     ).toBe(200)
     expect(queue.order).toEqual(['e/2'])
   })
 
-  test('who stands already says its new value', async () => {
+  test('a repeated campaign updates the value only if it differs', async () => {
     const queue = new LockQueue()
     const { ask } = over(queue)
     await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
@@ -581,7 +581,7 @@ describe('election', () => {
     })
   })
 
-  test('observe tells each leader and each of its words once, through broken sockets and empty times', async () => {
+  test('observe reports each leader and value once, across broken sockets and vacancies', async () => {
     const queue = new LockQueue()
     const { begin } = over(queue)
     const observer = begin('/v3/election/observe', { name: b64('e') })
