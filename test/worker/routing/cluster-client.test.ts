@@ -76,9 +76,9 @@ describe('batching', () => {
     const fake = fakeMembers()
     const target = newCluster()
     let release = () => {}
-    const held = new Promise<void>((resolve) => (release = resolve))
+    const released = new Promise<void>((resolve) => (release = resolve))
     fake.members.set(`${target.cluster}/m1`, async (calls) => {
-      await held
+      await released
       return calls.map(() => ({}))
     })
     const pause = () => new Promise((resolve) => setTimeout(resolve, SLOW_MS + 20))
@@ -88,13 +88,13 @@ describe('batching', () => {
       sent.push(clusterClient(target, fake.caller).call(write(Method.PUT, i)))
       await pause()
     }
-    const leaving = new AbortController()
-    void clusterClient(target, { ...fake.caller, signal: leaving.signal }).call(
+    const abortController = new AbortController()
+    void clusterClient(target, { ...fake.caller, signal: abortController.signal }).call(
       write(Method.PUT, 100),
     )
     sent.push(clusterClient(target, fake.caller).call(write(Method.PUT, 101)))
     await pause()
-    leaving.abort()
+    abortController.abort()
     release()
     await Promise.all(sent)
     expect(fake.sent.map(({ calls }) => calls.map((call) => call.requestId?.[0]))).toEqual([
@@ -107,9 +107,9 @@ describe('batching', () => {
     const fake = fakeMembers()
     const target = { ...newCluster(), member: 'm1' }
     let release = () => {}
-    const held = new Promise<void>((resolve) => (release = resolve))
+    const released = new Promise<void>((resolve) => (release = resolve))
     fake.members.set(`${target.cluster}/m1`, async (calls) => {
-      await held
+      await released
       return calls.map(() => ({}))
     })
     const waiting = Array.from({ length: MEMORY_BUDGET_BYTES / CALL_OVERHEAD_BYTES }, () =>
@@ -275,25 +275,25 @@ describe('failover', () => {
     const fake = fakeMembers()
     const target = newCluster()
     const client = clusterClient(target, fake.caller)
-    const asked = (): string[] =>
+    const takeCalledMembers = (): string[] =>
       fake.sent.splice(0).map(({ object }) => object.split('/')[1] ?? '')
     await client.call(read(Method.RANGE))
-    expect(asked()).toEqual(['m1'])
-    const gone = {
+    expect(takeCalledMembers()).toEqual(['m1'])
+    const pageLost = {
       code: 14,
       message:
         'quorate: this member can no longer serve the next page of the response: retry the request',
     }
     for (const member of ['m1', 'm2'])
-      fake.members.set(`${target.cluster}/${member}`, (calls) => calls.map(() => gone))
+      fake.members.set(`${target.cluster}/${member}`, (calls) => calls.map(() => pageLost))
     expect((await client.call(read(Method.NEXT))).code ?? 0).toBe(0)
-    expect(asked()).toEqual(['m1', 'm2', 'm3'])
+    expect(takeCalledMembers()).toEqual(['m1', 'm2', 'm3'])
     // Later pages come from the member that served this one.
     await client.call(read(Method.NEXT))
-    expect(asked()).toEqual(['m3'])
-    fake.members.set(`${target.cluster}/m3`, (calls) => calls.map(() => gone))
-    expect(await client.call(read(Method.SNAPSHOT))).toMatchObject(gone)
-    expect(asked()).toEqual(['m3'])
+    expect(takeCalledMembers()).toEqual(['m3'])
+    fake.members.set(`${target.cluster}/m3`, (calls) => calls.map(() => pageLost))
+    expect(await client.call(read(Method.SNAPSHOT))).toMatchObject(pageLost)
+    expect(takeCalledMembers()).toEqual(['m3'])
   })
 
   test('sends HOLD to every member, even if one fails', async () => {
@@ -351,7 +351,7 @@ describe('deferred responses', () => {
 describe('an uninitialized cluster', () => {
   test('is created once on demand in local development, if it is the default cluster', async () => {
     const fake = fakeMembers({ autoCreate: true })
-    let born = false
+    let bootstrapped = false
     let created = 0
     for (const member of ['m1', 'm2', 'm3']) {
       fake.members.set(`default/${member}`, async (calls) => {
@@ -359,9 +359,9 @@ describe('an uninitialized cluster', () => {
         return calls.map((call) => {
           if (call.method === Method.CREATE) {
             created++
-            born = true
+            bootstrapped = true
           }
-          return born ? {} : uninitialized
+          return bootstrapped ? {} : uninitialized
         })
       })
     }
@@ -410,8 +410,8 @@ describe('proximity', () => {
     ['Sydney', { latitude: '-33.9', longitude: '151.2' }, 'oc'],
     ['somewhere in Africa', { continent: 'AF' }, 'afr'],
   ])('maps %s to its nearest region', (_, cf, region) => {
-    const place = callerPoint(cf)
-    expect(place && [...REGIONS].sort((a, b) => distance(place, a) - distance(place, b))[0]).toBe(
+    const point = callerPoint(cf)
+    expect(point && [...REGIONS].sort((a, b) => distance(point, a) - distance(point, b))[0]).toBe(
       region,
     )
   })

@@ -34,7 +34,7 @@ beforeEach(() => {
   fake.now = () => m1.node.now()
   clusters++
   setSkew(0)
-  behave(serve)
+  setHandler(serve)
 })
 afterEach(() => {
   vi.useRealTimers()
@@ -45,20 +45,20 @@ function setSkew(ms: number): void {
   vi.setSystemTime(m1.node.now() - skew)
 }
 
-function behave(behaviour: BatchHandler): void {
-  fake.members.set(`delayed-${clusters}/m1`, behaviour)
+function setHandler(handler: BatchHandler): void {
+  fake.members.set(`delayed-${clusters}/m1`, handler)
 }
 
 /** Runs calls on the member. Both clocks advance together. */
 function serve(calls: readonly Call[]): CallResponse[] {
   cluster.run(Math.max(0, Date.now() + skew - m1.node.now()))
   const responses: CallResponse[] = []
-  let left = calls.length
+  let remaining = calls.length
   m1.instance.calls(calls, (i, response) => {
     responses[i] = response
-    left--
+    remaining--
   })
-  while (left > 0) cluster.run(1)
+  while (remaining > 0) cluster.run(1)
   setSkew(skew)
   return responses
 }
@@ -74,7 +74,7 @@ function fillWindow(): void {
 }
 
 /** Sends a put through the edge to the one member, as a self-hosted member's edge does. */
-async function edgePut(value: string, more: Partial<ClientCall> = {}): Promise<CallResponse> {
+async function edgePut(value: string, overrides: Partial<ClientCall> = {}): Promise<CallResponse> {
   const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
   const call = {
     ...put('k', value),
@@ -82,7 +82,7 @@ async function edgePut(value: string, more: Partial<ClientCall> = {}): Promise<C
     timeoutMs: 7000,
     minRevision: 0,
   }
-  const response = client.call({ ...call, ...more } as ClientCall)
+  const response = client.call({ ...call, ...overrides } as ClientCall)
   await vi.advanceTimersByTimeAsync(1000)
   return response
 }
@@ -93,24 +93,27 @@ function stored(): { value: string; version: number } {
 }
 
 test.each([
-  { skewMs: 0, named: false },
-  { skewMs: 0, named: true },
-  { skewMs: HOUR_MS, named: false },
-  { skewMs: -HOUR_MS, named: false },
-])('a delayed first attempt does not overwrite a later put: %o', async ({ skewMs, named }) => {
-  setSkew(skewMs)
-  let delayed: readonly Call[] = []
-  behave((calls) => {
-    delayed = calls
-    behave(serve)
-    throw new Error('the connection was lost')
-  })
-  expect((await edgePut('old', { clientAssignedId: named })).code).toBeFalsy()
-  expect((await edgePut('new')).code).toBeFalsy()
-  fillWindow()
-  expect(serve(delayed).map(({ reason }) => reason)).toEqual(['writeTooOld'])
-  expect(stored()).toEqual({ value: 'new', version: 2 })
-})
+  { skewMs: 0, clientKey: false },
+  { skewMs: 0, clientKey: true },
+  { skewMs: HOUR_MS, clientKey: false },
+  { skewMs: -HOUR_MS, clientKey: false },
+])(
+  'a delayed first attempt does not overwrite a later put: %o',
+  async ({ skewMs, clientKey: named }) => {
+    setSkew(skewMs)
+    let delayed: readonly Call[] = []
+    setHandler((calls) => {
+      delayed = calls
+      setHandler(serve)
+      throw new Error('the connection was lost')
+    })
+    expect((await edgePut('old', { clientAssignedId: named })).code).toBeFalsy()
+    expect((await edgePut('new')).code).toBeFalsy()
+    fillWindow()
+    expect(serve(delayed).map(({ reason }) => reason)).toEqual(['writeTooOld'])
+    expect(stored()).toEqual({ value: 'new', version: 2 })
+  },
+)
 
 test.each([HOUR_MS, -HOUR_MS])('a clock skew of %i ms costs one retry, once', async (skewMs) => {
   setSkew(skewMs)
@@ -125,8 +128,8 @@ test.each([HOUR_MS, -HOUR_MS])('a clock skew of %i ms costs one retry, once', as
 
 test('the edge does not revive a delayed attempt whose caller has retried elsewhere', async () => {
   const requestId = cluster.nextRequestId()
-  behave((calls) => {
-    behave(serve)
+  setHandler((calls) => {
+    setHandler(serve)
     serve([put('k', 'old', { requestId, clientAssignedId: true, retry: true })])
     serve([put('k', 'new', { requestId: cluster.nextRequestId() })])
     fillWindow()
@@ -139,14 +142,14 @@ test('the edge does not revive a delayed attempt whose caller has retried elsewh
 
 test("time in the edge's queue counts toward the age of a retry, but not of a first attempt", async () => {
   const slow = Promise.withResolvers<void>()
-  behave(async (calls) => {
-    behave(serve)
+  setHandler(async (calls) => {
+    setHandler(serve)
     const responses = serve(calls)
     await slow.promise
     return responses
   })
   const client = clusterClient({ cluster: `delayed-${clusters}`, member: 'm1' }, fake.caller)
-  const send = (more: Partial<ClientCall>) =>
+  const send = (overrides: Partial<ClientCall>) =>
     client.call({
       ...put('k'),
       ...{
@@ -154,7 +157,7 @@ test("time in the edge's queue counts toward the age of a retry, but not of a fi
         timeoutMs: 7000,
         minRevision: 0,
         clientAssignedId: true,
-        ...more,
+        ...overrides,
       },
     } as ClientCall)
   const ahead = send({})

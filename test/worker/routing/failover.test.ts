@@ -36,20 +36,20 @@ beforeEach(() => {
   m1 = cluster.m1
   fake = fakeMembers(CALLER)
   clusters++
-  for (const member of ['m1', 'm2', 'm3']) behave(member, serves)
+  for (const member of ['m1', 'm2', 'm3']) setHandler(member, serve)
 })
 afterEach(() => {
   vi.useRealTimers()
 })
 
-function behave(member: string, behaviour: BatchHandler): void {
-  fake.members.set(`failover-${clusters}/${member}`, behaviour)
+function setHandler(member: string, handler: BatchHandler): void {
+  fake.members.set(`failover-${clusters}/${member}`, handler)
 }
 
 /**
  * Runs calls on the one real member, so that all scripted members share state as a cluster does.
  */
-const serves: BatchHandler = (calls) => {
+const serve: BatchHandler = (calls) => {
   const responses: (CallResponse | null)[] = calls.map(() => null)
   m1.instance.calls(calls, (i, response) => {
     responses[i] = response
@@ -58,15 +58,15 @@ const serves: BatchHandler = (calls) => {
   return responses.map((response) => response ?? unknown)
 }
 const diesMidResponse: BatchHandler = async (calls, object) => {
-  await serves(calls, object)
+  await serve(calls, object)
   throw new Error('this object was reset')
 }
 const hangsAfterwards: BatchHandler = async (calls, object) => {
-  await serves(calls, object)
+  await serve(calls, object)
   return new Promise(() => {})
 }
 /** A partitioned member, which waits for a quorum until the call times out. */
-const cutOff: BatchHandler = async (calls) => {
+const partitioned: BatchHandler = async (calls) => {
   await new Promise((resolve) =>
     setTimeout(resolve, Math.max(...calls.map((call) => call.timeoutMs ?? 0))),
   )
@@ -100,14 +100,14 @@ function get(serializable: boolean): Promise<CallResponse> {
 
 /** Returns a call's response and its duration in milliseconds. */
 async function timed(call: Promise<CallResponse>): Promise<{ response: CallResponse; ms: number }> {
-  const from = Date.now()
+  const start = Date.now()
   let end = 0
   const done = call.then((response) => {
     end = Date.now()
     return response
   })
   await vi.advanceTimersByTimeAsync(12_000)
-  return { response: await done, ms: end - from }
+  return { response: await done, ms: end - start }
 }
 
 /** Returns the number of times that a key was written. */
@@ -118,11 +118,11 @@ function version(key: string): number {
 }
 
 /** Returns the members that were called, in order, with consecutive repeats collapsed. */
-const asked = () =>
+const calledMembers = () =>
   fake.sent.map(({ object }) => object.split('/')[1]).filter((m, i, all) => m !== all[i - 1])
 
 describe('a write', () => {
-  const tooLate = respondWith({ ...Errors.writeTooOld().fields, unknown: true })
+  const tooOld = respondWith({ ...Errors.writeTooOld().fields, unknown: true })
 
   test.each([
     ['rejects it', respondWith(noLeader), 50],
@@ -130,44 +130,41 @@ describe('a write', () => {
     ['crashes while responding', diesMidResponse, 50],
     ['hangs', silent, 3400],
     ['applies it and hangs', hangsAfterwards, 3400],
-    ['is partitioned', cutOff, 3000],
+    ['is partitioned', partitioned, 3000],
     ['has stopped', respondWith(Errors.stopped().fields), 50],
-  ])(
-    'is applied once, through the next member, if the nearest %s',
-    async (_, behaviour, within) => {
-      behave('m1', behaviour)
-      const { response, ms } = await timed(put('k'))
-      expect(response.code ?? 0).toBe(0)
-      expect(ms).toBeLessThanOrEqual(within)
-      expect(version('k')).toBe(1)
-      expect(asked().slice(0, 2)).toEqual(['m1', 'm2'])
-    },
-  )
+  ])('is applied once, through the next member, if the nearest %s', async (_, handler, maxMs) => {
+    setHandler('m1', handler)
+    const { response, ms } = await timed(put('k'))
+    expect(response.code ?? 0).toBe(0)
+    expect(ms).toBeLessThanOrEqual(maxMs)
+    expect(version('k')).toBe(1)
+    expect(calledMembers().slice(0, 2)).toEqual(['m1', 'm2'])
+  })
 
   test('is applied once if the two nearest members crash while responding', async () => {
-    behave('m1', diesMidResponse)
-    behave('m2', diesMidResponse)
+    setHandler('m1', diesMidResponse)
+    setHandler('m2', diesMidResponse)
     expect((await timed(put('k'))).response.code ?? 0).toBe(0)
     expect(version('k')).toBe(1)
-    expect(asked().slice(0, 3)).toEqual(['m1', 'm2', 'm3'])
+    expect(calledMembers().slice(0, 3)).toEqual(['m1', 'm2', 'm3'])
   })
 
   test('is applied once and reported as unknown if every member crashes while responding', async () => {
-    for (const member of ['m1', 'm2', 'm3']) behave(member, diesMidResponse)
+    for (const member of ['m1', 'm2', 'm3']) setHandler(member, diesMidResponse)
     expect((await timed(put('k'))).response).toEqual(unknown)
     expect(version('k')).toBe(1)
   })
 
   test('carries its age on a retry, and moves on if it is too old for that member', async () => {
     const attempts: (readonly [string, boolean, number])[] = []
-    const note = (member: string, behaviour: BatchHandler) =>
-      behave(member, (calls, object) => {
+    const record = (member: string, handler: BatchHandler) =>
+      setHandler(member, (calls, object) => {
         for (const { retry, ageMs } of calls) attempts.push([member, retry ?? false, ageMs ?? 0])
-        return behaviour(calls, object)
+        return handler(calls, object)
       })
-    note('m1', cutOff)
-    note('m2', tooLate)
-    note('m3', serves)
+    record('m1', partitioned)
+    record('m2', tooOld)
+    record('m3', serve)
     const { response, ms } = await timed(put('k'))
     expect(response.code).toBeFalsy()
     expect(attempts.map(([member, retry]) => [member, retry])).toEqual([
@@ -180,13 +177,13 @@ describe('a write', () => {
   })
 
   test('fails with a non-retryable error if it is too old for every member', async () => {
-    for (const member of ['m1', 'm2', 'm3']) behave(member, tooLate)
+    for (const member of ['m1', 'm2', 'm3']) setHandler(member, tooOld)
     const { response } = await timed(put('k'))
     expect([response.code, response.unknown]).toEqual([4, true])
   })
 
   test('fails with a definite error if no member accepted it', async () => {
-    for (const member of ['m1', 'm2', 'm3']) behave(member, respondWith(noLeader))
+    for (const member of ['m1', 'm2', 'm3']) setHandler(member, respondWith(noLeader))
     const { response } = await timed(put('k'))
     expect(response.unknown ?? false).toBe(false)
     expect(version('k')).toBe(0)
@@ -203,39 +200,39 @@ describe('a write', () => {
   ])(
     'stays unknown if it may have been applied and a later member rejects it: %s',
     async (_, rejection) => {
-      behave('m1', diesMidResponse)
-      behave('m2', respondWith(rejection))
-      behave('m3', respondWith(rejection))
+      setHandler('m1', diesMidResponse)
+      setHandler('m2', respondWith(rejection))
+      setHandler('m3', respondWith(rejection))
       expect((await timed(put('k'))).response).toEqual(unknown)
       expect(version('k')).toBe(1)
       // On a first attempt, the same rejection is definite.
-      behave('m1', respondWith(rejection))
+      setHandler('m1', respondWith(rejection))
       vi.advanceTimersByTime(60_000)
       expect((await timed(put('other'))).response).toMatchObject(rejection)
     },
   )
 
   test('goes to the next voter if a member has not yet applied its promotion', async () => {
-    behave('m1', respondWith(Errors.learnerNotSupported().fields))
+    setHandler('m1', respondWith(Errors.learnerNotSupported().fields))
     expect((await timed(put('k'))).response.code ?? 0).toBe(0)
     expect(version('k')).toBe(1)
   })
 
   test('is applied exactly once on success, never on rejection, and at most once otherwise', async () => {
     const prng = new Prng(7n, 'failover')
-    const ways = [
-      serves,
-      serves,
-      serves,
+    const handlers = [
+      serve,
+      serve,
+      serve,
       respondWith(noLeader),
       broken,
       diesMidResponse,
       silent,
       hangsAfterwards,
-      cutOff,
+      partitioned,
     ]
     for (const member of ['m1', 'm2', 'm3'])
-      behave(member, (calls, object) => prng.pick(ways)(calls, object))
+      setHandler(member, (calls, object) => prng.pick(handlers)(calls, object))
     const calls: Promise<{ key: string; response: CallResponse }>[] = []
     for (let n = 0; n < 300; n++) {
       const key = `k${n}`
@@ -243,37 +240,37 @@ describe('a write', () => {
       await vi.advanceTimersByTimeAsync(prng.int(300))
     }
     await vi.advanceTimersByTimeAsync(30_000)
-    const seen = { done: 0, unknown: 0, refused: 0 }
+    const counts = { done: 0, unknown: 0, rejected: 0 }
     for (const { key, response } of await Promise.all(calls)) {
       const times = version(key)
       if (!response.code) {
-        seen.done++
+        counts.done++
         expect(times, key).toBe(1)
       } else if (response.unknown) {
-        seen.unknown++
+        counts.unknown++
         expect(times, key).toBeLessThanOrEqual(1)
       } else {
-        seen.refused++
+        counts.rejected++
         expect(times, `${key}: ${response.message}`).toBe(0)
       }
     }
-    expect(seen.done).toBeGreaterThan(100)
-    expect(seen.unknown).toBeGreaterThan(10)
+    expect(counts.done).toBeGreaterThan(100)
+    expect(counts.unknown).toBeGreaterThan(10)
   })
 })
 
 describe('a member that hangs', () => {
   test('delays only an occasional probe, not every caller', async () => {
-    behave('m1', silent)
+    setHandler('m1', silent)
     const slow: number[] = []
     const calls: Promise<void>[] = []
-    const began = Date.now()
+    const startedAt = Date.now()
     for (let n = 0; n < 1200; n++) {
-      const from = Date.now()
+      const start = Date.now()
       calls.push(
         put('k').then((response) => {
           expect(response.code ?? 0).toBe(0)
-          if (Date.now() - from > 500) slow.push(from - began)
+          if (Date.now() - start > 500) slow.push(start - startedAt)
         }),
       )
       await vi.advanceTimersByTimeAsync(50)
@@ -289,9 +286,9 @@ describe('a member that hangs', () => {
   })
 
   test('is preferred again as soon as a probe succeeds', async () => {
-    behave('m1', silent)
+    setHandler('m1', silent)
     await timed(put('k'))
-    behave('m1', serves)
+    setHandler('m1', serve)
     fake.sent.length = 0
     await timed(put('k'))
     await timed(put('k'))
@@ -299,10 +296,10 @@ describe('a member that hangs', () => {
   })
 
   test('still gets serializable reads, since it may only be partitioned', async () => {
-    behave('m1', (calls, object) =>
+    setHandler('m1', (calls, object) =>
       calls.every((call) => call.method === Method.RANGE)
-        ? serves(calls, object)
-        : cutOff(calls, object),
+        ? serve(calls, object)
+        : partitioned(calls, object),
     )
     const write = put('k')
     await vi.advanceTimersByTimeAsync(2500)
@@ -319,9 +316,9 @@ describe('a member that hangs', () => {
   })
 
   test('is not inferred from calls with very short timeouts', async () => {
-    behave('m1', async (calls, object) => {
+    setHandler('m1', async (calls, object) => {
       await new Promise((resolve) => setTimeout(resolve, 100))
-      return serves(calls, object)
+      return serve(calls, object)
     })
     for (let n = 0; n < 5; n++) await timed(put('k', 20))
     fake.sent.length = 0
@@ -337,9 +334,9 @@ test('the circuit breaker backs off exponentially up to 30 s and resets on succe
   for (let n = 0; n < 8; n++) {
     breaker.onFailure('m', now)
     breaker.onFailure('m', now + 1) // A call that was in flight together with the first.
-    const from = now
+    const start = now
     while (breaker.isOpen('m', now)) now += 100
-    lengths.push(now - from)
+    lengths.push(now - start)
     breaker.tryHalfOpen('m', now)
     expect(breaker.isOpen('m', now), 'other calls wait for the probe').toBe(true)
     now += 50

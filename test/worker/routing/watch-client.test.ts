@@ -82,8 +82,8 @@ test.each<[string, Readonly<Record<string, Kind>>, string]>([
     'later',
   ],
   ['an error is not retryable', { a: 'full', b: 'accepts' }, 'full'],
-])('fails to open a stream if %s', async (what, kinds, message) => {
-  await expect(members(what.replaceAll(' ', '-'), kinds).open()).rejects.toThrow(message)
+])('fails to open a stream if %s', async (label, kinds, message) => {
+  await expect(members(label.replaceAll(' ', '-'), kinds).open()).rejects.toThrow(message)
 })
 
 test('does not fail over if the caller names a member', async () => {

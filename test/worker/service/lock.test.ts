@@ -29,12 +29,12 @@ afterEach(async () => {
 })
 
 /** Returns the key and start revision of a socket's watch. */
-function watchOf({ sent }: WatchSocket) {
+function watchParams({ sent }: WatchSocket) {
   const { key, start_revision } = JSON.parse(sent[0] ?? '').create_request
   return { key: unb64(key), from: Number(start_revision) }
 }
 
-function over({ d }: LockQueue) {
+function lockClient({ d }: LockQueue) {
   /**
    * Starts a call that may block. The client is remote by default. With `loopback`, it is local,
    * and the edge probes whether it is still connected.
@@ -72,25 +72,25 @@ function over({ d }: LockQueue) {
   return { asked: d.calls, begin, ask }
 }
 
-const lockOf = (lease: number, name = 'l') => ({ name: b64(name), lease: String(lease) })
+const lockRequest = (lease: number, name = 'l') => ({ name: b64(name), lease: String(lease) })
 
 describe('lock', () => {
   test('acquires a free or already owned lock with one transaction', async () => {
     const queue = new LockQueue()
-    const { ask, asked } = over(queue)
-    const want = {
+    const { ask, asked } = lockClient(queue)
+    const expected = {
       status: 200,
       body: { header: expect.objectContaining({ revision: '2' }), key: b64('l/1') },
     }
-    expect(await ask('/v3/lock/lock', lockOf(1))).toEqual(want)
-    expect(await ask('/v3/lock/lock', lockOf(1))).toEqual(want)
+    expect(await ask('/v3/lock/lock', lockRequest(1))).toEqual(expected)
+    expect(await ask('/v3/lock/lock', lockRequest(1))).toEqual(expected)
     expect(asked.map((call) => call.method)).toEqual([Method.TXN, Method.TXN])
     expect(queue.order).toEqual(['l/1'])
   })
 
   test('grants a 60-second lease if the request has none', async () => {
     const queue = new LockQueue()
-    const { ask, asked } = over(queue)
+    const { ask, asked } = lockClient(queue)
     const { body } = await ask('/v3/lock/lock', { name: b64('l') })
     const { kvs } = await queue.d.ok('/v3/kv/range', { key: body.key })
     const [{ lease }] = kvs as [{ lease: string }]
@@ -100,11 +100,11 @@ describe('lock', () => {
 
   test("each waiter watches only its predecessor's key, and waiters acquire in order", async () => {
     const queue = new LockQueue()
-    const { begin, ask } = over(queue)
-    await ask('/v3/lock/lock', lockOf(1))
-    const [b, c] = [begin('/v3/lock/lock', lockOf(2)), begin('/v3/lock/lock', lockOf(3))]
+    const { begin, ask } = lockClient(queue)
+    await ask('/v3/lock/lock', lockRequest(1))
+    const [b, c] = [begin('/v3/lock/lock', lockRequest(2)), begin('/v3/lock/lock', lockRequest(3))]
     await settled()
-    expect(queue.d.sockets.map((s) => watchOf(s).key)).toEqual(['l/1', 'l/2'])
+    expect(queue.d.sockets.map((s) => watchParams(s).key)).toEqual(['l/1', 'l/2'])
     expect(await ask('/v3/lock/unlock', { key: b64('l/1') })).toMatchObject({
       status: 200,
       body: { header: { revision: '5' } },
@@ -120,14 +120,14 @@ describe('lock', () => {
 
   test('a waiter that leaves the middle of the queue does not let the next one skip ahead', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = over(queue)
-    await ask('/v3/lock/lock', lockOf(1))
-    const [b, c] = [begin('/v3/lock/lock', lockOf(2)), begin('/v3/lock/lock', lockOf(3))]
+    const { begin, ask } = lockClient(queue)
+    await ask('/v3/lock/lock', lockRequest(1))
+    const [b, c] = [begin('/v3/lock/lock', lockRequest(2)), begin('/v3/lock/lock', lockRequest(3))]
     await settled()
     b.caller.abort()
     await settled()
     expect(queue.order).toEqual(['l/1', 'l/3'])
-    expect(queue.d.sockets.filter((s) => !s.closed).map((s) => watchOf(s).key)).toEqual(['l/1'])
+    expect(queue.d.sockets.filter((s) => !s.closed).map((s) => watchParams(s).key)).toEqual(['l/1'])
     expect(c.response).toBe(null)
     queue.delete('l/1')
     await settled()
@@ -136,24 +136,24 @@ describe('lock', () => {
 
   test('reopens a broken watch at the same revision and misses no event', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = over(queue)
-    await ask('/v3/lock/lock', lockOf(1))
-    const b = begin('/v3/lock/lock', lockOf(2))
+    const { begin, ask } = lockClient(queue)
+    await ask('/v3/lock/lock', lockRequest(1))
+    const b = begin('/v3/lock/lock', lockRequest(2))
     await settled()
     const [first] = queue.d.sockets
     first?.disconnect()
     queue.delete('l/1')
     await pause(WATCH_RETRY_MS + 50)
     expect(b.response?.status).toBe(200)
-    expect(queue.d.sockets.map((s) => watchOf(s).from)).toEqual([3, 3])
+    expect(queue.d.sockets.map((s) => watchParams(s).from)).toEqual([3, 3])
   })
 
   test('watches only at members that have a leader, and retries until one does', async () => {
     const queue = new LockQueue()
     const watch = vi.spyOn(queue.d.ports, 'watch')
-    const { begin, ask } = over(queue)
-    await ask('/v3/lock/lock', lockOf(1))
-    const b = begin('/v3/lock/lock', lockOf(2))
+    const { begin, ask } = lockClient(queue)
+    await ask('/v3/lock/lock', lockRequest(1))
+    const b = begin('/v3/lock/lock', lockRequest(2))
     await settled()
     watch.mockRejectedValueOnce(Errors.noLeader()).mockRejectedValueOnce(Errors.noLeader())
     const [first] = queue.d.sockets
@@ -169,14 +169,14 @@ describe('lock', () => {
     const queue = new LockQueue()
     queue.put('l/1')
     queue.put('l/2')
-    const { begin } = over(queue)
+    const { begin } = lockClient(queue)
     const { watch } = queue.d.ports
     queue.d.ports.watch = (...request) => {
       queue.m1.put('0')
       queue.m1.compact(queue.m1.put('0'))
       return watch(...request)
     }
-    const b = begin('/v3/lock/lock', lockOf(3))
+    const b = begin('/v3/lock/lock', lockRequest(3))
     await settled()
     queue.delete('l/2')
     await settled()
@@ -188,9 +188,9 @@ describe('lock', () => {
 
   test('a waiter that times out leaves no key or watch behind', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = over(queue)
-    await ask('/v3/lock/lock', lockOf(1))
-    const b = begin('/v3/lock/lock', lockOf(2), { headers: { 'grpc-timeout': '50m' } })
+    const { begin, ask } = lockClient(queue)
+    await ask('/v3/lock/lock', lockRequest(1))
+    const b = begin('/v3/lock/lock', lockRequest(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
     expect([b.response?.status, await b.response?.json()]).toMatchObject([
       504,
@@ -203,9 +203,9 @@ describe('lock', () => {
 
   test("fails if the waiter's key was deleted before its turn", async () => {
     const queue = new LockQueue()
-    const { begin, ask } = over(queue)
-    await ask('/v3/lock/lock', lockOf(1))
-    const b = begin('/v3/lock/lock', lockOf(2))
+    const { begin, ask } = lockClient(queue)
+    await ask('/v3/lock/lock', lockRequest(1))
+    const b = begin('/v3/lock/lock', lockRequest(2))
     await settled()
     queue.delete('l/2')
     queue.delete('l/1')
@@ -217,9 +217,9 @@ describe('lock', () => {
   })
 
   test.each([
-    ['/v3/lock/lock', lockOf(9), 2, 'etcdserver: requested lease not found'],
+    ['/v3/lock/lock', lockRequest(9), 2, 'etcdserver: requested lease not found'],
     ['/v3/lock/unlock', {}, 2, 'etcdserver: key is not provided'],
-    ['/v3/election/campaign', lockOf(9), 2, 'etcdserver: requested lease not found'],
+    ['/v3/election/campaign', lockRequest(9), 2, 'etcdserver: requested lease not found'],
     ['/v3/election/leader', { name: b64('e') }, 2, 'election: no leader'],
     ['/v3/election/proclaim', {}, 2, '"leader" field must be provided'],
     ['/v3/election/resign', {}, 2, '"leader" field must be provided'],
@@ -236,7 +236,7 @@ describe('lock', () => {
       'etcdserver: key is not provided',
     ],
   ])('rejects %s %j with code %i: %s', async (path, body, code, message) => {
-    expect(await over(new LockQueue()).ask(path, body)).toMatchObject({
+    expect(await lockClient(new LockQueue()).ask(path, body)).toMatchObject({
       status: 500,
       body: { code, message },
     })
@@ -244,45 +244,45 @@ describe('lock', () => {
 
   test('keeps the status code of an error that etcd does not have', async () => {
     const { post } = edge(() => Errors.uninitialized('it belongs to no cluster').fields)
-    expect((await post('/v3/lock/lock', lockOf(1))).status).toBe(503)
+    expect((await post('/v3/lock/lock', lockRequest(1))).status).toBe(503)
     const late = edge(() => Errors.timeout().fields)
-    expect((await late.post('/v3/lock/lock', lockOf(1))).status).toBe(500)
+    expect((await late.post('/v3/lock/lock', lockRequest(1))).status).toBe(500)
   })
 })
 
 /** Returns a client whose responses to the calls that match `slow` are held until `release`. */
-function slowOver(queue: LockQueue, slow: (call: ClientCall) => boolean) {
+function slowLockClient(queue: LockQueue, slow: (call: ClientCall) => boolean) {
   const held: (() => void)[] = []
   queue.d.intercept = async (call, route) => {
     const done = await route()
     if (slow(call)) await new Promise<void>((resolve) => held.push(resolve))
     return done
   }
-  const server = over(queue)
-  return { ...server, held, release: () => held.splice(0).map((go) => go()) }
+  const server = lockClient(queue)
+  return { ...server, held, release: () => held.splice(0).map((resume) => resume()) }
 }
 
-const WAITS = [
-  ['/v3/lock/lock', (lease: number) => lockOf(lease)],
-  ['/v3/election/campaign', (lease: number) => ({ ...lockOf(lease), value: b64('v') })],
+const BLOCKING_CALLS = [
+  ['/v3/lock/lock', (lease: number) => lockRequest(lease)],
+  ['/v3/election/campaign', (lease: number) => ({ ...lockRequest(lease), value: b64('v') })],
 ] as const
 
-async function readerOf({ response }: { response: Response | null }) {
+async function readFirstChunk({ response }: { response: Response | null }) {
   const reader = response?.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
   const first = await reader.read()
   return { reader, first: new TextDecoder().decode(first.value) }
 }
 
-describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
+describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) => {
   const isTxn = ({ method }: ClientCall): boolean => method === Method.TXN
   const isRange = ({ method }: ClientCall): boolean => method === Method.RANGE
 
   test.each([{ laptop: false }, { laptop: true }])(
     'leaves no key if it disconnects while its enqueue is in flight: %j',
-    async (where) => {
+    async (options) => {
       const queue = new LockQueue()
-      const { begin, held, release } = slowOver(queue, isTxn)
-      const b = begin(path, requestFor(2), where)
+      const { begin, held, release } = slowLockClient(queue, isTxn)
+      const b = begin(path, requestFor(2), options)
       await settled()
       expect([queue.order, held.length]).toEqual([['l/2'], 1])
       b.caller.abort()
@@ -298,7 +298,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
   test('leaves no key if it disconnects while waiting', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
-    const { begin } = over(queue)
+    const { begin } = lockClient(queue)
     const b = begin(path, requestFor(2))
     await settled()
     b.caller.abort()
@@ -310,7 +310,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
     const queue = new LockQueue()
     queue.put('l/1')
     let hold = false
-    const { begin, release } = slowOver(queue, (call) => hold && isRange(call))
+    const { begin, release } = slowLockClient(queue, (call) => hold && isRange(call))
     const b = begin(path, requestFor(2))
     await settled()
     hold = true
@@ -327,12 +327,12 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
     async (how) => {
       const queue = new LockQueue()
       queue.put('l/1')
-      const { begin } = over(queue)
+      const { begin } = lockClient(queue)
       const b = begin(path, requestFor(2), { laptop: true })
       await settled()
       queue.delete('l/1')
       await b.done
-      const { reader, first } = await readerOf(b)
+      const { reader, first } = await readFirstChunk(b)
       expect(() => JSON.parse(first), 'the first chunk must not parse as a response').toThrow()
       if (how === 'abort') b.caller.abort()
       else await reader.cancel()
@@ -343,20 +343,20 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
 
   test('leaves no key if it disconnects before the response to an uncontended call', async () => {
     const queue = new LockQueue()
-    const { begin } = over(queue)
+    const { begin } = lockClient(queue)
     const b = begin(path, requestFor(2), { laptop: true })
     await b.done
-    await (await readerOf(b)).reader.cancel()
+    await (await readFirstChunk(b)).reader.cancel()
     await settled()
     expect(queue.order).toEqual([])
   })
 
   test('keeps its key if it disconnects after the response', async () => {
     const queue = new LockQueue()
-    const { begin } = over(queue)
+    const { begin } = lockClient(queue)
     const b = begin(path, requestFor(2), { laptop: true })
     await b.done
-    const { reader, first } = await readerOf(b)
+    const { reader, first } = await readFirstChunk(b)
     const last = await reader.read()
     expect(JSON.parse(first + new TextDecoder().decode(last.value))).toMatchObject({
       header: { revision: '2' },
@@ -369,7 +369,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
 
   test('keeps a key that it already held if it aborts a repeated call', async () => {
     const queue = new LockQueue()
-    const { begin } = over(queue)
+    const { begin } = lockClient(queue)
     await begin(path, requestFor(1)).text()
     const again = begin(path, requestFor(1))
     again.caller.abort()
@@ -382,7 +382,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
     for (const late of [false, true]) {
       const queue = new LockQueue()
       queue.put('l/1')
-      const { begin } = over(queue)
+      const { begin } = lockClient(queue)
       const [first, second] = [
         begin(path, requestFor(2), { laptop: true }),
         begin(path, requestFor(2), { laptop: true }),
@@ -391,7 +391,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
       if (!late) first.caller.abort()
       await settled()
       queue.delete('l/1')
-      if (late) await (await first.done.then(() => readerOf(first))).reader.cancel()
+      if (late) await (await first.done.then(() => readFirstChunk(first))).reader.cancel()
       expect(JSON.parse(await second.text()), `${late}`).toMatchObject({ header: {} })
       await settled()
       expect(queue.order, `${late}`).toEqual(['l/2'])
@@ -403,16 +403,16 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
     const before = trackedKeyCount()
     const queue = new LockQueue()
     queue.put('l/1')
-    const { begin, ask } = over(queue)
-    const gone = begin(path, requestFor(2))
+    const { begin, ask } = lockClient(queue)
+    const abandoned = begin(path, requestFor(2))
     await settled()
     queue.delete('l/2')
-    const stays = begin(path, requestFor(2))
+    const remaining = begin(path, requestFor(2))
     await settled()
-    gone.caller.abort()
+    abandoned.caller.abort()
     await settled()
     queue.delete('l/1')
-    expect(JSON.parse(await stays.text())).toMatchObject({ header: {} })
+    expect(JSON.parse(await remaining.text())).toMatchObject({ header: {} })
     await settled()
     expect(trackedKeyCount()).toBe(before)
     const again = await Promise.race([ask(path, requestFor(2)), pause(2 * WATCH_RETRY_MS)])
@@ -423,14 +423,14 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
   test('has its oldest calls evicted if too many wait with the same lease', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
-    const { begin } = over(queue)
+    const { begin } = lockClient(queue)
     const calls = Array.from({ length: MAX_LOCK_CALLS_PER_LEASE + 3 }, () =>
       begin(path, requestFor(2), { laptop: true }),
     )
     await pause(LOCK_CALLS_CHECK_MS + 500)
-    const over3 = [500, 500, 500]
+    const evicted = [500, 500, 500]
     expect(calls.map((call) => call.response?.status ?? 0)).toEqual([
-      ...over3,
+      ...evicted,
       ...calls.slice(3).map(() => 0),
     ])
     expect(await calls[0]?.response?.json()).toMatchObject({
@@ -450,7 +450,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
     const queue = new LockQueue()
     queue.put('l/1')
     let hold = false
-    const { begin, asked, release } = slowOver(queue, (call) => hold && isTxn(call))
+    const { begin, asked, release } = slowLockClient(queue, (call) => hold && isTxn(call))
     const first = begin(path, requestFor(2))
     await settled()
     hold = true
@@ -470,7 +470,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
 
   test('gets a timely error and leaves no key if the deadline passes during its enqueue', async () => {
     const queue = new LockQueue()
-    const { begin, release } = slowOver(queue, isTxn)
+    const { begin, release } = slowLockClient(queue, isTxn)
     const b = begin(path, requestFor(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
     expect([b.response?.status, await b.response?.json()]).toMatchObject([
@@ -486,7 +486,7 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
 
   test('leaves no key if the outcome of its enqueue is unknown', async () => {
     const queue = new LockQueue()
-    const { begin, asked } = over(queue)
+    const { begin, asked } = lockClient(queue)
     queue.d.intercept = async (call, route) => {
       const done = await route()
       return call === asked[0] ? { ...Errors.timeout().fields, unknown: true } : done
@@ -504,11 +504,11 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
 
   test.each([{ laptop: false }, { laptop: true }])(
     'gets an error as the HTTP status, however long it has waited: %j',
-    async (where) => {
+    async (options) => {
       const queue = new LockQueue()
       queue.put('l/1')
-      const { begin } = over(queue)
-      const b = begin(path, requestFor(2), { ...where, headers: { 'grpc-timeout': '3S' } })
+      const { begin } = lockClient(queue)
+      const b = begin(path, requestFor(2), { ...options, headers: { 'grpc-timeout': '3S' } })
       await pause(2500)
       expect(b.response, 'no headers are sent before the result is known').toBe(null)
       await b.done
@@ -520,9 +520,9 @@ describe.each(WAITS)('a disconnecting client: %s', (path, requestFor) => {
 
 test("proclaim, resign and unlock use the client's idempotency key", async () => {
   const queue = new LockQueue()
-  const { asked, begin, ask } = over(queue)
-  const { body } = await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
-  await ask('/v3/lock/lock', lockOf(1))
+  const { asked, begin, ask } = lockClient(queue)
+  const { body } = await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
+  await ask('/v3/lock/lock', lockRequest(1))
   const name = 'ab'.repeat(16)
   for (const [path, request] of [
     ['/v3/election/proclaim', { leader: body.leader, value: b64('uno') }],
@@ -544,11 +544,11 @@ test("proclaim, resign and unlock use the client's idempotency key", async () =>
 describe('election', () => {
   test('a candidate leads once its predecessors are gone, with the header of its enqueue', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = over(queue)
-    const first = await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
+    const { begin, ask } = lockClient(queue)
+    const first = await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
     const leader = { name: b64('e'), key: b64('e/1'), rev: '2', lease: '1' }
     expect(first.body).toMatchObject({ header: { revision: '2' }, leader })
-    const second = begin('/v3/election/campaign', { ...lockOf(2, 'e'), value: b64('two') })
+    const second = begin('/v3/election/campaign', { ...lockRequest(2, 'e'), value: b64('two') })
     await settled()
     expect((await ask('/v3/election/proclaim', { leader, value: b64('uno') })).body).toMatchObject({
       header: { revision: '4' },
@@ -571,11 +571,11 @@ describe('election', () => {
 
   test('a repeated campaign updates the value only if it differs', async () => {
     const queue = new LockQueue()
-    const { ask } = over(queue)
-    await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
-    await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('one') })
+    const { ask } = lockClient(queue)
+    await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
+    await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
     expect(queue.m1.inspection?.revision).toBe(2)
-    await ask('/v3/election/campaign', { ...lockOf(1, 'e'), value: b64('other') })
+    await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('other') })
     expect((await ask('/v3/election/leader', { name: b64('e') })).body).toMatchObject({
       kv: { value: b64('other') },
     })
@@ -583,7 +583,7 @@ describe('election', () => {
 
   test('observe reports each leader and value once, across broken sockets and vacancies', async () => {
     const queue = new LockQueue()
-    const { begin } = over(queue)
+    const { begin } = lockClient(queue)
     const observer = begin('/v3/election/observe', { name: b64('e') })
     await observer.done
     const lines: string[] = []
