@@ -13,7 +13,7 @@ export class WatchSocket extends FakeSocket {
   readonly #run: () => void
   #isAccepted = false
 
-  /** `run` lets the members process what was sent to them. */
+  /** @param run Lets the members process the messages that were sent to them. */
   constructor(member: ClusterMember, options: WatchOptions, run: () => void) {
     super()
     this.#member = member

@@ -22,15 +22,15 @@ afterEach(async () => {
   vi.useRealTimers()
 })
 
-/** A source of so many pages, which counts how often it was told to stay. */
-function source(pages: number, bytes = MiB): PageSource & { holds: number; asked: number } {
+/** Returns a source of `pages` pages that counts its fetches and holds. */
+function source(pages: number, bytes = MiB): PageSource & { holds: number; fetches: number } {
   const of = {
     holds: 0,
-    asked: 0,
+    fetches: 0,
     get cursorBytes() {
-      return of.asked < pages ? 100 : 0
+      return of.fetches < pages ? 100 : 0
     },
-    next: async () => (of.asked++ < pages ? new Uint8Array(bytes) : null),
+    next: async () => (of.fetches++ < pages ? new Uint8Array(bytes) : null),
     hold: async () => {
       of.holds++
     },
@@ -43,7 +43,7 @@ function response(from: PageSource, bytes = MiB, principal = 'ann'): ReadableStr
     memory,
     owner: { cluster: 'a', principal },
   })
-  if (stream === null) throw new Error('no room')
+  if (stream === null) throw new Error('out of memory')
   opened.push(stream)
   return stream
 }
@@ -55,19 +55,19 @@ async function drain(reader: ReadableStreamDefaultReader<Uint8Array>): Promise<n
   return total
 }
 
-test('it leaves in pieces, and the next page is asked for when all before has been taken', async () => {
+test('sends chunks, and fetches the next page only after the previous one is read', async () => {
   const from = source(2)
   const reader = response(from).getReader()
   for (let n = 0; n < MiB / LONG_RESPONSE_CHUNK_BYTES; n++) {
     expect((await reader.read()).value?.length).toBe(LONG_RESPONSE_CHUNK_BYTES)
-    expect(from.asked).toBe(0)
+    expect(from.fetches).toBe(0)
   }
   expect(await drain(reader)).toBe(2 * MiB)
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect([from.asked, from.holds]).toEqual([3, 0])
+  expect([from.fetches, from.holds]).toEqual([3, 0])
 })
 
-test('while its client takes it, what comes next is held; when it has left, no more', async () => {
+test('renews the hold on the next page until the client disconnects', async () => {
   const from = source(5)
   const stream = response(from)
   await vi.advanceTimersByTimeAsync(PAGE_FIRST_HOLD_MS)
@@ -80,7 +80,7 @@ test('while its client takes it, what comes next is held; when it has left, no m
   expect(from.holds).toBe(holds)
 })
 
-test('its time is bounded: a client that takes too long has it broken off, and nothing is held for it any more', async () => {
+test('aborts a response that takes too long, and stops renewing its hold', async () => {
   const from = source(5)
   const reader = response(from).getReader()
   await reader.read()
@@ -93,7 +93,7 @@ test('its time is bounded: a client that takes too long has it broken off, and n
   expect(from.holds).toBe(holds)
 })
 
-test('a source that fails breaks it off, as a connection that is lost', async () => {
+test('aborts the response with a retryable error if the source fails', async () => {
   const reader = response({
     cursorBytes: 1,
     next: () => Promise.reject(new Error('gone')),
@@ -108,7 +108,7 @@ test('a source that fails breaks it off, as a connection that is lost', async ()
 /** Opens responses of 1 MiB that their client does not read, until one is rejected. */
 function fillShare(): ReadableStream<Uint8Array>[] {
   const all = Array.from({ length: 12 }, () => response(source(3)))
-  expect(() => response(source(3))).toThrow('no room')
+  expect(() => response(source(3))).toThrow('out of memory')
   return all
 }
 
@@ -134,12 +134,12 @@ test('a client that waits for a slow page is not evicted', async () => {
   await reader.read()
   const next = reader.read()
   await vi.advanceTimersByTimeAsync(3 * STALLED_MS)
-  expect(() => response(source(0), 12 * MiB)).toThrow('no room')
+  expect(() => response(source(0), 12 * MiB)).toThrow('out of memory')
   page.resolve(new Uint8Array(5))
   expect((await next).value).toHaveLength(5)
 })
 
-test('many more responses continue than there is memory for pages', async () => {
+test('completes many more concurrent responses than there is memory for pages', async () => {
   let most = 0
   const read = async (stream: ReadableStream<Uint8Array>): Promise<number> => {
     let total = 0
@@ -162,7 +162,7 @@ test("one client's unread responses leave memory for another's", () => {
   expect(() => response(source(1), MiB, 'bob')).not.toThrow()
 })
 
-test('a page that is asked for in vain is not waited for once the client has left', async () => {
+test('discards a pending page after the client disconnects', async () => {
   const waiting = Promise.withResolvers<Uint8Array | null>()
   const stream = response({ cursorBytes: 1, next: () => waiting.promise, hold: async () => {} }, 1)
   const reader = stream.getReader()

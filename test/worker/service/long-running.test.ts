@@ -1,7 +1,7 @@
 /**
- * Work that grows with the data is answered, however long it takes: through the way of calls, the
- * door and a member in whose every turn a second goes by. Each of these calls takes longer than any
- * fixed time that a call once had.
+ * Calls whose work grows with the data complete however long they take. They run through the edge's
+ * transport and a CallServer, against a member whose turns take one second each, so they outlast
+ * every fixed timeout.
  */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { CallServer } from '../../../src/durable/call-server.ts'
@@ -35,7 +35,7 @@ const START = Uint8Array.of(0)
 const LEASE = leaseId(7n)
 const ALL = { key: START, rangeEnd: START }
 
-// A quarter of the rows, for a quarter of the keys.
+// Shrink the slices to a quarter, so that a quarter of the keys takes as many turns.
 vi.mock('../../../src/limits.ts', async (original) => {
   const limits = await original<typeof import('../../../src/limits.ts')>()
   return {
@@ -96,7 +96,7 @@ function fill(lease: LeaseId = NO_LEASE): void {
   m1.node.serviceTimeMs = 1000
 }
 
-/** From here on no call is answered before a turn of the member has taken its time. */
+/** Calls the member through the edge. Every response takes at least one slow turn. */
 function call(
   method: number,
   body: Uint8Array,
@@ -133,7 +133,10 @@ const compacting = (revision: number) =>
 let driver: Promise<void> | null = null
 let waiting = 0
 
-/** What became of it, and after how many milliseconds: the edge's time and the member's are one. */
+/**
+ * Advances the edge's and the member's clocks in step until the call completes. Returns its
+ * response and duration in milliseconds.
+ */
 async function awaited(
   promise: Promise<CallResponse>,
 ): Promise<{ readonly response: CallResponse; readonly ms: number }> {
@@ -148,10 +151,10 @@ async function awaited(
   return watched
 }
 
-/** Until nobody waits any more. */
+/** Advances both clocks until no call is pending. */
 async function drive(from: number): Promise<void> {
   for (let last = cluster.now; waiting > 0; last = cluster.now) {
-    if (cluster.now - from > 3_600_000) throw new Error('not within an hour')
+    if (cluster.now - from > 3_600_000) throw new Error('the call did not complete within an hour')
     cluster.run(Math.max(m1.node.serviceTimeMs, 50))
     await vi.advanceTimersByTimeAsync(cluster.now - last)
   }
@@ -163,13 +166,13 @@ function said({ code, message, unknown }: CallResponse): string {
 }
 const OK = '0 '
 
-/** Of all calls to members, those that were made anew. */
+/** Returns the number of calls with `method` that were sent to members, including retries. */
 function callsOf(method: number): number {
   return fake.sent.flatMap(({ calls }) => calls).filter((c) => c.method === method).length
 }
 
-describe('work that grows with the data is answered, however long it takes', () => {
-  test('HashKV, and puts meanwhile wait a turn', async () => {
+describe('long-running calls complete without timing out', () => {
+  test('HashKV, while concurrent puts wait for only one turn', async () => {
     fill()
     const hash = awaited(hashing(0))
     const other = awaited(putting('other'))
@@ -184,7 +187,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(callsOf(Method.HASH_KV)).toBe(1)
   })
 
-  test('HashKV of what is compacted meanwhile, for longer than a pin lasts', async () => {
+  test('HashKV at a revision that is compacted meanwhile, for longer than a pin lasts', async () => {
     fill()
     const at = m1.revision
     for (let n = 0; n < 3; n++) m1.put('key/000000')
@@ -197,7 +200,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(said((await compaction).response)).toBe(OK)
   })
 
-  test('a caller of HashKV who names a time hears at that time that it is over', async () => {
+  test('HashKV with a client deadline fails at that deadline', async () => {
     fill()
     const { response, ms } = await awaited(hashing(0, 12_000))
     expect(said(response)).toBe('4 context deadline exceeded')
@@ -206,7 +209,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(said((await awaited(hashing(0, 600_000))).response)).toBe(OK)
   })
 
-  test('callers who ask for the same hash share it; there are so many that wait, not one more', async () => {
+  test('identical HashKV calls share one computation, and distinct ones are limited', async () => {
     fill()
     m1.batch(Array.from({ length: MAX_HASHES + 1 }, (_, i) => requests.put(`more${i}`)))
     const same = Array.from({ length: 50 }, () => awaited(hashing(0)))
@@ -223,19 +226,19 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(all.toSorted()).toEqual([...Array(MAX_HASHES).fill(OK), refused])
   })
 
-  test('a range that sorts all keys, asked for once', async () => {
+  test('a range that sorts all keys, without a retry', async () => {
     fill()
     const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
     const body = convert.encodeRangeRequest(rangeRequest({ ...ALL, ...order }))
     const { response, ms } = await awaited(call(Method.RANGE, body))
     expect(said(response)).toBe(OK)
-    // More than a silent member is given before the next one is asked.
+    // This exceeds the time after which an unresponsive member would be failed over.
     expect(ms).toBeGreaterThan(2 * MIN_ATTEMPT_MS)
     expect(toNumber(etcd.RangeResponse.decode(response.body ?? NOTHING).count)).toBe(KEYS)
     expect(callsOf(Method.RANGE)).toBe(1)
   })
 
-  test('a delete of all keys; writes behind it wait, and are answered; reads go on', async () => {
+  test('a delete of all keys, while later writes wait and reads continue', async () => {
     fill()
     m1.node.serviceTimeMs = 1500
     const deletion = awaited(deleting())
@@ -249,11 +252,11 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(ms).toBeGreaterThan(30_000)
     expect(toNumber(etcd.DeleteRangeResponse.decode(response.body ?? NOTHING).deleted)).toBe(KEYS)
     expect(said((await behind).response)).toBe(OK)
-    // Who waits behind it is not proposed again and again meanwhile.
+    // The waiting write is not proposed repeatedly.
     expect(m1.replica?.commit).toBeLessThan(KEYS / TXN + 20)
   })
 
-  test('a delete of all keys whose member loses its memory in the middle', async () => {
+  test('a delete of all keys, across a restart of the member', async () => {
     fill()
     const deletion = deleting()
     const loss = (async (): Promise<CallResponse> => {
@@ -269,7 +272,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(m1.revision).toBe(KEYS / TXN + 2)
   })
 
-  test('a lease with all keys is revoked', async () => {
+  test('revoking a lease that holds all keys', async () => {
     m1.grant(Number(LEASE), 100_000)
     fill(LEASE)
     const body = convert.encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id: LEASE })
@@ -279,7 +282,7 @@ describe('work that grows with the data is answered, however long it takes', () 
     expect(m1.replica?.store.lease(LEASE)).toBeNull()
   })
 
-  test('a physical compaction, and a defragment behind it: answered when all is gone from the disk', async () => {
+  test('a physical compaction and a later defragment, which wait until the data is removed', async () => {
     fill()
     m1.node.serviceTimeMs = 0
     fill()

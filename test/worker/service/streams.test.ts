@@ -1,4 +1,4 @@
-/** What every stream of the service layer promises: bounded memory, and a clean end. */
+/** Every stream in the service layer must use bounded memory and clean up when it ends. */
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { ABANDONED_MS, STALLED_MS } from '../../../src/base/memory-budget.ts'
@@ -69,7 +69,7 @@ describe('the subrequest limit', () => {
     const responses = openStream(RPCS.Observe, streamOfOne(request), context)
     await responses.next()
     await responses.next()
-    // One range is counted so far. The socket that follows is the last that is allowed.
+    // One range has been counted so far. The next socket is the last allowed subrequest.
     for (let i = 0; i < 0.95 * SUBREQUEST_LIMIT - 2; i++) subrequests.add()
     const next = responses.next()
     await vi.waitFor(() => expect(d.sockets[0]?.requests).toHaveLength(1))
@@ -109,7 +109,7 @@ describe('the memory budget', () => {
     await expect(stalled.responses.next()).rejects.toMatchObject({ reason: 'tooManyRequests' })
   })
 
-  it('keeps charging a stream that is idle for long', async () => {
+  it('keeps charging a long-idle stream', async () => {
     const memory = testBudget(MiB)
     await openWatch({ memory })
     await vi.advanceTimersByTimeAsync(2 * ABANDONED_MS)
@@ -118,7 +118,7 @@ describe('the memory budget', () => {
   })
 
   it.each(['cancel', 'disconnect', 'deadline', 'lost member'])(
-    'gets everything back, and no timer is left, after: %s',
+    'is fully released, with no timer left, after: %s',
     async (how) => {
       const memory = testBudget()
       const caller = new AbortController()
@@ -139,7 +139,7 @@ describe('the memory budget', () => {
   )
 })
 
-it('converts a body of many tiny requests in small batches, and charges what waits', async () => {
+it('converts a body of many tiny requests in small batches, and charges the buffered rest', async () => {
   const memory = testBudget()
   const context = testContext(new Fake(healthy).ports, { memory })
   const { body } = new Response('{}'.repeat(500_000))

@@ -38,28 +38,28 @@ const { ClientMessage, ServerMessage } = quorate.session
 const { Keepalives, Method: Member } = internal.member
 type ClientMessage = quorate.session.ClientMessage.$Properties
 
-/** A session, and what its client was sent. */
+/** The client's end of a session. Records what the server sends. */
 class Client {
   readonly asked: readonly ClientCall[]
   /** The client address of each call. */
   readonly addresses: (string | null)[] = []
   readonly watch = new FakeSocket()
-  /** What the client has not taken of what it was sent. */
+  /** The number of bytes that the client has not read yet. */
   bufferedAmount = 0
   closed: readonly [code: number, reason: string] | null = null
   texts: string[] = []
   readonly #sent: quorate.session.ServerMessage.$Properties[] = []
   readonly #session: Session
-  /** The session's counter, once it has made a call. */
+  /** The session's subrequest counter, set by its first call. */
   subrequests: Subrequests | undefined
 
   constructor(
     members: Deployment | ((call: ClientCall) => CallResponse | Promise<CallResponse>) = healthy,
-    { closed = false, env = {} as Env, memory = testBudget() } = {},
+    { authRequired = false, env = {} as Env, memory = testBudget() } = {},
   ) {
     const backend = members instanceof Deployment ? members : new Fake(members)
     if (backend instanceof Fake) backend.accept = () => this.watch
-    this.asked = backend instanceof Fake ? backend.calls : backend.calls
+    this.asked = backend.calls
     const ports: EdgePorts<Env> = {
       ...backend.ports,
       client: (target, context) => {
@@ -68,7 +68,7 @@ class Client {
         return backend.ports.client(target, context)
       },
     }
-    const scope = testContext(ports, { env, memory, authRequired: closed })
+    const scope = testContext(ports, { env, memory, authRequired })
     this.#session = new Session(this, scope, DEFAULT_OPTIONS)
     this.#session.start()
   }
@@ -82,7 +82,7 @@ class Client {
     this.closed = [code, reason]
   }
 
-  /** As the client. */
+  /** Sends a message from the client to the session. */
   say(message: ClientMessage): void {
     this.#session.onMessage(ClientMessage.encode(message).finish())
   }
@@ -121,7 +121,7 @@ afterEach(() => {
 const soon = () => vi.advanceTimersByTimeAsync(1)
 
 describe('the protocol', () => {
-  it('reads what generated code writes, whatever it is', () => {
+  it('decodes any message that the generated code encodes', () => {
     const u32 = fc.nat(2 ** 32 - 1)
     const bytes = fc.uint8Array({ maxLength: 300 })
     const call = fc.record({
@@ -170,7 +170,7 @@ describe('the protocol', () => {
     )
   })
 
-  it('writes what generated code reads', () => {
+  it('encodes responses that the generated code decodes', () => {
     const response = fc.record({
       call: fc.nat(2 ** 32 - 1),
       message: fc.uint8Array({ maxLength: 300 }),
@@ -194,7 +194,7 @@ describe('the protocol', () => {
     )
   })
 
-  it('takes bytes that are torn anywhere for the end of the session, and not for a call', async () => {
+  it('closes the session on a truncated message instead of running a partial call', async () => {
     const whole = ClientMessage.encode({
       logins: [{ login: 1, token: 'abc' }],
       calls: [{ id: 1, method: RPCS.Put.id, request: put('a'), requestId: new Uint8Array(16) }],
@@ -204,7 +204,7 @@ describe('the protocol', () => {
       const session = new Client()
       session.bytes(whole.slice(0, length))
       await soon()
-      // A message that ends between two of its parts is a shorter one.
+      // A message that is cut between two fields is a valid shorter message.
       if (session.closed === null) expect(session.asked.length).toBeLessThanOrEqual(1)
       else expect(session.closed).toEqual([1002, 'quorate: malformed ClientMessage'])
       session.hangUp()
@@ -213,7 +213,7 @@ describe('the protocol', () => {
 })
 
 describe('calls', () => {
-  it('of one message are asked together, and answered in one message', async () => {
+  it('in one message run together and get their responses in one message', async () => {
     const session = new Client()
     session.say({
       calls: Array.from({ length: 50 }, (_, i) => ({
@@ -235,7 +235,7 @@ describe('calls', () => {
     )
   })
 
-  it('say what headers say by HTTP', async () => {
+  it('carry the same options as HTTP headers', async () => {
     const session = new Client()
     const requestId = new Uint8Array(16).fill(7)
     session.say({
@@ -263,11 +263,11 @@ describe('calls', () => {
       requireLeader: true,
       token: 'abcdefghijklmnop.3',
     })
-    expect(session.asked[0]).not.toHaveProperty('named')
+    expect(session.asked[0]).not.toHaveProperty('clientAssignedId')
     expect(session.asked[0]).not.toHaveProperty('token')
   })
 
-  it('are refused where they are none, and the others are answered', async () => {
+  it('are rejected individually if they are invalid', async () => {
     const session = new Client()
     session.say({
       calls: [
@@ -292,7 +292,7 @@ describe('calls', () => {
     ])
   })
 
-  it('are answered once: a cancelled one by code 1, whatever its member says then', async () => {
+  it('get exactly one response, with code 1 if they are canceled', async () => {
     const { promise, resolve } = Promise.withResolvers<CallResponse>()
     const session = new Client(() => promise)
     session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
@@ -303,7 +303,7 @@ describe('calls', () => {
     expect(session.rejections()).toEqual(['1: 1 context canceled'])
   })
 
-  it('that have got a lock keep it, if they are cancelled when the answer has left', async () => {
+  it('keep an acquired lock if they are canceled after the response was sent', async () => {
     const queue = new LockQueue()
     const session = new Client(queue.d)
     const request = requestFromJSON('LockRequest', json({ name: btoa('l'), lease: 1 }))
@@ -315,7 +315,7 @@ describe('calls', () => {
     expect(queue.order).toEqual(['l/1'])
   })
 
-  it('in JSON are answered in JSON, with where their time went', async () => {
+  it('in JSON get a JSON response with timings', async () => {
     const session = new Client()
     const ask = (id: number, json: string, method: number = RPCS.Put.id) =>
       session.say({ calls: [{ id, method, request: Buffer.from(json), json: true }] })
@@ -339,7 +339,7 @@ describe('calls', () => {
     ])
   })
 
-  it('whose outcome is unknown say so', async () => {
+  it('report an unknown outcome', async () => {
     const session = new Client(() => ({
       code: Code.Unavailable,
       message: 'etcdserver: request timed out',
@@ -353,7 +353,7 @@ describe('calls', () => {
 
 describe('keepalives', () => {
   const alive = (ID: number) => requestFromJSON('LeaseKeepAliveRequest', json({ ID }))
-  const say = (session: Client, ids: readonly number[]) => {
+  const sendKeepalives = (session: Client, ids: readonly number[]) => {
     session.say({
       calls: [{ id: 1, method: RPCS.LeaseKeepAlive.id }],
       requests: ids.map((id) => ({ call: 1, request: alive(id) })),
@@ -364,7 +364,7 @@ describe('keepalives', () => {
   const decodeKeepAlive = (message?: Uint8Array | null) =>
     Number(etcd.LeaseKeepAliveResponse.decode(message ?? new Uint8Array(0)).ID)
 
-  it('of one message are asked together, and answered in one message', async () => {
+  it('in one message share one member call and get their responses in one message', async () => {
     const session = new Client((call) => {
       if (call.method !== Member.LEASE_KEEP_ALIVES) return healthy(call)
       const { messages } = Keepalives.decode(call.body)
@@ -373,7 +373,7 @@ describe('keepalives', () => {
       )
       return { body: Keepalives.encode({ messages: bodies as Uint8Array[] }).finish() }
     })
-    say(session, [7, 8, 9])
+    sendKeepalives(session, [7, 8, 9])
     await soon()
     expect(session.asked).toHaveLength(1)
     expect(renewed(session)).toEqual([7, 8, 9])
@@ -384,7 +384,7 @@ describe('keepalives', () => {
     const session = new Client()
     const ids = Array.from({ length: 50 }, (_, i) => i + 1)
     session.say({ hello: { version: 1, window: 100 } })
-    say(session, ids)
+    sendKeepalives(session, ids)
     for (const _ of ids) {
       await soon()
       session.say({ acks: [{ call: 1, bytes: 100 }] })
@@ -396,7 +396,7 @@ describe('keepalives', () => {
     const session = new Client(({ body }) => ({ body }))
     const ids = Array.from({ length: 50 }, (_, i) => i + 1)
     session.say({ hello: { version: 1, window: 10 } })
-    say(session, ids)
+    sendKeepalives(session, ids)
     await soon()
     expect(renewed(session).length).toBeLessThan(10)
     session.say({ acks: [{ call: 1, bytes: 1000 }] })
@@ -406,7 +406,7 @@ describe('keepalives', () => {
 
   it('are all renewed when a client sends 25,000 at once', async () => {
     const session = new Client(({ body }) => ({ body }))
-    say(
+    sendKeepalives(
       session,
       Array.from({ length: 25_000 }, (_, i) => i + 1),
     )
@@ -419,7 +419,7 @@ describe('keepalives', () => {
     const session = new Client((call) =>
       call.method === Member.LEASE_KEEP_ALIVES ? { body: torn } : healthy(call),
     )
-    say(session, [7, 8])
+    sendKeepalives(session, [7, 8])
     await soon()
     expect(session.rejections()).toEqual(['1: 13 quorate: internal error'])
     expect(session.closed).toBeNull()
@@ -434,7 +434,7 @@ describe('keepalives', () => {
         ? denied
         : healthy(call)
     })
-    say(session, [10, 11, 12, 13, 14, 15])
+    sendKeepalives(session, [10, 11, 12, 13, 14, 15])
     await soon()
     expect(renewed(session)).toEqual([10, 11, 12, 13, Code.PermissionDenied])
   })
@@ -454,13 +454,13 @@ describe('watches', () => {
     ['a cancel before the create', [0x12, 0, 0x0a, 3, 0x0a, 1, 0x61]],
     ['a known field of another wire type', [0x0a, 5, 0x08, 1, 0x0a, 1, 0x61]],
     ['split filters', [0x0a, 7, 0x28, 0, 0x0a, 1, 0x61, 0x28, 1]],
-  ])('pass on a request with %s unchanged', async (_, request) => {
+  ])('forward a request with %s unchanged', async (_, request) => {
     const session = await open(...request)
     expect(session.watch.requests).toEqual([Uint8Array.from(request)])
   })
 
   it.each(['{"error":', Uint8Array.of(0, 0, 0, 0, 9)])(
-    'end alone when the member sends %s',
+    'end without closing the session when the member sends %s',
     async (message) => {
       const session = await open(0x0a, 3, 0x0a, 1, 0x61)
       session.watch.receive(message)
@@ -472,7 +472,7 @@ describe('watches', () => {
 })
 
 describe('limits', () => {
-  it('SESSION_CALLS: as many are open, the next is refused; one message of more ends the session', async () => {
+  it('SESSION_CALLS: rejects one call more, and closes the session if one message exceeds it', async () => {
     const session = new Client(() => new Promise(() => {}))
     const calls = (from: number, n: number) =>
       Array.from({ length: n }, (_, i) => ({
@@ -497,9 +497,9 @@ describe('limits', () => {
     expect(other.closed?.[0]).toBe(1002)
   })
 
-  it('SESSION_MESSAGE_BYTES: a message of so many is read, a longer one is not', async () => {
+  it('SESSION_MESSAGE_BYTES: accepts a message of this size and rejects a longer one', async () => {
     const large = (bytes: number) => {
-      // Field 15 is unknown, and skipped.
+      // Field 15 is unknown and is skipped.
       const message = new Uint8Array(bytes)
       const length = bytes - 5
       message.set([122, (length & 127) | 128, ((length >> 7) & 127) | 128])
@@ -513,7 +513,7 @@ describe('limits', () => {
     expect(session.closed?.[0]).toBe(1009)
   })
 
-  it('SESSION_LOGINS: so many tokens have names, one more ends the session', () => {
+  it('SESSION_LOGINS: one login more closes the session', () => {
     const session = new Client()
     const logins = Array.from({ length: SESSION_LOGINS }, (_, login) => ({ login, token: '' }))
     session.say({ logins })
@@ -523,7 +523,7 @@ describe('limits', () => {
     expect(session.closed?.[0]).toBe(1002)
   })
 
-  it('an id twice, none, or a text end the session', () => {
+  it('a duplicate ID, a zero ID or a text message other than ping closes the session', () => {
     for (const calls of [
       [{ id: 0 }],
       [
@@ -563,7 +563,7 @@ describe('limits', () => {
     expect(session.responses.at(-1)).toMatchObject({ call: 1, code: 0, partial: false })
   })
 
-  it('a client that takes nothing is waited for, and cut off after SESSION_STALL_MS', async () => {
+  it('SESSION_STALL_MS: waits this long for a client that is not reading, then closes', async () => {
     const session = new Client()
     session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
     await soon()
@@ -590,7 +590,7 @@ const watchRequest = (key: string) =>
 describe('the memory budget', () => {
   const MiB = 1 << 20
 
-  it('rejects sessions beyond the share of their owner, and frees that of a closed one', () => {
+  it("rejects sessions beyond their owner's share, and frees the memory of closed ones", () => {
     const memory = testBudget(10 * SESSION_BYTES)
     const sessions: Client[] = []
     expect(() => {
@@ -650,8 +650,8 @@ describe('the memory budget', () => {
   })
 })
 
-describe('the end', () => {
-  it('comes in time if many calls wait, so that they spread over several sessions', async () => {
+describe('ending a session', () => {
+  it('drains if many calls are waiting, so that they spread over several sessions', async () => {
     const session = new Client()
     const call = { method: RPCS.Watch.id, request: watchRequest('a') }
     session.say({
@@ -664,19 +664,19 @@ describe('the end', () => {
   })
 
   it.each([
-    ['for long', (_: Client) => vi.advanceTimersByTimeAsync(SESSION_MS + 100)],
+    ['for too long', (_: Client) => vi.advanceTimersByTimeAsync(SESSION_MS + 100)],
     [
-      'for very many lists',
+      'for too many subrequests',
       async (session: Client) => {
         for (let i = 0; i < 0.9 * SUBREQUEST_LIMIT; i++) session.subrequests?.add()
       },
     ],
-  ])('open %s: it is drained, and then closed', async (_, age) => {
-    let answered: (response: CallResponse) => void = () => {}
+  ])('drains and then closes a session that has been open %s', async (_, age) => {
+    let respond: (response: CallResponse) => void = () => {}
     const session = new Client(
       () =>
         new Promise((resolve) => {
-          answered = resolve
+          respond = resolve
         }),
     )
     session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
@@ -688,7 +688,7 @@ describe('the end', () => {
     expect(session.rejections()).toEqual([
       '2: 14 quorate: the stream has expired: open a new one to continue',
     ])
-    answered({ body: Uint8Array.of(10, 0) })
+    respond({ body: Uint8Array.of(10, 0) })
     await soon()
     expect(session.responses[1]).toMatchObject({ call: 1, code: 0 })
     expect(session.closed).toBeNull()
@@ -697,7 +697,7 @@ describe('the end', () => {
     expect(vi.getTimerCount()).toBe(0)
   })
 
-  it('is no answer to a watch: its client goes on in the next session', async () => {
+  it('sends no response to a watch, which the client resumes in the next session', async () => {
     const session = new Client()
     session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
     await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
@@ -717,7 +717,7 @@ describe('the end', () => {
       return session
     }
 
-    it('comes after a drain: who asks again in another session has its place still', async () => {
+    it('keeps the queue position after a drain, for a retry in another session', async () => {
       const queue = new LockQueue()
       queue.put('l/1')
       const old = waiting(queue, 2)
@@ -732,7 +732,7 @@ describe('the end', () => {
       expect(next.responses).toMatchObject([{ call: 1, code: 0 }])
     })
 
-    it('comes after a drain: a lease that the edge has granted is of use to nobody', async () => {
+    it('removes the key after a drain if the edge granted its lease', async () => {
       const queue = new LockQueue()
       queue.put('l/1')
       waiting(queue, 0)
@@ -742,8 +742,8 @@ describe('the end', () => {
 
     it.each([
       ['cancels', (session: Client) => session.say({ cancels: [1] })],
-      ['hangs up', (session: Client) => session.hangUp()],
-    ])('comes later: who %s before makes room at once', async (_, leave) => {
+      ['disconnects', (session: Client) => session.hangUp()],
+    ])('removes the key at once if the client %s during the drain', async (_, leave) => {
       const queue = new LockQueue()
       queue.put('l/1')
       const session = waiting(queue, 2)
@@ -755,7 +755,7 @@ describe('the end', () => {
     })
   })
 
-  it('of a client that is gone ends its watches, and leaves no timer', async () => {
+  it('closes the watches of a disconnected client and leaves no timer', async () => {
     const session = new Client()
     session.say({
       calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a'), timeoutMs: 9000 }],
@@ -768,7 +768,7 @@ describe('the end', () => {
   })
 })
 
-describe('assertions of a Node port', () => {
+describe('assertions from the gRPC proxy', () => {
   const SECRET = 's'.repeat(32)
   const env = { QUORATE_GRPC_SECRET: SECRET }
   const call = (id: number, login: number) => ({
@@ -777,7 +777,7 @@ describe('assertions of a Node port', () => {
     method: RPCS.Range.id,
     request: range('a'),
   })
-  /** Signatures are verified outside the fake clock. */
+  /** Waits for `count` responses. Signature verification does not follow the fake clock. */
   async function answered(session: Client, count: number): Promise<void> {
     while (session.responses.length < count) await vi.advanceTimersByTimeAsync(0)
   }
@@ -792,7 +792,7 @@ describe('assertions of a Node port', () => {
     expect(session.addresses).toEqual(['192.0.2.1', null])
   })
 
-  it('start no call for a certificate after their expiry, and end none that is running', async () => {
+  it('are checked for expiry when a call starts, but not while it runs', async () => {
     const session = new Client(healthy, { env })
     session.say({
       logins: [{ login: 1, token: new Assertions(SECRET).token('ann') }],

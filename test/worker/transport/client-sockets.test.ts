@@ -1,6 +1,6 @@
 /**
- * How many sockets an object takes: the platform throws beyond its own number, and lets nobody cut
- * one off that a client does not answer.
+ * Limits on a Durable Object's client sockets. The platform throws above its own limit, and a
+ * closed socket keeps counting until the client completes the closing handshake.
  */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { ClientSockets, type SocketHolder } from '../../../src/durable/sockets.ts'
@@ -11,7 +11,7 @@ import {
   SOCKETS_COUNT_MS,
 } from '../../../src/limits.ts'
 
-/** The platform's list of an object's sockets, which outlives the object's memory. */
+/** A fake of the platform's socket list, which survives restarts of the object. */
 class Platform {
   readonly sockets = new Map<object, readonly string[]>()
   counted = 0
@@ -73,16 +73,16 @@ it('gives each user a share of the sockets, also after a restart', () => {
   expect(fill('root')).toBeGreaterThan(MAX_CLIENT_SOCKETS / 20)
 })
 
-it('beyond its number, with those that it has closed and that are not answered, an upgrade is refused and nothing throws', () => {
+it('rejects an upgrade at the limit instead of throwing, counting half-closed sockets', () => {
   const platform = new Platform()
   const sockets = incarnation(platform)
   for (let i = 0; i < MAX_CLIENT_SOCKETS; i++) expect(open(sockets, null, 0)).toBeNull()
   expect(open(sockets, null, 0)).toContain('too many open sockets')
   expect(platform.sockets.size).toBe(MAX_CLIENT_SOCKETS)
-  // So it is for the next life, which has not seen them come.
+  // The limit also holds in the next incarnation, which did not accept these sockets.
   const next = incarnation(platform)
   expect(open(next, null, 0)).toContain('too many open sockets')
-  // One that ends makes room; one that is told to have ended twice makes it once.
+  // A closed socket frees one slot, even if its close is reported twice.
   const [first] = platform.sockets.keys() as unknown as Iterable<WebSocket>
   if (first === undefined) throw new Error('no socket')
   platform.sockets.delete(first)
@@ -92,7 +92,7 @@ it('beyond its number, with those that it has closed and that are not answered, 
   expect(open(next, null, 0)).toContain('too many open sockets')
 })
 
-it('those that went without a word are found at a count, of which there is one in a while', () => {
+it('a periodic recount finds sockets that vanished without a close event', () => {
   const platform = new Platform()
   const sockets = incarnation(platform)
   for (let i = 0; i < MAX_CLIENT_SOCKETS; i++) open(sockets, null, 0)
@@ -104,7 +104,7 @@ it('those that went without a word are found at a count, of which there is one i
   expect(open(sockets, null, SOCKETS_COUNT_MS)).toBeNull()
 })
 
-it('one network of strangers holds no more than its part, also over the object’s lives; who is somebody is not counted with it', () => {
+it('limits unauthenticated sockets per network, across restarts and separately from users', () => {
   const platform = new Platform()
   const sockets = incarnation(platform)
   const far = { network: 'x'.repeat(2 * MAX_SOCKET_TAG_CHARS) }

@@ -57,7 +57,7 @@ async function send(call: Call = { method: Method.RANGE }): Promise<CallResponse
   return outcome.response
 }
 
-/** Uses up the caller's share for large reservations. Returns the function that frees it. */
+/** Uses up the caller's share for large reservations. Returns a function that frees it. */
 function useUpShare(): () => void {
   const reservation = budget.open(OWNER)
   reservation.resize(64 * MiB)
@@ -94,7 +94,7 @@ test('small responses still arrive when the caller has used up its share', async
 test.each([
   { call: { method: Method.RANGE }, unknown: false },
   { call: { method: Method.PUT, requestId: new Uint8Array(16) }, unknown: true },
-])('without memory the call fails in time (unknown outcome: $unknown)', async (one) => {
+])('times out if no memory becomes available (unknown outcome: $unknown)', async (one) => {
   responseBytes = MiB
   useUpShare()
   const response = send(one.call)
