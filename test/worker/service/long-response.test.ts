@@ -24,22 +24,26 @@ afterEach(async () => {
 
 /** Returns a source of `pages` pages that counts its fetches and holds. */
 function source(pages: number, bytes = MiB): PageSource & { holds: number; fetches: number } {
-  const of = {
+  const pageSource = {
     holds: 0,
     fetches: 0,
     get cursorBytes() {
-      return of.fetches < pages ? 100 : 0
+      return pageSource.fetches < pages ? 100 : 0
     },
-    next: async () => (of.fetches++ < pages ? new Uint8Array(bytes) : null),
+    next: async () => (pageSource.fetches++ < pages ? new Uint8Array(bytes) : null),
     hold: async () => {
-      of.holds++
+      pageSource.holds++
     },
   }
-  return of
+  return pageSource
 }
 
-function response(from: PageSource, bytes = MiB, principal = 'ann'): ReadableStream<Uint8Array> {
-  const stream = longResponse(new Uint8Array(bytes), 0, from, {
+function openResponse(
+  pages_: PageSource,
+  bytes = MiB,
+  principal = 'ann',
+): ReadableStream<Uint8Array> {
+  const stream = longResponse(new Uint8Array(bytes), 0, pages_, {
     memory,
     owner: { cluster: 'a', principal },
   })
@@ -56,45 +60,45 @@ async function drain(reader: ReadableStreamDefaultReader<Uint8Array>): Promise<n
 }
 
 test('sends chunks, and fetches the next page only after the previous one is read', async () => {
-  const from = source(2)
-  const reader = response(from).getReader()
+  const pages_ = source(2)
+  const reader = openResponse(pages_).getReader()
   for (let n = 0; n < MiB / LONG_RESPONSE_CHUNK_BYTES; n++) {
     expect((await reader.read()).value?.length).toBe(LONG_RESPONSE_CHUNK_BYTES)
-    expect(from.fetches).toBe(0)
+    expect(pages_.fetches).toBe(0)
   }
   expect(await drain(reader)).toBe(2 * MiB)
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect([from.fetches, from.holds]).toEqual([3, 0])
+  expect([pages_.fetches, pages_.holds]).toEqual([3, 0])
 })
 
 test('renews the hold on the next page until the client disconnects', async () => {
-  const from = source(5)
-  const stream = response(from)
+  const pages_ = source(5)
+  const stream = openResponse(pages_)
   await vi.advanceTimersByTimeAsync(PAGE_FIRST_HOLD_MS)
-  expect(from.holds).toBe(1)
+  expect(pages_.holds).toBe(1)
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect(from.holds).toBeGreaterThanOrEqual(10)
-  const { holds } = from
+  expect(pages_.holds).toBeGreaterThanOrEqual(10)
+  const { holds } = pages_
   await stream.cancel()
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect(from.holds).toBe(holds)
+  expect(pages_.holds).toBe(holds)
 })
 
 test('aborts a response that takes too long, and stops renewing its hold', async () => {
-  const from = source(5)
-  const reader = response(from).getReader()
+  const pages_ = source(5)
+  const reader = openResponse(pages_).getReader()
   await reader.read()
   await vi.advanceTimersByTimeAsync(LONG_RESPONSE_MS - PAGE_HOLD_MS)
   await reader.read()
   await vi.advanceTimersByTimeAsync(2 * PAGE_HOLD_MS)
-  const { holds } = from
+  const { holds } = pages_
   await expect(drain(reader)).rejects.toMatchObject({ retryable: true })
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect(from.holds).toBe(holds)
+  expect(pages_.holds).toBe(holds)
 })
 
 test('aborts the response with a retryable error if the source fails', async () => {
-  const reader = response({
+  const reader = openResponse({
     cursorBytes: 1,
     next: () => Promise.reject(new Error('gone')),
     hold: async () => {},
@@ -107,19 +111,19 @@ test('aborts the response with a retryable error if the source fails', async () 
 
 /** Opens responses of 1 MiB that their client does not read, until one is rejected. */
 function fillShare(): ReadableStream<Uint8Array>[] {
-  const all = Array.from({ length: 12 }, () => response(source(3)))
-  expect(() => response(source(3))).toThrow('out of memory')
-  return all
+  const streams = Array.from({ length: 12 }, () => openResponse(source(3)))
+  expect(() => openResponse(source(3))).toThrow('out of memory')
+  return streams
 }
 
 test('a client that stalls is evicted when the memory is needed, and one that reads is not', async () => {
-  const all = fillShare()
+  const streams = fillShare()
   await vi.advanceTimersByTimeAsync(STALLED_MS - 1)
-  const second = all[1]?.getReader()
+  const second = streams[1]?.getReader()
   await second?.read()
   await vi.advanceTimersByTimeAsync(200)
-  const late = response(source(3)).getReader()
-  await expect(all[0]?.getReader().read()).rejects.toThrow('the client stopped reading')
+  const late = openResponse(source(3)).getReader()
+  await expect(streams[0]?.getReader().read()).rejects.toThrow('the client stopped reading')
   expect(await drain(late)).toBe(4 * MiB)
   expect((await second?.read())?.done).toBe(false)
   await second?.cancel()
@@ -127,44 +131,47 @@ test('a client that stalls is evicted when the memory is needed, and one that re
 
 test('a client that waits for a slow page is not evicted', async () => {
   const page = Promise.withResolvers<Uint8Array | null>()
-  const reader = response(
+  const reader = openResponse(
     { cursorBytes: 1, next: () => page.promise, hold: async () => {} },
     1,
   ).getReader()
   await reader.read()
   const next = reader.read()
   await vi.advanceTimersByTimeAsync(3 * STALLED_MS)
-  expect(() => response(source(0), 12 * MiB)).toThrow('out of memory')
+  expect(() => openResponse(source(0), 12 * MiB)).toThrow('out of memory')
   page.resolve(new Uint8Array(5))
   expect((await next).value).toHaveLength(5)
 })
 
 test('completes many more concurrent responses than there is memory for pages', async () => {
-  let most = 0
+  let peak = 0
   const read = async (stream: ReadableStream<Uint8Array>): Promise<number> => {
     let total = 0
     for await (const chunk of stream) {
-      most = Math.max(most, memory.used)
+      peak = Math.max(peak, memory.used)
       total += chunk.length
       await new Promise((resolve) => setTimeout(resolve, 50))
     }
     return total
   }
-  const all = Promise.all(Array.from({ length: 48 }, () => read(response(source(2), 1))))
+  const streams = Promise.all(Array.from({ length: 48 }, () => read(openResponse(source(2), 1))))
   await vi.advanceTimersByTimeAsync(60_000)
-  expect(new Set(await all)).toEqual(new Set([2 * MiB + 1]))
-  expect(most).toBeLessThan(memory.limit)
+  expect(new Set(await streams)).toEqual(new Set([2 * MiB + 1]))
+  expect(peak).toBeLessThan(memory.limit)
   expect(memory.used).toBe(0)
 })
 
 test("one client's unread responses leave memory for another's", () => {
   fillShare()
-  expect(() => response(source(1), MiB, 'bob')).not.toThrow()
+  expect(() => openResponse(source(1), MiB, 'bob')).not.toThrow()
 })
 
 test('discards a pending page after the client disconnects', async () => {
   const waiting = Promise.withResolvers<Uint8Array | null>()
-  const stream = response({ cursorBytes: 1, next: () => waiting.promise, hold: async () => {} }, 1)
+  const stream = openResponse(
+    { cursorBytes: 1, next: () => waiting.promise, hold: async () => {} },
+    1,
+  )
   const reader = stream.getReader()
   await reader.read()
   const next = reader.read()

@@ -30,7 +30,7 @@ import { type Fake, fakeMembers } from '../fake.ts'
 const { Method } = quorate.member
 const KEYS = 12_000
 const TXN = 100
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const START = Uint8Array.of(0)
 const LEASE = leaseId(7n)
 const ALL = { key: START, rangeEnd: START }
@@ -69,9 +69,9 @@ beforeEach(() => {
         server = new CallServer(member)
         fake.boot++
       }
-      const list = quorate.member.CallBatch.encode({ calls: [...calls] }).finish()
+      const batch = quorate.member.CallBatch.encode({ calls: [...calls] }).finish()
       return quorate.member.ResponseBatch.decode(
-        new Uint8Array(await (await server.handleBatch(list)).arrayBuffer()),
+        new Uint8Array(await (await server.handleBatch(batch)).arrayBuffer()),
       ).responses
     })
   }
@@ -100,30 +100,30 @@ function fill(lease: LeaseId = NO_LEASE): void {
 function call(
   method: number,
   body: Uint8Array,
-  { write = false, ownMs = 0 } = {},
+  { write = false, ownMs: clientTimeoutMs = 0 } = {},
 ): Promise<CallResponse> {
   const target = { cluster: `growth-${clusters}`, member: null }
   const requestId = cluster.nextRequestId()
-  const timeoutMs = ownMs || PROPOSAL_TIMEOUT_MS
-  const asked = { method, body, timeoutMs, minRevision: 0, ...(write ? { requestId } : {}) }
-  return callMember(clusterClient(target, fake.caller), asked, ownMs > 0)
+  const timeoutMs = clientTimeoutMs || PROPOSAL_TIMEOUT_MS
+  const request = { method, body, timeoutMs, minRevision: 0, ...(write ? { requestId } : {}) }
+  return callMember(clusterClient(target, fake.caller), request, clientTimeoutMs > 0)
 }
 
-const putting = (key: string) =>
+const sendPut = (key: string) =>
   call(Method.PUT, convert.encodePutRequest(put(key)), { write: true })
-const hashing = (revision: number, ownMs = 0) =>
+const sendHashKV = (revision: number, clientTimeoutMs = 0) =>
   call(
     Method.HASH_KV,
     etcd.HashKVRequest.encode({ revision: fromU64(BigInt(revision)) }).finish(),
-    { ownMs },
+    { ownMs: clientTimeoutMs },
   )
-const deleting = () =>
+const deleteAll = () =>
   call(
     Method.DELETE_RANGE,
     convert.encodeDeleteRangeRequest({ kind: 'deleteRange', ...ALL, prevKv: false }),
     { write: true },
   )
-const compacting = (revision: number) =>
+const sendCompact = (revision: number) =>
   call(
     Method.COMPACT,
     convert.encodeCompactionRequest({ kind: 'compaction', revision, physical: true }),
@@ -137,18 +137,18 @@ let waiting = 0
  * Advances the edge's and the member's clocks in step until the call completes. Returns its
  * response and duration in milliseconds.
  */
-async function awaited(
+async function runToCompletion(
   promise: Promise<CallResponse>,
 ): Promise<{ readonly response: CallResponse; readonly ms: number }> {
   const from = cluster.now
   waiting++
-  const watched = promise.then((response) => {
+  const result = promise.then((response) => {
     waiting--
     return { response, ms: cluster.now - from }
   })
   driver ??= drive(from)
   await driver
-  return watched
+  return result
 }
 
 /** Advances both clocks until no call is pending. */
@@ -161,114 +161,114 @@ async function drive(from: number): Promise<void> {
   driver = null
 }
 
-function said({ code, message, unknown }: CallResponse): string {
+function statusText({ code, message, unknown }: CallResponse): string {
   return `${code ?? 0} ${message ?? ''}${unknown ? ' (unknown)' : ''}`
 }
 const OK = '0 '
 
 /** Returns the number of calls with `method` that were sent to members, including retries. */
-function callsOf(method: number): number {
+function countCalls(method: number): number {
   return fake.sent.flatMap(({ calls }) => calls).filter((c) => c.method === method).length
 }
 
 describe('long-running calls complete without timing out', () => {
   test('HashKV, while concurrent puts wait for only one turn', async () => {
     fill()
-    const hash = awaited(hashing(0))
-    const other = awaited(putting('other'))
-    expect(said((await other).response)).toBe(OK)
+    const hash = runToCompletion(sendHashKV(0))
+    const other = runToCompletion(sendPut('other'))
+    expect(statusText((await other).response)).toBe(OK)
     expect((await other).ms).toBeLessThan(4000)
     const { response, ms } = await hash
-    expect(said(response)).toBe(OK)
+    expect(statusText(response)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
-    const { hash: figure, header } = etcd.HashKVResponse.decode(response.body ?? NOTHING)
+    const { hash: checksum, header } = etcd.HashKVResponse.decode(response.body ?? EMPTY)
     const job = m1.replica?.store.hashKV(toNumber(header?.revision))
-    expect(job?.step(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)?.hash).toBe(figure)
-    expect(callsOf(Method.HASH_KV)).toBe(1)
+    expect(job?.step(Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)?.hash).toBe(checksum)
+    expect(countCalls(Method.HASH_KV)).toBe(1)
   })
 
   test('HashKV at a revision that is compacted meanwhile, for longer than a pin lasts', async () => {
     fill()
     const at = m1.revision
     for (let n = 0; n < 3; n++) m1.put('key/000000')
-    const hash = awaited(hashing(at))
-    const compaction = awaited(compacting(m1.revision))
+    const hash = runToCompletion(sendHashKV(at))
+    const compaction = runToCompletion(sendCompact(m1.revision))
     const { response, ms } = await hash
     expect(ms).toBeGreaterThan(PIN_MS)
-    expect(said(response)).toBe(OK)
-    expect(callsOf(Method.HASH_KV)).toBe(1)
-    expect(said((await compaction).response)).toBe(OK)
+    expect(statusText(response)).toBe(OK)
+    expect(countCalls(Method.HASH_KV)).toBe(1)
+    expect(statusText((await compaction).response)).toBe(OK)
   })
 
   test('HashKV with a client deadline fails at that deadline', async () => {
     fill()
-    const { response, ms } = await awaited(hashing(0, 12_000))
-    expect(said(response)).toBe('4 context deadline exceeded')
+    const { response, ms } = await runToCompletion(sendHashKV(0, 12_000))
+    expect(statusText(response)).toBe('4 context deadline exceeded')
     expect(ms).toBeGreaterThan(11_000)
     expect(ms).toBeLessThan(15_000)
-    expect(said((await awaited(hashing(0, 600_000))).response)).toBe(OK)
+    expect(statusText((await runToCompletion(sendHashKV(0, 600_000))).response)).toBe(OK)
   })
 
   test('identical HashKV calls share one computation, and distinct ones are limited', async () => {
     fill()
     m1.batch(Array.from({ length: MAX_HASHES + 1 }, (_, i) => requests.put(`more${i}`)))
-    const same = Array.from({ length: 50 }, () => awaited(hashing(0)))
+    const same = Array.from({ length: 50 }, () => runToCompletion(sendHashKV(0)))
     const others = Array.from({ length: MAX_HASHES + 1 }, (_, i) =>
-      awaited(hashing(m1.revision - 1 - i)),
+      runToCompletion(sendHashKV(m1.revision - 1 - i)),
     )
     const responses = (await Promise.all(same)).map(({ response }) => response)
-    expect(new Set(responses.map(said))).toEqual(new Set([OK]))
+    expect(new Set(responses.map(statusText))).toEqual(new Set([OK]))
     expect(
-      new Set(responses.map(({ body }) => etcd.HashKVResponse.decode(body ?? NOTHING).hash)).size,
+      new Set(responses.map(({ body }) => etcd.HashKVResponse.decode(body ?? EMPTY).hash)).size,
     ).toBe(1)
-    const refused = '14 quorate: too many requests: retry later'
-    const all = (await Promise.all(others)).map(({ response }) => said(response))
-    expect(all.toSorted()).toEqual([...Array(MAX_HASHES).fill(OK), refused])
+    const rejected = '14 quorate: too many requests: retry later'
+    const statuses = (await Promise.all(others)).map(({ response }) => statusText(response))
+    expect(statuses.toSorted()).toEqual([...Array(MAX_HASHES).fill(OK), rejected])
   })
 
   test('a range that sorts all keys, without a retry', async () => {
     fill()
     const order = { sortTarget: SortTarget.Value, sortOrder: SortOrder.Descend, limit: 1 }
     const body = convert.encodeRangeRequest(rangeRequest({ ...ALL, ...order }))
-    const { response, ms } = await awaited(call(Method.RANGE, body))
-    expect(said(response)).toBe(OK)
+    const { response, ms } = await runToCompletion(call(Method.RANGE, body))
+    expect(statusText(response)).toBe(OK)
     // This exceeds the time after which an unresponsive member would be failed over.
     expect(ms).toBeGreaterThan(2 * MIN_ATTEMPT_MS)
-    expect(toNumber(etcd.RangeResponse.decode(response.body ?? NOTHING).count)).toBe(KEYS)
-    expect(callsOf(Method.RANGE)).toBe(1)
+    expect(toNumber(etcd.RangeResponse.decode(response.body ?? EMPTY).count)).toBe(KEYS)
+    expect(countCalls(Method.RANGE)).toBe(1)
   })
 
   test('a delete of all keys, while later writes wait and reads continue', async () => {
     fill()
     m1.node.serviceTimeMs = 1500
-    const deletion = awaited(deleting())
-    const behind = awaited(putting('behind'))
+    const deletion = runToCompletion(deleteAll())
+    const behind = runToCompletion(sendPut('behind'))
     const body = convert.encodeRangeRequest(rangeRequest({ key: Buffer.from('key/000000') }))
-    const read = await awaited(call(Method.RANGE, body))
-    expect(toNumber(etcd.RangeResponse.decode(read.response.body ?? NOTHING).count)).toBe(1)
+    const read = await runToCompletion(call(Method.RANGE, body))
+    expect(toNumber(etcd.RangeResponse.decode(read.response.body ?? EMPTY).count)).toBe(1)
     expect(read.ms).toBeLessThan(5000)
     const { response, ms } = await deletion
-    expect(said(response)).toBe(OK)
+    expect(statusText(response)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
-    expect(toNumber(etcd.DeleteRangeResponse.decode(response.body ?? NOTHING).deleted)).toBe(KEYS)
-    expect(said((await behind).response)).toBe(OK)
+    expect(toNumber(etcd.DeleteRangeResponse.decode(response.body ?? EMPTY).deleted)).toBe(KEYS)
+    expect(statusText((await behind).response)).toBe(OK)
     // The waiting write is not proposed repeatedly.
     expect(m1.replica?.commit).toBeLessThan(KEYS / TXN + 20)
   })
 
   test('a delete of all keys, across a restart of the member', async () => {
     fill()
-    const deletion = deleting()
+    const deletion = deleteAll()
     const loss = (async (): Promise<CallResponse> => {
       await new Promise((resolve) => setTimeout(resolve, 20_000))
       expect(m1.replica?.store.pendingJob).not.toBeNull()
       m1.restart()
       return {}
     })()
-    await awaited(loss)
-    const { response } = await awaited(deletion)
-    expect(said(response)).toBe(OK)
-    expect(toNumber(etcd.DeleteRangeResponse.decode(response.body ?? NOTHING).deleted)).toBe(KEYS)
+    await runToCompletion(loss)
+    const { response } = await runToCompletion(deletion)
+    expect(statusText(response)).toBe(OK)
+    expect(toNumber(etcd.DeleteRangeResponse.decode(response.body ?? EMPTY).deleted)).toBe(KEYS)
     expect(m1.revision).toBe(KEYS / TXN + 2)
   })
 
@@ -276,8 +276,8 @@ describe('long-running calls complete without timing out', () => {
     m1.grant(Number(LEASE), 100_000)
     fill(LEASE)
     const body = convert.encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id: LEASE })
-    const { response, ms } = await awaited(call(Method.LEASE_REVOKE, body, { write: true }))
-    expect(said(response)).toBe(OK)
+    const { response, ms } = await runToCompletion(call(Method.LEASE_REVOKE, body, { write: true }))
+    expect(statusText(response)).toBe(OK)
     expect(ms).toBeGreaterThan(30_000)
     expect(m1.replica?.store.lease(LEASE)).toBeNull()
   })
@@ -286,10 +286,10 @@ describe('long-running calls complete without timing out', () => {
     fill()
     m1.node.serviceTimeMs = 0
     fill()
-    const compaction = awaited(compacting(m1.revision))
-    const defragment = awaited(call(Method.DEFRAGMENT, NOTHING))
+    const compaction = runToCompletion(sendCompact(m1.revision))
+    const defragment = runToCompletion(call(Method.DEFRAGMENT, EMPTY))
     for (const { response, ms } of [await compaction, await defragment]) {
-      expect(said(response)).toBe(OK)
+      expect(statusText(response)).toBe(OK)
       expect(ms).toBeGreaterThan(30_000)
     }
     expect(m1.replica?.store.physicalDone(m1.revision)).toBe(true)

@@ -40,7 +40,7 @@ type ClientMessage = quorate.session.ClientMessage.$Properties
 
 /** The client's end of a session. Records what the server sends. */
 class Client {
-  readonly asked: readonly ClientCall[]
+  readonly calls: readonly ClientCall[]
   /** The client address of each call. */
   readonly addresses: (string | null)[] = []
   readonly watch = new FakeSocket()
@@ -59,7 +59,7 @@ class Client {
   ) {
     const backend = members instanceof Deployment ? members : new Fake(members)
     if (backend instanceof Fake) backend.accept = () => this.watch
-    this.asked = backend.calls
+    this.calls = backend.calls
     const ports: EdgePorts<Env> = {
       ...backend.ports,
       client: (target, context) => {
@@ -83,7 +83,7 @@ class Client {
   }
 
   /** Sends a message from the client to the session. */
-  say(message: ClientMessage): void {
+  sendMessage(message: ClientMessage): void {
     this.#session.onMessage(ClientMessage.encode(message).finish())
   }
 
@@ -91,7 +91,7 @@ class Client {
     this.#session.onMessage(data)
   }
 
-  hangUp(): void {
+  disconnect(): void {
     this.#session.close(1000, 'closed')
   }
 
@@ -118,7 +118,7 @@ beforeEach(() => {
 afterEach(() => {
   vi.useRealTimers()
 })
-const soon = () => vi.advanceTimersByTimeAsync(1)
+const tick = () => vi.advanceTimersByTimeAsync(1)
 
 describe('the protocol', () => {
   it('decodes any message that the generated code encodes', () => {
@@ -157,10 +157,11 @@ describe('the protocol', () => {
             read.hello = { version, window }
           },
           login: (login, token) => list('logins').push({ login, token }),
-          call: (one) => list('calls').push({ ...one }),
-          request: (of, request, last) => list('requests').push({ call: of, request, last }),
-          acks: (of, n) => list('acks').push({ call: of, bytes: n }),
-          cancel: (one) => list('cancels').push(one),
+          call: (item) => list('calls').push({ ...item }),
+          request: (callId, request, last) =>
+            list('requests').push({ call: callId, request, last }),
+          acks: (callId, n) => list('acks').push({ call: callId, bytes: n }),
+          cancel: (item) => list('cancels').push(item),
           isClosed: false,
         })
         const plain = (value: unknown): unknown =>
@@ -203,11 +204,11 @@ describe('the protocol', () => {
     for (let length = 1; length < whole.length; length++) {
       const session = new Client()
       session.bytes(whole.slice(0, length))
-      await soon()
+      await tick()
       // A message that is cut between two fields is a valid shorter message.
-      if (session.closed === null) expect(session.asked.length).toBeLessThanOrEqual(1)
+      if (session.closed === null) expect(session.calls.length).toBeLessThanOrEqual(1)
       else expect(session.closed).toEqual([1002, 'quorate: malformed ClientMessage'])
-      session.hangUp()
+      session.disconnect()
     }
   })
 })
@@ -215,15 +216,15 @@ describe('the protocol', () => {
 describe('calls', () => {
   it('in one message run together and get their responses in one message', async () => {
     const session = new Client()
-    session.say({
+    session.sendMessage({
       calls: Array.from({ length: 50 }, (_, i) => ({
         id: i + 1,
         method: i % 2 ? RPCS.Put.id : RPCS.Range.id,
         request: i % 2 ? put('a') : range('a'),
       })),
     })
-    await soon()
-    expect(session.asked).toHaveLength(50)
+    await tick()
+    expect(session.calls).toHaveLength(50)
     expect(session.sent).toHaveLength(2)
     expect(session.sent[0]?.welcome).toMatchObject({
       version: 1,
@@ -238,7 +239,7 @@ describe('calls', () => {
   it('carry the same options as HTTP headers', async () => {
     const session = new Client()
     const requestId = new Uint8Array(16).fill(7)
-    session.say({
+    session.sendMessage({
       logins: [{ login: 4, token: 'Bearer abcdefghijklmnop.3' }],
       calls: [
         {
@@ -254,8 +255,8 @@ describe('calls', () => {
         { id: 2, method: RPCS.Put.id, request: put('a') },
       ],
     })
-    await soon()
-    expect(session.asked[1]).toMatchObject({
+    await tick()
+    expect(session.calls[1]).toMatchObject({
       requestId,
       clientAssignedId: true,
       timeoutMs: 300,
@@ -263,13 +264,13 @@ describe('calls', () => {
       requireLeader: true,
       token: 'abcdefghijklmnop.3',
     })
-    expect(session.asked[0]).not.toHaveProperty('clientAssignedId')
-    expect(session.asked[0]).not.toHaveProperty('token')
+    expect(session.calls[0]).not.toHaveProperty('clientAssignedId')
+    expect(session.calls[0]).not.toHaveProperty('token')
   })
 
   it('are rejected individually if they are invalid', async () => {
     const session = new Client()
-    session.say({
+    session.sendMessage({
       calls: [
         { id: 1, method: 999 as number },
         { id: 2, method: RPCS.Put.id, request: put('') },
@@ -280,7 +281,7 @@ describe('calls', () => {
         { id: 7, method: RPCS.Put.id, request: put('a') },
       ],
     })
-    await soon()
+    await tick()
     expect(session.rejections().sort()).toEqual([
       '1: 12 quorate: unknown method 999',
       '2: 3 etcdserver: key is not provided',
@@ -295,11 +296,11 @@ describe('calls', () => {
   it('get exactly one response, with code 1 if they are canceled', async () => {
     const { promise, resolve } = Promise.withResolvers<CallResponse>()
     const session = new Client(() => promise)
-    session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
-    session.say({ cancels: [1, 1, 7] })
-    await soon()
+    session.sendMessage({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
+    session.sendMessage({ cancels: [1, 1, 7] })
+    await tick()
     resolve({ body: convert.encodePutResponse(header, { kind: 'put', prevKv: null }) })
-    await soon()
+    await tick()
     expect(session.rejections()).toEqual(['1: 1 context canceled'])
   })
 
@@ -307,32 +308,32 @@ describe('calls', () => {
     const queue = new LockQueue()
     const session = new Client(queue.d)
     const request = requestFromJSON('LockRequest', json({ name: btoa('l'), lease: 1 }))
-    session.say({ calls: [{ id: 1, method: RPCS.Lock.id, request }] })
-    await soon()
-    session.say({ cancels: [1] })
-    await soon()
+    session.sendMessage({ calls: [{ id: 1, method: RPCS.Lock.id, request }] })
+    await tick()
+    session.sendMessage({ cancels: [1] })
+    await tick()
     expect(session.rejections()).toEqual(['1: 0 '])
     expect(queue.order).toEqual(['l/1'])
   })
 
   it('in JSON get a JSON response with timings', async () => {
     const session = new Client()
-    const ask = (id: number, json: string, method: number = RPCS.Put.id) =>
-      session.say({ calls: [{ id, method, request: Buffer.from(json), json: true }] })
-    ask(1, '{"key":"YQ=="}')
-    ask(2, '{"key":')
-    ask(3, '{}')
-    ask(4, '{}', RPCS.Watch.id)
-    await soon()
-    const [done, ...refused] = session.responses.toSorted((a, b) => (a.call ?? 0) - (b.call ?? 0))
+    const sendJson = (id: number, json: string, method: number = RPCS.Put.id) =>
+      session.sendMessage({ calls: [{ id, method, request: Buffer.from(json), json: true }] })
+    sendJson(1, '{"key":"YQ=="}')
+    sendJson(2, '{"key":')
+    sendJson(3, '{}')
+    sendJson(4, '{}', RPCS.Watch.id)
+    await tick()
+    const [done, ...rejected] = session.responses.toSorted((a, b) => (a.call ?? 0) - (b.call ?? 0))
     expect(JSON.parse(String(Buffer.from(done?.message ?? [])))).toHaveProperty('header')
     expect(done?.timing).toMatch(/^trace;desc=\w{32}/)
-    expect(refused.map(({ code, text }) => [code, text])).toEqual([
+    expect(rejected.map(({ code, text }) => [code, text])).toEqual([
       [3, 'unexpected EOF'],
       [3, 'etcdserver: key is not provided'],
       [12, 'quorate: this method does not support JSON in a session. Use protobuf'],
     ])
-    expect(refused.map(({ timing }) => /^trace;desc=\w{32}$/.test(timing ?? ''))).toEqual([
+    expect(rejected.map(({ timing }) => /^trace;desc=\w{32}$/.test(timing ?? ''))).toEqual([
       true,
       true,
       true,
@@ -345,18 +346,18 @@ describe('calls', () => {
       message: 'etcdserver: request timed out',
       unknown: true,
     }))
-    session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
-    await soon()
+    session.sendMessage({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
+    await tick()
     expect(session.responses).toMatchObject([{ call: 1, code: 14, unknown: true }])
   })
 })
 
 describe('keepalives', () => {
-  const alive = (ID: number) => requestFromJSON('LeaseKeepAliveRequest', json({ ID }))
+  const keepAliveRequest = (ID: number) => requestFromJSON('LeaseKeepAliveRequest', json({ ID }))
   const sendKeepalives = (session: Client, ids: readonly number[]) => {
-    session.say({
+    session.sendMessage({
       calls: [{ id: 1, method: RPCS.LeaseKeepAlive.id }],
-      requests: ids.map((id) => ({ call: 1, request: alive(id) })),
+      requests: ids.map((id) => ({ call: 1, request: keepAliveRequest(id) })),
     })
   }
   const renewed = (session: Client) =>
@@ -374,8 +375,8 @@ describe('keepalives', () => {
       return { body: Keepalives.encode({ messages: bodies as Uint8Array[] }).finish() }
     })
     sendKeepalives(session, [7, 8, 9])
-    await soon()
-    expect(session.asked).toHaveLength(1)
+    await tick()
+    expect(session.calls).toHaveLength(1)
     expect(renewed(session)).toEqual([7, 8, 9])
     expect(session.sent.at(-1)?.responses).toHaveLength(3)
   })
@@ -383,11 +384,11 @@ describe('keepalives', () => {
   it('all get a response when many of them wait for the window', async () => {
     const session = new Client()
     const ids = Array.from({ length: 50 }, (_, i) => i + 1)
-    session.say({ hello: { version: 1, window: 100 } })
+    session.sendMessage({ hello: { version: 1, window: 100 } })
     sendKeepalives(session, ids)
     for (const _ of ids) {
-      await soon()
-      session.say({ acks: [{ call: 1, bytes: 100 }] })
+      await tick()
+      session.sendMessage({ acks: [{ call: 1, bytes: 100 }] })
     }
     expect(renewed(session)).toEqual(ids)
   })
@@ -395,12 +396,12 @@ describe('keepalives', () => {
   it('use credit that the client has granted in advance', async () => {
     const session = new Client(({ body }) => ({ body }))
     const ids = Array.from({ length: 50 }, (_, i) => i + 1)
-    session.say({ hello: { version: 1, window: 10 } })
+    session.sendMessage({ hello: { version: 1, window: 10 } })
     sendKeepalives(session, ids)
-    await soon()
+    await tick()
     expect(renewed(session).length).toBeLessThan(10)
-    session.say({ acks: [{ call: 1, bytes: 1000 }] })
-    await soon()
+    session.sendMessage({ acks: [{ call: 1, bytes: 1000 }] })
+    await tick()
     expect(renewed(session)).toHaveLength(ids.length)
   })
 
@@ -410,17 +411,17 @@ describe('keepalives', () => {
       session,
       Array.from({ length: 25_000 }, (_, i) => i + 1),
     )
-    await soon()
+    await tick()
     expect(session.responses.filter(({ code }) => !code)).toHaveLength(25_000)
   })
 
   it('end their own stream when handling them throws', async () => {
-    const torn = Uint8Array.of(0x0a, 0x7f)
+    const truncated = Uint8Array.of(0x0a, 0x7f)
     const session = new Client((call) =>
-      call.method === Member.LEASE_KEEP_ALIVES ? { body: torn } : healthy(call),
+      call.method === Member.LEASE_KEEP_ALIVES ? { body: truncated } : healthy(call),
     )
     sendKeepalives(session, [7, 8])
-    await soon()
+    await tick()
     expect(session.rejections()).toEqual(['1: 13 quorate: internal error'])
     expect(session.closed).toBeNull()
   })
@@ -435,7 +436,7 @@ describe('keepalives', () => {
         : healthy(call)
     })
     sendKeepalives(session, [10, 11, 12, 13, 14, 15])
-    await soon()
+    await tick()
     expect(renewed(session)).toEqual([10, 11, 12, 13, Code.PermissionDenied])
   })
 })
@@ -444,8 +445,8 @@ describe('watches', () => {
   const open = async (...request: number[]) => {
     const session = new Client()
     const call = { id: 1, method: RPCS.Watch.id, request: Uint8Array.from(request) }
-    session.say({ calls: [call] })
-    await soon()
+    session.sendMessage({ calls: [call] })
+    await tick()
     return session
   }
 
@@ -464,7 +465,7 @@ describe('watches', () => {
     async (message) => {
       const session = await open(0x0a, 3, 0x0a, 1, 0x61)
       session.watch.receive(message)
-      await soon()
+      await tick()
       expect(session.responses.map(({ code }) => Boolean(code))).toEqual([true])
       expect([session.watch.closed, session.closed]).toEqual([true, null])
     },
@@ -480,20 +481,20 @@ describe('limits', () => {
         method: RPCS.Range.id,
         request: range('a'),
       }))
-    session.say({ calls: calls(1, SESSION_CALLS) })
-    await soon()
+    session.sendMessage({ calls: calls(1, SESSION_CALLS) })
+    await tick()
     expect(session.rejections()).toEqual([])
-    session.say({ calls: calls(SESSION_CALLS + 1, 1) })
-    await soon()
+    session.sendMessage({ calls: calls(SESSION_CALLS + 1, 1) })
+    await tick()
     expect(session.rejections()).toEqual([
       `${SESSION_CALLS + 1}: 14 quorate: too many requests: retry later`,
     ])
-    session.say({ cancels: [5], calls: [] })
-    session.say({ calls: calls(SESSION_CALLS + 2, 1) })
-    await soon()
+    session.sendMessage({ cancels: [5], calls: [] })
+    session.sendMessage({ calls: calls(SESSION_CALLS + 2, 1) })
+    await tick()
     expect(session.rejections().slice(1)).toEqual(['5: 1 context canceled'])
     const other = new Client()
-    other.say({ calls: calls(1, SESSION_CALLS + 1) })
+    other.sendMessage({ calls: calls(1, SESSION_CALLS + 1) })
     expect(other.closed?.[0]).toBe(1002)
   })
 
@@ -516,10 +517,10 @@ describe('limits', () => {
   it('SESSION_LOGINS: one login more closes the session', () => {
     const session = new Client()
     const logins = Array.from({ length: SESSION_LOGINS }, (_, login) => ({ login, token: '' }))
-    session.say({ logins })
-    session.say({ logins })
+    session.sendMessage({ logins })
+    session.sendMessage({ logins })
     expect(session.closed).toBeNull()
-    session.say({ logins: [{ login: SESSION_LOGINS, token: '' }] })
+    session.sendMessage({ logins: [{ login: SESSION_LOGINS, token: '' }] })
     expect(session.closed?.[0]).toBe(1002)
   })
 
@@ -532,7 +533,7 @@ describe('limits', () => {
       ],
     ]) {
       const session = new Client(() => new Promise(() => {}))
-      session.say({ calls })
+      session.sendMessage({ calls })
       expect(session.closed?.[0]).toBe(1002)
     }
     const session = new Client()
@@ -549,9 +550,9 @@ describe('limits', () => {
     const session = new Client(deployment)
     const request = requestFromJSON('RangeRequest', json({ key: btoa('l'), range_end: btoa('m') }))
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
-    session.say({ calls: [{ id: 1, method: RPCS.Range.id, request }] })
+    session.sendMessage({ calls: [{ id: 1, method: RPCS.Range.id, request }] })
     await vi.advanceTimersByTimeAsync(1000)
-    session.say({ calls: [{ id: 2, method: RPCS.Range.id, request: range('a') }] })
+    session.sendMessage({ calls: [{ id: 2, method: RPCS.Range.id, request: range('a') }] })
     await vi.advanceTimersByTimeAsync(1000)
     expect(session.rejections()).toEqual(['2: 0 '])
 
@@ -565,11 +566,11 @@ describe('limits', () => {
 
   it('SESSION_STALL_MS: waits this long for a client that is not reading, then closes', async () => {
     const session = new Client()
-    session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
-    await soon()
+    session.sendMessage({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
+    await tick()
     session.bufferedAmount = SESSION_BUFFER_BYTES + 1
     session.watch.sendLine('{"result":{"watch_id":"1","created":true}}')
-    await soon()
+    await tick()
     expect(session.responses).toEqual([])
     session.bufferedAmount = 0
     await vi.advanceTimersByTimeAsync(100)
@@ -596,7 +597,7 @@ describe('the memory budget', () => {
     expect(() => {
       for (let i = 0; i < 10; i++) sessions.push(new Client(healthy, { memory }))
     }).toThrow('too many requests')
-    for (const session of sessions) session.hangUp()
+    for (const session of sessions) session.disconnect()
     expect(memory.used).toBe(0)
   })
 
@@ -606,13 +607,13 @@ describe('the memory budget', () => {
     const owner = { cluster: 'default', principal: '' }
     while (memory.open(owner).tryResize(1024));
     const request = requestFromJSON('LeaseKeepAliveRequest', json({ ID: 7 }))
-    session.say({
+    session.sendMessage({
       calls: [
         { id: 1, method: RPCS.Watch.id, request: watchRequest('a') },
         { id: 2, method: RPCS.LeaseKeepAlive.id, request },
       ],
     })
-    await soon()
+    await tick()
     expect(session.responses.map(({ call, code }) => [call, code])).toEqual([
       [1, Code.Unavailable],
       [2, Code.OK],
@@ -623,8 +624,10 @@ describe('the memory budget', () => {
     const memory = testBudget()
     const session = new Client(() => new Promise(() => {}), { memory })
     const large = requestFromJSON('LeaderRequest', json({ name: btoa('x'.repeat(MiB)) }))
-    session.say({ calls: [{ id: 1, method: RPCS.Observe.id, request: large, resumeAfter: large }] })
-    await soon()
+    session.sendMessage({
+      calls: [{ id: 1, method: RPCS.Observe.id, request: large, resumeAfter: large }],
+    })
+    await tick()
     expect(memory.used).toBeGreaterThan(2 * MiB)
   })
 
@@ -641,10 +644,10 @@ describe('the memory budget', () => {
       method: RPCS.Range.id,
       request: range('a'),
     }))
-    session.say({ calls })
+    session.sendMessage({ calls })
     await vi.advanceTimersByTimeAsync(100)
     expect(session.responses.at(-1)).toMatchObject({ code: 14, reason: 'tooManyRequests' })
-    for (let i = 0; i < 2; i++) session.say({ calls })
+    for (let i = 0; i < 2; i++) session.sendMessage({ calls })
     expect(session.closed?.[0]).toBe(1001)
     expect(session.bufferedAmount).toBeLessThan(8 * MiB)
   })
@@ -654,10 +657,10 @@ describe('ending a session', () => {
   it('drains if many calls are waiting, so that they spread over several sessions', async () => {
     const session = new Client()
     const call = { method: RPCS.Watch.id, request: watchRequest('a') }
-    session.say({
+    session.sendMessage({
       calls: Array.from({ length: SUBREQUEST_LIMIT }, (_, i) => ({ ...call, id: i + 1 })),
     })
-    await soon()
+    await tick()
     expect(session.sent.some(({ drain }) => drain)).toBe(true)
     const moved = session.responses.filter(({ reason }) => reason === 'streamExpired')
     expect([moved.length, session.closed]).toEqual([SUBREQUEST_LIMIT - SESSION_WAITING_CALLS, null])
@@ -679,17 +682,17 @@ describe('ending a session', () => {
           respond = resolve
         }),
     )
-    session.say({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
-    await soon()
+    session.sendMessage({ calls: [{ id: 1, method: RPCS.Put.id, request: put('a') }] })
+    await tick()
     await age(session)
     expect(session.sent.at(-1)?.drain).toMatchObject({ ms: SESSION_DRAIN_MS })
-    session.say({ calls: [{ id: 2, method: RPCS.Put.id, request: put('a') }] })
-    await soon()
+    session.sendMessage({ calls: [{ id: 2, method: RPCS.Put.id, request: put('a') }] })
+    await tick()
     expect(session.rejections()).toEqual([
       '2: 14 quorate: the stream has expired: open a new one to continue',
     ])
     respond({ body: Uint8Array.of(10, 0) })
-    await soon()
+    await tick()
     expect(session.responses[1]).toMatchObject({ call: 1, code: 0 })
     expect(session.closed).toBeNull()
     await vi.advanceTimersByTimeAsync(SESSION_DRAIN_MS + 100)
@@ -699,7 +702,7 @@ describe('ending a session', () => {
 
   it('sends no response to a watch, which the client resumes in the next session', async () => {
     const session = new Client()
-    session.say({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
+    session.sendMessage({ calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a') }] })
     await vi.advanceTimersByTimeAsync(SESSION_MS + SESSION_DRAIN_MS + 200)
     expect(session.closed?.[0]).toBe(1001)
     expect(session.watch.closed).toBe(true)
@@ -713,7 +716,7 @@ describe('ending a session', () => {
     const waiting = (queue: LockQueue, lease: number) => {
       const session = new Client(queue.d)
       const message = requestFromJSON(request, json({ name: btoa('l'), lease }))
-      session.say({ calls: [{ id: 1, method, request: message }] })
+      session.sendMessage({ calls: [{ id: 1, method, request: message }] })
       return session
     }
 
@@ -726,9 +729,9 @@ describe('ending a session', () => {
       queue.put('l/3')
       expect(queue.order).toEqual(['l/1', 'l/2', 'l/3'])
       const next = waiting(queue, 2)
-      await soon()
+      await tick()
       queue.delete('l/1')
-      await soon()
+      await tick()
       expect(next.responses).toMatchObject([{ call: 1, code: 0 }])
     })
 
@@ -741,8 +744,8 @@ describe('ending a session', () => {
     })
 
     it.each([
-      ['cancels', (session: Client) => session.say({ cancels: [1] })],
-      ['disconnects', (session: Client) => session.hangUp()],
+      ['cancels', (session: Client) => session.sendMessage({ cancels: [1] })],
+      ['disconnects', (session: Client) => session.disconnect()],
     ])('removes the key at once if the client %s during the drain', async (_, leave) => {
       const queue = new LockQueue()
       queue.put('l/1')
@@ -750,19 +753,19 @@ describe('ending a session', () => {
       await vi.advanceTimersByTimeAsync(SESSION_MS + 100)
       expect(queue.order).toEqual(['l/1', 'l/2'])
       leave(session)
-      await soon()
+      await tick()
       expect(queue.order).toEqual(['l/1'])
     })
   })
 
   it('closes the watches of a disconnected client and leaves no timer', async () => {
     const session = new Client()
-    session.say({
+    session.sendMessage({
       calls: [{ id: 1, method: RPCS.Watch.id, request: watchRequest('a'), timeoutMs: 9000 }],
     })
-    await soon()
+    await tick()
     expect(session.watch.sent).toEqual(['{"create_request":{"key":"YQ=="}}'])
-    session.hangUp()
+    session.disconnect()
     expect(session.watch.closed).toBe(true)
     expect(vi.getTimerCount()).toBe(0)
   })
@@ -778,7 +781,7 @@ describe('assertions from the gRPC proxy', () => {
     request: range('a'),
   })
   /** Waits for `count` responses. Signature verification does not follow the fake clock. */
-  async function answered(session: Client, count: number): Promise<void> {
+  async function waitForResponses(session: Client, count: number): Promise<void> {
     while (session.responses.length < count) await vi.advanceTimersByTimeAsync(0)
   }
 
@@ -786,24 +789,24 @@ describe('assertions from the gRPC proxy', () => {
     const session = new Client(healthy, { env })
     for (const [i, secret] of [SECRET, 't'.repeat(32)].entries()) {
       const client = new Assertions(secret).address('192.0.2.1')
-      session.say({ logins: [{ login: 1, client }], calls: [call(i + 1, 1)] })
-      await answered(session, i + 1)
+      session.sendMessage({ logins: [{ login: 1, client }], calls: [call(i + 1, 1)] })
+      await waitForResponses(session, i + 1)
     }
     expect(session.addresses).toEqual(['192.0.2.1', null])
   })
 
   it('are checked for expiry when a call starts, but not while it runs', async () => {
     const session = new Client(healthy, { env })
-    session.say({
+    session.sendMessage({
       logins: [{ login: 1, token: new Assertions(SECRET).token('ann') }],
       calls: [call(1, 1)],
     })
-    await answered(session, 1)
-    expect(session.asked[0]?.verified).toMatchObject({ user: 'ann' })
-    expect(session.asked[0]?.verified?.expires).toBeUndefined()
+    await waitForResponses(session, 1)
+    expect(session.calls[0]?.verified).toMatchObject({ user: 'ann' })
+    expect(session.calls[0]?.verified?.expires).toBeUndefined()
     await vi.advanceTimersByTimeAsync(601_000)
-    session.say({ calls: [call(2, 1)] })
-    await answered(session, 2)
+    session.sendMessage({ calls: [call(2, 1)] })
+    await waitForResponses(session, 2)
     expect(session.rejections()[1]).toBe('2: 16 etcdserver: invalid auth token')
   })
 })

@@ -53,9 +53,9 @@ let users = 0
 
 /** Opens a socket, by default for a new user. Returns the error's message, or null. */
 function open(sockets: ClientSockets, holder: SocketHolder | null, now: number): string | null {
-  const who = holder ?? { user: `user${users++}` }
-  const rejection = sockets.checkLimit(who, now)
-  if (rejection === null) sockets.accept(who)
+  const socketHolder = holder ?? { user: `user${users++}` }
+  const rejection = sockets.checkLimit(socketHolder, now)
+  if (rejection === null) sockets.accept(socketHolder)
   return rejection?.message ?? null
 }
 
@@ -107,14 +107,14 @@ it('a periodic recount finds sockets that vanished without a close event', () =>
 it('limits unauthenticated sockets per network, across restarts and separately from users', () => {
   const platform = new Platform()
   const sockets = incarnation(platform)
-  const far = { network: 'x'.repeat(2 * MAX_SOCKET_TAG_CHARS) }
-  for (let i = 0; i < MAX_NETWORK_SOCKETS; i++) expect(open(sockets, far, 0)).toBeNull()
-  for (const one of [sockets, incarnation(platform)]) {
-    expect(one.checkLimit(far, 0)).toMatchObject({
+  const longNetwork = { network: 'x'.repeat(2 * MAX_SOCKET_TAG_CHARS) }
+  for (let i = 0; i < MAX_NETWORK_SOCKETS; i++) expect(open(sockets, longNetwork, 0)).toBeNull()
+  for (const instance of [sockets, incarnation(platform)]) {
+    expect(instance.checkLimit(longNetwork, 0)).toMatchObject({
       code: 8,
       message: expect.stringContaining('from this network'),
     })
-    expect(one.checkLimit({ network: '203.0.113.5' }, 0)).toBeNull()
-    expect(one.checkLimit({ user: 'ann' }, 0)).toBeNull()
+    expect(instance.checkLimit({ network: '203.0.113.5' }, 0)).toBeNull()
+    expect(instance.checkLimit({ user: 'ann' }, 0)).toBeNull()
   }
 })

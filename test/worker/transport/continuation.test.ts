@@ -94,12 +94,12 @@ test('small responses still arrive when the caller has used up its share', async
 test.each([
   { call: { method: Method.RANGE }, unknown: false },
   { call: { method: Method.PUT, requestId: new Uint8Array(16) }, unknown: true },
-])('times out if no memory becomes available (unknown outcome: $unknown)', async (one) => {
+])('times out if no memory becomes available (unknown outcome: $unknown)', async (testCase) => {
   responseBytes = MiB
   useUpShare()
-  const response = send(one.call)
+  const response = send(testCase.call)
   await vi.advanceTimersByTimeAsync(RESPONSE_WAIT_MS + 100)
-  expect(await response).toMatchObject({ reason: 'tooManyRequests', unknown: one.unknown })
+  expect(await response).toMatchObject({ reason: 'tooManyRequests', unknown: testCase.unknown })
 })
 
 test('many large responses at once all arrive, although they exceed the caller’s share', async () => {
