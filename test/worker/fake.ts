@@ -305,7 +305,7 @@ export function edge(script: Script = healthy, socket = new FakeSocket()) {
     )
   const post = (path: string, body: BodyInit | object = {}, headers: Record<string, string> = {}) =>
     fetch(path, { method: 'POST', headers, ...bodyInit(body) })
-  return { app, asked: calls, watched: watches, socket, fetch, post }
+  return { app, calls, watches, socket, fetch, post }
 }
 
 function bodyInit(body: BodyInit | object): RequestInit {

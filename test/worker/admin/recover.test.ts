@@ -30,7 +30,7 @@ const isForced = (body: Uint8Array): boolean => quorate.member.RecoverRequest.de
 
 describe('recover', () => {
   it('calls the member in the path and reports what may have been lost', async () => {
-    const { post, asked } = edge(soleSurvivor)
+    const { post, calls } = edge(soleSurvivor)
     const response = await post('/clusters/shop/members/m2/recover', '')
     expect(response.status).toBe(200)
     const body = (await response.json()) as Record<string, unknown>
@@ -43,29 +43,29 @@ describe('recover', () => {
     })
     expect(body.warning).toMatch(/are lost/)
     const target = { cluster: 'shop', member: 'm2' }
-    expect(asked.map((call) => [call.method, call.target])).toEqual([
+    expect(calls.map((call) => [call.method, call.target])).toEqual([
       [Method.MEMBER_ADDRESSES, target],
       [Method.RECOVER, target],
     ])
-    expect(isForced(asked[1]?.body ?? new Uint8Array(0))).toBe(false)
+    expect(isForced(calls[1]?.body ?? new Uint8Array(0))).toBe(false)
   })
 
   it('forwards force and the token', async () => {
-    const { post, asked } = edge(soleSurvivor)
+    const { post, calls } = edge(soleSurvivor)
     expect(
       (await post('/members/m2/recover', { force: true }, { authorization: 'abc.1' })).status,
     ).toBe(200)
-    expect(isForced(asked[0]?.body ?? new Uint8Array(0))).toBe(true)
-    expect(asked[0]).toMatchObject({ token: 'abc.1' })
+    expect(isForced(calls[0]?.body ?? new Uint8Array(0))).toBe(true)
+    expect(calls[0]).toMatchObject({ token: 'abc.1' })
   })
 
   it.each(['{"force":1}', '{"force":true,"x":1}', '[]', '"x"', '{', '{"forced":true}'])(
     'rejects the body %s',
     async (body) => {
-      const { post, asked } = edge(soleSurvivor)
+      const { post, calls } = edge(soleSurvivor)
       const response = await post('/members/m2/recover', body)
       expect(response.status).toBe(400)
-      expect(asked).toEqual([])
+      expect(calls).toEqual([])
     },
   )
 
@@ -74,8 +74,8 @@ describe('recover', () => {
       ['m1', ['m1', 'm2', 'm3']],
       ['m2', ['m1', 'm2', 'm3']],
     ])
-    const { post, asked } = edge((call) => {
-      const { member } = asked.at(-1)?.target ?? {}
+    const { post, calls } = edge((call) => {
+      const { member } = calls.at(-1)?.target ?? {}
       const names = memberships.get(member ?? '')
       if (call.method !== Method.MEMBER_ADDRESSES) return recovered
       return names === undefined
@@ -89,7 +89,7 @@ describe('recover', () => {
         'quorate: cannot recover: the cluster still has a quorum (2 of 3 voters)',
       ),
     ])
-    expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
+    expect(calls.some(({ method }) => method === Method.RECOVER)).toBe(false)
     expect((await post('/members/m2/recover', { force: true })).status).toBe(200)
     // m1 has been removed, so the membership that it reports no longer includes it.
     memberships.set('m1', ['m2', 'm3'])
@@ -98,21 +98,21 @@ describe('recover', () => {
 
   it('fails if the member does not report the membership in time', async () => {
     const timeout = { code: 14, message: 'etcdserver: request timed out' }
-    const { post, asked } = edge(({ method }) =>
+    const { post, calls } = edge(({ method }) =>
       method === Method.MEMBER_ADDRESSES ? timeout : recovered,
     )
     expect((await post('/members/m2/recover', '')).status).toBeGreaterThan(500)
-    expect(asked.some(({ method }) => method === Method.RECOVER)).toBe(false)
+    expect(calls.some(({ method }) => method === Method.RECOVER)).toBe(false)
   })
 
   it('reveals the number of live voters only to callers who may recover', async () => {
     const { cluster, root, ann } = createAuthCluster()
     // This member cannot reach a quorum to confirm credentials.
     cluster.m2.partition()
-    const { post, asked } = edge(
+    const { post, calls } = edge(
       ({ method, body, token = '' }) =>
         cluster
-          .member(asked.at(-1)?.target.member ?? '')
+          .member(calls.at(-1)?.target.member ?? '')
           .tryCall({ method, body, token }) as CallResponse,
     )
     const responseText = async (headers = {}) =>
@@ -127,23 +127,23 @@ describe('recover', () => {
   })
 
   it('requires a member in the path and the POST method', async () => {
-    const { post, fetch, asked } = edge(soleSurvivor)
+    const { post, fetch, calls } = edge(soleSurvivor)
     for (const path of ['/recover', '/clusters/shop/recover'])
       expect((await post(path)).status).toBe(404)
     expect((await fetch('/members/m2/recover')).status).toBe(501)
-    expect(asked).toEqual([])
+    expect(calls).toEqual([])
   })
 
   it('requires the admin password if the deployment has one', async () => {
-    const { fetch, asked } = edge(soleSurvivor)
+    const { fetch, calls } = edge(soleSurvivor)
     const url = 'https://quorate.example/members/m2/recover'
     const recover = (headers: Record<string, string>) =>
       fetch(url, { method: 'POST', headers }, AUTH_REQUIRED)
     expect((await recover({})).status).toBe(401)
     expect((await recover({ authorization: `Basic ${btoa('root:wrong')}` })).status).toBe(401)
-    expect(asked).toEqual([])
+    expect(calls).toEqual([])
     expect((await recover(admin)).status).toBe(200)
-    expect(asked[1]).toMatchObject({ method: Method.RECOVER, authRequired: true })
-    expect(asked[1]?.token).toBeUndefined()
+    expect(calls[1]).toMatchObject({ method: Method.RECOVER, authRequired: true })
+    expect(calls[1]?.token).toBeUndefined()
   })
 })

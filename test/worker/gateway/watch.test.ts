@@ -120,19 +120,19 @@ describe('requests', () => {
     ['{"create_request":{"key":5}}', 'invalid value for bytes field key: 5'],
     ['{"create_request":', 'unexpected EOF'],
   ])('rejects a malformed first request: %s', async (body, message) => {
-    const { post, watched } = edge()
+    const { post, watches } = edge()
     const response = await post('/v3/watch', body)
     expect(response.status).toBe(400)
     const { error } = (await response.json()) as { error: { code: number; message: string } }
     expect(error.code).toBe(3)
     expect(error.message).toContain(message)
-    expect(watched).toEqual([])
+    expect(watches).toEqual([])
   })
 
   test('responds to an empty body with an empty stream', async () => {
-    const { post, watched } = edge()
+    const { post, watches } = edge()
     const response = await post('/v3/watch', '')
-    expect([response.status, await response.text(), watched.length]).toEqual([200, '', 0])
+    expect([response.status, await response.text(), watches.length]).toEqual([200, '', 0])
   })
 
   test.each(['xx', '{"create_request":{"key":5}}', '{"create_request":'])(
@@ -187,12 +187,12 @@ describe('requests', () => {
   })
 
   test('forwards the target, the leader requirement and the token', async () => {
-    const { post, watched } = edge()
+    const { post, watches } = edge()
     await post('/clusters/c/members/m2/v3/watch', CREATE, {
       'grpc-metadata-hasleader': 'true',
       authorization: 'Bearer t',
     })
-    expect(watched).toEqual([
+    expect(watches).toEqual([
       {
         target: { cluster: 'c', member: 'm2' },
         requireLeader: true,

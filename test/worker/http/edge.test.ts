@@ -66,7 +66,7 @@ describe('calls', () => {
     ],
     ['/v3/auth/role/revoke', { role: 'r', key: 'YQ==' }, Method.ROLE_REVOKE_PERMISSION, true],
   ])('%s makes one call to a member', async (path, body, method, write) => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     const response = await post(path, body)
     expect(response.status).toBe(200)
     expect(response.headers.get('grpc-metadata-content-type')).toBe('application/grpc')
@@ -74,27 +74,27 @@ describe('calls', () => {
     expect(json.header ?? json.result?.header).toEqual(HEADER_JSON)
     // The edge checks permission before it hashes a password, which takes an extra call.
     const hashed = method === Method.USER_ADD || method === Method.USER_CHANGE_PASSWORD
-    expect(asked.map((call) => call.method)).toEqual(
+    expect(calls.map((call) => call.method)).toEqual(
       hashed ? [Method.AUTH_ADMIT, method] : [method],
     )
-    if (hashed) asked.shift()
-    expect(asked).toHaveLength(1)
-    expect(asked[0]).toMatchObject({ method, minRevision: 0, timeoutMs: PROPOSAL_TIMEOUT_MS })
-    expect(asked[0]?.requestId?.length).toBe(write ? 16 : undefined)
-    expect(asked[0]?.clientAssignedId).toBeUndefined()
-    expect(asked[0]?.token).toBeUndefined()
+    if (hashed) calls.shift()
+    expect(calls).toHaveLength(1)
+    expect(calls[0]).toMatchObject({ method, minRevision: 0, timeoutMs: PROPOSAL_TIMEOUT_MS })
+    expect(calls[0]?.requestId?.length).toBe(write ? 16 : undefined)
+    expect(calls[0]?.clientAssignedId).toBeUndefined()
+    expect(calls[0]?.token).toBeUndefined()
   })
 
   it('gives every write a unique request ID', async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     for (let i = 0; i < 50; i++) await post('/v3/kv/put', { key: KEY })
-    expect(new Set(asked.map((a) => Buffer.from(a.requestId ?? []).toString('hex'))).size).toBe(50)
+    expect(new Set(calls.map((a) => Buffer.from(a.requestId ?? []).toString('hex'))).size).toBe(50)
   })
 
   it('forwards the fields of the request', async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     await post('/v3/kv/put', { key: KEY, value: b64('v'), lease: '-5', prevKv: true })
-    const { body } = asked[0] as ClientCall
+    const { body } = calls[0] as ClientCall
     expect(convert.decodePut(body)).toMatchObject({ lease: -5n, prevKv: true })
     expect(Buffer.from(convert.decodePut(body).value).toString()).toBe('v')
   })
@@ -141,17 +141,17 @@ describe('target selection', () => {
     ['/members/m2/v3beta/kv/range', { 'quorate-cluster': 'prod' }, 'prod', 'm2'],
     ['/clusters/prod/v3/kv/range', { 'quorate-cluster': 'prod' }, 'prod', null],
   ])('%s %j', async (path, headers, cluster, member) => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     expect((await post(path, { key: KEY }, headers)).status).toBe(200)
-    expect(asked[0]?.target).toEqual({ cluster, member })
+    expect(calls[0]?.target).toEqual({ cluster, member })
   })
 
   it.each(['/health', '/livez', '/readyz?verbose', '/livez/serializable_read'])(
     '%s checks the member named in the path',
     async (path) => {
-      const { fetch, asked } = edge()
+      const { fetch, calls } = edge()
       expect((await fetch(`/clusters/c1/members/m3${path}`)).status).toBe(200)
-      for (const { target } of asked) expect(target).toEqual({ cluster: 'c1', member: 'm3' })
+      for (const { target } of calls) expect(target).toEqual({ cluster: 'c1', member: 'm3' })
     },
   )
 
@@ -178,10 +178,10 @@ describe('target selection', () => {
     ['/v3/../peer', {}, 404],
     ['/v3/%2e%2e/peer', {}, 404],
   ])('%s %j reaches no member', async (path, headers, status) => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     const response = await post(path, { key: KEY }, headers)
     expect(response.status).toBe(status)
-    expect(asked).toEqual([])
+    expect(calls).toEqual([])
   })
 })
 
@@ -202,28 +202,28 @@ describe('headers', () => {
     [{ 'grpc-timeout': '' }, { timeoutMs: PROPOSAL_TIMEOUT_MS }],
     [{ 'quorate-request-id': '00112233445566778899aabbccddeeFF' }, { clientAssignedId: true }],
   ])('%j', async (headers, call) => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     expect((await post('/v3/kv/put', { key: KEY }, headers)).status).toBe(200)
-    expect(asked[0]).toMatchObject(call)
+    expect(calls[0]).toMatchObject(call)
   })
 
   it('applies Quorate-Request-Age only to a client-assigned request ID', async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     const age = { 'quorate-request-age': '3600000', 'grpc-timeout': '5S' }
     await post('/v3/kv/put', { key: KEY }, { ...age, 'quorate-request-id': 'ab'.repeat(16) })
     await post('/v3/kv/put', { key: KEY }, age)
-    const hours = asked.map(({ firstSentAt = 0 }) => (Date.now() - firstSentAt) / 3_600_000)
+    const hours = calls.map(({ firstSentAt = 0 }) => (Date.now() - firstSentAt) / 3_600_000)
     expect(hours.map(Math.round)).toEqual([1, 0])
   })
 
   it("uses the client's idempotency key as the request ID", async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     await post(
       '/v3/kv/put',
       { key: KEY },
       { 'quorate-request-id': '00112233445566778899aabbccddeeff' },
     )
-    expect(Buffer.from(asked[0]?.requestId ?? []).toString('hex')).toBe(
+    expect(Buffer.from(calls[0]?.requestId ?? []).toString('hex')).toBe(
       '00112233445566778899aabbccddeeff',
     )
   })
@@ -260,17 +260,17 @@ describe('headers', () => {
     [{ 'grpc-timeout': '-1S' }, 504, 'context deadline exceeded'],
     [{ authorization: 'x'.repeat(9000) }, 401, 'etcdserver: invalid auth token'],
   ])('rejects %j without calling a member', async (headers, status, message) => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     const response = await post('/v3/kv/put', { key: KEY }, headers)
     expect([response.status, ((await response.json()) as { message: string }).message]).toEqual([
       status,
       message,
     ])
-    expect(asked).toEqual([])
+    expect(calls).toEqual([])
   })
 })
 
-describe('refusals', () => {
+describe('errors', () => {
   it.each([
     [Code.Canceled, 499],
     [Code.Unknown, 500],
@@ -390,7 +390,7 @@ describe('size', () => {
   const largest = MAX_REQUEST_BYTES - 18 - 3 - 4
 
   it("matches etcd's limits to the byte", async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     expect(largest).toBe(1572839)
     expect((await post('/v3/kv/put', put(largest))).status).toBe(200)
     const over = await post('/v3/kv/put', put(largest + 1))
@@ -401,7 +401,7 @@ describe('size', () => {
     const beyond = await post('/v3/kv/put', put(2097146))
     const message = 'grpc: received message larger than max (2097153 vs. 2097152)'
     expect([beyond.status, await beyond.json()]).toMatchObject([429, { code: 8, message }])
-    expect(asked).toHaveLength(1)
+    expect(calls).toHaveLength(1)
   })
 
   it('does not apply the proposal limit to a read-only transaction', async () => {
@@ -414,7 +414,7 @@ describe('size', () => {
   })
 
   it('stops reading a body that exceeds the limit', async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     let sent = 0
     const endless = new ReadableStream<Uint8Array>({
       pull(controller) {
@@ -433,7 +433,7 @@ describe('size', () => {
     const more = 'grpc: received message larger than max (99999999 vs. 2861739)'
     expect([declared.status, await declared.json()]).toMatchObject([429, { message: more }])
     expect(MAX_JSON_BYTES).toBeGreaterThan((MAX_BODY_BYTES * 4) / 3)
-    expect(asked).toEqual([])
+    expect(calls).toEqual([])
   })
 
   it('bounds the memory of incomplete bodies, and releases it when they end', async () => {
@@ -466,7 +466,7 @@ describe('size', () => {
   })
 
   it('reassembles a chunked body and rejects a truncated one', async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     const json = JSON.stringify(put(5000))
     const chunks = (end: (c: ReadableStreamDefaultController) => void) => {
       let at = 0
@@ -486,7 +486,7 @@ describe('size', () => {
         )
       ).status,
     ).toBe(200)
-    expect(convert.decodePut((asked[0] as ClientCall).body).value).toHaveLength(5000)
+    expect(convert.decodePut((calls[0] as ClientCall).body).value).toHaveLength(5000)
     const truncated = await post(
       '/v3/kv/put',
       chunks((c) => c.error(new Error('gone'))),
@@ -495,7 +495,7 @@ describe('size', () => {
       400,
       { code: 3, message: 'unexpected EOF' },
     ])
-    expect(asked).toHaveLength(1)
+    expect(calls).toHaveLength(1)
   })
 })
 
@@ -520,13 +520,13 @@ describe('pages', () => {
   }
 
   it('streams consecutive pages as one response', async () => {
-    const { post, asked } = edge(respond)
+    const { post, calls } = edge(respond)
     const response = await post('/v3/kv/range', { key: KEY }, { authorization: 't' })
     const received = (await response.json()) as { kvs: { key: string; value: string }[] }
     expect(received).toMatchObject({ header: HEADER_JSON, more: true, count: '9000' })
     expect(Object.keys(received)).toEqual(['header', 'kvs', 'more', 'count'])
     expect(received.kvs.map((k) => k.key)).toEqual(kvs.map((k) => b64(k.key)))
-    expect(asked.map((a) => [a.method, a.token])).toEqual([
+    expect(calls.map((a) => [a.method, a.token])).toEqual([
       [Method.RANGE, 't'],
       [Method.NEXT, 't'],
       [Method.NEXT, 't'],
@@ -534,15 +534,15 @@ describe('pages', () => {
   })
 
   it('fetches pages only as the client reads, and stops when it disconnects', async () => {
-    const { post, asked } = edge(respond)
+    const { post, calls } = edge(respond)
     const response = await post('/v3/kv/range', { key: KEY })
     await pause(20)
-    expect(asked).toHaveLength(1)
+    expect(calls).toHaveLength(1)
     const reader = response.body?.getReader()
     await reader?.read()
     await reader?.cancel()
     await pause(20)
-    expect(asked.length).toBeLessThanOrEqual(2)
+    expect(calls.length).toBeLessThanOrEqual(2)
   })
 
   it.each([
@@ -567,7 +567,7 @@ describe('keepalive', () => {
     (await response.text()).split('\n').filter((line) => line !== '')
 
   it('sends one line for each request in the body', async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     const response = await post('/v3/lease/keepalive', '{"ID":"7"}\n{"ID":8}{}')
     expect(response.status).toBe(200)
     expect((await lines(response)).map((line) => JSON.parse(line))).toEqual([
@@ -575,7 +575,7 @@ describe('keepalive', () => {
       { result: { header: HEADER_JSON, ID: '8', TTL: '60' } },
       { result: { header: HEADER_JSON, TTL: '60' } },
     ])
-    expect(asked).toHaveLength(1)
+    expect(calls).toHaveLength(1)
   })
 
   it('responds to an empty body with an empty stream', async () => {
@@ -599,7 +599,7 @@ describe('keepalive with a streaming body', () => {
   const CHUNKS = ['{"ID":1}', '{"I', 'D":2}{"ID":3', '}']
 
   it('renews each lease and responds as soon as its request arrives', async () => {
-    const { post, asked } = edge()
+    const { post, calls } = edge()
     let control: ReadableStreamDefaultController<Uint8Array> | undefined
     const body = new ReadableStream<Uint8Array>({
       start: (controller) => {
@@ -612,9 +612,9 @@ describe('keepalive with a streaming body', () => {
     const reader = response.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>
     const line = async (): Promise<string> =>
       JSON.parse(new TextDecoder().decode((await reader.read()).value)).result.ID
-    expect([await line(), asked.length]).toEqual(['1', 1])
+    expect([await line(), calls.length]).toEqual(['1', 1])
     for (const chunk of CHUNKS.slice(1)) write(chunk)
-    expect([await line(), await line(), asked.length]).toEqual(['2', '3', 3])
+    expect([await line(), await line(), calls.length]).toEqual(['2', '3', 3])
     control?.close()
     expect((await reader.read()).done).toBe(true)
   })
@@ -654,7 +654,7 @@ describe('keepalive over WebSocket', () => {
         return pause(50)
       },
     }
-    return { socket, said: received, asked }
+    return { socket, said: received, calls }
   }
   const result = (ID: string) => ({ result: { header: HEADER_JSON, ID, TTL: '60' } })
 
@@ -695,7 +695,7 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('sends an error, closes the socket and makes no more calls after a malformed request', async () => {
-    const { socket, said: received, asked } = open()
+    const { socket, said: received, calls } = open()
     socket.message('{"ID":1}')
     socket.message('{"ID":"x"}')
     await socket.message('{"ID":2}')
@@ -714,7 +714,7 @@ describe('keepalive over WebSocket', () => {
       },
       [1008, message.slice(0, 40)],
     ])
-    expect(asked).toHaveLength(1)
+    expect(calls).toHaveLength(1)
   })
 
   it('closes the socket if requests arrive faster than they complete', async () => {
@@ -728,10 +728,10 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('makes no more calls after the client disconnects', async () => {
-    const { socket, said: received, asked } = open()
+    const { socket, said: received, calls } = open()
     socket.end()
     await socket.message('{"ID":1}')
-    expect([received, asked]).toEqual([[[1008, 'context canceled']], []])
+    expect([received, calls]).toEqual([[[1008, 'context canceled']], []])
   })
 
   it.each([

@@ -9,9 +9,9 @@ export type HeaderCase = readonly [
   message: string,
 ]
 
-// Not here: one header with a comma and a space in it, which the platform shows as two (etcd: 401);
-// a name of nothing (`Grpc-Metadata-`) and `Grpc-Metadata-Connection`, at which the client within
-// etcd's gateway breaks down (500). biome-ignore format: one case, one line
+// Omitted cases: a header value that contains ", ", which the platform cannot distinguish from two
+// headers (etcd returns 401), and the names `Grpc-Metadata-` and `Grpc-Metadata-Connection`, which
+// break the gRPC client inside etcd's gateway (500).
 export const HEADERS: readonly HeaderCase[] = [
   [[], 400, 3, 'etcdserver: user name is empty'],
   [[['Authorization', '$T']], 200, 0, ''],

@@ -196,29 +196,29 @@ describe('a call with a client certificate', () => {
     env: Record<string, string> = ON,
     cf: unknown = GOOD,
   ) => {
-    const { app, asked } = edge()
+    const { app, calls } = edge()
     const request = new Request(url, { method: 'POST', headers, body: '{"key":"YQ=="}' })
     Object.defineProperty(request, 'cf', { value: cf })
     const response = await app.fetch(request, { QUORATE_ROOT_PASSWORD: 'opensesame', ...env })
     return {
       status: response.status,
-      asked: asked[0],
+      memberCall: calls[0],
       message: ((await response.json()) as { message?: string }).message,
     }
   }
   const URL = 'https://quorate.example/v3/kv/range'
 
   it("runs as the certificate's user at the current auth revision", async () => {
-    const { status, asked } = await call(URL)
+    const { status, memberCall } = await call(URL)
     expect(status).toBe(200)
-    expect(asked).toMatchObject({ verified: { user: 'app', revision: 0 }, authRequired: true })
-    expect(asked?.token).toBeUndefined()
+    expect(memberCall).toMatchObject({ verified: { user: 'app', revision: 0 }, authRequired: true })
+    expect(memberCall?.token).toBeUndefined()
   })
 
   it('uses the token instead if there is one, valid or not, as etcd does', async () => {
-    const { asked } = await call(URL, { authorization: 'abcdefghijklmnop.1' })
-    expect(asked).toMatchObject({ token: 'abcdefghijklmnop.1' })
-    expect(asked?.verified).toBeUndefined()
+    const { memberCall } = await call(URL, { authorization: 'abcdefghijklmnop.1' })
+    expect(memberCall).toMatchObject({ token: 'abcdefghijklmnop.1' })
+    expect(memberCall?.verified).toBeUndefined()
   })
 
   it.each<[string, string, Record<string, string>, Record<string, string>, unknown]>([
@@ -270,7 +270,7 @@ describe('a call with a client certificate', () => {
   })
 
   it('is authenticated if the request is same-origin', async () => {
-    expect((await call(URL, { origin: 'https://quorate.example' })).asked).toMatchObject({
+    expect((await call(URL, { origin: 'https://quorate.example' })).memberCall).toMatchObject({
       verified: { user: 'app' },
     })
   })
@@ -282,7 +282,7 @@ describe('a call with a client certificate', () => {
         message: 'etcdserver: user name is empty',
       })
       const open = await call(`${host}/v3/kv/range`, {}, { ...ON, QUORATE_ROOT_PASSWORD: '' })
-      expect([open.status, open.asked?.verified]).toEqual([200, undefined])
+      expect([open.status, open.memberCall?.verified]).toEqual([200, undefined])
     }
   })
 })
@@ -337,7 +337,7 @@ describe("the gRPC proxy's certificate assertion", () => {
   })
 
   it('is treated like a certificate that Cloudflare verified, even on loopback', async () => {
-    const { app, asked } = edge()
+    const { app, calls } = edge()
     const statusWith = async (token: string) => {
       const headers = { authorization: token }
       const request = new Request('http://127.0.0.1/v3/kv/range', {
@@ -348,7 +348,7 @@ describe("the gRPC proxy's certificate assertion", () => {
       return (await app.fetch(request, { ...env, QUORATE_ROOT_PASSWORD: 'opensesame' })).status
     }
     expect(await statusWith(assertion())).toBe(200)
-    expect(asked[0]).toMatchObject({ verified: { user: 'ann', revision: 0 }, authRequired: true })
+    expect(calls[0]).toMatchObject({ verified: { user: 'ann', revision: 0 }, authRequired: true })
     expect(await statusWith(assertion('y'.repeat(32)))).toBe(401)
     // A certificate without a common name.
     expect(await statusWith(new Assertions(SECRET).token(''))).toBe(400)

@@ -105,7 +105,7 @@ describe('a deployment with no access configured rejects remote requests', () =>
       { QUORATE_OPEN: 'TRUE' },
       { QUORATE_OPEN: '1' },
     ]) {
-      const { fetch, asked } = edge()
+      const { fetch, calls } = edge()
       const response = await fetch(
         `https://quorate.example.workers.dev${path}`,
         { method, headers },
@@ -117,7 +117,7 @@ describe('a deployment with no access configured rejects remote requests', () =>
           code: 7,
           message: expect.stringContaining('QUORATE_OPEN'),
         })
-      expect(asked).toEqual([])
+      expect(calls).toEqual([])
     }
   })
 
@@ -136,14 +136,14 @@ describe('a local cluster and requests from web pages', () => {
     headers: Record<string, string>,
     { url = LOCAL, method = 'POST', path = '/v3/kv/put', env = {} } = {},
   ) => {
-    const { fetch, asked } = edge()
+    const { fetch, calls } = edge()
     const body = method === 'POST' ? '{"key":"YQ=="}' : undefined
     const response = await fetch(
       `${url}${path}`,
       { method, headers, ...(body === undefined ? {} : { body }) },
       env,
     )
-    return { status: response.status, asked: asked.length, response }
+    return { status: response.status, callCount: calls.length, response }
   }
   const foreign = [
     'https://evil.example',
@@ -168,8 +168,11 @@ describe('a local cluster and requests from web pages', () => {
   ]
   it.each(foreign)('rejects requests from the origin %j', async (origin) => {
     for (const [method, path, extraHeaders] of requests) {
-      const { status, asked, response } = await send({ origin, ...extraHeaders }, { method, path })
-      expect([path, status, asked]).toEqual([path, 403, 0])
+      const { status, callCount, response } = await send(
+        { origin, ...extraHeaders },
+        { method, path },
+      )
+      expect([path, status, callCount]).toEqual([path, 403, 0])
       expect(await response.json()).toMatchObject({
         code: 7,
         message: expect.stringContaining('QUORATE_OPEN'),
@@ -199,8 +202,8 @@ describe('a local cluster and requests from web pages', () => {
       'http://0.0.0.0:2379',
     ]) {
       for (const origin of [url, 'http://localhost', undefined]) {
-        const { status, asked } = await send(origin === undefined ? {} : { origin }, { url })
-        expect([url, origin, status, asked]).toEqual([url, origin, 403, 0])
+        const { status, callCount } = await send(origin === undefined ? {} : { origin }, { url })
+        expect([url, origin, status, callCount]).toEqual([url, origin, 403, 0])
       }
     }
   })
@@ -226,8 +229,8 @@ describe('a local cluster and requests from web pages', () => {
     ['X-Forwarded-Host', { 'x-forwarded-host': 'app.example' }],
   ])('rejects a request that was proxied for a remote client: %s', async (_, headers) => {
     for (const [method, path] of requests) {
-      const { status, asked, response } = await send(headers, { method, path })
-      expect([path, status, asked]).toEqual([path, 403, 0])
+      const { status, callCount, response } = await send(headers, { method, path })
+      expect([path, status, callCount]).toEqual([path, 403, 0])
       expect(await response.json()).toMatchObject({
         code: 7,
         message: expect.stringContaining('QUORATE_ROOT_PASSWORD'),
@@ -297,7 +300,7 @@ describe('a local cluster and requests from web pages', () => {
       extraHeaders: Record<string, string> = {},
       env = {},
     ) => {
-      const { app, asked } = edge()
+      const { app, calls } = edge()
       const headers = {
         'cf-connecting-ip': '127.0.0.1',
         ...(agent === '' ? {} : { 'user-agent': agent }),
@@ -312,7 +315,7 @@ describe('a local cluster and requests from web pages', () => {
         status: response.status,
         location: response.headers.get('location'),
         text: await response.text(),
-        asked: asked.length,
+        callCount: calls.length,
       }
     }
 
@@ -328,7 +331,7 @@ describe('a local cluster and requests from web pages', () => {
         for (const path of ['/snapshot', '/metrics', '/clusters', '/version']) {
           expect(await get(LOCAL + path, agent, encodings, extraHeaders)).toMatchObject({
             status: 403,
-            asked: 0,
+            callCount: 0,
           })
         }
       },
@@ -361,8 +364,8 @@ describe('a local cluster and requests from web pages', () => {
       'redirects %j, whose encodings %s resemble a browser, to localhost with a secret',
       async (agent, encodings, extraHeaders) => {
         const url = `${LOCAL}/health?serializable=true`
-        const { status, location, text, asked } = await get(url, agent, encodings, extraHeaders)
-        expect([status, text, asked]).toEqual([307, '', 0])
+        const { status, location, text, callCount } = await get(url, agent, encodings, extraHeaders)
+        expect([status, text, callCount]).toEqual([307, '', 0])
         expect(location).toMatch(
           /^http:\/\/localhost:2379\/health\?serializable=true&quorate-here=[0-9a-f]{32}$/,
         )
@@ -376,14 +379,14 @@ describe('a local cluster and requests from web pages', () => {
           status: 307,
           location,
           text: '',
-          asked: 0,
+          callCount: 0,
         })
         // A page that follows the redirect reveals its origin.
         const followed = await get(String(location), agent, encodings, {
           ...extraHeaders,
           origin: 'http://page.example:2379',
         })
-        expect(followed).toMatchObject({ status: 403, asked: 0 })
+        expect(followed).toMatchObject({ status: 403, callCount: 0 })
       },
     )
 

@@ -119,10 +119,10 @@ describe('each change logs one audit line', () => {
     ['/v3/auth/status', {}],
     ['/v3/cluster/member/list', {}],
   ])("%s %j is not audited and does not request the caller's identity", async (path, body) => {
-    const { post, asked } = edge(auditingMember())
+    const { post, calls } = edge(auditingMember())
     await post(path, body)
     expect(audits()).toEqual([])
-    expect(asked[0]?.audited).toBeUndefined()
+    expect(calls[0]?.audited).toBeUndefined()
   })
 })
 

@@ -39,10 +39,10 @@ function lockClient({ d }: LockQueue) {
    * Starts a call that may block. The client is remote by default. With `loopback`, it is local,
    * and the edge probes whether it is still connected.
    */
-  const begin = (
+  const start = (
     path: string,
     body: object,
-    { laptop = false, headers = {} as Record<string, string> } = {},
+    { loopback = false, headers = {} as Record<string, string> } = {},
   ) => {
     const caller = new AbortController()
     callers.push(caller)
@@ -56,20 +56,20 @@ function lockClient({ d }: LockQueue) {
         return (await call.response?.text()) ?? ''
       },
     }
-    call.done = d.fetch((laptop ? LOCAL_ORIGIN : REMOTE_ORIGIN) + path, init).then((response) => {
+    call.done = d.fetch((loopback ? LOCAL_ORIGIN : REMOTE_ORIGIN) + path, init).then((response) => {
       call.response = response
     })
     return call
   }
-  const ask = async (path: string, body: object) => {
-    const call = begin(path, body)
+  const send = async (path: string, body: object) => {
+    const call = start(path, body)
     await call.done
     return {
       status: call.response?.status,
       body: (await call.response?.json()) as Record<string, unknown>,
     }
   }
-  return { asked: d.calls, begin, ask }
+  return { memberCalls: d.calls, start, send }
 }
 
 const lockRequest = (lease: number, name = 'l') => ({ name: b64(name), lease: String(lease) })
@@ -77,35 +77,38 @@ const lockRequest = (lease: number, name = 'l') => ({ name: b64(name), lease: St
 describe('lock', () => {
   test('acquires a free or already owned lock with one transaction', async () => {
     const queue = new LockQueue()
-    const { ask, asked } = lockClient(queue)
+    const { send, memberCalls } = lockClient(queue)
     const expected = {
       status: 200,
       body: { header: expect.objectContaining({ revision: '2' }), key: b64('l/1') },
     }
-    expect(await ask('/v3/lock/lock', lockRequest(1))).toEqual(expected)
-    expect(await ask('/v3/lock/lock', lockRequest(1))).toEqual(expected)
-    expect(asked.map((call) => call.method)).toEqual([Method.TXN, Method.TXN])
+    expect(await send('/v3/lock/lock', lockRequest(1))).toEqual(expected)
+    expect(await send('/v3/lock/lock', lockRequest(1))).toEqual(expected)
+    expect(memberCalls.map((call) => call.method)).toEqual([Method.TXN, Method.TXN])
     expect(queue.order).toEqual(['l/1'])
   })
 
   test('grants a 60-second lease if the request has none', async () => {
     const queue = new LockQueue()
-    const { ask, asked } = lockClient(queue)
-    const { body } = await ask('/v3/lock/lock', { name: b64('l') })
+    const { send, memberCalls } = lockClient(queue)
+    const { body } = await send('/v3/lock/lock', { name: b64('l') })
     const { kvs } = await queue.d.ok('/v3/kv/range', { key: body.key })
     const [{ lease }] = kvs as [{ lease: string }]
     expect(body.key).toBe(b64(`l/${BigInt(lease).toString(16)}`))
-    expect(asked[0]).toMatchObject({ method: Method.LEASE_GRANT, body: new Uint8Array([8, 60]) })
+    expect(memberCalls[0]).toMatchObject({
+      method: Method.LEASE_GRANT,
+      body: new Uint8Array([8, 60]),
+    })
   })
 
   test("each waiter watches only its predecessor's key, and waiters acquire in order", async () => {
     const queue = new LockQueue()
-    const { begin, ask } = lockClient(queue)
-    await ask('/v3/lock/lock', lockRequest(1))
-    const [b, c] = [begin('/v3/lock/lock', lockRequest(2)), begin('/v3/lock/lock', lockRequest(3))]
+    const { start, send } = lockClient(queue)
+    await send('/v3/lock/lock', lockRequest(1))
+    const [b, c] = [start('/v3/lock/lock', lockRequest(2)), start('/v3/lock/lock', lockRequest(3))]
     await settled()
     expect(queue.d.sockets.map((s) => watchParams(s).key)).toEqual(['l/1', 'l/2'])
-    expect(await ask('/v3/lock/unlock', { key: b64('l/1') })).toMatchObject({
+    expect(await send('/v3/lock/unlock', { key: b64('l/1') })).toMatchObject({
       status: 200,
       body: { header: { revision: '5' } },
     })
@@ -120,9 +123,9 @@ describe('lock', () => {
 
   test('a waiter that leaves the middle of the queue does not let the next one skip ahead', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = lockClient(queue)
-    await ask('/v3/lock/lock', lockRequest(1))
-    const [b, c] = [begin('/v3/lock/lock', lockRequest(2)), begin('/v3/lock/lock', lockRequest(3))]
+    const { start, send } = lockClient(queue)
+    await send('/v3/lock/lock', lockRequest(1))
+    const [b, c] = [start('/v3/lock/lock', lockRequest(2)), start('/v3/lock/lock', lockRequest(3))]
     await settled()
     b.caller.abort()
     await settled()
@@ -136,9 +139,9 @@ describe('lock', () => {
 
   test('reopens a broken watch at the same revision and misses no event', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = lockClient(queue)
-    await ask('/v3/lock/lock', lockRequest(1))
-    const b = begin('/v3/lock/lock', lockRequest(2))
+    const { start, send } = lockClient(queue)
+    await send('/v3/lock/lock', lockRequest(1))
+    const b = start('/v3/lock/lock', lockRequest(2))
     await settled()
     const [first] = queue.d.sockets
     first?.disconnect()
@@ -151,9 +154,9 @@ describe('lock', () => {
   test('watches only at members that have a leader, and retries until one does', async () => {
     const queue = new LockQueue()
     const watch = vi.spyOn(queue.d.ports, 'watch')
-    const { begin, ask } = lockClient(queue)
-    await ask('/v3/lock/lock', lockRequest(1))
-    const b = begin('/v3/lock/lock', lockRequest(2))
+    const { start, send } = lockClient(queue)
+    await send('/v3/lock/lock', lockRequest(1))
+    const b = start('/v3/lock/lock', lockRequest(2))
     await settled()
     watch.mockRejectedValueOnce(Errors.noLeader()).mockRejectedValueOnce(Errors.noLeader())
     const [first] = queue.d.sockets
@@ -169,14 +172,14 @@ describe('lock', () => {
     const queue = new LockQueue()
     queue.put('l/1')
     queue.put('l/2')
-    const { begin } = lockClient(queue)
+    const { start } = lockClient(queue)
     const { watch } = queue.d.ports
     queue.d.ports.watch = (...request) => {
       queue.m1.put('0')
       queue.m1.compact(queue.m1.put('0'))
       return watch(...request)
     }
-    const b = begin('/v3/lock/lock', lockRequest(3))
+    const b = start('/v3/lock/lock', lockRequest(3))
     await settled()
     queue.delete('l/2')
     await settled()
@@ -188,9 +191,9 @@ describe('lock', () => {
 
   test('a waiter that times out leaves no key or watch behind', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = lockClient(queue)
-    await ask('/v3/lock/lock', lockRequest(1))
-    const b = begin('/v3/lock/lock', lockRequest(2), { headers: { 'grpc-timeout': '50m' } })
+    const { start, send } = lockClient(queue)
+    await send('/v3/lock/lock', lockRequest(1))
+    const b = start('/v3/lock/lock', lockRequest(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
     expect([b.response?.status, await b.response?.json()]).toMatchObject([
       504,
@@ -203,9 +206,9 @@ describe('lock', () => {
 
   test("fails if the waiter's key was deleted before its turn", async () => {
     const queue = new LockQueue()
-    const { begin, ask } = lockClient(queue)
-    await ask('/v3/lock/lock', lockRequest(1))
-    const b = begin('/v3/lock/lock', lockRequest(2))
+    const { start, send } = lockClient(queue)
+    await send('/v3/lock/lock', lockRequest(1))
+    const b = start('/v3/lock/lock', lockRequest(2))
     await settled()
     queue.delete('l/2')
     queue.delete('l/1')
@@ -236,7 +239,7 @@ describe('lock', () => {
       'etcdserver: key is not provided',
     ],
   ])('rejects %s %j with code %i: %s', async (path, body, code, message) => {
-    expect(await lockClient(new LockQueue()).ask(path, body)).toMatchObject({
+    expect(await lockClient(new LockQueue()).send(path, body)).toMatchObject({
       status: 500,
       body: { code, message },
     })
@@ -277,12 +280,12 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
   const isTxn = ({ method }: ClientCall): boolean => method === Method.TXN
   const isRange = ({ method }: ClientCall): boolean => method === Method.RANGE
 
-  test.each([{ laptop: false }, { laptop: true }])(
+  test.each([{ loopback: false }, { loopback: true }])(
     'leaves no key if it disconnects while its enqueue is in flight: %j',
     async (options) => {
       const queue = new LockQueue()
-      const { begin, held, release } = slowLockClient(queue, isTxn)
-      const b = begin(path, requestFor(2), options)
+      const { start, held, release } = slowLockClient(queue, isTxn)
+      const b = start(path, requestFor(2), options)
       await settled()
       expect([queue.order, held.length]).toEqual([['l/2'], 1])
       b.caller.abort()
@@ -298,8 +301,8 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
   test('leaves no key if it disconnects while waiting', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
-    const { begin } = lockClient(queue)
-    const b = begin(path, requestFor(2))
+    const { start } = lockClient(queue)
+    const b = start(path, requestFor(2))
     await settled()
     b.caller.abort()
     await settled()
@@ -310,8 +313,8 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
     const queue = new LockQueue()
     queue.put('l/1')
     let hold = false
-    const { begin, release } = slowLockClient(queue, (call) => hold && isRange(call))
-    const b = begin(path, requestFor(2))
+    const { start, release } = slowLockClient(queue, (call) => hold && isRange(call))
+    const b = start(path, requestFor(2))
     await settled()
     hold = true
     queue.delete('l/1')
@@ -327,8 +330,8 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
     async (how) => {
       const queue = new LockQueue()
       queue.put('l/1')
-      const { begin } = lockClient(queue)
-      const b = begin(path, requestFor(2), { laptop: true })
+      const { start } = lockClient(queue)
+      const b = start(path, requestFor(2), { loopback: true })
       await settled()
       queue.delete('l/1')
       await b.done
@@ -343,8 +346,8 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
 
   test('leaves no key if it disconnects before the response to an uncontended call', async () => {
     const queue = new LockQueue()
-    const { begin } = lockClient(queue)
-    const b = begin(path, requestFor(2), { laptop: true })
+    const { start } = lockClient(queue)
+    const b = start(path, requestFor(2), { loopback: true })
     await b.done
     await (await readFirstChunk(b)).reader.cancel()
     await settled()
@@ -353,8 +356,8 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
 
   test('keeps its key if it disconnects after the response', async () => {
     const queue = new LockQueue()
-    const { begin } = lockClient(queue)
-    const b = begin(path, requestFor(2), { laptop: true })
+    const { start } = lockClient(queue)
+    const b = start(path, requestFor(2), { loopback: true })
     await b.done
     const { reader, first } = await readFirstChunk(b)
     const last = await reader.read()
@@ -369,9 +372,9 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
 
   test('keeps a key that it already held if it aborts a repeated call', async () => {
     const queue = new LockQueue()
-    const { begin } = lockClient(queue)
-    await begin(path, requestFor(1)).text()
-    const again = begin(path, requestFor(1))
+    const { start } = lockClient(queue)
+    await start(path, requestFor(1)).text()
+    const again = start(path, requestFor(1))
     again.caller.abort()
     await settled()
     expect(queue.order).toEqual(['l/1'])
@@ -382,10 +385,10 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
     for (const late of [false, true]) {
       const queue = new LockQueue()
       queue.put('l/1')
-      const { begin } = lockClient(queue)
+      const { start } = lockClient(queue)
       const [first, second] = [
-        begin(path, requestFor(2), { laptop: true }),
-        begin(path, requestFor(2), { laptop: true }),
+        start(path, requestFor(2), { loopback: true }),
+        start(path, requestFor(2), { loopback: true }),
       ]
       await settled()
       if (!late) first.caller.abort()
@@ -403,11 +406,11 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
     const before = trackedKeyCount()
     const queue = new LockQueue()
     queue.put('l/1')
-    const { begin, ask } = lockClient(queue)
-    const abandoned = begin(path, requestFor(2))
+    const { start, send } = lockClient(queue)
+    const abandoned = start(path, requestFor(2))
     await settled()
     queue.delete('l/2')
-    const remaining = begin(path, requestFor(2))
+    const remaining = start(path, requestFor(2))
     await settled()
     abandoned.caller.abort()
     await settled()
@@ -415,7 +418,7 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
     expect(JSON.parse(await remaining.text())).toMatchObject({ header: {} })
     await settled()
     expect(trackedKeyCount()).toBe(before)
-    const again = await Promise.race([ask(path, requestFor(2)), pause(2 * WATCH_RETRY_MS)])
+    const again = await Promise.race([send(path, requestFor(2)), pause(2 * WATCH_RETRY_MS)])
     expect(again).toMatchObject({ status: 200 })
     expect(queue.order).toEqual(['l/2'])
   })
@@ -423,9 +426,9 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
   test('has its oldest calls evicted if too many wait with the same lease', async () => {
     const queue = new LockQueue()
     queue.put('l/1')
-    const { begin } = lockClient(queue)
+    const { start } = lockClient(queue)
     const calls = Array.from({ length: MAX_LOCK_CALLS_PER_LEASE + 3 }, () =>
-      begin(path, requestFor(2), { laptop: true }),
+      start(path, requestFor(2), { loopback: true }),
     )
     await pause(LOCK_CALLS_CHECK_MS + 500)
     const evicted = [500, 500, 500]
@@ -450,16 +453,16 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
     const queue = new LockQueue()
     queue.put('l/1')
     let hold = false
-    const { begin, asked, release } = slowLockClient(queue, (call) => hold && isTxn(call))
-    const first = begin(path, requestFor(2))
+    const { start, memberCalls, release } = slowLockClient(queue, (call) => hold && isTxn(call))
+    const first = start(path, requestFor(2))
     await settled()
     hold = true
     first.caller.abort()
     await settled()
-    const callCount = asked.length
-    const second = begin(path, requestFor(2))
+    const callCount = memberCalls.length
+    const second = start(path, requestFor(2))
     await settled()
-    expect(asked, 'the second call must wait').toHaveLength(callCount)
+    expect(memberCalls, 'the second call must wait').toHaveLength(callCount)
     hold = false
     release()
     await pause(2 * WATCH_RETRY_MS)
@@ -470,8 +473,8 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
 
   test('gets a timely error and leaves no key if the deadline passes during its enqueue', async () => {
     const queue = new LockQueue()
-    const { begin, release } = slowLockClient(queue, isTxn)
-    const b = begin(path, requestFor(2), { headers: { 'grpc-timeout': '50m' } })
+    const { start, release } = slowLockClient(queue, isTxn)
+    const b = start(path, requestFor(2), { headers: { 'grpc-timeout': '50m' } })
     await b.done
     expect([b.response?.status, await b.response?.json()]).toMatchObject([
       504,
@@ -486,29 +489,29 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
 
   test('leaves no key if the outcome of its enqueue is unknown', async () => {
     const queue = new LockQueue()
-    const { begin, asked } = lockClient(queue)
+    const { start, memberCalls } = lockClient(queue)
     queue.d.intercept = async (call, route) => {
       const done = await route()
-      return call === asked[0] ? { ...Errors.timeout().fields, unknown: true } : done
+      return call === memberCalls[0] ? { ...Errors.timeout().fields, unknown: true } : done
     }
-    const b = begin(path, requestFor(2))
+    const b = start(path, requestFor(2))
     await b.done
     expect([b.response?.status, await b.response?.json()]).toMatchObject([
       500,
       { message: 'etcdserver: request timed out' },
     ])
     await settled()
-    expect(asked.map(({ retry }) => retry ?? false)).toEqual([false, true, false])
+    expect(memberCalls.map(({ retry }) => retry ?? false)).toEqual([false, true, false])
     expect(queue.order).toEqual([])
   })
 
-  test.each([{ laptop: false }, { laptop: true }])(
+  test.each([{ loopback: false }, { loopback: true }])(
     'gets an error as the HTTP status, however long it has waited: %j',
     async (options) => {
       const queue = new LockQueue()
       queue.put('l/1')
-      const { begin } = lockClient(queue)
-      const b = begin(path, requestFor(2), { ...options, headers: { 'grpc-timeout': '3S' } })
+      const { start } = lockClient(queue)
+      const b = start(path, requestFor(2), { ...options, headers: { 'grpc-timeout': '3S' } })
       await pause(2500)
       expect(b.response, 'no headers are sent before the result is known').toBe(null)
       await b.done
@@ -520,22 +523,25 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
 
 test("proclaim, resign and unlock use the client's idempotency key", async () => {
   const queue = new LockQueue()
-  const { asked, begin, ask } = lockClient(queue)
-  const { body } = await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
-  await ask('/v3/lock/lock', lockRequest(1))
+  const { memberCalls, start, send } = lockClient(queue)
+  const { body } = await send('/v3/election/campaign', {
+    ...lockRequest(1, 'e'),
+    value: b64('one'),
+  })
+  await send('/v3/lock/lock', lockRequest(1))
   const name = 'ab'.repeat(16)
   for (const [path, request] of [
     ['/v3/election/proclaim', { leader: body.leader, value: b64('uno') }],
     ['/v3/election/resign', { leader: body.leader }],
     ['/v3/lock/unlock', { key: b64('l/1') }],
   ] as const) {
-    await begin(path, request, { headers: { 'quorate-request-id': name } }).done
-    const { clientAssignedId, requestId = '' } = asked.at(-1) ?? {}
+    await start(path, request, { headers: { 'quorate-request-id': name } }).done
+    const { clientAssignedId, requestId = '' } = memberCalls.at(-1) ?? {}
     expect([clientAssignedId, Buffer.from(requestId).toString('hex')], path).toEqual([true, name])
   }
   // The lease grant for a lock is a separate write, so neither write uses the key.
-  await begin('/v3/lock/lock', { name: b64('l') }, { headers: { 'quorate-request-id': name } }).done
-  expect(asked.slice(-2).map(({ clientAssignedId }) => clientAssignedId)).toEqual([
+  await start('/v3/lock/lock', { name: b64('l') }, { headers: { 'quorate-request-id': name } }).done
+  expect(memberCalls.slice(-2).map(({ clientAssignedId }) => clientAssignedId)).toEqual([
     undefined,
     undefined,
   ])
@@ -544,26 +550,28 @@ test("proclaim, resign and unlock use the client's idempotency key", async () =>
 describe('election', () => {
   test('a candidate leads once its predecessors are gone, with the header of its enqueue', async () => {
     const queue = new LockQueue()
-    const { begin, ask } = lockClient(queue)
-    const first = await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
+    const { start, send } = lockClient(queue)
+    const first = await send('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
     const leader = { name: b64('e'), key: b64('e/1'), rev: '2', lease: '1' }
     expect(first.body).toMatchObject({ header: { revision: '2' }, leader })
-    const second = begin('/v3/election/campaign', { ...lockRequest(2, 'e'), value: b64('two') })
+    const second = start('/v3/election/campaign', { ...lockRequest(2, 'e'), value: b64('two') })
     await settled()
-    expect((await ask('/v3/election/proclaim', { leader, value: b64('uno') })).body).toMatchObject({
-      header: { revision: '4' },
-    })
-    expect((await ask('/v3/election/leader', { name: b64('e') })).body).toMatchObject({
+    expect((await send('/v3/election/proclaim', { leader, value: b64('uno') })).body).toMatchObject(
+      {
+        header: { revision: '4' },
+      },
+    )
+    expect((await send('/v3/election/leader', { name: b64('e') })).body).toMatchObject({
       kv: { value: b64('uno'), lease: '1' },
     })
-    expect((await ask('/v3/election/resign', { leader })).status).toBe(200)
+    expect((await send('/v3/election/resign', { leader })).status).toBe(200)
     await second.done
     expect(await second.response?.json()).toMatchObject({
       header: { revision: '3' },
       leader: { rev: '3', lease: '2' },
     })
     expect(
-      (await ask('/v3/election/resign', { leader })).status,
+      (await send('/v3/election/resign', { leader })).status,
       'resigning twice is not an error',
     ).toBe(200)
     expect(queue.order).toEqual(['e/2'])
@@ -571,20 +579,20 @@ describe('election', () => {
 
   test('a repeated campaign updates the value only if it differs', async () => {
     const queue = new LockQueue()
-    const { ask } = lockClient(queue)
-    await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
-    await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
+    const { send } = lockClient(queue)
+    await send('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
+    await send('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('one') })
     expect(queue.m1.inspection?.revision).toBe(2)
-    await ask('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('other') })
-    expect((await ask('/v3/election/leader', { name: b64('e') })).body).toMatchObject({
+    await send('/v3/election/campaign', { ...lockRequest(1, 'e'), value: b64('other') })
+    expect((await send('/v3/election/leader', { name: b64('e') })).body).toMatchObject({
       kv: { value: b64('other') },
     })
   })
 
   test('observe reports each leader and value once, across broken sockets and vacancies', async () => {
     const queue = new LockQueue()
-    const { begin } = lockClient(queue)
-    const observer = begin('/v3/election/observe', { name: b64('e') })
+    const { start } = lockClient(queue)
+    const observer = start('/v3/election/observe', { name: b64('e') })
     await observer.done
     const lines: string[] = []
     const reader = observer.response?.body?.getReader() as ReadableStreamDefaultReader<Uint8Array>

@@ -39,11 +39,11 @@ function source(pages: number, bytes = MiB): PageSource & { holds: number; fetch
 }
 
 function openResponse(
-  pages_: PageSource,
+  pageSource: PageSource,
   bytes = MiB,
   principal = 'ann',
 ): ReadableStream<Uint8Array> {
-  const stream = longResponse(new Uint8Array(bytes), 0, pages_, {
+  const stream = longResponse(new Uint8Array(bytes), 0, pageSource, {
     memory,
     owner: { cluster: 'a', principal },
   })
@@ -60,41 +60,41 @@ async function drain(reader: ReadableStreamDefaultReader<Uint8Array>): Promise<n
 }
 
 test('sends chunks, and fetches the next page only after the previous one is read', async () => {
-  const pages_ = source(2)
-  const reader = openResponse(pages_).getReader()
+  const pageSource = source(2)
+  const reader = openResponse(pageSource).getReader()
   for (let n = 0; n < MiB / LONG_RESPONSE_CHUNK_BYTES; n++) {
     expect((await reader.read()).value?.length).toBe(LONG_RESPONSE_CHUNK_BYTES)
-    expect(pages_.fetches).toBe(0)
+    expect(pageSource.fetches).toBe(0)
   }
   expect(await drain(reader)).toBe(2 * MiB)
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect([pages_.fetches, pages_.holds]).toEqual([3, 0])
+  expect([pageSource.fetches, pageSource.holds]).toEqual([3, 0])
 })
 
 test('renews the hold on the next page until the client disconnects', async () => {
-  const pages_ = source(5)
-  const stream = openResponse(pages_)
+  const pageSource = source(5)
+  const stream = openResponse(pageSource)
   await vi.advanceTimersByTimeAsync(PAGE_FIRST_HOLD_MS)
-  expect(pages_.holds).toBe(1)
+  expect(pageSource.holds).toBe(1)
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect(pages_.holds).toBeGreaterThanOrEqual(10)
-  const { holds } = pages_
+  expect(pageSource.holds).toBeGreaterThanOrEqual(10)
+  const { holds } = pageSource
   await stream.cancel()
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect(pages_.holds).toBe(holds)
+  expect(pageSource.holds).toBe(holds)
 })
 
 test('aborts a response that takes too long, and stops renewing its hold', async () => {
-  const pages_ = source(5)
-  const reader = openResponse(pages_).getReader()
+  const pageSource = source(5)
+  const reader = openResponse(pageSource).getReader()
   await reader.read()
   await vi.advanceTimersByTimeAsync(LONG_RESPONSE_MS - PAGE_HOLD_MS)
   await reader.read()
   await vi.advanceTimersByTimeAsync(2 * PAGE_HOLD_MS)
-  const { holds } = pages_
+  const { holds } = pageSource
   await expect(drain(reader)).rejects.toMatchObject({ retryable: true })
   await vi.advanceTimersByTimeAsync(10 * PAGE_HOLD_MS)
-  expect(pages_.holds).toBe(holds)
+  expect(pageSource.holds).toBe(holds)
 })
 
 test('aborts the response with a retryable error if the source fails', async () => {
