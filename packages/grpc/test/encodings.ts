@@ -4,8 +4,9 @@ import { type Field, Kind, type MessageName, message } from '../../../src/proto/
 const [VARINT, FIXED64, BYTES, START_GROUP, END_GROUP, FIXED32] = [0, 1, 2, 3, 4, 5]
 
 /**
- * `once`: each field at most once. `repeated`: any number of times. `wild`: also groups, wrong wire
- * types and deep nesting. The milder levels get past a server that rejects the others early.
+ * How unusual an encoding is. `once` writes each field at most once, `repeated` writes it any
+ * number of times, and `wild` adds groups, wrong wire types and deep nesting. The milder levels get
+ * past a server that rejects the others early.
  */
 const LEVELS = ['once', 'repeated', 'wild'] as const
 type Level = (typeof LEVELS)[number]
@@ -22,13 +23,13 @@ export class Encodings {
     this.#state = seed
   }
 
-  /** A pseudo-random integer from 0 to `limit - 1`. */
+  /** Returns a pseudo-random integer from 0 to `limit - 1`. */
   below(limit: number): number {
     this.#state = (Math.imul(this.#state, 1_664_525) + 1_013_904_223) >>> 0
     return Math.floor((this.#state / 2 ** 32) * limit)
   }
 
-  /** A message with padded varints, unknown fields, and its fields in any order. */
+  /** Generates a message with padded varints, unknown fields and shuffled field order. */
   message(name: MessageName, level: Level, depth = 0): Buffer {
     const isTame = level !== 'wild'
     const parts: Buffer[] = []
@@ -67,7 +68,7 @@ export class Encodings {
     return isOdd ? ([-1n, 2n ** 32n, 2n ** 62n + 1n][this.below(3)] ?? 0n) : BigInt(this.below(2))
   }
 
-  /** A field of any wire type. */
+  /** Generates a field with a random wire type. */
   #any(field: number, isTame: boolean): Buffer {
     const type = [VARINT, FIXED64, BYTES, FIXED32, START_GROUP][this.below(isTame ? 4 : 5)] ?? 0
     if (type === BYTES) return this.#bytes(field, Buffer.alloc(0))
@@ -95,7 +96,7 @@ export class Encodings {
     return this.#varint(BigInt(field * 8 + type))
   }
 
-  /** One in three is padded, to at most ten bytes. */
+  /** Encodes a varint. One in three is padded, to at most ten bytes. */
   #varint(value: bigint): Buffer {
     const least = this.below(3) === 0 ? 2 + this.below(9) : 1
     const groups: number[] = []

@@ -1,4 +1,4 @@
-/** Whatever the cluster sends, an exception in the port ends one call or connection only. */
+/** Whatever the cluster sends, an exception in the proxy ends only one call or connection. */
 import { expect, test } from 'vitest'
 import { fakePort } from './fake.ts'
 
@@ -33,7 +33,7 @@ test('after a malformed session message, calls are retried in a new session', as
   expect(await ended).toMatchObject({ code: 0 })
 })
 
-test('a very long error text is shortened', async () => {
+test('truncates a very long error message', async () => {
   const { client, calls, until } = await fakePort()
   const ended = client().call(RANGE, EMPTY)
   const call = await until(() => calls[0])

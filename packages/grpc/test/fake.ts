@@ -1,4 +1,4 @@
-/** A fake cluster that records what it receives, and a port in front of it. */
+/** A fake cluster that records what it receives, and a proxy in front of it. */
 
 import { EventEmitter, once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
@@ -26,7 +26,7 @@ export type Received = quorate.session.Call.$Shape & {
 export interface Watch {
   readonly socket: WebSocket
   readonly headers: IncomingMessage['headers']
-  /** Its binary messages. */
+  /** The binary messages received on the socket. */
   readonly received: Buffer[]
 }
 
@@ -37,7 +37,10 @@ export interface Script {
   readonly onUpgrade?: (request: IncomingMessage, socket: Socket, accept: () => void) => void
 }
 
-/** Responds to a call with its token and to a request with its description. Auth is enabled. */
+/**
+ * A script that echoes the token of each call and describes each HTTP request. It reports auth as
+ * enabled.
+ */
 export const ECHO = {
   onCall({ method, identity, respond }) {
     const isStatus = method === RPCS.AuthStatus.id
@@ -67,7 +70,7 @@ export function callerOf(token = ''): Caller {
   return { client: CLIENT, token, signal: new AbortController().signal }
 }
 
-/** Announces that the session of this call ends soon. */
+/** Announces that this call's session will end soon. */
 export function drain({ socket }: Received): void {
   socket.send(ServerMessage.encode({ drain: { ms: 30_000 } }).finish())
 }
@@ -143,7 +146,7 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
   return { cluster, url, calls, messages, requests, upgrades, sessions, watches, until }
 }
 
-/** Runs a port in front of a fake cluster until the test ends. */
+/** Runs a proxy in front of a fake cluster until the test ends. */
 export async function fakePort(script: Script = {}, options: ProxyOptions = {}) {
   const fake = await fakeCluster(script)
   const { server, shutdown, close } = createProxy({ url: fake.url }, options)
@@ -157,7 +160,10 @@ export async function fakePort(script: Script = {}, options: ProxyOptions = {}) 
     return made
   }
 
-  /** Sends bytes on a new connection. `received` resolves with all it gets, once it is closed. */
+  /**
+   * Sends bytes on a new connection. `received` resolves with the whole reply once the connection
+   * closes.
+   */
   function raw(bytes: string | Buffer): { socket: Socket; received: Promise<string> } {
     const socket = connect(port, '127.0.0.1').on('error', () => {})
     onTestFinished(() => void socket.destroy())

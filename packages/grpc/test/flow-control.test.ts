@@ -1,4 +1,4 @@
-/** The window of a call in a session follows its reader. */
+/** A call's flow-control window in a session adapts to how fast its client reads. */
 import { expect, test } from 'vitest'
 import { settle } from '../../../test/harness/event-loop.ts'
 import { frame } from './client.ts'
@@ -6,17 +6,17 @@ import { fakePort } from './fake.ts'
 
 const CHUNK = Buffer.alloc(256 * 1024)
 
-/** Starts a long response. `roundTrip` sends all that the window allows, and returns the MiB. */
+/**
+ * Starts a long response. `roundTrip` sends as much as the window allows and returns that amount in
+ * MiB.
+ */
 async function download(path: string, part: { more: true } | { partial: true }) {
   const { client, calls, messages, until } = await fakePort()
   const { stream } = client().open(path)
   stream.removeAllListeners('data').end(frame(Buffer.alloc(0)))
   const call = await until(() => calls[0])
   const grants = () =>
-    messages.flatMap(({ hello, acks: taken }) => [
-      hello?.window,
-      ...(taken ?? []).map((t) => t.bytes),
-    ])
+    messages.flatMap(({ hello, acks }) => [hello?.window, ...(acks ?? []).map((t) => t.bytes)])
   const credit = () => grants().reduce((sum: number, bytes) => sum + (bytes ?? 0), 0)
   let sent = 0
   async function roundTrip(): Promise<number> {
@@ -39,7 +39,7 @@ test.each([
   for (const mib of [0.25, 0.5, 1, 2, 4, 8, 8]) expect(await roundTrip()).toBe(mib)
 })
 
-test('a client that does not read stops the response', async () => {
+test('a client that does not read applies backpressure to the response', async () => {
   const { stream, roundTrip } = await download('/etcdserverpb.Maintenance/Snapshot', { more: true })
   stream.pause()
   for (const mib of [0.25, 0.5, 0]) expect(await roundTrip()).toBe(mib)

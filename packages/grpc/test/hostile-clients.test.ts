@@ -1,4 +1,4 @@
-/** Who breaks off anywhere, or sends anything, ends his own connection and nothing else. */
+/** A client that disconnects at any point or sends garbage affects only its own connection. */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
@@ -11,15 +11,15 @@ import { createProxy } from '../src/index.ts'
 import { Client, frame, noise } from './client.ts'
 import { ECHO, fakePort } from './fake.ts'
 
-test('a refusal arrives though its request is still coming', async () => {
-  const dir = mkdtempSync(join(tmpdir(), 'quorate-port-'))
+test('delivers an error response while the request is still being sent', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'quorate-proxy-'))
   const path = join(dir, 'socket')
   let connections = 0
   const behind = createServer({ pauseOnConnect: true }, () => connections++).listen(path)
   await once(behind, 'listening')
   const url = new URL('http://127.0.0.1')
-  const { server: port, close } = createProxy({ url, socketPath: path })
-  await new Promise<void>((resolve) => port.listen(0, '127.0.0.1', resolve))
+  const { server, close } = createProxy({ url, socketPath: path })
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => {
     close()
     behind.close()
@@ -27,7 +27,7 @@ test('a refusal arrives though its request is still coming', async () => {
   })
   stopTimers()
   for (let i = 0; i < 10; i++) {
-    const socket = connect((port.address() as AddressInfo).port, '127.0.0.1')
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1')
     let response = ''
     socket.on('error', () => {})
     socket.on('data', (bytes) => {
@@ -35,12 +35,13 @@ test('a refusal arrives though its request is still coming', async () => {
     })
     socket.write('POST / HTTP/1.1\r\nConnection: close\r\nContent-Length: 9999\r\n\r\na')
     const connected = once(behind, 'connection')
-    // The port waits a while for the rest of a small body before it connects to the cluster.
+    // The proxy waits briefly for the rest of a small body before it connects to the cluster.
     while (connections === i) await turns(10).then(() => vi.advanceTimersByTimeAsync(100))
     const [upstream] = (await connected) as [Socket]
     await settle()
-    // The port finds more of the request and the whole response in the same turn. The cluster
-    // closes without reading the request, as workerd does when the headers are too long.
+    // The proxy receives more of the request and the whole response in the same event loop turn.
+    // The cluster closes without reading the request, as workerd does when the headers are too
+    // long.
     socket.write('a'.repeat(1000))
     upstream.write('HTTP/1.1 431 No\r\n\r\n')
     upstream.destroy()
@@ -49,7 +50,7 @@ test('a refusal arrives though its request is still coming', async () => {
   }
 })
 
-test('clients that vanish in mid-call, and bytes that are no protocol', async () => {
+test('survives clients that disconnect mid-call or send garbage', async () => {
   const { port } = await fakePort({
     ...ECHO,
     onCall: ({ request, respond }) =>
@@ -90,7 +91,10 @@ test('clients that vanish in mid-call, and bytes that are no protocol', async ()
   expect(await (await fetch(url)).text()).toMatch(/^GET \/ /)
 })
 
-/** Sends twenty messages with one field of a MiB, a text; how many have left. */
+/**
+ * Sends twenty messages, each with a 1 MiB string field. Returns a function that counts those
+ * flushed so far.
+ */
 function flood(client: Client, path: string): () => number {
   const { stream } = client.open(path, { 'grpc-timeout': '1H' })
   const message = frame(
@@ -101,7 +105,7 @@ function flood(client: Client, path: string): () => number {
   return () => left
 }
 
-test('what is sent on a stream stays with its client until a session takes it', async () => {
+test('applies backpressure to a request stream until a session is open', async () => {
   const held: (() => void)[] = []
   const { client, messages, until } = await fakePort({
     onUpgrade: (_, __, accept) => held.push(accept),
@@ -117,7 +121,7 @@ test('what is sent on a stream stays with its client until a session takes it', 
   expect(taken()).toHaveLength(20)
 })
 
-test('a call that logs in is read no further until that is answered', async () => {
+test('stops reading an Authenticate call while its first request is pending', async () => {
   const { client, requests, until } = await fakePort()
   const left = flood(client(), '/etcdserverpb.Auth/Authenticate')
   await until(() => requests[0])
@@ -125,7 +129,7 @@ test('a call that logs in is read no further until that is answered', async () =
   expect(requests).toHaveLength(1)
 })
 
-test('a health watch takes one request, however many its client sends', async () => {
+test('rejects a health watch with more than one request', async () => {
   const client = (await fakePort()).client()
   const watch = client.open('/grpc.health.v1.Health/Watch')
   for (let i = 0; i < 100; i++) watch.send(Buffer.alloc(0))

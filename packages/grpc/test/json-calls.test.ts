@@ -1,6 +1,6 @@
 /**
- * Plain calls of the JSON API go by a session; all else reaches the cluster as it was sent. The
- * cluster here says which way a request came.
+ * The proxy sends simple JSON API calls over a session and relays all other requests unchanged. The
+ * fake cluster's responses reveal which route a request took.
  */
 
 import { once } from 'node:events'
@@ -12,16 +12,16 @@ import { HALF_CLOSED_MS } from '../src/listener.ts'
 import { Client } from './client.ts'
 import { type CallResponse, fakePort, type Received, type Script } from './fake.ts'
 
-/** What a session answers to a call; null: the session is cut. */
+/** Returns the session's responses to a call, or null to drop the session. */
 type Serve = (call: Received, token: string) => readonly CallResponse[] | null
 
 const NOT_FOUND = 'HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'
 
 const describeCall: Serve = ({ method, request }, token) => [
-  { message: Buffer.from(`by session: ${method} ${token} ${Buffer.from(request ?? [])}`) },
+  { message: Buffer.from(`session: ${method} ${token} ${Buffer.from(request ?? [])}`) },
 ]
 
-/** A cluster that describes each relayed request and passes each call to `serve`. */
+/** A script that describes each relayed request and passes each call to `serve`. */
 function scriptOf(serve = describeCall): Script {
   return {
     onCall(call) {
@@ -29,12 +29,12 @@ function scriptOf(serve = describeCall): Script {
       if (responses === null) call.socket.terminate()
       for (const response of responses ?? []) call.respond(response)
     },
-    onRequest(asked, response) {
+    onRequest(incoming, response) {
       let body = ''
-      asked.on('data', (chunk) => {
+      incoming.on('data', (chunk) => {
         body += chunk
       })
-      asked.on('end', () => response.end(`as it came: ${asked.method} ${asked.url} ${body}`))
+      incoming.on('end', () => response.end(`relayed: ${incoming.method} ${incoming.url} ${body}`))
     },
   }
 }
@@ -48,8 +48,8 @@ function request(body: string, headers = '', path = '/v3/kv/range', host = '127.
   return `POST ${path} HTTP/1.1\r\nHost: ${host}\r\nContent-Length: ${length}\r\n${headers}\r\n${body}`
 }
 
-/** A connection, and all that has come on it. */
-function dial(port: number): { readonly socket: Socket; readonly heard: () => string } {
+/** Opens a connection. `received` returns the text that has arrived so far. */
+function dial(port: number): { readonly socket: Socket; readonly received: () => string } {
   const socket = connect({ port, host: '127.0.0.1', noDelay: true })
   let text = ''
   socket.on('error', () => {})
@@ -57,22 +57,22 @@ function dial(port: number): { readonly socket: Socket; readonly heard: () => st
     text += bytes
   })
   onTestFinished(() => void socket.destroy())
-  return { socket, heard: () => text }
+  return { socket, received: () => text }
 }
 
-/** The first answer to these bytes. */
+/** Sends these bytes on a new connection and returns the first response. */
 async function told(port: number, bytes: string): Promise<string> {
-  const { socket, heard } = dial(port)
+  const { socket, received } = dial(port)
   socket.write(bytes)
-  await expect.poll(heard, PATIENT).toMatch(/\r\n\r\n[\s\S]+/)
-  return heard()
+  await expect.poll(received, PATIENT).toMatch(/\r\n\r\n[\s\S]+/)
+  return received()
 }
 
 const PATIENT = { timeout: 30_000, interval: 1 }
-const SESSION = /by session/
-const AS_IT_CAME = /as it came/
+const SESSION = /session/
+const AS_IT_CAME = /relayed/
 
-test('a plain call goes by a session, with its token, name and revision', async () => {
+test('sends a simple call over a session, with its token, request ID and minimum revision', async () => {
   const calls: Received[] = []
   const port = await opened((call, token) => {
     calls.push(call)
@@ -92,58 +92,58 @@ test('a plain call goes by a session, with its token, name and revision', async 
 
 test.each([
   ['another path', request('x', '', '/v3/watch')],
-  ['a query', request('x', '', '/v3/kv/range?pretty')],
+  ['a query string', request('x', '', '/v3/kv/range?pretty')],
   ['another method', 'GET /v3/kv/range HTTP/1.1\r\nHost: a\r\n\r\n'],
-  ['a header that nobody here knows', request('x', 'X-Other: 1\r\n')],
-  ['a page', request('x', 'Origin: http://evil.example\r\n')],
-  ['a proxy', request('x', 'X-Forwarded-For: 10.0.0.1\r\n')],
+  ['an unknown header', request('x', 'X-Other: 1\r\n')],
+  ['an Origin header', request('x', 'Origin: http://evil.example\r\n')],
+  ['an X-Forwarded-For header', request('x', 'X-Forwarded-For: 10.0.0.1\r\n')],
   ['a deadline', request('x', 'Grpc-Timeout: 1S\r\n')],
-  ['an id that is none', request('x', 'Quorate-Request-Id: 1\r\n')],
+  ['an invalid request ID', request('x', 'Quorate-Request-Id: 1\r\n')],
   [
-    'a body in chunks',
+    'a chunked body',
     request('x', '', '/v3/kv/range')
       .replace(/Content-Length: 1/, 'Transfer-Encoding: chunked')
       .replace(/x$/, '1\r\nx\r\n0\r\n\r\n'),
   ],
   ['a large body', request('x'.repeat(300_000))],
-])('%s reaches the cluster as it came', async (_, bytes) => {
+])('relays a request with %s unchanged', async (_, bytes) => {
   expect(await told(await opened(), bytes)).toMatch(AS_IT_CAME)
 })
 
 test.each([
-  ['two lengths', request('x', 'Content-Length: 5\r\n')],
-  ['a header in two lines', request('x', 'Accept: a\r\n b\r\n')],
+  ['two Content-Length headers', request('x', 'Content-Length: 5\r\n')],
+  ['a folded header', request('x', 'Accept: a\r\n b\r\n')],
   ['a space before the colon', request('x', 'Accept : a\r\n')],
-  ['lines that end without a return', request('x', 'Accept: a\nTransfer-Encoding: chunked\r\n')],
-  ['a byte that is no text', request('x', 'Accept: \x00\r\n')],
-])('%s: the session never sees it', async (_, bytes) => {
-  const { socket, heard } = dial(await opened())
+  ['a bare line feed', request('x', 'Accept: a\nTransfer-Encoding: chunked\r\n')],
+  ['a NUL byte in a header', request('x', 'Accept: \x00\r\n')],
+])('never sends a request with %s over a session', async (_, bytes) => {
+  const { socket, received } = dial(await opened())
   socket.write(bytes)
-  await expect.poll(heard, PATIENT).not.toBe('')
-  expect(heard()).not.toMatch(SESSION)
+  await expect.poll(received, PATIENT).not.toBe('')
+  expect(received()).not.toMatch(SESSION)
 })
 
-test('requests on one connection are answered in their order, whichever way each takes', async () => {
+test('responds to pipelined requests in order, whichever route each takes', async () => {
   const port = await opened(({ request: body }) => [{ message: Buffer.from(body ?? []) }])
-  const { socket, heard } = dial(port)
+  const { socket, received } = dial(port)
   socket.write([request('1'), request('2'), request('3', 'X-Other: 1\r\n'), request('4')].join(''))
-  await expect.poll(heard, PATIENT).toMatch(/1[\s\S]+2[\s\S]+range 3[\s\S]+\r\n4$/)
+  await expect.poll(received, PATIENT).toMatch(/1[\s\S]+2[\s\S]+range 3[\s\S]+\r\n4$/)
 })
 
-test('a request may come byte by byte, and who never ends it is left to the cluster', async () => {
+test('accepts a request byte by byte, and relays it if its body takes a second or more', async () => {
   const port = await opened()
   stopTimers()
-  const { socket, heard } = dial(port)
+  const { socket, received } = dial(port)
   for (const byte of request('slow')) {
     socket.write(byte)
     await turns(1)
   }
   const hear = async (end: string) => {
-    while (!heard().endsWith(end)) await once(socket, 'data')
-    return heard()
+    while (!received().endsWith(end)) await once(socket, 'data')
+    return received()
   }
-  expect(await hear('slow')).toMatch(/by session: 1 {2}slow$/)
-  /** Sends the last byte of a request `ms` after the port has read the others. */
+  expect(await hear('slow')).toMatch(/session: 1 {2}slow$/)
+  /** Sends the last byte of a request `ms` after the proxy has read the others. */
   const send = async (body: string, ms: number) => {
     const timers = vi.getTimerCount()
     socket.write(request(body).slice(0, -1))
@@ -152,11 +152,11 @@ test('a request may come byte by byte, and who never ends it is left to the clus
     socket.write(body.slice(-1))
     return hear(body)
   }
-  expect(await send('in time', 999)).toMatch(/by session: 1 {2}in time$/)
-  expect(await send('late', 1000)).toMatch(/as it came: POST \/v3\/kv\/range late$/)
+  expect(await send('in time', 999)).toMatch(/session: 1 {2}in time$/)
+  expect(await send('late', 1000)).toMatch(/relayed: POST \/v3\/kv\/range late$/)
 })
 
-test('a refusal is what the JSON API says', async () => {
+test('formats an error as the JSON API does', async () => {
   const timing = 'trace;desc=abc'
   const port = await opened(() => [
     { code: 16, text: 'etcdserver: invalid auth token', reason: 'invalidAuthToken', timing },
@@ -184,7 +184,7 @@ test.each([
   expect(/quorate-outcome: (\w+)/.exec(response)?.[1]).toBe(outcome)
 })
 
-test('a cluster that takes no sessions is asked as the client asks, after one try', async () => {
+test('relays the request after one attempt if the cluster does not accept sessions', async () => {
   const { port, upgrades } = await fakePort({
     ...scriptOf(),
     onUpgrade: (_, socket) => socket.end(NOT_FOUND),
@@ -193,7 +193,7 @@ test('a cluster that takes no sessions is asked as the client asks, after one tr
   expect(upgrades.map(({ url }) => url)).toEqual(['/v3/session'])
 })
 
-test('one keepalive goes by a session, and its refusal is that of a stream', async () => {
+test('sends a single keepalive over a session, and formats its error as a stream error', async () => {
   const port = await opened(() => [{ code: 14, text: 'no' }])
   const keepAlive = (body: string) => told(port, request(body, '', '/v3/lease/keepalive'))
   const [, body = ''] = (await keepAlive('{"ID": "7"}')).split('\r\n\r\n')
@@ -203,7 +203,7 @@ test('one keepalive goes by a session, and its refusal is that of a stream', asy
     expect(await keepAlive(several)).toMatch(AS_IT_CAME)
 })
 
-test('a long answer comes in pieces, and one that breaks is no answer', async () => {
+test('streams a long response in chunks, and aborts it if the call fails midway', async () => {
   const chunk = (text: string) => ({ message: Buffer.from(text), partial: true })
   const port = await opened(({ request: body }) =>
     String(Buffer.from(body ?? [])) === 'whole'
@@ -216,7 +216,7 @@ test('a long answer comes in pieces, and one that breaks is no answer', async ()
   await expect(post('broken').then((response) => response.text())).rejects.toThrow()
 })
 
-test('what is asked in a session that is cut is asked again, if that does no harm', async () => {
+test('retries a call after its session is lost only if the call is idempotent', async () => {
   const asked: string[] = []
   const port = await opened(({ request: body, requestId }) => {
     const name = String(Buffer.from(body ?? []))
@@ -229,14 +229,15 @@ test('what is asked in a session that is cut is asked again, if that does no har
     /done$/,
   )
   expect(asked).toEqual([...Array(3).fill('read '), ...Array(3).fill(`named ${id}`)])
-  // Nobody knows whether it was done, as where an etcd dies.
-  const { socket, heard } = dial(port)
+  // A write without a request ID has an unknown outcome, so the connection closes as if etcd had
+  // crashed.
+  const { socket, received } = dial(port)
   socket.write(request('nameless', '', '/v3/kv/put'))
   await once(socket, 'close')
-  expect([heard(), asked.length]).toEqual(['', 7])
+  expect([received(), asked.length]).toEqual(['', 7])
 })
 
-test('a named write that is passed on after its session was cut says how old it is', async () => {
+test('a write with a request ID reports its age when it is relayed after a lost session', async () => {
   onTestFinished(() => void vi.useRealTimers())
   let isCut = false
   const { port } = await fakePort({
@@ -247,7 +248,7 @@ test('a named write that is passed on after its session was cut says how old it 
     },
     onUpgrade(_, socket, accept) {
       if (!isCut) return accept()
-      // Skip the 7 s for which the port would retry.
+      // Skip the 7 s for which the proxy would retry.
       vi.setSystemTime(Date.now() + 7000)
       socket.end(NOT_FOUND)
     },
@@ -257,7 +258,7 @@ test('a named write that is passed on after its session was cut says how old it 
 })
 
 test.each(['JSON', 'gRPC'])(
-  'a write by %s that is sent again says its age, though the clock was set back',
+  'a retried %s write reports its age even if the clock was set back',
   async (protocol) => {
     const ages: number[] = []
     const port = await opened(({ method, ageMs }) => {
@@ -280,37 +281,37 @@ test.each(['JSON', 'gRPC'])(
   },
 )
 
-test('who leaves is forgotten, and who only says that he sends no more is answered', async () => {
+test('responds to a client that half-closes or sends Connection: close', async () => {
   const port = await opened()
-  const { socket, heard } = dial(port)
+  const { socket, received } = dial(port)
   // Otherwise the port would give up on this client if the process stalled.
   stopTimers()
   await once(socket.end(request('last')), 'end')
-  expect(heard()).toMatch(/by session: 1 {2}last$/)
+  expect(received()).toMatch(/session: 1 {2}last$/)
   const closing = dial(port)
   closing.socket.write(request('bye', 'Connection: close\r\n'))
   await once(closing.socket, 'end')
-  expect(closing.heard()).toMatch(/Connection: close\r\n[\s\S]*bye$/)
+  expect(closing.received()).toMatch(/Connection: close\r\n[\s\S]*bye$/)
 })
 
-test('who takes no answers is given no more of them', async () => {
+test('stops forwarding pipelined requests while the client does not read responses', async () => {
   const message = Buffer.alloc(100_000, 'x')
   const { port, calls, until } = await fakePort(scriptOf(() => [{ message }]))
   const socket = connect(port, '127.0.0.1').pause()
   onTestFinished(() => void socket.destroy())
-  const all = 200
-  socket.write(request('{}').repeat(all))
+  const count = 200
+  socket.write(request('{}').repeat(count))
   await until(() => calls[0])
   await settle(() => calls.length)
-  // The buffers of both sides' sockets, and one answer.
+  // The socket buffers on both sides hold some responses, and the proxy holds one more.
   expect(calls.length).toBeLessThan(150)
   socket.resume()
-  await until(() => calls[all - 1])
-  while (socket.bytesRead <= all * message.length) await once(socket, 'data')
-  expect(calls).toHaveLength(all)
+  await until(() => calls[count - 1])
+  while (socket.bytesRead <= count * message.length) await once(socket, 'data')
+  expect(calls).toHaveLength(count)
 })
 
-test('who sends no more, and takes his answers late, has each request carried out once', async () => {
+test('a client that half-closes and reads late has each request executed once', async () => {
   const message = Buffer.alloc(1_000_000, 'x')
   const { port, calls, requests, until } = await fakePort(scriptOf(() => [{ message }]))
   stopTimers()

@@ -1,4 +1,4 @@
-/** However many callers there are, each with a token of his own, few sessions stay open for them. */
+/** The number of open sessions stays small, however many callers there are with distinct tokens. */
 import { expect, onTestFinished, test } from 'vitest'
 import { turns } from '../../../test/harness/event-loop.ts'
 import { Attempts } from '../src/upstream/attempts.ts'
@@ -17,7 +17,10 @@ async function call(pool: SessionPool, token: string, how: 'start' | 'startDedic
 
 const NO = JSON.stringify({ code: 16, message: 'etcdserver: invalid auth token' })
 
-/** Accepts a session only with the `good` token, after `delay`. `tried` lists every token. */
+/**
+ * Accepts a session only with the `good` token, after `delay`. `tried` lists every token that was
+ * presented.
+ */
 function guarded(good: string, delay = (_count: number) => turns(10)) {
   const tried: string[] = []
   const script: Script = {
@@ -31,7 +34,7 @@ function guarded(good: string, delay = (_count: number) => turns(10)) {
   return { script, tried }
 }
 
-/** Many callers at once, each with a token of his own that is no good. */
+/** Makes 200 concurrent calls, each with a different invalid token. */
 function strangers(pool: SessionPool): Promise<unknown> {
   const begun = Array.from({ length: 200 }, (_, i) => call(pool, `bad ${i}`))
   return Promise.allSettled(begun)
@@ -44,7 +47,7 @@ async function connected(script: Script) {
   return { pool, open, calls, until }
 }
 
-test('a call that wants a session to itself has one, for as long as it takes', async () => {
+test('a dedicated session stays open only for the duration of its call', async () => {
   const { pool, open, calls, until } = await connected(RESPOND)
   await call(pool, '')
   await call(pool, '', 'startDedicated')
@@ -60,7 +63,7 @@ test('any number of tokens share one session', async () => {
   expect(new Set(calls.map(({ socket }) => socket)).size).toBe(1)
 })
 
-test('bad tokens keep nobody waiting where a session needs none', async () => {
+test('invalid tokens delay no caller if sessions need no token', async () => {
   const { script, tried } = guarded('')
   const { pool } = await connected(script)
   const bad = strangers(pool)
@@ -69,7 +72,7 @@ test('bad tokens keep nobody waiting where a session needs none', async () => {
   expect(tried).toEqual([''])
 })
 
-test('nor where it needs one, once a good one has come', async () => {
+test('invalid tokens delay no caller once a valid token is known', async () => {
   const { script, tried } = guarded('good')
   const { pool, open, calls, until } = await connected(script)
   await call(pool, 'good')
@@ -81,7 +84,7 @@ test('nor where it needs one, once a good one has come', async () => {
   expect(tried).toEqual(['', 'good', 'good'])
 })
 
-test('before that a few are tried at a time', async () => {
+test('opens only a few sessions at a time until a valid token is known', async () => {
   const { pool, open } = await connected(guarded('good').script)
   const many = Array.from({ length: 200 }, () => call(pool, 'good'))
   await Promise.all(many)
@@ -90,8 +93,8 @@ test('before that a few are tried at a time', async () => {
 
 test.each([
   ['without an error', 0],
-  ['as cancelled', 8],
-])('and none of a call that its client has ended %s', async (_, code) => {
+  ['with CANCEL', 8],
+])('does not try the token of a call that its client has closed %s', async (_, code) => {
   const ended = Promise.withResolvers<void>()
   // After ten rejections, the cluster holds all attempts until the client has ended its calls.
   const { script, tried } = guarded('good', (count) => (count > 10 ? ended.promise : turns(1)))

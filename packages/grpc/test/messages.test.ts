@@ -8,7 +8,7 @@ import { frame } from './client.ts'
 
 const bytes = fc.uint8Array({ maxLength: 300 })
 
-test('messages come whole and in order, however the stream is cut', () => {
+test('reads whole messages in order, however the stream is split', () => {
   const cuts = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 })
   fc.assert(
     fc.property(fc.array(bytes, { maxLength: 8 }), cuts, (messages, lengths) => {
@@ -37,40 +37,40 @@ test.each([
     'grpc: received message larger than max (101 vs. 100)',
   ],
   [
-    'too long when it is unpacked',
+    'too long after decompression',
     'gzip',
     frame(gzipSync(Buffer.alloc(5000)), 1),
     8,
     'grpc: message after decompression larger than max (101 vs. 100)',
   ],
   [
-    'packed though nothing says how',
+    'compressed without an encoding',
     '',
     frame(gzipSync('x'), 1),
     13,
     'grpc: compressed flag set with identity or empty encoding',
   ],
   [
-    'packed in a way that nobody knows',
+    'compressed with an unknown encoding',
     'zstd',
     frame(Buffer.of(1), 1),
     12,
     'grpc: Decompressor is not installed for grpc-encoding "zstd"',
   ],
   [
-    'of a kind that there is not',
+    'in an unknown payload format',
     '',
     frame(Buffer.of(1), 2),
     13,
     'grpc: received unexpected payload format 2',
   ],
-])('a message is refused that is %s', (_, encoding, stream, code, text) => {
+])('rejects a message that is %s', (_, encoding, stream, code, text) => {
   const reader = new MessageReader(encoding, 100)
   reader.push(stream)
   expect(() => reader.read(true)).toThrow(expect.objectContaining({ status: { code, text } }))
 })
 
-test('a text is percent-encoded where it is not printable ASCII', () => {
+test('percent-encodes characters that are not printable ASCII', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'grapheme' }), (text) => {
       const encoded = encodeText(text)
@@ -81,7 +81,7 @@ test('a text is percent-encoded where it is not printable ASCII', () => {
   expect(encodeText('100% ü')).toBe('100%25 %C3%BC')
 })
 
-test('a client that pings too often is told, unless the server has spoken meanwhile', () => {
+test('flags a client that pings too often, unless the server has sent data since', () => {
   const pings = new Pings()
   pings.calls = 1
   expect([0, 1000, 2000].map((now) => pings.isTooMany(now))).toEqual([false, false, false])

@@ -16,7 +16,10 @@ const CALLS_PER_DUPLEX = 240
 const PASSWORD = 'a long password'
 const key = Buffer.from('bystander')
 
-/** Methods whose request is not named after them. A health request has one string, as UserGet. */
+/**
+ * Methods whose request type is not named after them. A health request has one string field, like
+ * UserGet's.
+ */
 const REQUESTS: Readonly<Record<string, string>> = {
   '/etcdserverpb.KV/RangeStream': 'Range',
   '/etcdserverpb.KV/Compact': 'Compaction',
@@ -25,7 +28,7 @@ const REQUESTS: Readonly<Record<string, string>> = {
 }
 const DUPLEX = ['/etcdserverpb.Watch/Watch', '/etcdserverpb.Lease/LeaseKeepAlive']
 
-/** The path and request type of every method. */
+/** Returns the path and request type of every method. */
 function allMethods(): (readonly [string, MessageName])[] {
   return PATHS.map((path) => {
     const stem = REQUESTS[path] ?? path.split('/')[2]
@@ -35,7 +38,10 @@ function allMethods(): (readonly [string, MessageName])[] {
   })
 }
 
-/** Returns the headers of root, and of a user who may read and write under `fuzz/`. */
+/**
+ * Creates the cluster and returns auth headers for root and for a user who can read and write
+ * `fuzz/`.
+ */
 async function users(url: string) {
   const post = async (path: string, body: object, authorization: string) => {
     const init = { method: 'POST', headers: { authorization }, body: JSON.stringify(body) }
@@ -54,7 +60,7 @@ async function users(url: string) {
   return { root: { token }, ann: { token: (await logIn('ann')).token } }
 }
 
-test('the process, and the calls and watch of a bystander, survive', async () => {
+test('fuzzing affects neither the process nor another client’s calls and watch', async () => {
   const args = ['--port', '0', '--data-dir', temporaryDir(onTestFinished), '--members', '1']
   const started = start(args, { direct: true, env: { QUORATE_ROOT_PASSWORD: PASSWORD } })
   const url = await waitForUrl(started)

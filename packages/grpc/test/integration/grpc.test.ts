@@ -1,4 +1,7 @@
-/** gRPC at `npm start`'s port. A real etcd must answer the same. */
+/**
+ * gRPC on the port of `npm start`. Each test also runs against a real etcd, which must respond the
+ * same way.
+ */
 import { once } from 'node:events'
 import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -18,7 +21,7 @@ const rangeOf = (request: etcd.RangeRequest.$Properties) =>
 const watchOf = (key: string) =>
   etcd.WatchRequest.encode({ createRequest: { key: bytes(key) } }).finish()
 
-/** Of the key that is watched, as a watcher has heard of them. */
+/** Returns the key versions in the events that a watch has received. */
 function versions({ messages }: Call): number[] {
   const events = messages.flatMap((message) => etcd.WatchResponse.decode(message).events ?? [])
   return events.map(({ kv }) => Number(kv?.version))
@@ -44,7 +47,7 @@ describe.each(kinds)('$name', (kind) => {
     await server.stop()
   })
 
-  test('a put by gRPC is there by gRPC and by JSON, on the same port', async () => {
+  test('a gRPC put is readable over gRPC and JSON on the same port', async () => {
     expect(await client.call(`${KV}/Put`, putOf('both', 'ways'))).toMatchObject({ code: 0 })
     const { messages } = await client.call(`${KV}/Range`, rangeOf({ key: bytes('both') }))
     const [response] = messages.map((message) => etcd.RangeResponse.decode(message))
@@ -73,7 +76,7 @@ describe.each(kinds)('$name', (kind) => {
     ['lease/keepalive', { ID: '5' }],
     ['lease/keepalive', {}],
   ])(
-    '%s, case %#: whichever way it takes through the port, it is answered alike',
+    '%s, case %#: gets the same response through a session and when relayed',
     async (path, body) => {
       const ask = async (headers: Record<string, string>) => {
         const response = await fetch(`${server.url}/v3/${path}`, {
@@ -82,46 +85,51 @@ describe.each(kinds)('$name', (kind) => {
           body: JSON.stringify(body),
         })
         const { header, ...rest } = (await response.json()) as Record<string, unknown>
-        return { status: response.status, names: [...response.headers.keys()], has: !!header, rest }
+        return {
+          status: response.status,
+          names: [...response.headers.keys()],
+          hasHeader: !!header,
+          rest,
+        }
       }
-      // A header that only the cluster itself reads (http/json-call.ts).
+      // An unknown header makes the proxy relay the request (http/json-call.ts).
       expect(await ask({})).toEqual(await ask({ 'x-other': '1' }))
     },
   )
 
   test.each([
-    ['a service that there is not', '/no.Such/Thing', {}, 12, 'unknown service no.Such'],
+    ['an unknown service', '/no.Such/Thing', {}, 12, 'unknown service no.Such'],
     [
-      'a method that there is not',
+      'an unknown method',
       `${KV}/Steal`,
       {},
       12,
       'unknown method Steal for service etcdserverpb.KV',
     ],
-    ['a path that names no method', '/KV', {}, 12, 'malformed method name: "/KV"'],
+    ['a path without a method', '/KV', {}, 12, 'malformed method name: "/KV"'],
     [
-      'an inherited name',
+      'a method name inherited from Object',
       `${KV}/toString`,
       {},
       12,
       'unknown method toString for service etcdserverpb.KV',
     ],
     [
-      'another content',
+      'a wrong content type',
       `${KV}/Range`,
       { 'content-type': 'text/plain' },
       3,
       'invalid gRPC request content-type "text/plain"',
     ],
-    ['a key that is missing', `${KV}/Range`, {}, 3, 'etcdserver: key is not provided'],
+    ['a missing key', `${KV}/Range`, {}, 3, 'etcdserver: key is not provided'],
     [
-      'a time that is over',
+      'an expired deadline',
       `${KV}/Range`,
       { 'grpc-timeout': '0n' },
       4,
       'context deadline exceeded',
     ],
-  ])('%s is refused', async (_, path, headers, code, words) => {
+  ])('rejects %s', async (_, path, headers, code, words) => {
     expect(await client.call(path, new Uint8Array(0), headers)).toMatchObject({ code, text: words })
   })
 
@@ -139,23 +147,23 @@ describe.each(kinds)('$name', (kind) => {
     expect(call.messages).toHaveLength(code === 0 ? 1 : 0)
   })
 
-  test('two MiB are taken and no byte more', async () => {
+  test('rejects a message larger than 2 MiB', async () => {
     const put = putOf('large', new Uint8Array(2 * 1024 * 1024))
     expect(await client.call(`${KV}/Put`, put)).toMatchObject({
       code: 8,
       text: `grpc: received message larger than max (${put.length} vs. 2097152)`,
     })
-    // By etcd's own limit for a request.
+    // This error comes from etcd's own request validation.
     expect(await client.call(`${KV}/Put`, put.subarray(0, 0))).toMatchObject({ code: 3 })
   })
 
-  test('a request may come compressed', async () => {
+  test('accepts a gzip-compressed request', async () => {
     const call = client.open(`${KV}/Put`, { 'grpc-encoding': 'gzip' })
     call.stream.end(frame(gzipSync(putOf('packed', 'x')), 1))
     expect(await call.ended).toMatchObject({ code: 0 })
   })
 
-  test('a range comes in chunks that make the same answer', async () => {
+  test('RangeStream returns the same result as Range, in chunks', async () => {
     const keys = Array.from({ length: 60 }, (_, i) => `chunk/${String(i).padStart(3, '0')}`)
     await Promise.all(
       keys.map((key) => client.call(`${KV}/Put`, putOf(key, new Uint8Array(20_000)))),
@@ -174,7 +182,7 @@ describe.each(kinds)('$name', (kind) => {
     const ends = parts.map((part) => [part?.header != null, Number(part?.count)])
     expect(ends).toEqual(parts.map((_, i) => (i < parts.length - 1 ? [false, 0] : [true, 60])))
     expect(parts.at(-1)?.header?.revision).toEqual(response?.header?.revision)
-    // Clients read one message for one key, and take each to have keys.
+    // Clients read only one message for a single key, and assume that every message has keys.
     expect(parts.every((part) => part?.kvs?.length)).toBe(true)
     const one = await client.call(`${KV}/RangeStream`, rangeOf({ key: bytes(keys[0] ?? '') }))
     expect(
@@ -190,7 +198,7 @@ describe.each(kinds)('$name', (kind) => {
     ).toMatchObject({ code: 12, text: 'RangeStream does not support revision filters' })
   })
 
-  test('a watcher that reads nothing costs no other anything', async () => {
+  test('a watcher that does not read does not delay other watchers', async () => {
     const [slow, quick] = [new Client(server.url), new Client(server.url)]
     const begin = async (own: Client): Promise<Call> => {
       const call = own.open('/etcdserverpb.Watch/Watch')
@@ -212,7 +220,7 @@ describe.each(kinds)('$name', (kind) => {
     quick.close()
   })
 
-  test('a stream of keepalives ends with its last request, one of watches goes on', async () => {
+  test('a half-close ends a keepalive stream but not a watch stream', async () => {
     const grant = await client.call(
       '/etcdserverpb.Lease/LeaseGrant',
       etcd.LeaseGrantRequest.encode({ ID: 77, TTL: 60 }).finish(),
@@ -232,7 +240,7 @@ describe.each(kinds)('$name', (kind) => {
     watch.stream.close()
   })
 
-  test('a lock that its caller gives up is nobody’s', async () => {
+  test('a lock is not granted to a caller that timed out', async () => {
     const lock = (name: string) => etcd.LockRequest.encode({ name: bytes(name) }).finish()
     const path = '/v3lockpb.Lock/Lock'
     const held = await client.call(path, lock('door'))
@@ -248,7 +256,7 @@ describe.each(kinds)('$name', (kind) => {
   })
 
   if (kind.name === 'Quorate')
-    test('a proxy may not let others in', async () => {
+    test('rejects requests that a reverse proxy forwards from other machines', async () => {
       const ask = (from: string) =>
         client.call(`${KV}/Range`, rangeOf({ key: bytes('x') }), { 'x-forwarded-for': from })
       expect(await ask('127.0.0.1')).toMatchObject({ code: 0 })
@@ -257,7 +265,7 @@ describe.each(kinds)('$name', (kind) => {
       expect(refused.text).toContain('does not accept requests forwarded from other machines')
     })
 
-  test('health is answered as etcd does', async () => {
+  test('responds to health checks as etcd does', async () => {
     const check = '/grpc.health.v1.Health/Check'
     const { messages } = await client.call(check, new Uint8Array(0))
     expect(messages).toEqual([Buffer.of(8, 1)])
@@ -269,12 +277,12 @@ describe.each(kinds)('$name', (kind) => {
     expect(list.messages).toEqual([Buffer.of(10, 6, 10, 0, 18, 2, 8, 1)])
   })
 
-  test('who pings without end is sent away', async () => {
+  test('sends GOAWAY to a client that pings too often', async () => {
     const own = new Client(server.url)
     const goodbye = new Promise((resolve) => {
       own.session.once('goaway', (code, _, data) => resolve([code, String(data)]))
     })
-    // Node drops a ping while it connects. The first one is free, and two more are borne.
+    // Node drops pings while it is connecting. The first ping is free, and two more are tolerated.
     await once(own.session, 'connect')
     for (let i = 0; i < 4; i++) await new Promise((resolve) => own.session.ping(resolve))
     expect(await goodbye).toEqual([11, 'too_many_pings'])

@@ -8,10 +8,10 @@ import { expect, onTestFinished, test } from 'vitest'
 const root = fileURLToPath(new URL('../../../..', import.meta.url))
 const modules = join(root, 'node_modules')
 
-test('what npm pack gives opens a port', () => {
+test('the packed package starts a proxy', () => {
   const cwd = mkdtempSync(join(tmpdir(), 'quorate-grpc-'))
   onTestFinished(() => rmSync(cwd, { recursive: true }))
-  // Packing builds dist/, so it runs in a copy: other test files use the repository meanwhile.
+  // Packing builds dist/, so it runs in a copy. Other test files are using the repository.
   const copy = join(cwd, 'repository')
   const home = join(copy, 'packages/grpc')
   for (const path of ['tsconfig.json', 'packages/grpc'])
@@ -33,8 +33,8 @@ test('what npm pack gives opens a port', () => {
     'asn1js',
   ])
     symlinkSync(join(modules, name), join(cwd, 'node_modules', name))
-  const script = `import { openPort } from '@quorate/grpc'
-    const { server, close } = openPort({ url: new URL('http://127.0.0.1:1') })
+  const script = `import { createProxy } from '@quorate/grpc'
+    const { server, close } = createProxy({ url: new URL('http://127.0.0.1:1') })
     server.listen(0, '127.0.0.1', () => { console.log('open'); close() })`
   const args = ['--input-type=module', '-e', script]
   expect(execFileSync('node', args, { cwd, encoding: 'utf8' })).toBe('open\n')

@@ -1,4 +1,4 @@
-/** What a gRPC client notices when workerd dies behind the port. */
+/** What a gRPC client observes when workerd crashes behind the proxy. */
 import { expect, test } from 'vitest'
 import { bytes } from '../../../../test/harness/encoding.ts'
 import {
@@ -19,7 +19,7 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   const client = new Client(url)
   onTestFinished(() => client.close())
 
-  /** The versions of key `a`, from as many streams as it takes. */
+  /** The versions of key `a`, collected across all watch streams. */
   const versions: number[] = []
   const interruptions: number[] = []
   let startRevision = 1
@@ -52,7 +52,7 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   const [leader] = won.messages.map((message) => etcd.CampaignResponse.decode(message).leader)
   const observer = client.open('/v3electionpb.Election/Observe')
   observer.stream.end(frame(etcd.LeaderRequest.encode({ name: campaign.name }).finish()))
-  // An observer hears nothing of what was proclaimed before it began.
+  // Wait until the observer has started, because it misses earlier proclamations.
   await observer.waitForMessages(1)
   const proclaimed = ['first']
 
@@ -89,7 +89,7 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   expect(alive.messages.length).toBe(2)
 })
 
-test.concurrent('--no-front: workerd has the ports itself, with JSON and no gRPC', async ({
+test.concurrent('with --no-front, workerd listens directly and serves JSON but not gRPC', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)

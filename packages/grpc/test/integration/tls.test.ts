@@ -1,4 +1,4 @@
-/** `npm start` with TLS: who may what is said by certificates, and by nothing that looks like one. */
+/** `npm start` with TLS: client certificates identify users, and that identity cannot be forged. */
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
@@ -8,7 +8,7 @@ import { basicConstraints, issue } from '../../src/tls/certificates.ts'
 import { Assertions } from '../../src/upstream/assertions.ts'
 import { Client } from '../client.ts'
 
-test('a certificate is the user, its own is kept, and no other token says the same', async () => {
+test('a client certificate identifies the user, forged tokens fail, and the server certificate persists', async () => {
   const dir = temporaryDir(onTestFinished)
   const isAuthority = basicConstraints(true)
   const authority = issue([['commonName', 'tests']], 1, [isAuthority])
