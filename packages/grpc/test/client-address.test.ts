@@ -1,6 +1,6 @@
 /** Every route through the proxy reports the client's address, and a client cannot forge it. */
 import { expect, test } from 'vitest'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 const OPTIONS = { secret: 'x'.repeat(32) }
 const HEADER = 'quorate-client-token'
@@ -12,7 +12,7 @@ const subjectOf = (assertion: unknown): unknown =>
   JSON.parse(Buffer.from(String(assertion).split('.')[1] ?? '', 'base64url').toString()).sub
 
 test('reports the address for gRPC calls, JSON calls and logins', async () => {
-  const { client, raw, calls, requests, upgrades, until } = await fakePort({}, OPTIONS)
+  const { client, raw, calls, requests, upgrades, until } = await fakeProxy({}, OPTIONS)
   void client().call('/etcdserverpb.KV/Range', EMPTY, { [HEADER]: 'forged' })
   raw('POST /v3/kv/range HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}')
   await until(() => calls[1])
@@ -31,7 +31,7 @@ test.each([
   ['a plain request', ''],
   ['an h2c upgrade request', 'Connection: Upgrade\r\nUpgrade: h2c\r\n'],
 ])('reports the address for %s and the request pipelined after it', async (_, headers) => {
-  const { raw, requests, until } = await fakePort({}, OPTIONS)
+  const { raw, requests, until } = await fakeProxy({}, OPTIONS)
   raw(`GET /a HTTP/1.1\r\n${FORGED}${headers}\r\nGET /b HTTP/1.1\r\n${FORGED}\r\n`)
   for (const i of [0, 1]) {
     const { request, response } = await until(() => requests[i])
@@ -41,7 +41,7 @@ test.each([
 })
 
 test('reports the address for a WebSocket, and forwards nothing after a rejected upgrade', async () => {
-  const { raw, cluster } = await fakePort({}, OPTIONS)
+  const { raw, cluster } = await fakeProxy({}, OPTIONS)
   const seen = new Promise<readonly [unknown, string]>((resolve) => {
     cluster.removeAllListeners('upgrade').on('upgrade', ({ headers }, socket, head) => {
       let rest = String(head)

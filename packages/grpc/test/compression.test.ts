@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib'
 import { Writer } from 'protobufjs/minimal.js'
 import { expect, test } from 'vitest'
 import { frame } from './client.ts'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 const GZIP = { 'grpc-encoding': 'gzip' }
 const PUT = '/etcdserverpb.KV/Put'
@@ -16,7 +16,7 @@ function keepAlive(lease: number, padding: number): Buffer {
 }
 
 test('highly compressed messages of a stream are read in order, one per turn', async () => {
-  const { client, messages, until } = await fakePort()
+  const { client, messages, until } = await fakeProxy()
   const grpc = client()
   const call = grpc.open(KEEP_ALIVE, GZIP)
   call.stream.write(keepAlive(1, 0))
@@ -31,7 +31,7 @@ test('highly compressed messages of a stream are read in order, one per turn', a
 })
 
 test('a highly compressed unary request arrives whole', async () => {
-  const { client, calls, until } = await fakePort()
+  const { client, calls, until } = await fakeProxy()
   client()
     .open(PUT, GZIP)
     .stream.end(frame(gzipSync(Buffer.alloc(1_000_000)), 1))
@@ -43,7 +43,7 @@ test.each([
   ['constructor', 12],
   ['toString', 12],
 ])('an oversized message with the encoding %s gets code %i', async (encoding, code) => {
-  const { client } = await fakePort()
+  const { client } = await fakeProxy()
   const call = client().open(PUT, { 'grpc-encoding': encoding })
   call.stream.end(frame(gzipSync(Buffer.alloc(3_000_000)), 1))
   expect(await call.ended).toMatchObject({ code })

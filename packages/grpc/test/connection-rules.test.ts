@@ -4,7 +4,7 @@ import { expect, test, vi } from 'vitest'
 import { settle, stopTimers } from '../../../test/harness/event-loop.ts'
 import { Pings } from '../src/grpc/pings.ts'
 import { frame } from './client.ts'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'
 /** As in gRPC, a shorter interval between pings is raised to this. */
@@ -23,7 +23,7 @@ test.each([
 })
 
 test('a client that does not acknowledge a ping is disconnected', async () => {
-  const { raw } = await fakePort({}, { keepalive: { intervalMs: 1, timeoutMs: 1 } })
+  const { raw } = await fakeProxy({}, { keepalive: { intervalMs: 1, timeoutMs: 1 } })
   stopTimers()
   const { socket, received } = raw(PREFACE)
   await once(socket, 'data')
@@ -36,7 +36,7 @@ test('a client that does not acknowledge a ping is disconnected', async () => {
 })
 
 test('a client that acknowledges a ping is pinged again', async () => {
-  const { client } = await fakePort({}, { keepalive: { intervalMs: 1, timeoutMs: 3_600_000 } })
+  const { client } = await fakeProxy({}, { keepalive: { intervalMs: 1, timeoutMs: 3_600_000 } })
   stopTimers()
   const grpc = client()
   const { session } = grpc
@@ -50,13 +50,13 @@ test('a client that acknowledges a ping is pinged again', async () => {
 })
 
 test('the limit on concurrent streams is announced', async () => {
-  const { client } = await fakePort({}, { maxConcurrentStreams: 7 })
+  const { client } = await fakeProxy({}, { maxConcurrentStreams: 7 })
   const [settings] = await once(client().session, 'remoteSettings')
   expect(settings.maxConcurrentStreams).toBe(7)
 })
 
 test('idle streams that require a leader share a monitor, and end when it is lost', async () => {
-  const { client, watches, until } = await fakePort()
+  const { client, watches, until } = await fakeProxy()
   const grpc = client()
   const paths = ['/v3electionpb.Election/Observe', '/etcdserverpb.Lease/LeaseKeepAlive']
   const streams = paths.map((path) => grpc.open(path, HAS_LEADER))

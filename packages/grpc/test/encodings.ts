@@ -12,7 +12,7 @@ const LEVELS = ['once', 'repeated', 'wild'] as const
 type Level = (typeof LEVELS)[number]
 
 /** Cycles through the levels. */
-export function levelOf(n: number): Level {
+export function levelFor(n: number): Level {
   return LEVELS[n % LEVELS.length] ?? 'once'
 }
 
@@ -98,9 +98,9 @@ export class Encodings {
 
   /** Encodes a varint. One in three is padded, to at most ten bytes. */
   #varint(value: bigint): Buffer {
-    const least = this.below(3) === 0 ? 2 + this.below(9) : 1
+    const minLength = this.below(3) === 0 ? 2 + this.below(9) : 1
     const groups: number[] = []
-    for (let rest = BigInt.asUintN(64, value); rest > 0n || groups.length < least; rest >>= 7n)
+    for (let rest = BigInt.asUintN(64, value); rest > 0n || groups.length < minLength; rest >>= 7n)
       groups.push(Number(rest & 0x7fn))
     return Buffer.from(groups.map((group, i) => (i < groups.length - 1 ? group | 0x80 : group)))
   }

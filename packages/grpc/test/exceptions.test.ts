@@ -1,6 +1,6 @@
 /** Whatever the cluster sends, an exception in the proxy ends only one call or connection. */
 import { expect, test } from 'vitest'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 const RANGE = '/etcdserverpb.KV/Range'
 const EMPTY = Buffer.alloc(0)
@@ -12,7 +12,7 @@ test.each([
   'etcdserverpb.KV/RangeStream',
   'v3electionpb.Election/Observe',
 ])('a malformed response to %s ends that call and keeps the session', async (path) => {
-  const { client, calls, until } = await fakePort()
+  const { client, calls, until } = await fakeProxy()
   const bystander = client().call(RANGE, EMPTY)
   const waiting = await until(() => calls[0])
   const victim = client().call(`/${path}`, Buffer.of(0x0a, 0))
@@ -24,7 +24,7 @@ test.each([
 })
 
 test('after a malformed session message, calls are retried in a new session', async () => {
-  const { client, calls, until } = await fakePort()
+  const { client, calls, until } = await fakeProxy()
   const ended = client().call(RANGE, EMPTY, { 'grpc-timeout': '1H' })
   const first = await until(() => calls[0])
   first.socket.send(GARBAGE)
@@ -34,7 +34,7 @@ test('after a malformed session message, calls are retried in a new session', as
 })
 
 test('truncates a very long error message', async () => {
-  const { client, calls, until } = await fakePort()
+  const { client, calls, until } = await fakeProxy()
   const ended = client().call(RANGE, EMPTY)
   const call = await until(() => calls[0])
   call.respond({ code: 3, text: 'é'.repeat(100_000) })
@@ -47,7 +47,7 @@ test.each([
   ['a truncated body', '200 OK\r\nContent-Length: 9\r\n\r\nx'],
   ['an upgrade', '101 X\r\nConnection: Upgrade\r\nUpgrade: x\r\n\r\n'],
 ])('a login that gets %s fails with Unavailable', async (_, response) => {
-  const { client, requests, until } = await fakePort()
+  const { client, requests, until } = await fakeProxy()
   const ended = client().call('/etcdserverpb.Auth/Authenticate', EMPTY)
   const { request } = await until(() => requests[0])
   request.socket.end(`HTTP/1.1 ${response}`)
@@ -55,7 +55,7 @@ test.each([
 })
 
 test('a relayed response with an invalid status closes that connection', async () => {
-  const { raw, requests, until } = await fakePort()
+  const { raw, requests, until } = await fakeProxy()
   const { received } = raw('GET /version HTTP/1.1\r\nHost: a\r\n\r\n')
   const { request } = await until(() => requests[0])
   request.socket.write('HTTP/1.1 099 X\r\nContent-Length: 0\r\n\r\n')

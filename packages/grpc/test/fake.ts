@@ -16,7 +16,7 @@ const { ClientMessage, ServerMessage } = quorate.session
 export type CallResponse = Omit<quorate.session.CallResponse.$Properties, 'call'>
 
 /** A call that has reached the cluster. */
-export type Received = quorate.session.Call.$Shape & {
+export type ReceivedCall = quorate.session.Call.$Shape & {
   readonly socket: WebSocket
   readonly identity: quorate.session.Login.$Shape | undefined
   readonly respond: (response?: CallResponse) => void
@@ -32,7 +32,7 @@ export interface Watch {
 
 /** How the cluster reacts. By default it accepts upgrades and leaves responding to the test. */
 export interface Script {
-  readonly onCall?: (call: Received) => void
+  readonly onCall?: (call: ReceivedCall) => void
   readonly onRequest?: (request: IncomingMessage, response: ServerResponse) => void
   readonly onUpgrade?: (request: IncomingMessage, socket: Socket, accept: () => void) => void
 }
@@ -66,12 +66,12 @@ export function rejecting(error: { code: number; message: string; reason: string
 const CLIENT = { address: '192.0.2.1', network: '192.0.2.1', user: null }
 
 /** Returns a caller that never cancels. All of them share one connection. */
-export function callerOf(token = ''): Caller {
+export function fakeCaller(token = ''): Caller {
   return { client: CLIENT, token, signal: new AbortController().signal }
 }
 
 /** Announces that this call's session will end soon. */
-export function drain({ socket }: Received): void {
+export function drain({ socket }: ReceivedCall): void {
   socket.send(ServerMessage.encode({ drain: { ms: 30_000 } }).finish())
 }
 
@@ -79,7 +79,7 @@ export function drain({ socket }: Received): void {
 export async function fakeCluster(script: Script = {}, cluster: Server = createServer()) {
   const { onUpgrade = (_, __, accept) => accept() } = script
   const changes = new EventEmitter().setMaxListeners(0)
-  const calls: Received[] = []
+  const calls: ReceivedCall[] = []
   const messages: (quorate.session.ClientMessage.$Shape & { readonly bytes: number })[] = []
   const requests: { readonly request: IncomingMessage; readonly response: ServerResponse }[] = []
   const upgrades: IncomingMessage[] = []
@@ -119,7 +119,7 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
       messages.push(Object.assign(message, { bytes: data.length }))
       for (const login of message.logins) logins.set(login.login, login)
       for (const call of message.calls) {
-        const respond: Received['respond'] = (response) =>
+        const respond: ReceivedCall['respond'] = (response) =>
           socket.send(
             ServerMessage.encode({ responses: [{ ...response, call: call.id ?? 0 }] }).finish(),
           )
@@ -147,7 +147,7 @@ export async function fakeCluster(script: Script = {}, cluster: Server = createS
 }
 
 /** Runs a proxy in front of a fake cluster until the test ends. */
-export async function fakePort(script: Script = {}, options: ProxyOptions = {}) {
+export async function fakeProxy(script: Script = {}, options: ProxyOptions = {}) {
   const fake = await fakeCluster(script)
   const { server, shutdown, close } = createProxy({ url: fake.url }, options)
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -155,9 +155,9 @@ export async function fakePort(script: Script = {}, options: ProxyOptions = {}) 
   const { port } = server.address() as AddressInfo
 
   function client(): Client {
-    const made = new Client(`http://127.0.0.1:${port}`)
-    onTestFinished(() => made.close())
-    return made
+    const created = new Client(`http://127.0.0.1:${port}`)
+    onTestFinished(() => created.close())
+    return created
   }
 
   /**

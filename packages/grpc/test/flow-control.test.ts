@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { settle } from '../../../test/harness/event-loop.ts'
 import { frame } from './client.ts'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 const CHUNK = Buffer.alloc(256 * 1024)
 
@@ -11,7 +11,7 @@ const CHUNK = Buffer.alloc(256 * 1024)
  * MiB.
  */
 async function download(path: string, part: { more: true } | { partial: true }) {
-  const { client, calls, messages, until } = await fakePort()
+  const { client, calls, messages, until } = await fakeProxy()
   const { stream } = client().open(path)
   stream.removeAllListeners('data').end(frame(Buffer.alloc(0)))
   const call = await until(() => calls[0])

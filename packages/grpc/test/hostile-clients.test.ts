@@ -9,20 +9,20 @@ import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { rounds } from '../../../test/harness/seed.ts'
 import { createProxy } from '../src/index.ts'
 import { Client, frame, noise } from './client.ts'
-import { ECHO, fakePort } from './fake.ts'
+import { ECHO, fakeProxy } from './fake.ts'
 
 test('delivers an error response while the request is still being sent', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-proxy-'))
   const path = join(dir, 'socket')
   let connections = 0
-  const behind = createServer({ pauseOnConnect: true }, () => connections++).listen(path)
-  await once(behind, 'listening')
+  const cluster = createServer({ pauseOnConnect: true }, () => connections++).listen(path)
+  await once(cluster, 'listening')
   const url = new URL('http://127.0.0.1')
   const { server, close } = createProxy({ url, socketPath: path })
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
   onTestFinished(() => {
     close()
-    behind.close()
+    cluster.close()
     rmSync(dir, { recursive: true })
   })
   stopTimers()
@@ -34,7 +34,7 @@ test('delivers an error response while the request is still being sent', async (
       response += bytes
     })
     socket.write('POST / HTTP/1.1\r\nConnection: close\r\nContent-Length: 9999\r\n\r\na')
-    const connected = once(behind, 'connection')
+    const connected = once(cluster, 'connection')
     // The proxy waits briefly for the rest of a small body before it connects to the cluster.
     while (connections === i) await turns(10).then(() => vi.advanceTimersByTimeAsync(100))
     const [upstream] = (await connected) as [Socket]
@@ -51,7 +51,7 @@ test('delivers an error response while the request is still being sent', async (
 })
 
 test('survives clients that disconnect mid-call or send garbage', async () => {
-  const { port } = await fakePort({
+  const { port } = await fakeProxy({
     ...ECHO,
     onCall: ({ request, respond }) =>
       void turns(Math.random() * 5).then(() => respond({ message: request ?? null })),
@@ -66,8 +66,8 @@ test('survives clients that disconnect mid-call or send garbage', async () => {
       const socket = connect(port, '127.0.0.1')
       socket.on('error', () => {})
       const junk = noise(Math.floor(Math.random() * 300))
-      const begin = [Buffer.alloc(0), preface.subarray(0, i % 24), preface][i % 3] ?? preface
-      socket.write(Buffer.concat([begin, i % 3 === 2 ? settings : Buffer.alloc(0), junk]))
+      const prefix = [Buffer.alloc(0), preface.subarray(0, i % 24), preface][i % 3] ?? preface
+      socket.write(Buffer.concat([prefix, i % 3 === 2 ? settings : Buffer.alloc(0), junk]))
       await turns(Math.random() * 10)
       if (i % 4 === 0) socket.resetAndDestroy()
       else socket.destroy()
@@ -100,37 +100,38 @@ function flood(client: Client, path: string): () => number {
   const message = frame(
     Buffer.concat([Buffer.of(0x12, 0x80, 0x80, 0x40), Buffer.alloc(2 ** 20, 'a')]),
   )
-  let left = 0
-  for (let i = 0; i < 20; i++) stream.write(message, () => left++)
-  return () => left
+  let flushed = 0
+  for (let i = 0; i < 20; i++) stream.write(message, () => flushed++)
+  return () => flushed
 }
 
 test('applies backpressure to a request stream until a session is open', async () => {
   const held: (() => void)[] = []
-  const { client, messages, until } = await fakePort({
+  const { client, messages, until } = await fakeProxy({
     onUpgrade: (_, __, accept) => held.push(accept),
   })
-  const left = flood(client(), '/etcdserverpb.Lease/LeaseKeepAlive')
+  const flushed = flood(client(), '/etcdserverpb.Lease/LeaseKeepAlive')
   const accept = await until(() => held[0])
-  await settle(left)
-  expect(left()).toBeLessThan(5)
+  await settle(flushed)
+  expect(flushed()).toBeLessThan(5)
 
   accept()
-  const taken = () => messages.flatMap((one) => [...(one.calls ?? []), ...(one.requests ?? [])])
-  await until(() => taken().length >= 20)
-  expect(taken()).toHaveLength(20)
+  const forwarded = () =>
+    messages.flatMap((message) => [...(message.calls ?? []), ...(message.requests ?? [])])
+  await until(() => forwarded().length >= 20)
+  expect(forwarded()).toHaveLength(20)
 })
 
 test('stops reading an Authenticate call while its first request is pending', async () => {
-  const { client, requests, until } = await fakePort()
-  const left = flood(client(), '/etcdserverpb.Auth/Authenticate')
+  const { client, requests, until } = await fakeProxy()
+  const flushed = flood(client(), '/etcdserverpb.Auth/Authenticate')
   await until(() => requests[0])
-  await settle(left)
+  await settle(flushed)
   expect(requests).toHaveLength(1)
 })
 
 test('rejects a health watch with more than one request', async () => {
-  const client = (await fakePort()).client()
+  const client = (await fakeProxy()).client()
   const watch = client.open('/grpc.health.v1.Health/Watch')
   for (let i = 0; i < 100; i++) watch.send(Buffer.alloc(0))
   expect(await watch.ended).toMatchObject({ code: 13 })

@@ -10,10 +10,10 @@ import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { RPCS } from '../src/generated/rpcs.ts'
 import { HALF_CLOSED_MS } from '../src/listener.ts'
 import { Client } from './client.ts'
-import { type CallResponse, fakePort, type Received, type Script } from './fake.ts'
+import { type CallResponse, fakeProxy, type ReceivedCall, type Script } from './fake.ts'
 
 /** Returns the session's responses to a call, or null to drop the session. */
-type Serve = (call: Received, token: string) => readonly CallResponse[] | null
+type Serve = (call: ReceivedCall, token: string) => readonly CallResponse[] | null
 
 const NOT_FOUND = 'HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n'
 
@@ -22,7 +22,7 @@ const describeCall: Serve = ({ method, request }, token) => [
 ]
 
 /** A script that describes each relayed request and passes each call to `serve`. */
-function scriptOf(serve = describeCall): Script {
+function createScript(serve = describeCall): Script {
   return {
     onCall(call) {
       const responses = serve(call, call.identity?.token ?? '')
@@ -39,8 +39,8 @@ function scriptOf(serve = describeCall): Script {
   }
 }
 
-async function opened(serve?: Serve): Promise<number> {
-  return (await fakePort(scriptOf(serve))).port
+async function startProxy(serve?: Serve): Promise<number> {
+  return (await fakeProxy(createScript(serve))).port
 }
 
 function request(body: string, headers = '', path = '/v3/kv/range', host = '127.0.0.1'): string {
@@ -61,26 +61,26 @@ function dial(port: number): { readonly socket: Socket; readonly received: () =>
 }
 
 /** Sends these bytes on a new connection and returns the first response. */
-async function told(port: number, bytes: string): Promise<string> {
+async function roundTrip(port: number, bytes: string): Promise<string> {
   const { socket, received } = dial(port)
   socket.write(bytes)
-  await expect.poll(received, PATIENT).toMatch(/\r\n\r\n[\s\S]+/)
+  await expect.poll(received, POLL).toMatch(/\r\n\r\n[\s\S]+/)
   return received()
 }
 
-const PATIENT = { timeout: 30_000, interval: 1 }
+const POLL = { timeout: 30_000, interval: 1 }
 const SESSION = /session/
-const AS_IT_CAME = /relayed/
+const RELAYED = /relayed/
 
 test('sends a simple call over a session, with its token, request ID and minimum revision', async () => {
-  const calls: Received[] = []
-  const port = await opened((call, token) => {
+  const calls: ReceivedCall[] = []
+  const port = await startProxy((call, token) => {
     calls.push(call)
     return [{ message: Buffer.from(`{"token":"${token}"}`), timing: 'trace;desc=abc, edge;dur=0' }]
   })
   const id = '00112233445566778899aabbccddeeff'
   const headers = `Authorization: Bearer me\r\nQuorate-Request-Id: ${id}\r\nquorate-min-revision: 12\r\n`
-  const response = await told(port, request('{"key":"YQ=="}', headers, '/v3/kv/put'))
+  const response = await roundTrip(port, request('{"key":"YQ=="}', headers, '/v3/kv/put'))
   expect(response).toMatch(/^HTTP\/1\.1 200 OK\r\n/)
   expect(response).toContain('server-timing: trace;desc=abc, edge;dur=0\r\n')
   expect(response).toMatch(/Content-Length: 21\r\n\r\n\{"token":"Bearer me"\}$/)
@@ -107,7 +107,7 @@ test.each([
   ],
   ['a large body', request('x'.repeat(300_000))],
 ])('relays a request with %s unchanged', async (_, bytes) => {
-  expect(await told(await opened(), bytes)).toMatch(AS_IT_CAME)
+  expect(await roundTrip(await startProxy(), bytes)).toMatch(RELAYED)
 })
 
 test.each([
@@ -117,32 +117,32 @@ test.each([
   ['a bare line feed', request('x', 'Accept: a\nTransfer-Encoding: chunked\r\n')],
   ['a NUL byte in a header', request('x', 'Accept: \x00\r\n')],
 ])('never sends a request with %s over a session', async (_, bytes) => {
-  const { socket, received } = dial(await opened())
+  const { socket, received } = dial(await startProxy())
   socket.write(bytes)
-  await expect.poll(received, PATIENT).not.toBe('')
+  await expect.poll(received, POLL).not.toBe('')
   expect(received()).not.toMatch(SESSION)
 })
 
 test('responds to pipelined requests in order, whichever route each takes', async () => {
-  const port = await opened(({ request: body }) => [{ message: Buffer.from(body ?? []) }])
+  const port = await startProxy(({ request: body }) => [{ message: Buffer.from(body ?? []) }])
   const { socket, received } = dial(port)
   socket.write([request('1'), request('2'), request('3', 'X-Other: 1\r\n'), request('4')].join(''))
-  await expect.poll(received, PATIENT).toMatch(/1[\s\S]+2[\s\S]+range 3[\s\S]+\r\n4$/)
+  await expect.poll(received, POLL).toMatch(/1[\s\S]+2[\s\S]+range 3[\s\S]+\r\n4$/)
 })
 
 test('accepts a request byte by byte, and relays it if its body takes a second or more', async () => {
-  const port = await opened()
+  const port = await startProxy()
   stopTimers()
   const { socket, received } = dial(port)
   for (const byte of request('slow')) {
     socket.write(byte)
     await turns(1)
   }
-  const hear = async (end: string) => {
+  const waitForSuffix = async (end: string) => {
     while (!received().endsWith(end)) await once(socket, 'data')
     return received()
   }
-  expect(await hear('slow')).toMatch(/session: 1 {2}slow$/)
+  expect(await waitForSuffix('slow')).toMatch(/session: 1 {2}slow$/)
   /** Sends the last byte of a request `ms` after the proxy has read the others. */
   const send = async (body: string, ms: number) => {
     const timers = vi.getTimerCount()
@@ -150,7 +150,7 @@ test('accepts a request byte by byte, and relays it if its body takes a second o
     while (vi.getTimerCount() === timers) await turns(1)
     await vi.advanceTimersByTimeAsync(ms)
     socket.write(body.slice(-1))
-    return hear(body)
+    return waitForSuffix(body)
   }
   expect(await send('in time', 999)).toMatch(/session: 1 {2}in time$/)
   expect(await send('late', 1000)).toMatch(/relayed: POST \/v3\/kv\/range late$/)
@@ -158,10 +158,10 @@ test('accepts a request byte by byte, and relays it if its body takes a second o
 
 test('formats an error as the JSON API does', async () => {
   const timing = 'trace;desc=abc'
-  const port = await opened(() => [
+  const port = await startProxy(() => [
     { code: 16, text: 'etcdserver: invalid auth token', reason: 'invalidAuthToken', timing },
   ])
-  const response = await told(port, request('{}'))
+  const response = await roundTrip(port, request('{}'))
   expect(response).toMatch(/^HTTP\/1\.1 401 Unauthorized\r\n/)
   expect(response).toContain('www-authenticate: etcdserver: invalid auth token\r\n')
   expect(response).toContain('quorate-trace-id: abc\r\n')
@@ -179,33 +179,33 @@ test.each([
   [{ unknown: true }, 'unknown'],
   [{ reason: 'noSpace' }, undefined],
 ])('the outcome of a write that fails with %j is %s', async (fields, outcome) => {
-  const port = await opened(() => [{ code: 8, text: 'any text', ...fields }])
-  const response = await told(port, request('{}', '', '/v3/kv/put'))
+  const port = await startProxy(() => [{ code: 8, text: 'any text', ...fields }])
+  const response = await roundTrip(port, request('{}', '', '/v3/kv/put'))
   expect(/quorate-outcome: (\w+)/.exec(response)?.[1]).toBe(outcome)
 })
 
 test('relays the request after one attempt if the cluster does not accept sessions', async () => {
-  const { port, upgrades } = await fakePort({
-    ...scriptOf(),
+  const { port, upgrades } = await fakeProxy({
+    ...createScript(),
     onUpgrade: (_, socket) => socket.end(NOT_FOUND),
   })
-  expect(await told(port, request('x'))).toMatch(AS_IT_CAME)
+  expect(await roundTrip(port, request('x'))).toMatch(RELAYED)
   expect(upgrades.map(({ url }) => url)).toEqual(['/v3/session'])
 })
 
 test('sends a single keepalive over a session, and formats its error as a stream error', async () => {
-  const port = await opened(() => [{ code: 14, text: 'no' }])
-  const keepAlive = (body: string) => told(port, request(body, '', '/v3/lease/keepalive'))
+  const port = await startProxy(() => [{ code: 14, text: 'no' }])
+  const keepAlive = (body: string) => roundTrip(port, request(body, '', '/v3/lease/keepalive'))
   const [, body = ''] = (await keepAlive('{"ID": "7"}')).split('\r\n\r\n')
   const error = { grpc_code: 14, http_code: 503, http_status: 'Service Unavailable', message: 'no' }
   expect(JSON.parse(body)).toEqual({ error: { ...error, code: 14 } })
   for (const several of ['{"ID":1}{"ID":2}', '{"ID":1,"ID":2}', ''])
-    expect(await keepAlive(several)).toMatch(AS_IT_CAME)
+    expect(await keepAlive(several)).toMatch(RELAYED)
 })
 
 test('streams a long response in chunks, and aborts it if the call fails midway', async () => {
   const chunk = (text: string) => ({ message: Buffer.from(text), partial: true })
-  const port = await opened(({ request: body }) =>
+  const port = await startProxy(({ request: body }) =>
     String(Buffer.from(body ?? [])) === 'whole'
       ? [chunk('ab'), chunk('cd'), {}]
       : [chunk('ab'), { code: 14, text: 'gone' }],
@@ -217,30 +217,30 @@ test('streams a long response in chunks, and aborts it if the call fails midway'
 })
 
 test('retries a call after its session is lost only if the call is idempotent', async () => {
-  const asked: string[] = []
-  const port = await opened(({ request: body, requestId }) => {
+  const attempts: string[] = []
+  const port = await startProxy(({ request: body, requestId }) => {
     const name = String(Buffer.from(body ?? []))
-    asked.push(`${name} ${Buffer.from(requestId ?? []).toString('hex')}`)
-    return asked.length % 3 === 0 ? [{ message: Buffer.from('done') }] : null
+    attempts.push(`${name} ${Buffer.from(requestId ?? []).toString('hex')}`)
+    return attempts.length % 3 === 0 ? [{ message: Buffer.from('done') }] : null
   })
   const id = 'ab'.repeat(16)
-  expect(await told(port, request('read'))).toMatch(/done$/)
-  expect(await told(port, request('named', `Quorate-Request-Id: ${id}\r\n`, '/v3/kv/put'))).toMatch(
-    /done$/,
-  )
-  expect(asked).toEqual([...Array(3).fill('read '), ...Array(3).fill(`named ${id}`)])
+  expect(await roundTrip(port, request('read'))).toMatch(/done$/)
+  expect(
+    await roundTrip(port, request('named', `Quorate-Request-Id: ${id}\r\n`, '/v3/kv/put')),
+  ).toMatch(/done$/)
+  expect(attempts).toEqual([...Array(3).fill('read '), ...Array(3).fill(`named ${id}`)])
   // A write without a request ID has an unknown outcome, so the connection closes as if etcd had
   // crashed.
   const { socket, received } = dial(port)
   socket.write(request('nameless', '', '/v3/kv/put'))
   await once(socket, 'close')
-  expect([received(), asked.length]).toEqual(['', 7])
+  expect([received(), attempts.length]).toEqual(['', 7])
 })
 
 test('a write with a request ID reports its age when it is relayed after a lost session', async () => {
   onTestFinished(() => void vi.useRealTimers())
   let isCut = false
-  const { port } = await fakePort({
+  const { port } = await fakeProxy({
     onRequest: ({ headers }, response) => response.end(`age ${headers['quorate-request-age']}`),
     onCall({ socket }) {
       isCut = true
@@ -253,15 +253,15 @@ test('a write with a request ID reports its age when it is relayed after a lost 
       socket.end(NOT_FOUND)
     },
   })
-  const named = request('named', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put')
-  expect(await told(port, named)).toMatch(/age [1-9]\d*$/)
+  const write = request('named', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put')
+  expect(await roundTrip(port, write)).toMatch(/age [1-9]\d*$/)
 })
 
 test.each(['JSON', 'gRPC'])(
   'a retried %s write reports its age even if the clock was set back',
   async (protocol) => {
     const ages: number[] = []
-    const port = await opened(({ method, ageMs }) => {
+    const port = await startProxy(({ method, ageMs }) => {
       if (method !== RPCS.Put.id) return [{ message: Buffer.alloc(0) }]
       if (ages.push(ageMs ?? 0) > 1) return [{ message: Buffer.from('done') }]
       vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 20)
@@ -270,7 +270,7 @@ test.each(['JSON', 'gRPC'])(
     })
     onTestFinished(() => void vi.useRealTimers().restoreAllMocks())
     if (protocol === 'JSON')
-      await told(port, request('', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put'))
+      await roundTrip(port, request('', `Quorate-Request-Id: ${'ab'.repeat(16)}\r\n`, '/v3/kv/put'))
     else {
       const client = new Client(`http://127.0.0.1:${port}`)
       onTestFinished(() => client.close())
@@ -282,7 +282,7 @@ test.each(['JSON', 'gRPC'])(
 )
 
 test('responds to a client that half-closes or sends Connection: close', async () => {
-  const port = await opened()
+  const port = await startProxy()
   const { socket, received } = dial(port)
   // Otherwise the port would give up on this client if the process stalled.
   stopTimers()
@@ -296,7 +296,7 @@ test('responds to a client that half-closes or sends Connection: close', async (
 
 test('stops forwarding pipelined requests while the client does not read responses', async () => {
   const message = Buffer.alloc(100_000, 'x')
-  const { port, calls, until } = await fakePort(scriptOf(() => [{ message }]))
+  const { port, calls, until } = await fakeProxy(createScript(() => [{ message }]))
   const socket = connect(port, '127.0.0.1').pause()
   onTestFinished(() => void socket.destroy())
   const count = 200
@@ -313,19 +313,19 @@ test('stops forwarding pipelined requests while the client does not read respons
 
 test('a client that half-closes and reads late has each request executed once', async () => {
   const message = Buffer.alloc(1_000_000, 'x')
-  const { port, calls, requests, until } = await fakePort(scriptOf(() => [{ message }]))
+  const { port, calls, requests, until } = await fakeProxy(createScript(() => [{ message }]))
   stopTimers()
   const socket = connect(port, '127.0.0.1').pause()
   onTestFinished(() => void socket.destroy())
-  const all = Array.from({ length: 20 }, (_, i) => String(i))
-  socket.write(all.map((name) => request(name, '', '/v3/kv/put')).join(''))
+  const bodies = Array.from({ length: 20 }, (_, i) => String(i))
+  socket.write(bodies.map((name) => request(name, '', '/v3/kv/put')).join(''))
   await until(() => calls[0])
   await settle(() => calls.length)
-  expect(calls.length).toBeLessThan(all.length)
+  expect(calls.length).toBeLessThan(bodies.length)
   socket.end()
   await settle()
   await vi.advanceTimersByTimeAsync(2 * HALF_CLOSED_MS)
   await once(socket.resume(), 'end')
-  expect(calls.map((call) => String(Buffer.from(call.request ?? [])))).toEqual(all)
+  expect(calls.map((call) => String(Buffer.from(call.request ?? [])))).toEqual(bodies)
   expect(requests).toEqual([])
 })

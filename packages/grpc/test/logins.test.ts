@@ -5,42 +5,49 @@ import { Attempts } from '../src/upstream/attempts.ts'
 import { Link } from '../src/upstream/link.ts'
 import { SessionPool } from '../src/upstream/session-pool.ts'
 import { frame } from './client.ts'
-import { callerOf, drain, fakeCluster, fakePort, type Script } from './fake.ts'
+import { drain, fakeCaller, fakeCluster, fakeProxy, type Script } from './fake.ts'
 
 const RESPOND: Script = { onCall: ({ respond }) => respond() }
 
 /** Makes a call. Rejects unless it succeeds. */
-async function call(pool: SessionPool, token: string, how: 'start' | 'startDedicated' = 'start') {
-  const upstream = await pool[how]({ method: 1 }, callerOf(token), new Attempts(30_000))
+async function call(
+  pool: SessionPool,
+  token: string,
+  method: 'start' | 'startDedicated' = 'start',
+) {
+  const upstream = await pool[method]({ method: 1 }, fakeCaller(token), new Attempts(30_000))
   await upstream.receive()
 }
 
-const NO = JSON.stringify({ code: 16, message: 'etcdserver: invalid auth token' })
+const INVALID_TOKEN = JSON.stringify({ code: 16, message: 'etcdserver: invalid auth token' })
 
 /**
  * Accepts a session only with the `good` token, after `delay`. `tried` lists every token that was
  * presented.
  */
-function guarded(good: string, delay = (_count: number) => turns(10)) {
+function requireToken(good: string, delay = (_count: number) => turns(10)) {
   const tried: string[] = []
   const script: Script = {
     ...RESPOND,
     async onUpgrade({ headers: { authorization = '' } }, socket, accept) {
       await delay(tried.push(authorization))
       if (authorization === good) accept()
-      else socket.end(`HTTP/1.1 401 No\r\nContent-Length: ${NO.length}\r\n\r\n${NO}`)
+      else
+        socket.end(
+          `HTTP/1.1 401 No\r\nContent-Length: ${INVALID_TOKEN.length}\r\n\r\n${INVALID_TOKEN}`,
+        )
     },
   }
   return { script, tried }
 }
 
 /** Makes 200 concurrent calls, each with a different invalid token. */
-function strangers(pool: SessionPool): Promise<unknown> {
-  const begun = Array.from({ length: 200 }, (_, i) => call(pool, `bad ${i}`))
-  return Promise.allSettled(begun)
+function callWithBadTokens(pool: SessionPool): Promise<unknown> {
+  const calls = Array.from({ length: 200 }, (_, i) => call(pool, `bad ${i}`))
+  return Promise.allSettled(calls)
 }
 
-async function connected(script: Script) {
+async function setUp(script: Script) {
   const { url, sessions: open, calls, until } = await fakeCluster(script)
   const pool = new SessionPool(new Link({ url }))
   onTestFinished(() => pool.close())
@@ -48,7 +55,7 @@ async function connected(script: Script) {
 }
 
 test('a dedicated session stays open only for the duration of its call', async () => {
-  const { pool, open, calls, until } = await connected(RESPOND)
+  const { pool, open, calls, until } = await setUp(RESPOND)
   await call(pool, '')
   await call(pool, '', 'startDedicated')
   await until(() => open.size === 1)
@@ -57,35 +64,35 @@ test('a dedicated session stays open only for the duration of its call', async (
 })
 
 test('any number of tokens share one session', async () => {
-  const { pool, calls } = await connected(RESPOND)
+  const { pool, calls } = await setUp(RESPOND)
   for (let i = 0; i < 3500; i += 100)
     await Promise.all(Array.from({ length: 100 }, (_, j) => call(pool, `token ${i + j}`)))
   expect(new Set(calls.map(({ socket }) => socket)).size).toBe(1)
 })
 
 test('invalid tokens delay no caller if sessions need no token', async () => {
-  const { script, tried } = guarded('')
-  const { pool } = await connected(script)
-  const bad = strangers(pool)
+  const { script, tried } = requireToken('')
+  const { pool } = await setUp(script)
+  const bad = callWithBadTokens(pool)
   await call(pool, 'good')
   await bad
   expect(tried).toEqual([''])
 })
 
 test('invalid tokens delay no caller once a valid token is known', async () => {
-  const { script, tried } = guarded('good')
-  const { pool, open, calls, until } = await connected(script)
+  const { script, tried } = requireToken('good')
+  const { pool, open, calls, until } = await setUp(script)
   await call(pool, 'good')
   calls.forEach(drain)
   await until(() => open.size === 0)
-  const bad = strangers(pool)
+  const bad = callWithBadTokens(pool)
   await call(pool, 'good')
   await bad
   expect(tried).toEqual(['', 'good', 'good'])
 })
 
 test('opens only a few sessions at a time until a valid token is known', async () => {
-  const { pool, open } = await connected(guarded('good').script)
+  const { pool, open } = await setUp(requireToken('good').script)
   const many = Array.from({ length: 200 }, () => call(pool, 'good'))
   await Promise.all(many)
   expect(open.size).toBeLessThan(20)
@@ -97,13 +104,13 @@ test.each([
 ])('does not try the token of a call that its client has closed %s', async (_, code) => {
   const ended = Promise.withResolvers<void>()
   // After ten rejections, the cluster holds all attempts until the client has ended its calls.
-  const { script, tried } = guarded('good', (count) => (count > 10 ? ended.promise : turns(1)))
-  const port = await fakePort(script)
-  const client = port.client()
+  const { script, tried } = requireToken('good', (count) => (count > 10 ? ended.promise : turns(1)))
+  const proxy = await fakeProxy(script)
+  const client = proxy.client()
   const path = '/etcdserverpb.KV/Range'
   const calls = Array.from({ length: 200 }, (_, i) => client.open(path, { token: `bad ${i}` }))
   for (const { stream } of calls) stream.write(frame(Buffer.alloc(0)))
-  await port.until(() => tried.length > 10)
+  await proxy.until(() => tried.length > 10)
   for (const { stream } of calls) stream.close(code)
   await Promise.all(calls.map((call) => call.ended))
   await client.call('/grpc.health.v1.Health/Check', Buffer.alloc(0))

@@ -15,14 +15,15 @@ test('reads whole messages in order, however the stream is split', () => {
       const stream = frameAll(messages)
       expect(stream).toEqual(Buffer.concat(messages.map((message) => frame(message))))
       const reader = new MessageReader('', 1000)
-      const got: unknown[] = []
+      const received: unknown[] = []
       for (let at = 0, i = 0; at < stream.length; i++) {
         const end = at + (lengths[i % lengths.length] ?? 1)
         reader.push(Buffer.from(stream.subarray(at, end)))
-        for (let next = reader.read(true); next !== null; next = reader.read(true)) got.push(next)
+        for (let next = reader.read(true); next !== null; next = reader.read(true))
+          received.push(next)
         at = end
       }
-      expect(got).toEqual(messages.map((message) => Buffer.from(message)))
+      expect(received).toEqual(messages.map((message) => Buffer.from(message)))
       expect(reader.bufferedBytes).toBe(0)
     }),
   )
@@ -95,7 +96,7 @@ test('flags a client that pings too often, unless the server has sent data since
     false,
     true,
   ])
-  const patient = new Pings()
-  patient.calls = 1
-  for (let now = 0; now < 100_000; now += 5000) expect(patient.isTooMany(now)).toBe(false)
+  const infrequent = new Pings()
+  infrequent.calls = 1
+  for (let now = 0; now < 100_000; now += 5000) expect(infrequent.isTooMany(now)).toBe(false)
 })

@@ -4,13 +4,13 @@ import { connect } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { settle } from '../../../test/harness/event-loop.ts'
 import { frame } from './client.ts'
-import { ECHO, fakePort } from './fake.ts'
+import { ECHO, fakeProxy } from './fake.ts'
 
 const PATIENT = { timeout: 30_000, interval: 1 }
 
 // Without the mend this process never gets to anything again.
 test('who begins as HTTP/2 does, and says no more, holds up nobody', async () => {
-  const { server, port } = await fakePort(ECHO)
+  const { server, port } = await fakeProxy(ECHO)
   const accepted = once(server, 'connection')
   const socket = connect(port, '127.0.0.1')
   onTestFinished(() => void socket.destroy())
@@ -28,7 +28,7 @@ test.each([
   ['has begun a request', 'POST /v3'],
   ['speaks HTTP/2', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'],
 ])('a client that %s and leaves is gone', async (_, bytes) => {
-  const { server, port } = await fakePort(ECHO)
+  const { server, port } = await fakeProxy(ECHO)
   const socket = connect(port, '127.0.0.1')
   socket.on('data', () => {})
   await once(socket, 'connect')
@@ -42,7 +42,7 @@ test.each([
 })
 
 test('a message that is none ends its call alone', async () => {
-  const client = (await fakePort(ECHO)).client()
+  const client = (await fakeProxy(ECHO)).client()
   for (const path of ['etcdserverpb.Lease/LeaseKeepAlive', 'grpc.health.v1.Health/Check']) {
     const call = client.open(`/${path}`)
     call.stream.end(frame(Buffer.of(0x0a, 0xff)))
@@ -51,7 +51,7 @@ test('a message that is none ends its call alone', async () => {
 })
 
 test('what follows a plain call is passed on once, though its client sends no more', async () => {
-  const { requests, port, raw } = await fakePort(ECHO)
+  const { requests, port, raw } = await fakeProxy(ECHO)
   await (await fetch(`http://127.0.0.1:${port}/v3/kv/range`, { method: 'POST', body: '{}' })).text()
   const { socket, received } = raw('')
   const request = (path: string, header: string) =>
@@ -63,7 +63,7 @@ test('what follows a plain call is passed on once, though its client sends no mo
 })
 
 test('bytes that a client sends before its upgrade is accepted are not lost', async () => {
-  const { cluster, server, port } = await fakePort({ onUpgrade: () => {} })
+  const { cluster, server, port } = await fakeProxy({ onUpgrade: () => {} })
   const accepted = once(server, 'connection')
   const socket = connect(port, '127.0.0.1').on('error', () => {})
   onTestFinished(() => void socket.destroy())

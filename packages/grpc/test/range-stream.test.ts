@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { frame } from './client.ts'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 /** Two keys of a RangeResponse, and its count. */
 const KEYS = [Buffer.of(0x12, 3, 0x0a, 1, 65), Buffer.of(0x12, 3, 0x0a, 1, 66)] as const
@@ -8,7 +8,7 @@ const COUNT = Buffer.of(0x20, 2)
 const RESPONSE = Buffer.concat([...KEYS, COUNT])
 
 test('a range whose session is cut before its first chunk has left is asked for anew', async () => {
-  const { client, calls, until } = await fakePort()
+  const { client, calls, until } = await fakeProxy()
   const call = client().open('/etcdserverpb.KV/RangeStream')
   call.stream.end(frame(Buffer.of(0x0a, 1, 65, 0x12, 1, 67)))
   const first = await until(() => calls[0])

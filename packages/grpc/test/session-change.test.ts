@@ -3,13 +3,13 @@ import { expect, test } from 'vitest'
 import { settle } from '../../../test/harness/event-loop.ts'
 import { etcd } from '../../../test/proto/generated/etcd.js'
 import { frame } from './client.ts'
-import { drain, fakePort, type Received } from './fake.ts'
+import { drain, fakeProxy, type ReceivedCall } from './fake.ts'
 
 const KEEP_ALIVE = '/etcdserverpb.Lease/LeaseKeepAlive'
 const renewal = (ID: number) => etcd.LeaseKeepAliveRequest.encode({ ID }).finish()
 const renewed = (ID: number) => etcd.LeaseKeepAliveResponse.encode({ ID, TTL: 5 }).finish()
-const expire = (call: Received) => call.respond({ code: 14, reason: 'streamExpired' })
-const close = ({ socket }: Received) => socket.close()
+const expire = (call: ReceivedCall) => call.respond({ code: 14, reason: 'streamExpired' })
+const close = ({ socket }: ReceivedCall) => socket.close()
 
 const CHANGES = [
   ['drains', drain],
@@ -18,7 +18,7 @@ const CHANGES = [
 ] as const
 
 test.each(CHANGES)('when a session %s, unanswered keepalives are sent again', async (_, change) => {
-  const { client, calls, messages, until } = await fakePort()
+  const { client, calls, messages, until } = await fakeProxy()
   const leases = () =>
     messages
       .flatMap(({ calls, requests }) => [...(calls ?? []), ...(requests ?? [])])
@@ -38,7 +38,7 @@ test.each(CHANGES)('when a session %s, unanswered keepalives are sent again', as
 })
 
 test('an idle keepalive stream leaves a draining session, and its next request is sent', async () => {
-  const { client, calls, sessions, until } = await fakePort()
+  const { client, calls, sessions, until } = await fakeProxy()
   const stream = client().open(KEEP_ALIVE)
   stream.send(renewal(1))
   const first = await until(() => calls[0])
@@ -54,7 +54,7 @@ test('an idle keepalive stream leaves a draining session, and its next request i
 })
 
 test.each(CHANGES)('when a session %s, an observer continues where it was', async (_, change) => {
-  const { client, calls, until } = await fakePort()
+  const { client, calls, until } = await fakeProxy()
   const observer = client().open('/v3electionpb.Election/Observe')
   observer.stream.end(frame(Buffer.alloc(0)))
   const first = await until(() => calls[0])
@@ -67,7 +67,7 @@ test.each(CHANGES)('when a session %s, an observer continues where it was', asyn
 })
 
 test.each([expire, close])('a lock keeps its place in a draining session (%#)', async (end) => {
-  const { client, calls, messages, until } = await fakePort()
+  const { client, calls, messages, until } = await fakeProxy()
   const lock = client().call('/v3lockpb.Lock/Lock', Buffer.alloc(0))
   const first = await until(() => calls[0])
   drain(first)

@@ -11,7 +11,7 @@ import { Attempts } from '../src/upstream/attempts.ts'
 import { Link } from '../src/upstream/link.ts'
 import { Session } from '../src/upstream/session.ts'
 import { SessionPool } from '../src/upstream/session-pool.ts'
-import { callerOf, fakeCluster, fakePort } from './fake.ts'
+import { fakeCaller, fakeCluster, fakeProxy } from './fake.ts'
 
 const LAST = 99
 const CANCELED = new Error('canceled')
@@ -24,25 +24,26 @@ async function linked() {
 /** Each runs within one turn of the event loop, as the frames of one TCP read do. */
 const FLOODS: Record<string, (session: Session) => void> = {
   'calls that are cancelled at once': (session) => {
-    for (let i = 0; i < 3 * SESSION_CALLS; i++) session.start({}, callerOf()).cancel(CANCELED)
+    for (let i = 0; i < 3 * SESSION_CALLS; i++) session.start({}, fakeCaller()).cancel(CANCELED)
   },
   'calls that replace cancelled ones': (session) => {
-    const calls = Array.from({ length: 3000 }, () => session.start({}, callerOf()))
+    const calls = Array.from({ length: 3000 }, () => session.start({}, fakeCaller()))
     calls[0]?.send(new Uint8Array(4 * 2 ** 20))
     for (const call of calls) {
       call.cancel(CANCELED)
-      session.start({}, callerOf())
+      session.start({}, fakeCaller())
     }
   },
   'many tokens': (session) => {
     for (let i = 0; i < 3 * SESSION_LOGINS; i++)
-      session.start({ request: Buffer.from(`t${i}`) }, callerOf(`t${i}`))
+      session.start({ request: Buffer.from(`t${i}`) }, fakeCaller(`t${i}`))
   },
   'long tokens': (session) => {
-    for (let i = 0; i < 200; i++) session.start({}, callerOf(`${i}`.padEnd(30_000, 'ÿ')))
+    for (let i = 0; i < 200; i++) session.start({}, fakeCaller(`${i}`.padEnd(30_000, 'ÿ')))
   },
   'resumed observers of large values': (session) => {
-    for (let i = 0; i < 10; i++) session.start({ resumeAfter: new Uint8Array(2 ** 20) }, callerOf())
+    for (let i = 0; i < 10; i++)
+      session.start({ resumeAfter: new Uint8Array(2 ** 20) }, fakeCaller())
   },
 }
 
@@ -51,7 +52,7 @@ test.each(Object.entries(FLOODS))('%s stay within the limits', async (_, flood) 
   const session = await Session.open(link, '')
   onTestFinished(() => session.close())
   flood(session)
-  session.start({ timeoutMs: LAST }, callerOf())
+  session.start({ timeoutMs: LAST }, fakeCaller())
   await until(() => calls.find(({ timeoutMs }) => timeoutMs === LAST))
   const open = new Set<unknown>()
   for (const { bytes, logins, calls, cancels } of messages) {
@@ -71,13 +72,13 @@ test('callers that wait for a session do not all get the same one', async () => 
   const pool = new SessionPool(link)
   onTestFinished(() => pool.close())
   const count = SESSION_CALLS + 1
-  for (let i = 0; i < count; i++) void pool.start({}, callerOf(), new Attempts(3_600_000))
+  for (let i = 0; i < count; i++) void pool.start({}, fakeCaller(), new Attempts(3_600_000))
   await until(() => calls[count - 1])
   expect(new Set(calls.map(({ socket }) => socket)).size).toBe(2)
 })
 
 test('a timeout beyond 32 bits does not wrap around', async () => {
-  const { client, calls, until } = await fakePort()
+  const { client, calls, until } = await fakeProxy()
   void client().call('/etcdserverpb.KV/Range', Buffer.alloc(0), { 'grpc-timeout': '4294968S' })
   expect((await until(() => calls[0])).timeoutMs).toBe(2 ** 31 - 1)
 })
@@ -87,7 +88,7 @@ test('observers are spread over sessions, so that the cluster drains none of the
   const pool = new SessionPool(link)
   onTestFinished(() => pool.close())
   const count = 10 * SESSION_WAITING_CALLS
-  const start = () => pool.start({ method: RPCS.Observe.id }, callerOf(), new Attempts(100_000))
+  const start = () => pool.start({ method: RPCS.Observe.id }, fakeCaller(), new Attempts(100_000))
   await Promise.all(Array.from({ length: count }, start))
   await until(() => calls.length === count)
   const sizes = [...Map.groupBy(calls, ({ socket }) => socket).values()].map(({ length }) => length)

@@ -2,14 +2,14 @@
 import { once } from 'node:events'
 import { expect, test, vi } from 'vitest'
 import { stopTimers } from '../../../test/harness/event-loop.ts'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 const EMPTY = Buffer.alloc(0)
 const post = (path: string) =>
   `POST ${path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}`
 
 test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', async () => {
-  const { client, calls, watches, until, shutdown, server } = await fakePort()
+  const { client, calls, watches, until, shutdown, server } = await fakeProxy()
   const own = client()
   const put = own.call('/etcdserverpb.KV/Put', EMPTY)
   const held = await until(() => calls[0])
@@ -31,7 +31,7 @@ test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', a
 })
 
 test('JSON: calls finish, a watch ends with Unavailable, and idle connections close', async () => {
-  const { raw, calls, requests, until, shutdown } = await fakePort()
+  const { raw, calls, requests, until, shutdown } = await fakeProxy()
   const silent = raw('')
   const plain = raw(post('/v3/kv/put'))
   const relayed = raw(post('/v3/auth/user/add'))
@@ -53,7 +53,7 @@ test('JSON: calls finish, a watch ends with Unavailable, and idle connections cl
 })
 
 test('a call that never finishes does not hold up the shutdown', async () => {
-  const { client, calls, until, shutdown } = await fakePort()
+  const { client, calls, until, shutdown } = await fakeProxy()
   const put = client().call('/etcdserverpb.KV/Put', EMPTY)
   await until(() => calls[0])
   stopTimers()

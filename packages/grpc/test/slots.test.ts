@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { REQUESTS, Slots } from '../src/slots.ts'
 import { frame } from './client.ts'
-import { fakePort } from './fake.ts'
+import { fakeProxy } from './fake.ts'
 
 const AUTHENTICATE = '/etcdserverpb.Auth/Authenticate'
 const EMPTY = Buffer.alloc(0)
@@ -54,7 +54,7 @@ test('a wait ends at its limit', async () => {
 })
 
 test('a login with many messages logs in once', async () => {
-  const { client, requests, until } = await fakePort()
+  const { client, requests, until } = await fakeProxy()
   const login = client().open(AUTHENTICATE)
   login.stream.write(Buffer.concat(Array(50).fill(frame(EMPTY))))
   const { response } = await until(() => requests[0])
@@ -64,7 +64,7 @@ test('a login with many messages logs in once', async () => {
 })
 
 test('many logins of one connection take turns, and another connection passes them', async () => {
-  const { client, requests, until } = await fakePort()
+  const { client, requests, until } = await fakeProxy()
   const greedy = client()
   const logins = Array.from({ length: 50 }, () => greedy.call(AUTHENTICATE, EMPTY))
   // Its response shows that the port has read all of the logins.
@@ -80,7 +80,7 @@ test('many logins of one connection take turns, and another connection passes th
 })
 
 test('snapshots of one connection take turns', async () => {
-  const { client, calls, upgrades, until } = await fakePort()
+  const { client, calls, upgrades, until } = await fakeProxy()
   const own = client()
   const path = '/etcdserverpb.Maintenance/Snapshot'
   const snapshots = Array.from({ length: 10 }, () => own.call(path, EMPTY))
@@ -92,7 +92,7 @@ test('snapshots of one connection take turns', async () => {
 })
 
 test('pipelined requests reach the cluster one after the other', async () => {
-  const { raw, requests, until } = await fakePort()
+  const { raw, requests, until } = await fakeProxy()
   const { received } = raw('GET /a HTTP/1.1\r\nHost: a\r\n\r\n'.repeat(9) + LAST)
   for (let i = 0; i < 10; i++) {
     const { response } = await until(() => requests[i])
@@ -106,7 +106,7 @@ test.each([
   ['Content-Length: 4\r\n\r\nab', 'cd'],
   ['Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n', '2\r\ncd\r\n0\r\n\r\n'],
 ])('a request with a slow body takes no slot of complete requests: %j', async (start, rest) => {
-  const { raw, requests, until } = await fakePort()
+  const { raw, requests, until } = await fakeProxy()
   const acquire = vi.spyOn(REQUESTS, 'acquire')
   onTestFinished(() => acquire.mockRestore())
   stopTimers()
@@ -120,7 +120,7 @@ test.each([
 })
 
 test('a Content-Length after more than a thousand headers still frames the body', async () => {
-  const { cluster, raw, requests, until } = await fakePort()
+  const { cluster, raw, requests, until } = await fakeProxy()
   cluster.maxHeadersCount = 0
   const headers = `Host: a\r\n${'a: b\r\n'.repeat(1100)}Content-Length: ${LAST.length}`
   const { received } = raw(`POST /outer HTTP/1.1\r\n${headers}\r\n\r\n${LAST}`)

@@ -15,7 +15,7 @@ import { rounds } from '../../../test/harness/seed.ts'
 import { TlsFileError, type TlsOptions, TlsTerminator } from '../src/index.ts'
 import { basicConstraints, issue, selfSigned } from '../src/tls/certificates.ts'
 import { Client, noise } from './client.ts'
-import { ECHO, fakePort } from './fake.ts'
+import { ECHO, fakeProxy } from './fake.ts'
 import { crlOf } from './revocation-list.ts'
 
 const SECRET = 'a secret of thirty-two characters'
@@ -46,7 +46,7 @@ async function opened(tls: TlsOptions, requested: string[] = []): Promise<string
     requested.push(`${request.method} ${request.url}`)
     ECHO.onRequest(request, response)
   }
-  const { port } = await fakePort({ ...ECHO, onRequest }, { tls, secret: SECRET })
+  const { port } = await fakeProxy({ ...ECHO, onRequest }, { tls, secret: SECRET })
   return `https://localhost:${port}`
 }
 

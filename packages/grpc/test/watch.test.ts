@@ -5,7 +5,7 @@ import { settle } from '../../../test/harness/event-loop.ts'
 import { etcd } from '../../../test/proto/generated/etcd.js'
 import { STREAMS } from '../src/slots.ts'
 import { frame } from './client.ts'
-import { drain, fakePort, rejecting } from './fake.ts'
+import { drain, fakeProxy, rejecting } from './fake.ts'
 
 const WATCH = '/etcdserverpb.Watch/Watch'
 const HEALTH = '/grpc.health.v1.Health/Check'
@@ -16,7 +16,7 @@ const [LARGE, COUNT] = [frame(Buffer.alloc(64 * 1024)), 512]
 const NO_LEADER = { code: 14, message: 'etcdserver: no leader', reason: 'noLeader' }
 
 test("the socket carries the caller's token, address and hasleader", async () => {
-  const { client, watches, until } = await fakePort({}, { secret: 'x'.repeat(32) })
+  const { client, watches, until } = await fakeProxy({}, { secret: 'x'.repeat(32) })
   client().open(WATCH, { token: 'mine', hasleader: 'true', 'quorate-client-token': 'forged' })
   const { headers } = await until(() => watches[0])
   expect(headers).toMatchObject({ authorization: 'mine', 'grpc-metadata-hasleader': 'true' })
@@ -25,7 +25,7 @@ test("the socket carries the caller's token, address and hasleader", async () =>
 })
 
 test('requests that arrive together are sent in one message', async () => {
-  const { client, watches, until } = await fakePort()
+  const { client, watches, until } = await fakeProxy()
   const call = client().open(WATCH)
   const { received } = await until(() => watches[0])
   const requests = Buffer.concat(Array(500).fill(frame(CREATE)))
@@ -34,7 +34,7 @@ test('requests that arrive together are sent in one message', async () => {
 })
 
 test('a watch outlives its half-close and the replacement of a session', async () => {
-  const { client, calls, watches, until } = await fakePort()
+  const { client, calls, watches, until } = await fakeProxy()
   const own = client()
   const call = own.open(WATCH)
   call.stream.end(frame(CREATE))
@@ -58,7 +58,7 @@ test.each([
 ])(
   'if the member %s, the stream ends with Unavailable after its events',
   async (_, end, reason) => {
-    const { client, watches, until } = await fakePort()
+    const { client, watches, until } = await fakeProxy()
     const call = client().open(WATCH)
     const { socket } = await until(() => watches[0])
     socket.send(frame(Buffer.of(1)), () => end(socket))
@@ -68,7 +68,7 @@ test.each([
 )
 
 test('a stream that requires a leader fails at once if there is none', async () => {
-  const { client, upgrades } = await fakePort(rejecting(NO_LEADER))
+  const { client, upgrades } = await fakeProxy(rejecting(NO_LEADER))
   const { ended } = client().open(WATCH, { hasleader: 'true' })
   expect(await ended).toEqual({ code: 14, text: NO_LEADER.message, reason: 'noLeader' })
   expect(upgrades).toHaveLength(1)
@@ -78,7 +78,7 @@ test.each([
   ['Unauthenticated', { code: 16, message: 'bad token', reason: 'invalidAuthToken' }],
   ['InvalidArgument', { code: 3, message: 'no user', reason: 'userEmpty' }],
 ])('after %s, each new watch is cancelled and the stream stays open', async (name, error) => {
-  const { client, upgrades } = await fakePort(rejecting(error))
+  const { client, upgrades } = await fakeProxy(rejecting(error))
   const call = client().open(WATCH)
   const progress = etcd.WatchRequest.encode({ progressRequest: {} }).finish()
   for (const request of [CREATE, progress, CREATE]) call.send(request)
@@ -94,7 +94,7 @@ test.each([
 })
 
 test('events stay with the member while the client does not read', async () => {
-  const { client, watches, until } = await fakePort()
+  const { client, watches, until } = await fakeProxy()
   const call = client().open(WATCH)
   call.stream.pause()
   const { socket } = await until(() => watches[0])
@@ -108,7 +108,7 @@ test('events stay with the member while the client does not read', async () => {
 })
 
 test('requests stay with the client while the member does not read', async () => {
-  const { client, watches, until } = await fakePort()
+  const { client, watches, until } = await fakeProxy()
   const { stream } = client().open(WATCH)
   const { socket, received } = await until(() => watches[0])
   socket.pause()
@@ -122,7 +122,7 @@ test('requests stay with the client while the member does not read', async () =>
 })
 
 test('a socket holds a slot until its stream is cancelled', async () => {
-  const { client, watches, until } = await fakePort()
+  const { client, watches, until } = await fakeProxy()
   const take = vi.spyOn(STREAMS, 'take')
   onTestFinished(() => take.mockRestore())
   const own = client()
@@ -145,7 +145,7 @@ test('a socket holds a slot until its stream is cancelled', async () => {
 
 test('a connection has few handshakes in progress, even if it cancels its streams', async () => {
   const held: (() => void)[] = []
-  const { client, upgrades, until } = await fakePort({ onUpgrade: (_, __, go) => held.push(go) })
+  const { client, upgrades, until } = await fakeProxy({ onUpgrade: (_, __, go) => held.push(go) })
   const own = client()
   for (let round = 0; round < 3; round++) {
     const calls = Array.from({ length: 100 }, () => own.open(WATCH))

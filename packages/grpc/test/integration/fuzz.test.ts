@@ -8,7 +8,7 @@ import { messageNames } from '../../../../test/proto/message-names.ts'
 import { PATHS } from '../../src/grpc/dispatch.ts'
 import { HEALTH } from '../../src/grpc/health.ts'
 import { Client, frame } from '../client.ts'
-import { Encodings, levelOf } from '../encodings.ts'
+import { Encodings, levelFor } from '../encodings.ts'
 
 const CALLS_PER_METHOD = 24
 /** These streams take many requests, so they get more calls. */
@@ -42,7 +42,7 @@ function allMethods(): (readonly [string, MessageName])[] {
  * Creates the cluster and returns auth headers for root and for a user who can read and write
  * `fuzz/`.
  */
-async function users(url: string) {
+async function createUsers(url: string) {
   const post = async (path: string, body: object, authorization: string) => {
     const init = { method: 'POST', headers: { authorization }, body: JSON.stringify(body) }
     const response = await fetch(`${url}${path}`, init)
@@ -64,7 +64,7 @@ test('fuzzing affects neither the process nor another client’s calls and watch
   const args = ['--port', '0', '--data-dir', temporaryDir(onTestFinished), '--members', '1']
   const started = start(args, { direct: true, env: { QUORATE_ROOT_PASSWORD: PASSWORD } })
   const url = await waitForUrl(started)
-  const { root, ann } = await users(url)
+  const { root, ann } = await createUsers(url)
   const [bystander, attacker] = [new Client(url), new Client(url)]
   onTestFinished(() => {
     bystander.close()
@@ -83,7 +83,7 @@ test('fuzzing affects neither the process nor another client’s calls and watch
         // Locks and observers may wait forever.
         const call = attacker.open(path, { ...ann, 'grpc-timeout': '1S' })
         const requests = Array.from({ length: isDuplex && n % 4 === 0 ? 8 : 1 }, () =>
-          frame(encodings.message(name, levelOf(n))),
+          frame(encodings.message(name, levelFor(n))),
         )
         call.stream.end(Buffer.concat(requests))
         return { ...(await call.ended), n }

@@ -11,14 +11,14 @@ import { kinds, type Server } from '../../../client/test/integration/servers.ts'
 import { type Call, Client, frame } from '../client.ts'
 
 const KV = '/etcdserverpb.KV'
-const putOf = (key: string, value: string | Uint8Array) =>
+const encodePut = (key: string, value: string | Uint8Array) =>
   etcd.PutRequest.encode({
     key: bytes(key),
     value: typeof value === 'string' ? bytes(value) : value,
   }).finish()
-const rangeOf = (request: etcd.RangeRequest.$Properties) =>
+const encodeRange = (request: etcd.RangeRequest.$Properties) =>
   etcd.RangeRequest.encode(request).finish()
-const watchOf = (key: string) =>
+const encodeWatch = (key: string) =>
   etcd.WatchRequest.encode({ createRequest: { key: bytes(key) } }).finish()
 
 /** Returns the key versions in the events that a watch has received. */
@@ -27,11 +27,11 @@ function versions({ messages }: Call): number[] {
   return events.map(({ kv }) => Number(kv?.version))
 }
 
-function bytesOf(kvs: readonly etcd.KeyValue.$Properties[]): Buffer {
+function encodeKvs(kvs: readonly etcd.KeyValue.$Properties[]): Buffer {
   return Buffer.concat(kvs.map((kv) => etcd.KeyValue.encode(kv).finish()))
 }
 
-async function heard(call: Call, events: number): Promise<void> {
+async function waitForEvents(call: Call, events: number): Promise<void> {
   while (versions(call).length < events) await call.waitForMessages(call.messages.length + 1)
 }
 
@@ -48,8 +48,8 @@ describe.each(kinds)('$name', (kind) => {
   })
 
   test('a gRPC put is readable over gRPC and JSON on the same port', async () => {
-    expect(await client.call(`${KV}/Put`, putOf('both', 'ways'))).toMatchObject({ code: 0 })
-    const { messages } = await client.call(`${KV}/Range`, rangeOf({ key: bytes('both') }))
+    expect(await client.call(`${KV}/Put`, encodePut('both', 'ways'))).toMatchObject({ code: 0 })
+    const { messages } = await client.call(`${KV}/Range`, encodeRange({ key: bytes('both') }))
     const [response] = messages.map((message) => etcd.RangeResponse.decode(message))
     expect(response?.kvs?.map(({ value }) => Buffer.from(value ?? []).toString())).toEqual(['ways'])
     const json = await fetch(`${server.url}/v3/kv/range`, {
@@ -78,7 +78,7 @@ describe.each(kinds)('$name', (kind) => {
   ])(
     '%s, case %#: gets the same response through a session and when relayed',
     async (path, body) => {
-      const ask = async (headers: Record<string, string>) => {
+      const send = async (headers: Record<string, string>) => {
         const response = await fetch(`${server.url}/v3/${path}`, {
           method: 'POST',
           headers,
@@ -93,7 +93,7 @@ describe.each(kinds)('$name', (kind) => {
         }
       }
       // An unknown header makes the proxy relay the request (http/json-call.ts).
-      expect(await ask({})).toEqual(await ask({ 'x-other': '1' }))
+      expect(await send({})).toEqual(await send({ 'x-other': '1' }))
     },
   )
 
@@ -129,8 +129,11 @@ describe.each(kinds)('$name', (kind) => {
       4,
       'context deadline exceeded',
     ],
-  ])('rejects %s', async (_, path, headers, code, words) => {
-    expect(await client.call(path, new Uint8Array(0), headers)).toMatchObject({ code, text: words })
+  ])('rejects %s', async (_, path, headers, code, message) => {
+    expect(await client.call(path, new Uint8Array(0), headers)).toMatchObject({
+      code,
+      text: message,
+    })
   })
 
   test.each([
@@ -140,15 +143,15 @@ describe.each(kinds)('$name', (kind) => {
     [`${KV}/RangeStream`, 0, 13, 'cardinality violation: received no request message'],
     [`${KV}/RangeStream`, 2, 13, 'cardinality violation: received multiple request messages'],
     ['/grpc.health.v1.Health/Watch', 2, 13, 'cardinality violation: received multiple request'],
-  ])('%s with %i messages ends with code %i', async (path, count, code, words) => {
+  ])('%s with %i messages ends with code %i', async (path, count, code, message) => {
     const call = client.open(path)
-    call.stream.end(Buffer.concat(Array(count).fill(frame(rangeOf({ key: bytes('x') })))))
-    expect(await call.ended).toMatchObject({ code, text: expect.stringContaining(words) })
+    call.stream.end(Buffer.concat(Array(count).fill(frame(encodeRange({ key: bytes('x') })))))
+    expect(await call.ended).toMatchObject({ code, text: expect.stringContaining(message) })
     expect(call.messages).toHaveLength(code === 0 ? 1 : 0)
   })
 
   test('rejects a message larger than 2 MiB', async () => {
-    const put = putOf('large', new Uint8Array(2 * 1024 * 1024))
+    const put = encodePut('large', new Uint8Array(2 * 1024 * 1024))
     expect(await client.call(`${KV}/Put`, put)).toMatchObject({
       code: 8,
       text: `grpc: received message larger than max (${put.length} vs. 2097152)`,
@@ -159,63 +162,66 @@ describe.each(kinds)('$name', (kind) => {
 
   test('accepts a gzip-compressed request', async () => {
     const call = client.open(`${KV}/Put`, { 'grpc-encoding': 'gzip' })
-    call.stream.end(frame(gzipSync(putOf('packed', 'x')), 1))
+    call.stream.end(frame(gzipSync(encodePut('packed', 'x')), 1))
     expect(await call.ended).toMatchObject({ code: 0 })
   })
 
   test('RangeStream returns the same result as Range, in chunks', async () => {
     const keys = Array.from({ length: 60 }, (_, i) => `chunk/${String(i).padStart(3, '0')}`)
     await Promise.all(
-      keys.map((key) => client.call(`${KV}/Put`, putOf(key, new Uint8Array(20_000)))),
+      keys.map((key) => client.call(`${KV}/Put`, encodePut(key, new Uint8Array(20_000)))),
     )
     const request = { key: bytes('chunk/'), rangeEnd: bytes('chunk0') }
-    const whole = await client.call(`${KV}/Range`, rangeOf(request))
-    const chunks = await client.call(`${KV}/RangeStream`, rangeOf(request))
+    const whole = await client.call(`${KV}/Range`, encodeRange(request))
+    const chunks = await client.call(`${KV}/RangeStream`, encodeRange(request))
     expect(chunks).toMatchObject({ code: 0 })
     expect(chunks.messages.length).toBeGreaterThan(1)
     const parts = chunks.messages.map(
       (message) => etcd.RangeStreamResponse.decode(message).rangeResponse,
     )
     const [response] = whole.messages.map((message) => etcd.RangeResponse.decode(message))
-    const keysOf = parts.flatMap((part) => part?.kvs ?? [])
-    expect(bytesOf(keysOf).equals(bytesOf(response?.kvs ?? []))).toBe(true)
+    const kvs = parts.flatMap((part) => part?.kvs ?? [])
+    expect(encodeKvs(kvs).equals(encodeKvs(response?.kvs ?? []))).toBe(true)
     const ends = parts.map((part) => [part?.header != null, Number(part?.count)])
     expect(ends).toEqual(parts.map((_, i) => (i < parts.length - 1 ? [false, 0] : [true, 60])))
     expect(parts.at(-1)?.header?.revision).toEqual(response?.header?.revision)
     // Clients read only one message for a single key, and assume that every message has keys.
     expect(parts.every((part) => part?.kvs?.length)).toBe(true)
-    const one = await client.call(`${KV}/RangeStream`, rangeOf({ key: bytes(keys[0] ?? '') }))
+    const single = await client.call(
+      `${KV}/RangeStream`,
+      encodeRange({ key: bytes(keys[0] ?? '') }),
+    )
     expect(
-      one.messages
+      single.messages
         .map((message) => etcd.RangeStreamResponse.decode(message).rangeResponse)
         .map((part) => [part?.kvs?.length, Number(part?.count)]),
     ).toEqual([[1, 1]])
     expect(
-      await client.call(`${KV}/RangeStream`, rangeOf({ ...request, sortOrder: 2 })),
+      await client.call(`${KV}/RangeStream`, encodeRange({ ...request, sortOrder: 2 })),
     ).toMatchObject({ code: 12, text: 'RangeStream does not support custom sort orders' })
     expect(
-      await client.call(`${KV}/RangeStream`, rangeOf({ ...request, maxModRevision: 9 })),
+      await client.call(`${KV}/RangeStream`, encodeRange({ ...request, maxModRevision: 9 })),
     ).toMatchObject({ code: 12, text: 'RangeStream does not support revision filters' })
   })
 
   test('a watcher that does not read does not delay other watchers', async () => {
     const [slow, quick] = [new Client(server.url), new Client(server.url)]
-    const begin = async (own: Client): Promise<Call> => {
-      const call = own.open('/etcdserverpb.Watch/Watch')
-      call.send(watchOf('busy'))
+    const openWatch = async (connection: Client): Promise<Call> => {
+      const call = connection.open('/etcdserverpb.Watch/Watch')
+      call.send(encodeWatch('busy'))
       await call.waitForMessages(1)
       return call
     }
-    const [sleeper, reader] = await Promise.all([begin(slow), begin(quick)])
-    sleeper.stream.pause()
+    const [paused, reader] = await Promise.all([openWatch(slow), openWatch(quick)])
+    paused.stream.pause()
     const value = new Uint8Array(500_000)
-    for (let i = 0; i < 12; i++) await client.call(`${KV}/Put`, putOf('busy', value))
-    const all = Array.from({ length: 12 }, (_, i) => i + 1)
-    await heard(reader, 12)
-    expect(versions(sleeper).length).toBeLessThan(12)
-    sleeper.stream.resume()
-    await heard(sleeper, 12)
-    expect([versions(reader), versions(sleeper)]).toEqual([all, all])
+    for (let i = 0; i < 12; i++) await client.call(`${KV}/Put`, encodePut('busy', value))
+    const expected = Array.from({ length: 12 }, (_, i) => i + 1)
+    await waitForEvents(reader, 12)
+    expect(versions(paused).length).toBeLessThan(12)
+    paused.stream.resume()
+    await waitForEvents(paused, 12)
+    expect([versions(reader), versions(paused)]).toEqual([expected, expected])
     slow.close()
     quick.close()
   })
@@ -227,15 +233,15 @@ describe.each(kinds)('$name', (kind) => {
     )
     expect(grant).toMatchObject({ code: 0 })
     const request = etcd.LeaseKeepAliveRequest.encode({ ID: 77 }).finish()
-    const alive = await client.call('/etcdserverpb.Lease/LeaseKeepAlive', request)
-    expect(alive).toMatchObject({ code: 0 })
-    expect(alive.messages.map((m) => Number(etcd.LeaseKeepAliveResponse.decode(m).TTL))).toEqual([
-      60,
-    ])
+    const keepAlive = await client.call('/etcdserverpb.Lease/LeaseKeepAlive', request)
+    expect(keepAlive).toMatchObject({ code: 0 })
+    expect(
+      keepAlive.messages.map((m) => Number(etcd.LeaseKeepAliveResponse.decode(m).TTL)),
+    ).toEqual([60])
     const watch = client.open('/etcdserverpb.Watch/Watch')
-    watch.stream.end(frame(watchOf('later')))
+    watch.stream.end(frame(encodeWatch('later')))
     await watch.waitForMessages(1)
-    await client.call(`${KV}/Put`, putOf('later', 'x'))
+    await client.call(`${KV}/Put`, encodePut('later', 'x'))
     await watch.waitForMessages(2)
     watch.stream.close()
   })
@@ -257,12 +263,12 @@ describe.each(kinds)('$name', (kind) => {
 
   if (kind.name === 'Quorate')
     test('rejects requests that a reverse proxy forwards from other machines', async () => {
-      const ask = (from: string) =>
-        client.call(`${KV}/Range`, rangeOf({ key: bytes('x') }), { 'x-forwarded-for': from })
-      expect(await ask('127.0.0.1')).toMatchObject({ code: 0 })
-      const refused = await ask('127.0.0.1, 203.0.113.9')
-      expect(refused).toMatchObject({ code: 7 })
-      expect(refused.text).toContain('does not accept requests forwarded from other machines')
+      const send = (from: string) =>
+        client.call(`${KV}/Range`, encodeRange({ key: bytes('x') }), { 'x-forwarded-for': from })
+      expect(await send('127.0.0.1')).toMatchObject({ code: 0 })
+      const rejected = await send('127.0.0.1, 203.0.113.9')
+      expect(rejected).toMatchObject({ code: 7 })
+      expect(rejected.text).toContain('does not accept requests forwarded from other machines')
     })
 
   test('responds to health checks as etcd does', async () => {
@@ -278,13 +284,13 @@ describe.each(kinds)('$name', (kind) => {
   })
 
   test('sends GOAWAY to a client that pings too often', async () => {
-    const own = new Client(server.url)
-    const goodbye = new Promise((resolve) => {
-      own.session.once('goaway', (code, _, data) => resolve([code, String(data)]))
+    const connection = new Client(server.url)
+    const goaway = new Promise((resolve) => {
+      connection.session.once('goaway', (code, _, data) => resolve([code, String(data)]))
     })
     // Node drops pings while it is connecting. The first ping is free, and two more are tolerated.
-    await once(own.session, 'connect')
-    for (let i = 0; i < 4; i++) await new Promise((resolve) => own.session.ping(resolve))
-    expect(await goodbye).toEqual([11, 'too_many_pings'])
+    await once(connection.session, 'connect')
+    for (let i = 0; i < 4; i++) await new Promise((resolve) => connection.session.ping(resolve))
+    expect(await goaway).toEqual([11, 'too_many_pings'])
   })
 })

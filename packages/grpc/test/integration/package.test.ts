@@ -13,13 +13,13 @@ test('the packed package starts a proxy', () => {
   onTestFinished(() => rmSync(cwd, { recursive: true }))
   // Packing builds dist/, so it runs in a copy. Other test files are using the repository.
   const copy = join(cwd, 'repository')
-  const home = join(copy, 'packages/grpc')
+  const packageDir = join(copy, 'packages/grpc')
   for (const path of ['tsconfig.json', 'packages/grpc'])
     cpSync(join(root, path), join(copy, path), { recursive: true })
-  rmSync(join(home, 'dist'), { recursive: true, force: true })
+  rmSync(join(packageDir, 'dist'), { recursive: true, force: true })
   symlinkSync(modules, join(copy, 'node_modules'))
   const pack = ['pack', '--silent', '--pack-destination', cwd]
-  const tarball = execFileSync('npm', pack, { cwd: home, encoding: 'utf8' }).trim()
+  const tarball = execFileSync('npm', pack, { cwd: packageDir, encoding: 'utf8' }).trim()
   execFileSync('tar', ['-xzf', tarball.split('\n').at(-1) ?? ''], { cwd })
   mkdirSync(join(cwd, 'node_modules/@quorate'), { recursive: true })
   renameSync(join(cwd, 'package'), join(cwd, 'node_modules/@quorate/grpc'))

@@ -40,10 +40,10 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   }
   const grant = etcd.LeaseGrantRequest.encode({ ID: 5, TTL: 60 }).finish()
   await client.call('/etcdserverpb.Lease/LeaseGrant', grant)
-  const alive = client.open('/etcdserverpb.Lease/LeaseKeepAlive')
+  const keepAlive = client.open('/etcdserverpb.Lease/LeaseKeepAlive')
   const renew = etcd.LeaseKeepAliveRequest.encode({ ID: 5 }).finish()
-  alive.send(renew)
-  await alive.waitForMessages(1)
+  keepAlive.send(renew)
+  await keepAlive.waitForMessages(1)
   const campaign = { name: bytes('chief'), lease: 5, value: bytes('first') }
   const won = await client.call(
     '/v3electionpb.Election/Campaign',
@@ -84,9 +84,9 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   const observed = observer.messages.map((message) => etcd.LeaderResponse.decode(message).kv?.value)
   expect(observed.map((value) => Buffer.from(value ?? []).toString())).toEqual(proclaimed)
 
-  alive.stream.end(frame(renew))
-  expect(await alive.ended).toMatchObject({ code: 0 })
-  expect(alive.messages.length).toBe(2)
+  keepAlive.stream.end(frame(renew))
+  expect(await keepAlive.ended).toMatchObject({ code: 0 })
+  expect(keepAlive.messages.length).toBe(2)
 })
 
 test.concurrent('with --no-front, workerd listens directly and serves JSON but not gRPC', async ({

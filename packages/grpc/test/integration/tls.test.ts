@@ -21,21 +21,21 @@ test('a client certificate identifies the user, forged tokens fail, and the serv
   expect(files.map((file) => statSync(file).mode & 0o777)).toEqual([0o600, 0o600])
 
   const trusted = readFileSync(files[0] ?? '', 'utf8')
-  const clientOf = (name: string): Client => {
-    const own = issue([['commonName', name]], 1, [], authority.issuer)
-    const client = new Client(url, { ca: trusted, cert: own.cert, key: own.key })
+  const connectAs = (name: string): Client => {
+    const certificate = issue([['commonName', name]], 1, [], authority.issuer)
+    const client = new Client(url, { ca: trusted, cert: certificate.cert, key: certificate.key })
     onTestFinished(() => client.close())
     return client
   }
-  const [root, ann] = [clientOf('root'), clientOf('ann')]
+  const [root, ann] = [connectAs('root'), connectAs('ann')]
   const auth = (method: string, request: Uint8Array) =>
     root.call(`/etcdserverpb.Auth/${method}`, request)
   await auth('UserAdd', etcd.AuthUserAddRequest.encode({ name: 'root', password: 'pw' }).finish())
   const grant = { user: 'root', role: 'root' }
   await auth('UserGrantRole', etcd.AuthUserGrantRoleRequest.encode(grant).finish())
   expect(await auth('AuthEnable', new Uint8Array(0))).toMatchObject({ code: 0 })
-  const list = (by: Client, headers = {}) =>
-    by.call('/etcdserverpb.Auth/UserList', new Uint8Array(0), headers)
+  const list = (client: Client, headers = {}) =>
+    client.call('/etcdserverpb.Auth/UserList', new Uint8Array(0), headers)
   expect(await list(root)).toMatchObject({ code: 0 })
   expect(await list(ann)).toMatchObject({ code: 9, text: 'etcdserver: user name not found' })
   const forged = new Assertions('guessed'.repeat(8)).token('root')
