@@ -1,4 +1,4 @@
-/** What a client may do to the port, and nobody else should notice. */
+/** A misbehaving client does not affect other clients of the proxy. */
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
@@ -8,8 +8,8 @@ import { ECHO, fakeProxy } from './fake.ts'
 
 const PATIENT = { timeout: 30_000, interval: 1 }
 
-// Without the mend this process never gets to anything again.
-test('who begins as HTTP/2 does, and says no more, holds up nobody', async () => {
+// A regression here blocks the event loop forever.
+test('a client that sends a partial HTTP/2 preface does not block others', async () => {
   const { server, port } = await fakeProxy(ECHO)
   const accepted = once(server, 'connection')
   const socket = connect(port, '127.0.0.1')
@@ -24,10 +24,10 @@ test('who begins as HTTP/2 does, and says no more, holds up nobody', async () =>
 })
 
 test.each([
-  ['says nothing', ''],
-  ['has begun a request', 'POST /v3'],
-  ['speaks HTTP/2', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'],
-])('a client that %s and leaves is gone', async (_, bytes) => {
+  ['sends nothing', ''],
+  ['sends a partial request', 'POST /v3'],
+  ['sends the HTTP/2 preface', 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0'],
+])('closes the connection of a client that %s and disconnects', async (_, bytes) => {
   const { server, port } = await fakeProxy(ECHO)
   const socket = connect(port, '127.0.0.1')
   socket.on('data', () => {})
@@ -36,12 +36,12 @@ test.each([
   const count = () => new Promise((resolve) => server.getConnections((_, n) => resolve(n)))
   await expect.poll(count, PATIENT).toBe(1)
   await settle()
-  // As where its process is killed.
+  // This is what happens when the client's process is killed.
   socket.end()
   await expect.poll(count, PATIENT).toBe(0)
 })
 
-test('a message that is none ends its call alone', async () => {
+test('a malformed message ends only its own call', async () => {
   const client = (await fakeProxy(ECHO)).client()
   for (const path of ['etcdserverpb.Lease/LeaseKeepAlive', 'grpc.health.v1.Health/Check']) {
     const call = client.open(`/${path}`)
@@ -50,7 +50,7 @@ test('a message that is none ends its call alone', async () => {
   }
 })
 
-test('what follows a plain call is passed on once, though its client sends no more', async () => {
+test('relays a request pipelined after a simple call at most once if the client half-closes', async () => {
   const { requests, port, raw } = await fakeProxy(ECHO)
   await (await fetch(`http://127.0.0.1:${port}/v3/kv/range`, { method: 'POST', body: '{}' })).text()
   const { socket, received } = raw('')

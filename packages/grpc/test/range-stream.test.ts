@@ -7,12 +7,12 @@ const KEYS = [Buffer.of(0x12, 3, 0x0a, 1, 65), Buffer.of(0x12, 3, 0x0a, 1, 66)] 
 const COUNT = Buffer.of(0x20, 2)
 const RESPONSE = Buffer.concat([...KEYS, COUNT])
 
-test('a range whose session is cut before its first chunk has left is asked for anew', async () => {
+test('retries a range whose session is lost before the first chunk is sent', async () => {
   const { client, calls, until } = await fakeProxy()
   const call = client().open('/etcdserverpb.KV/RangeStream')
   call.stream.end(frame(Buffer.of(0x0a, 1, 65, 0x12, 1, 67)))
   const first = await until(() => calls[0])
-  // A key, and the beginning of the next one.
+  // One key and the start of the next.
   first.respond({ message: RESPONSE.subarray(0, 7), partial: true })
   first.socket.close()
   const second = await until(() => calls[1])

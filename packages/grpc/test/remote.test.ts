@@ -1,4 +1,7 @@
-/** In front of a cluster that is reached by https, and is there by another name and path. */
+/**
+ * The proxy in front of a remote cluster, which it reaches over HTTPS under a different host and
+ * path.
+ */
 import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
@@ -9,7 +12,7 @@ import { alternativeNames, issue } from '../src/tls/certificates.ts'
 import { Client } from './client.ts'
 import { ECHO, fakeCluster } from './fake.ts'
 
-// It leads to this machine, and is no name of it that the port knows.
+// This address reaches the local machine, but the proxy does not treat it as local.
 const NAME = '0.0.0.0'
 const certificate = issue([['organization', 'x']], 1, [alternativeNames([NAME])])
 
@@ -29,7 +32,7 @@ async function served(): Promise<string> {
   return `${NAME}:${url.port}`
 }
 
-test('gRPC, JSON and WebSockets are passed on to it', async () => {
+test('forwards gRPC, JSON and WebSockets to the remote cluster', async () => {
   const host = await served()
   const url = await opened({ url: new URL(`https://${host}/clusters/prod`), ca: certificate.cert })
   const post = async (): Promise<string> =>
@@ -50,7 +53,7 @@ test('gRPC, JSON and WebSockets are passed on to it', async () => {
   expect(messages.map(String)).toEqual(['mine'])
 })
 
-test('who calls hears why it is not reached', async () => {
+test('tells the caller why the cluster is unreachable', async () => {
   const host = await served()
   const url = await opened({ url: new URL(`https://${host}`) })
   const response = await fetch(`${url}/v3/kv/range`, { method: 'POST', body: 'x'.repeat(100_000) })

@@ -17,7 +17,7 @@ const CHANGES = [
   ['closes', close],
 ] as const
 
-test.each(CHANGES)('when a session %s, unanswered keepalives are sent again', async (_, change) => {
+test.each(CHANGES)('when a session %s, pending keepalives are sent again', async (_, change) => {
   const { client, calls, messages, until } = await fakeProxy()
   const leases = () =>
     messages
@@ -53,29 +53,35 @@ test('an idle keepalive stream leaves a draining session, and its next request i
   expect(await stream.ended).toMatchObject({ code: 14 })
 })
 
-test.each(CHANGES)('when a session %s, an observer continues where it was', async (_, change) => {
-  const { client, calls, until } = await fakeProxy()
-  const observer = client().open('/v3electionpb.Election/Observe')
-  observer.stream.end(frame(Buffer.alloc(0)))
-  const first = await until(() => calls[0])
-  const kv = { key: Buffer.from('a'), modRevision: 7 }
-  first.respond({ message: etcd.LeaderResponse.encode({ kv }).finish(), more: true })
-  change(first)
-  const second = await until(() => calls[1])
-  expect(second.resumeAfter).toEqual(Buffer.from(etcd.KeyValue.encode(kv).finish()))
-  expect(observer.stream.closed).toBe(false)
-})
+test.each(CHANGES)(
+  'when a session %s, an observer resumes after its last event',
+  async (_, change) => {
+    const { client, calls, until } = await fakeProxy()
+    const observer = client().open('/v3electionpb.Election/Observe')
+    observer.stream.end(frame(Buffer.alloc(0)))
+    const first = await until(() => calls[0])
+    const kv = { key: Buffer.from('a'), modRevision: 7 }
+    first.respond({ message: etcd.LeaderResponse.encode({ kv }).finish(), more: true })
+    change(first)
+    const second = await until(() => calls[1])
+    expect(second.resumeAfter).toEqual(Buffer.from(etcd.KeyValue.encode(kv).finish()))
+    expect(observer.stream.closed).toBe(false)
+  },
+)
 
-test.each([expire, close])('a lock keeps its place in a draining session (%#)', async (end) => {
-  const { client, calls, messages, until } = await fakeProxy()
-  const lock = client().call('/v3lockpb.Lock/Lock', Buffer.alloc(0))
-  const first = await until(() => calls[0])
-  drain(first)
-  await settle()
-  expect([calls.length, messages.flatMap(({ cancels }) => cancels)]).toEqual([1, []])
-  end(first)
-  const second = await until(() => calls[1])
-  expect(second.requestId).toEqual(first.requestId)
-  second.respond()
-  expect(await lock).toMatchObject({ code: 0 })
-})
+test.each([expire, close])(
+  'a lock waiter keeps its queue position in a draining session (%#)',
+  async (end) => {
+    const { client, calls, messages, until } = await fakeProxy()
+    const lock = client().call('/v3lockpb.Lock/Lock', Buffer.alloc(0))
+    const first = await until(() => calls[0])
+    drain(first)
+    await settle()
+    expect([calls.length, messages.flatMap(({ cancels }) => cancels)]).toEqual([1, []])
+    end(first)
+    const second = await until(() => calls[1])
+    expect(second.requestId).toEqual(first.requestId)
+    second.respond()
+    expect(await lock).toMatchObject({ code: 0 })
+  },
+)

@@ -1,4 +1,4 @@
-/** No client can make the port exceed a limit at which the cluster closes a shared session. */
+/** No client can make the proxy exceed a limit at which the cluster closes a shared session. */
 import { expect, onTestFinished, test } from 'vitest'
 import {
   SESSION_CALLS,
@@ -21,7 +21,7 @@ async function linked() {
   return { ...fake, link: new Link({ url: fake.url }) }
 }
 
-/** Each runs within one turn of the event loop, as the frames of one TCP read do. */
+/** Each flood runs within one turn of the event loop, as the frames of one TCP read do. */
 const FLOODS: Record<string, (session: Session) => void> = {
   'calls that are cancelled at once': (session) => {
     for (let i = 0; i < 3 * SESSION_CALLS; i++) session.start({}, fakeCaller()).cancel(CANCELED)

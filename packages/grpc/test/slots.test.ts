@@ -1,4 +1,4 @@
-/** What clients can make the port open to the cluster is bounded. */
+/** Limits on the requests and sockets that clients can make the proxy open to the cluster. */
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { stopTimers, turns } from '../../../test/harness/event-loop.ts'
@@ -46,7 +46,7 @@ test('a connection with a long queue does not delay another one', async () => {
   slots.take(greedy)
 })
 
-test('a wait ends at its limit', async () => {
+test('a wait times out after waitMs', async () => {
   const slots = new Slots({ ...BOUNDS, waitMs: 1 })
   const client = from('a')
   slots.take(client)
@@ -63,11 +63,11 @@ test('a login with many messages logs in once', async () => {
   expect(requests).toHaveLength(1)
 })
 
-test('many logins of one connection take turns, and another connection passes them', async () => {
+test('one connection’s logins are queued, and another connection’s login overtakes them', async () => {
   const { client, requests, until } = await fakeProxy()
   const greedy = client()
   const logins = Array.from({ length: 50 }, () => greedy.call(AUTHENTICATE, EMPTY))
-  // Its response shows that the port has read all of the logins.
+  // This call's response shows that the proxy has read all of the logins.
   await greedy.call('/grpc.health.v1.Health/Check', EMPTY)
   await until(() => requests[7])
   const other = client().call(AUTHENTICATE, EMPTY)
@@ -79,7 +79,7 @@ test('many logins of one connection take turns, and another connection passes th
   expect(await Promise.all(logins)).toHaveLength(50)
 })
 
-test('snapshots of one connection take turns', async () => {
+test('one connection’s snapshots are queued', async () => {
   const { client, calls, upgrades, until } = await fakeProxy()
   const own = client()
   const path = '/etcdserverpb.Maintenance/Snapshot'
@@ -105,19 +105,22 @@ test('pipelined requests reach the cluster one after the other', async () => {
 test.each([
   ['Content-Length: 4\r\n\r\nab', 'cd'],
   ['Transfer-Encoding: chunked\r\n\r\n2\r\nab\r\n', '2\r\ncd\r\n0\r\n\r\n'],
-])('a request with a slow body takes no slot of complete requests: %j', async (start, rest) => {
-  const { raw, requests, until } = await fakeProxy()
-  const acquire = vi.spyOn(REQUESTS, 'acquire')
-  onTestFinished(() => acquire.mockRestore())
-  stopTimers()
-  const { socket } = raw(`POST /slow HTTP/1.1\r\nHost: a\r\n${start}`)
-  // The port waits a while for the rest of a small body.
-  while (requests.length === 0) await turns(10).then(() => vi.advanceTimersByTimeAsync(100))
-  const { request } = await until(() => requests[0])
-  expect(acquire).not.toHaveBeenCalled()
-  socket.write(rest)
-  expect(await text(request)).toBe('abcd')
-})
+])(
+  'a request with a slow body does not use a slot for complete requests: %j',
+  async (start, rest) => {
+    const { raw, requests, until } = await fakeProxy()
+    const acquire = vi.spyOn(REQUESTS, 'acquire')
+    onTestFinished(() => acquire.mockRestore())
+    stopTimers()
+    const { socket } = raw(`POST /slow HTTP/1.1\r\nHost: a\r\n${start}`)
+    // The proxy waits briefly for the rest of a small body.
+    while (requests.length === 0) await turns(10).then(() => vi.advanceTimersByTimeAsync(100))
+    const { request } = await until(() => requests[0])
+    expect(acquire).not.toHaveBeenCalled()
+    socket.write(rest)
+    expect(await text(request)).toBe('abcd')
+  },
+)
 
 test('a Content-Length after more than a thousand headers still frames the body', async () => {
   const { cluster, raw, requests, until } = await fakeProxy()

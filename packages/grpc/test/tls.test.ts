@@ -1,4 +1,4 @@
-/** TLS on the port, in front of a cluster that says what it is told. */
+/** TLS termination in the proxy, in front of a fake cluster that echoes what it receives. */
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
@@ -40,7 +40,10 @@ const withClients = { ...files, trustedCa: fileOf('ca', authority.cert) }
 
 afterAll(() => rmSync(dir, { recursive: true }))
 
-/** Returns the URL of a new port. `requested` gets the method and path of each relayed request. */
+/**
+ * Starts a proxy and returns its URL. The method and path of each relayed request are added to
+ * `requested`.
+ */
 async function opened(tls: TlsOptions, requested: string[] = []): Promise<string> {
   const onRequest: typeof ECHO.onRequest = (request, response) => {
     requested.push(`${request.method} ${request.url}`)
@@ -52,7 +55,10 @@ async function opened(tls: TlsOptions, requested: string[] = []): Promise<string
 
 const trust = { ca: server.cert }
 
-/** What the cluster is told of who calls; a code where he is refused. */
+/**
+ * Returns the token that the cluster receives for this caller, or the status code if the call
+ * fails.
+ */
 async function tokenBy(url: string, by: SecureContextOptions, headers = {}): Promise<string> {
   const client = new Client(url, { ...trust, ...by })
   const { code, messages } = await client.call(RANGE, new Uint8Array(0), headers)
@@ -63,25 +69,25 @@ async function tokenBy(url: string, by: SecureContextOptions, headers = {}): Pro
 const userIn = (token: string): unknown =>
   JSON.parse(Buffer.from(token.split('.')[2] ?? '', 'base64url').toString()).sub
 
-/** The text that answers a POST. */
+/** Sends a POST and returns the response's status and body. */
 function post(url: string, by: SecureContextOptions = {}): Promise<string> {
   return new Promise((resolve, reject) => {
-    const asked = request(url, { ...trust, ...by, method: 'POST', agent: false }, (response) => {
+    const outgoing = request(url, { ...trust, ...by, method: 'POST', agent: false }, (response) => {
       response.on('data', (text) => resolve(`${response.statusCode} ${text}`))
     })
-    asked.on('error', reject)
-    asked.end('body')
+    outgoing.on('error', reject)
+    outgoing.end('body')
   })
 }
 
-test('one port has gRPC, JSON by HTTP/1.1 and by HTTP/2, and WebSockets', async () => {
+test('one port serves gRPC, JSON over HTTP/1.1 and HTTP/2, and WebSockets', async () => {
   const url = await opened({ files })
   const { host } = new URL(url)
   expect(await tokenBy(url, {}, { token: 'mine' })).toBe('mine')
   expect(await post(`${url}/v3/x?y`)).toBe(`200 POST /v3/x?y ${host} body`)
   const session = connectHttp2(url, trust)
-  const asked = { ':method': 'POST', ':path': '/v3/x?y', expect: '100-continue' }
-  const stream = session.request(asked)
+  const requestHeaders = { ':method': 'POST', ':path': '/v3/x?y', expect: '100-continue' }
+  const stream = session.request(requestHeaders)
   await once(stream, 'continue')
   stream.end('body')
   const [[headers], [text]] = await Promise.all([once(stream, 'response'), once(stream, 'data')])
@@ -94,7 +100,7 @@ test('one port has gRPC, JSON by HTTP/1.1 and by HTTP/2, and WebSockets', async 
   socket.terminate()
 })
 
-test('who speaks no TLS is told so', async () => {
+test('tells a plaintext client that TLS is required', async () => {
   const url = await opened({ files })
   const response = await fetch(url.replace('https', 'http'))
   expect([response.status, await response.text()]).toEqual([
@@ -108,26 +114,27 @@ test('the common name of a certificate is the user, unless there is a token', as
   expect(userIn(await tokenBy(url, ann))).toBe('ann')
   expect(await tokenBy(url, ann, { token: 'mine' })).toBe('mine')
   expect(await tokenBy(url, ann, { authorization: '' })).toBe('')
-  // A page in a browser, which shows its user's certificate unasked.
+  // A browser presents its user's certificate automatically, so requests from pages must not use
+  // it.
   expect(await tokenBy(url, ann, { origin: 'https://elsewhere' })).toBe('')
   expect(userIn(await tokenBy(url, named('first', 'last')))).toBe('last')
   expect(userIn(await tokenBy(url, named('root\0ann')))).toBe('root\0ann')
   expect(userIn(await tokenBy(url, named('ann\nCN=root')))).toBe('ann\nCN=root')
   const nameless = issue([['organization', 'ann']], 1, [], authority.issuer)
   expect(userIn(await tokenBy(url, nameless))).toBe('')
-  // As etcd refuses it.
+  // etcd rejects this too.
   expect(await post(`${url}/v3/x`, ann)).toMatch(/^400 CommonName of client sending a request/)
   expect(await post(`${url}/version`, ann)).toMatch(/^200/)
   expect(await post(`${url}/v3/x`, nameless)).toMatch(/^200/)
 })
 
-test('authorities without --client-cert-auth ask for a certificate, and no user comes of it', async () => {
+test('a trusted CA without --client-cert-auth requires a certificate but derives no user from it', async () => {
   const url = await opened({ files: withClients })
   expect(await tokenBy(url, ann)).toBe('')
   expect(await tokenBy(url, {})).toBe('code -1')
 })
 
-test('a certificate that does not count lets nobody in, nor does a session without one', async () => {
+test('rejects missing, revoked and untrusted certificates, and session resumption without one', async () => {
   const revoked = named('ann')
   // More entries than the parser accepts by default.
   const crl = fileOf('crl', crlOf(...Array(4000).fill(server), revoked))
@@ -167,14 +174,14 @@ test('a certificate that does not count lets nobody in, nor does a session witho
   }
 })
 
-test('files that change count from the next connection on, unless they are no good', async () => {
+test('reloads changed certificate files for the next connection, unless they are invalid', async () => {
   const pair = { cert: fileOf('own-cert', server.cert), key: fileOf('own-key', server.key) }
   const log: string[] = []
   const url = await opened({ files: pair, log: (line) => log.push(line) })
   expect(await post(url)).toMatch(/^200/)
   const next = selfSigned(1)
   writeFileSync(pair.cert, next.cert)
-  // The key is still the old one's.
+  // The key still belongs to the old certificate.
   expect(await post(url)).toMatch(/^200/)
   expect(log.length).toBe(1)
   writeFileSync(pair.key, next.key)
@@ -182,7 +189,7 @@ test('files that change count from the next connection on, unless they are no go
   await expect(post(url)).rejects.toThrow()
 })
 
-test('a file that is no good is named before anybody can call', async () => {
+test('fails at startup with the name of an invalid file', async () => {
   const { cert, key } = files
   const other = fileOf('other-key', selfSigned(1).key)
   for (const [wrong, why] of [
@@ -201,9 +208,9 @@ test('a file that is no good is named before anybody can call', async () => {
 const HIDDEN = 'GET /hidden HTTP/1.1\r\nHost: localhost\r\n\r\n'
 
 test.each(['GET', 'HEAD', 'DELETE', 'OPTIONS', 'POST'])(
-  'what a %s has for a body is no request of its own, which would shift all answers',
+  'the body of a %s cannot smuggle a request, which would shift later responses',
   async (method) => {
-    // With certificates what comes by HTTP/1.1 shares connections to the cluster, too.
+    // With client certificates, HTTP/1.1 requests also share connections to the cluster.
     const asked: string[] = []
     const url = await opened({ files: withClients, clientCertAuth: true }, asked)
     const by = { ...trust, ...ann }
@@ -214,8 +221,8 @@ test.each(['GET', 'HEAD', 'DELETE', 'OPTIONS', 'POST'])(
     await once(response.resume(), 'end')
 
     const session = connectHttp2(url, by)
-    const names = { ':method': method, ':path': '/second' }
-    const second = session.request(names, { endStream: false }).end(HIDDEN)
+    const requestHeaders = { ':method': method, ':path': '/second' }
+    const second = session.request(requestHeaders, { endStream: false }).end(HIDDEN)
     await once(second.resume(), 'end')
     session.destroy()
 
@@ -224,18 +231,18 @@ test.each(['GET', 'HEAD', 'DELETE', 'OPTIONS', 'POST'])(
   },
 )
 
-test('nobody gets a tunnel, whose bytes would be requests', async () => {
+test('rejects CONNECT, because tunneled bytes would be parsed as requests', async () => {
   const asked: string[] = []
   const url = await opened({ files }, asked)
   const session = connectHttp2(url, trust)
-  const names = { ':method': 'CONNECT', ':authority': 'x:1', 'content-length': 0 }
-  const stream = session.request(names).end(HIDDEN)
+  const requestHeaders = { ':method': 'CONNECT', ':authority': 'x:1', 'content-length': 0 }
+  const stream = session.request(requestHeaders).end(HIDDEN)
   const [headers] = await once(stream, 'response')
   session.destroy()
   expect([headers[':status'], asked]).toEqual([400, []])
 })
 
-test('clients that vanish, and bytes that are no protocol, end nothing but themselves', async () => {
+test('survives clients that disconnect or send garbage', async () => {
   const url = await opened({ files })
   const port = Number(new URL(url).port)
   const halves = [
@@ -262,7 +269,8 @@ test('clients that vanish, and bytes that are no protocol, end nothing but thems
       stream.write(noise(3000))
       if (i % 3 === 0) void turns(Math.random() * i).then(() => stream.close(8))
     }
-    // Each client vanishes one turn later than the one before: from the handshake to the response.
+    // Each client disconnects one turn later than the last, covering every stage from handshake to
+    // response.
     await turns(i)
     socket.destroy()
     session.destroy()

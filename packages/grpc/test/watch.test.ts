@@ -1,4 +1,4 @@
-/** Each gRPC watch stream has its own WebSocket, which the port only pipes. */
+/** Each gRPC watch stream has its own WebSocket, which the proxy pipes without decoding. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import { settle } from '../../../test/harness/event-loop.ts'
@@ -54,7 +54,7 @@ test('a watch outlives its half-close and the replacement of a session', async (
 test.each([
   ['is lost', (socket: WebSocket) => socket.terminate(), 'stopped'],
   ['ends it', (socket: WebSocket) => socket.send(JSON.stringify({ error: NO_LEADER })), 'noLeader'],
-  ['sends nonsense', (socket: WebSocket) => socket.send('null'), 'stopped'],
+  ['sends an invalid message', (socket: WebSocket) => socket.send('null'), 'stopped'],
 ])(
   'if the member %s, the stream ends with Unavailable after its events',
   async (_, end, reason) => {
@@ -93,7 +93,7 @@ test.each([
   expect([call.stream.closed, upgrades.length]).toEqual([false, 1])
 })
 
-test('events stay with the member while the client does not read', async () => {
+test('applies backpressure to the member while the client does not read', async () => {
   const { client, watches, until } = await fakeProxy()
   const call = client().open(WATCH)
   call.stream.pause()
@@ -107,7 +107,7 @@ test('events stay with the member while the client does not read', async () => {
   await call.waitForMessages(COUNT)
 })
 
-test('requests stay with the client while the member does not read', async () => {
+test('applies backpressure to the client while the member does not read', async () => {
   const { client, watches, until } = await fakeProxy()
   const { stream } = client().open(WATCH)
   const { socket, received } = await until(() => watches[0])
@@ -143,7 +143,7 @@ test('a socket holds a slot until its stream is cancelled', async () => {
   await until(() => watches[2])
 })
 
-test('a connection has few handshakes in progress, even if it cancels its streams', async () => {
+test('limits a connection’s concurrent handshakes, even if it cancels its streams', async () => {
   const held: (() => void)[] = []
   const { client, upgrades, until } = await fakeProxy({ onUpgrade: (_, __, go) => held.push(go) })
   const own = client()

@@ -157,7 +157,7 @@ declare const old: import('@quorate/client').Entry
 declare const [host, url, next, password]: [string, string, string, string]
 declare function visit(entry: import('@quorate/client').Entry): Promise<void>
 declare function write(signal: AbortSignal): Promise<string>
-declare function nightly(lock: import('@quorate/client').Held): Promise<void>
+declare function nightly(lock: import('@quorate/client').LockHandle): Promise<void>
 declare const hosts: string[]
 declare function render(): void
 declare function show(key: string): void

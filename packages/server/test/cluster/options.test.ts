@@ -25,15 +25,20 @@ const plain = {
 const tls = { pair: null, years: 1, trustedCa: undefined, clientCertAuth: false, crl: undefined }
 
 test.each([
-  ['nothing', [], {}, plain],
+  ['no options', [], {}, plain],
   ['flags', ['--port', '3000', '--members=5'], {}, { ...plain, port: 3000, members: 5 }],
   [
-    'the environment',
+    'environment variables',
     [],
     { PORT: '3000', DATA_DIR: '/d', MEMBERS: '1', REGIONS: 'weur' },
     { ...plain, port: 3000, dataDir: '/d', members: 1, regions: ['weur'] },
   ],
-  ['both: the flag wins', ['--port', '3000'], { PORT: '4000' }, { ...plain, port: 3000 }],
+  [
+    'a flag that overrides a variable',
+    ['--port', '3000'],
+    { PORT: '4000' },
+    { ...plain, port: 3000 },
+  ],
   [
     'compaction',
     ['--auto-compaction-retention', '10m'],
@@ -41,22 +46,27 @@ test.each([
     { ...plain, compaction: { mode: 'periodic', retention: '10m' } },
   ],
   [
-    'compaction by the environment',
+    'compaction variables',
     [],
     { QUORATE_AUTO_COMPACTION_MODE: 'revision', QUORATE_AUTO_COMPACTION_RETENTION: '5' },
     { ...plain, compaction: { mode: 'revision', retention: '5' } },
   ],
-  ['where the leader belongs', ['--leaders', 'm2, weur'], {}, { ...plain, leaders: 'm2,weur' }],
-  ['that it stays', [], { QUORATE_LEADERS: 'off' }, { ...plain, leaders: 'off' }],
+  ['preferred leaders', ['--leaders', 'm2, weur'], {}, { ...plain, leaders: 'm2,weur' }],
+  ['leader placement turned off', [], { QUORATE_LEADERS: 'off' }, { ...plain, leaders: 'off' }],
   [
-    'when data is compared',
+    'the corruption check interval',
     ['--corrupt-check-time', '1h30m'],
     {},
     { ...plain, corruptCheckTime: '1h30m' },
   ],
-  ['distances', ['--rtt', 'world:weur'], {}, { ...plain, rtt: 'world:weur' }],
-  ['processes', ['--separate', '--no-restart'], {}, { ...plain, separate: true, restarts: false }],
-  ['workerd alone', ['--no-front'], {}, { ...plain, front: false }],
+  ['--rtt', ['--rtt', 'world:weur'], {}, { ...plain, rtt: 'world:weur' }],
+  [
+    'process options',
+    ['--separate', '--no-restart'],
+    {},
+    { ...plain, separate: true, restarts: false },
+  ],
+  ['--no-front', ['--no-front'], {}, { ...plain, front: false }],
   [
     'TLS',
     ['--cert-file=/c', '--key-file', '/k', '--trusted-ca-file', '/ca', '--client-cert-auth'],
@@ -67,15 +77,15 @@ test.each([
     },
   ],
   [
-    'TLS without a certificate',
+    'auto-TLS',
     ['--auto-tls', '--self-signed-cert-validity', '5'],
     {},
     { ...plain, tls: { ...tls, years: 5 } },
   ],
-  ['all lines', ['--verbose'], {}, { ...plain, verbose: true }],
-  ['an empty variable: as if it were not there', [], { PORT: '' }, plain],
+  ['--verbose', ['--verbose'], {}, { ...plain, verbose: true }],
+  ['an empty variable as unset', [], { PORT: '' }, plain],
   ['regions with spaces', ['--regions', 'wnam, weur'], {}, { ...plain, regions: ['wnam', 'weur'] }],
-])('%s', (_, argv, env, expected) => {
+])('parses %s', (_, argv, env, expected) => {
   expect(parseOptions(argv, env)).toEqual(expected)
 })
 
@@ -107,12 +117,12 @@ test.each([
   [['--auto-tls', '--self-signed-cert-validity', '0'], {}, '"0" is not a whole number from 1 to'],
   [['--prot', '1'], {}, '--prot'],
   [['word'], {}, 'word'],
-])('%j %j is refused: %s', (argv, env, message) => {
+])('rejects %j %j: %s', (argv, env, message) => {
   expect(() => parseOptions(argv, env)).toThrow(OptionError)
   expect(() => parseOptions(argv, env)).toThrow(message)
 })
 
-test('code, help and manual agree on how many members and ports there may be', () => {
+test('code, help and docs agree on the maximum number of members and ports', () => {
   const words = [
     'No',
     'One',

@@ -15,7 +15,7 @@ function file(json: unknown): string {
   return path
 }
 
-test('by the map, the far are further away than the near, and both ways are as long', () => {
+test('world round-trip times are symmetric and grow with distance', () => {
   const { caller, rtt } = readDistances('world:weur', REGIONS)
   expect(caller).toBe('weur')
   expect(rtt.weur?.wnam).toBe(rtt.wnam?.weur)

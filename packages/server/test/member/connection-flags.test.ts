@@ -5,7 +5,7 @@ import { type Flags, readFlags } from '../../src/member/flags.ts'
 
 const optionsOf = (...argv: string[]) => connectionOptions(readFlags(argv, {}, () => {}) as Flags)
 
-test('they reach the port, with the defaults of etcd', () => {
+test('passes the flags to the proxy, with etcd’s defaults', () => {
   expect(optionsOf('--grpc-keepalive-min-time=1s', '--max-concurrent-streams=7')).toEqual({
     keepalive: { minTimeMs: 1000, intervalMs: 7_200_000, timeoutMs: 20_000 },
     maxConcurrentStreams: 7,

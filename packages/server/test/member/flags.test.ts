@@ -70,7 +70,7 @@ test.each(['initial-corrupt-check', 'compact-hash-check-enabled', 'enable-lease-
   },
 )
 
-test('no security setting in or beside a configuration file is dropped silently', () => {
+test('never silently drops a security setting when a configuration file is used', () => {
   for (const section of ['{ Client-Cert-Auth: yes }', '{ <<: { client-cert-auth: true } }'])
     expect(read(configFile(`client-transport-security: ${section}`)).flags).toMatchObject({
       'client-cert-auth': true,
@@ -93,7 +93,7 @@ test('a single member without peer authentication listens for peers on loopback 
   expect(listened('', 'a=http://a:1,b=http://b:1')).toEqual(['0.0.0.0', '::'])
 })
 
-test('dotfiles may be in the data directory of a member, and keep their permissions', async () => {
+test('allows dotfiles in a member’s data directory and keeps their permissions', async () => {
   const dir = temporaryDir(onTestFinished)
   const profile = join(dir, '.profile')
   writeFileSync(profile, '')

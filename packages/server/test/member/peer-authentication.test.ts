@@ -61,11 +61,13 @@ const RESPONSE = 'HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\
 
 interface Peer {
   readonly url: string
-  /** Resolves with the application data that it got, once its connections have closed. */
+  /**
+   * Resolves with the application data that the peer received, once its connections have closed.
+   */
   received(): Promise<string>
 }
 
-/** A server that responds to whatever arrives through `wrap`. */
+/** Starts a server that responds to any data that arrives through `wrap`. */
 async function peer(wrap: (serve: (socket: Socket) => void) => Server): Promise<Peer> {
   let received = ''
   const closed: Promise<unknown>[] = []
@@ -106,7 +108,10 @@ async function expectAccepted(security: PeerSecurity, server: Peer): Promise<voi
   expect(await (await caller(security))(server.url)).toBe(200)
 }
 
-/** Tries both URL schemes, by request and by WebSocket. */
+/**
+ * Expects calls to fail without leaking data, for both URL schemes and for both requests and
+ * WebSockets.
+ */
 async function expectRejected(security: PeerSecurity, server: Peer): Promise<void> {
   const call = await caller(security)
   for (const url of [server.url, server.url.replace('https:', 'http:')])
@@ -192,7 +197,7 @@ describe('a member with peer certificates', () => {
       leaf(publicAuthority),
     ],
     ['a revoked certificate', crl(crlOf(good)), good],
-    ['a revoked certificate, by TLS 1.2', crl(crlOf(good)), tls12],
+    ['a revoked certificate over TLS 1.2', crl(crlOf(good)), tls12],
     ['a revoked intermediate CA', crl(crlOf(intermediate)), chain],
     ['a certificate in the second list of a CRL file', crl(pem(crlOf()) + pem(crlOf(good))), good],
     ['any certificate, while the CRL is unreadable', crl('garbage'), good],
@@ -304,7 +309,7 @@ describe('a member with a root password and no peer settings', () => {
     expect(start([])).toThrow('mode 600')
   })
 
-  test('starts alone without a home directory, and lets no peer in', async () => {
+  test('starts as a single member without a home directory, and rejects all peers', async () => {
     const context = contextOf(file('not a directory'), 'm1=http://localhost:2380')
     const security = securityOf([], context)
     expect(security.warning).toContain('no member can join')
