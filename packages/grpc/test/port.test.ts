@@ -6,7 +6,7 @@ import { settle } from '../../../test/harness/event-loop.ts'
 import { frame } from './client.ts'
 import { ECHO, fakeProxy } from './fake.ts'
 
-const PATIENT = { timeout: 30_000, interval: 1 }
+const POLL = { timeout: 30_000, interval: 1 }
 
 // A regression here blocks the event loop forever.
 test('a client that sends a partial HTTP/2 preface does not block others', async () => {
@@ -15,8 +15,8 @@ test('a client that sends a partial HTTP/2 preface does not block others', async
   const socket = connect(port, '127.0.0.1')
   onTestFinished(() => void socket.destroy())
   socket.write('P')
-  const [inPort] = await accepted
-  await expect.poll(() => inPort.bytesRead, PATIENT).toBe(1)
+  const [serverSocket] = await accepted
+  await expect.poll(() => serverSocket.bytesRead, POLL).toBe(1)
   expect((await fetch(`http://127.0.0.1:${port}/version`)).status).toBe(200)
   socket.write('RI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0')
   const [settings] = await once(socket, 'data')
@@ -34,11 +34,11 @@ test.each([
   await once(socket, 'connect')
   socket.write(bytes)
   const count = () => new Promise((resolve) => server.getConnections((_, n) => resolve(n)))
-  await expect.poll(count, PATIENT).toBe(1)
+  await expect.poll(count, POLL).toBe(1)
   await settle()
   // This is what happens when the client's process is killed.
   socket.end()
-  await expect.poll(count, PATIENT).toBe(0)
+  await expect.poll(count, POLL).toBe(0)
 })
 
 test('a malformed message ends only its own call', async () => {
@@ -71,9 +71,9 @@ test('bytes that a client sends before its upgrade is accepted are not lost', as
     'GET /v3/watch HTTP/1.1\r\nHost: a\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'
   socket.write(head)
   const [, upstream] = await once(cluster, 'upgrade')
-  const [inPort] = await accepted
+  const [serverSocket] = await accepted
   socket.write('early')
-  await expect.poll(() => inPort.bytesRead, PATIENT).toBe(head.length + 'early'.length)
+  await expect.poll(() => serverSocket.bytesRead, POLL).toBe(head.length + 'early'.length)
   upstream.write('HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n')
   socket.write('late')
   expect(String((await once(upstream, 'data'))[0])).toMatch(/^early/)

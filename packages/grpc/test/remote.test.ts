@@ -16,7 +16,7 @@ import { ECHO, fakeCluster } from './fake.ts'
 const NAME = '0.0.0.0'
 const certificate = issue([['organization', 'x']], 1, [alternativeNames([NAME])])
 
-async function opened(upstream: Upstream): Promise<string> {
+async function startProxy(upstream: Upstream): Promise<string> {
   const { server, close } = createProxy(upstream)
   onTestFinished(close)
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -24,7 +24,7 @@ async function opened(upstream: Upstream): Promise<string> {
 }
 
 /** Starts the cluster and returns its host and port. */
-async function served(): Promise<string> {
+async function startCluster(): Promise<string> {
   const { url } = await fakeCluster(
     ECHO,
     createServer({ cert: certificate.cert, key: certificate.key }),
@@ -33,8 +33,11 @@ async function served(): Promise<string> {
 }
 
 test('forwards gRPC, JSON and WebSockets to the remote cluster', async () => {
-  const host = await served()
-  const url = await opened({ url: new URL(`https://${host}/clusters/prod`), ca: certificate.cert })
+  const host = await startCluster()
+  const url = await startProxy({
+    url: new URL(`https://${host}/clusters/prod`),
+    ca: certificate.cert,
+  })
   const post = async (): Promise<string> =>
     (await fetch(`${url}/v3/kv/range?x`, { method: 'POST', body: 'body' })).text()
   const response = `POST /clusters/prod/v3/kv/range?x ${host} body`
@@ -54,8 +57,8 @@ test('forwards gRPC, JSON and WebSockets to the remote cluster', async () => {
 })
 
 test('tells the caller why the cluster is unreachable', async () => {
-  const host = await served()
-  const url = await opened({ url: new URL(`https://${host}`) })
+  const host = await startCluster()
+  const url = await startProxy({ url: new URL(`https://${host}`) })
   const response = await fetch(`${url}/v3/kv/range`, { method: 'POST', body: 'x'.repeat(100_000) })
   const message = expect.stringContaining('cannot reach the cluster: self-signed certificate')
   expect([response.status, await response.json()]).toEqual([503, { code: 14, message }])

@@ -3,7 +3,7 @@ import { AsnConvert } from '@peculiar/asn1-schema'
 import * as x509 from '@peculiar/asn1-x509'
 
 /** Returns an unsigned CRL in DER that revokes these certificates. It has no `nextUpdate`. */
-export function crlOf(...revoked: readonly { readonly cert: string }[]): Buffer {
+export function createCrl(...revoked: readonly { readonly cert: string }[]): Buffer {
   const time = new x509.Time(new Date('2026-01-01'))
   const signature = new x509.AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' })
   const revokedCertificates = revoked.map(({ cert }) => {

@@ -16,7 +16,7 @@ import { fakeCaller, fakeCluster, fakeProxy } from './fake.ts'
 const LAST = 99
 const CANCELED = new Error('canceled')
 
-async function linked() {
+async function setUp() {
   const fake = await fakeCluster()
   return { ...fake, link: new Link({ url: fake.url }) }
 }
@@ -48,7 +48,7 @@ const FLOODS: Record<string, (session: Session) => void> = {
 }
 
 test.each(Object.entries(FLOODS))('%s stay within the limits', async (_, flood) => {
-  const { link, calls, messages, until } = await linked()
+  const { link, calls, messages, until } = await setUp()
   const session = await Session.open(link, '')
   onTestFinished(() => session.close())
   flood(session)
@@ -68,7 +68,7 @@ test.each(Object.entries(FLOODS))('%s stay within the limits', async (_, flood) 
 })
 
 test('callers that wait for a session do not all get the same one', async () => {
-  const { link, calls, until } = await linked()
+  const { link, calls, until } = await setUp()
   const pool = new SessionPool(link)
   onTestFinished(() => pool.close())
   const count = SESSION_CALLS + 1
@@ -84,7 +84,7 @@ test('a timeout beyond 32 bits does not wrap around', async () => {
 })
 
 test('observers are spread over sessions, so that the cluster drains none of them', async () => {
-  const { link, calls, until } = await linked()
+  const { link, calls, until } = await setUp()
   const pool = new SessionPool(link)
   onTestFinished(() => pool.close())
   const count = 10 * SESSION_WAITING_CALLS

@@ -10,21 +10,21 @@ const post = (path: string) =>
 
 test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', async () => {
   const { client, calls, watches, until, shutdown, server } = await fakeProxy()
-  const own = client()
-  const put = own.call('/etcdserverpb.KV/Put', EMPTY)
-  const held = await until(() => calls[0])
-  const idle = own.open('/etcdserverpb.Lease/LeaseKeepAlive')
-  const watch = own.open('/etcdserverpb.Watch/Watch')
+  const grpc = client()
+  const put = grpc.call('/etcdserverpb.KV/Put', EMPTY)
+  const pending = await until(() => calls[0])
+  const idle = grpc.open('/etcdserverpb.Lease/LeaseKeepAlive')
+  const watch = grpc.open('/etcdserverpb.Watch/Watch')
   watch.send(Buffer.of(0x0a, 0))
-  const lock = own.call('/v3lockpb.Lock/Lock', EMPTY)
+  const lock = grpc.call('/v3lockpb.Lock/Lock', EMPTY)
   await until(() => calls[1] && watches[0]?.received[0])
   stopTimers()
   const closed = shutdown()
-  expect((await once(own.session, 'goaway'))[0]).toBe(0)
+  expect((await once(grpc.session, 'goaway'))[0]).toBe(0)
   await vi.advanceTimersByTimeAsync(1000)
   for (const ended of [idle.ended, watch.ended, lock])
     expect(await ended).toMatchObject({ code: 14, text: 'etcdserver: server stopped' })
-  held.respond()
+  pending.respond()
   expect(await put).toMatchObject({ code: 0 })
   await closed
   expect(server.listening).toBe(false)
@@ -33,7 +33,7 @@ test('gRPC: GOAWAY is sent, streams end with Unavailable, and a put finishes', a
 test('JSON: calls finish, a watch ends with Unavailable, and idle connections close', async () => {
   const { raw, calls, requests, until, shutdown } = await fakeProxy()
   const silent = raw('')
-  const plain = raw(post('/v3/kv/put'))
+  const simple = raw(post('/v3/kv/put'))
   const relayed = raw(post('/v3/auth/user/add'))
   const [call, request] = [await until(() => calls[0]), await until(() => requests[0])]
   const watch = raw(post('/v3/watch'))
@@ -47,7 +47,7 @@ test('JSON: calls finish, a watch ends with Unavailable, and idle connections cl
   expect(await silent.received).toBe('')
   call.respond({ message: Buffer.from('done') })
   request.response.end('done')
-  for (const { received } of [plain, relayed])
+  for (const { received } of [simple, relayed])
     expect(await received).toMatch(/^HTTP\/1.1 200[\s\S]*Connection: close[\s\S]*done$/)
   await closed
 })

@@ -35,12 +35,12 @@ test('a connection with a long queue does not delay another one', async () => {
   const slots = new Slots({ ...BOUNDS, perAddress: 1 })
   const greedy = from('a')
   const release = await slots.acquire(greedy, signal)
-  const gone = new AbortController()
-  const queued = Array.from({ length: 5 }, () => slots.acquire(greedy, gone.signal))
+  const controller = new AbortController()
+  const queued = Array.from({ length: 5 }, () => slots.acquire(greedy, controller.signal))
   const other = slots.acquire(from('a'), signal)
   release()
   const releaseOther = await other
-  gone.abort()
+  controller.abort()
   expect((await Promise.allSettled(queued)).map(({ status }) => status)).not.toContain('fulfilled')
   releaseOther()
   slots.take(greedy)
@@ -81,10 +81,10 @@ test('one connection’s logins are queued, and another connection’s login ove
 
 test('one connection’s snapshots are queued', async () => {
   const { client, calls, upgrades, until } = await fakeProxy()
-  const own = client()
+  const grpc = client()
   const path = '/etcdserverpb.Maintenance/Snapshot'
-  const snapshots = Array.from({ length: 10 }, () => own.call(path, EMPTY))
-  await own.call('/grpc.health.v1.Health/Check', EMPTY)
+  const snapshots = Array.from({ length: 10 }, () => grpc.call(path, EMPTY))
+  await grpc.call('/grpc.health.v1.Health/Check', EMPTY)
   await until(() => calls[3])
   expect(upgrades).toHaveLength(4)
   for (const i of snapshots.keys()) (await until(() => calls[i])).respond()

@@ -35,10 +35,10 @@ test('requests that arrive together are sent in one message', async () => {
 
 test('a watch outlives its half-close and the replacement of a session', async () => {
   const { client, calls, watches, until } = await fakeProxy()
-  const own = client()
-  const call = own.open(WATCH)
+  const grpc = client()
+  const call = grpc.open(WATCH)
   call.stream.end(frame(CREATE))
-  const put = own.call('/etcdserverpb.KV/Put', EMPTY)
+  const put = grpc.call('/etcdserverpb.KV/Put', EMPTY)
   const first = await until(() => watches[0]?.received[0] && calls[0])
   drain(first)
   first.socket.close()
@@ -125,31 +125,33 @@ test('a socket holds a slot until its stream is cancelled', async () => {
   const { client, watches, until } = await fakeProxy()
   const take = vi.spyOn(STREAMS, 'take')
   onTestFinished(() => take.mockRestore())
-  const own = client()
-  const first = own.open(WATCH)
+  const grpc = client()
+  const first = grpc.open(WATCH)
   const { socket } = await until(() => watches[0])
   // Use up the other slots of the connection.
   const [connection] = take.mock.calls[0] ?? []
   expect(() => {
     while (connection) onTestFinished(STREAMS.take(connection))
   }).toThrow('per connection')
-  expect(await own.open(WATCH).ended).toMatchObject({ code: 14, reason: 'tooManyRequests' })
+  expect(await grpc.open(WATCH).ended).toMatchObject({ code: 14, reason: 'tooManyRequests' })
   client().open(WATCH)
   await until(() => watches[1])
   first.stream.close()
   await until(() => socket.readyState === WebSocket.CLOSED)
   await settle()
-  own.open(WATCH)
+  grpc.open(WATCH)
   await until(() => watches[2])
 })
 
 test('limits a connection’s concurrent handshakes, even if it cancels its streams', async () => {
   const held: (() => void)[] = []
-  const { client, upgrades, until } = await fakeProxy({ onUpgrade: (_, __, go) => held.push(go) })
-  const own = client()
+  const { client, upgrades, until } = await fakeProxy({
+    onUpgrade: (_, __, accept) => held.push(accept),
+  })
+  const grpc = client()
   for (let round = 0; round < 3; round++) {
-    const calls = Array.from({ length: 100 }, () => own.open(WATCH))
-    await own.call(HEALTH, EMPTY)
+    const calls = Array.from({ length: 100 }, () => grpc.open(WATCH))
+    await grpc.call(HEALTH, EMPTY)
     await until(() => upgrades[31])
     for (const { stream } of calls) stream.close(8)
   }

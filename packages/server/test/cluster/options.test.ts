@@ -5,7 +5,7 @@ import { MAX_INITIAL_MEMBERS } from '../../../../src/limits.ts'
 import { HELP, MAX_MEMBERS, OptionError, parseOptions } from '../../src/cluster/options.ts'
 
 const entry = resolve('src/worker/main.ts')
-const plain = {
+const defaults = {
   port: 2379,
   dataDir: resolve('.quorate'),
   members: undefined,
@@ -25,54 +25,54 @@ const plain = {
 const tls = { pair: null, years: 1, trustedCa: undefined, clientCertAuth: false, crl: undefined }
 
 test.each([
-  ['no options', [], {}, plain],
-  ['flags', ['--port', '3000', '--members=5'], {}, { ...plain, port: 3000, members: 5 }],
+  ['no options', [], {}, defaults],
+  ['flags', ['--port', '3000', '--members=5'], {}, { ...defaults, port: 3000, members: 5 }],
   [
     'environment variables',
     [],
     { PORT: '3000', DATA_DIR: '/d', MEMBERS: '1', REGIONS: 'weur' },
-    { ...plain, port: 3000, dataDir: '/d', members: 1, regions: ['weur'] },
+    { ...defaults, port: 3000, dataDir: '/d', members: 1, regions: ['weur'] },
   ],
   [
     'a flag that overrides a variable',
     ['--port', '3000'],
     { PORT: '4000' },
-    { ...plain, port: 3000 },
+    { ...defaults, port: 3000 },
   ],
   [
     'compaction',
     ['--auto-compaction-retention', '10m'],
     { QUORATE_AUTO_COMPACTION_RETENTION: '5' },
-    { ...plain, compaction: { mode: 'periodic', retention: '10m' } },
+    { ...defaults, compaction: { mode: 'periodic', retention: '10m' } },
   ],
   [
     'compaction variables',
     [],
     { QUORATE_AUTO_COMPACTION_MODE: 'revision', QUORATE_AUTO_COMPACTION_RETENTION: '5' },
-    { ...plain, compaction: { mode: 'revision', retention: '5' } },
+    { ...defaults, compaction: { mode: 'revision', retention: '5' } },
   ],
-  ['preferred leaders', ['--leaders', 'm2, weur'], {}, { ...plain, leaders: 'm2,weur' }],
-  ['leader placement turned off', [], { QUORATE_LEADERS: 'off' }, { ...plain, leaders: 'off' }],
+  ['preferred leaders', ['--leaders', 'm2, weur'], {}, { ...defaults, leaders: 'm2,weur' }],
+  ['leader placement turned off', [], { QUORATE_LEADERS: 'off' }, { ...defaults, leaders: 'off' }],
   [
     'the corruption check interval',
     ['--corrupt-check-time', '1h30m'],
     {},
-    { ...plain, corruptCheckTime: '1h30m' },
+    { ...defaults, corruptCheckTime: '1h30m' },
   ],
-  ['--rtt', ['--rtt', 'world:weur'], {}, { ...plain, rtt: 'world:weur' }],
+  ['--rtt', ['--rtt', 'world:weur'], {}, { ...defaults, rtt: 'world:weur' }],
   [
     'process options',
     ['--separate', '--no-restart'],
     {},
-    { ...plain, separate: true, restarts: false },
+    { ...defaults, separate: true, restarts: false },
   ],
-  ['--no-front', ['--no-front'], {}, { ...plain, front: false }],
+  ['--no-front', ['--no-front'], {}, { ...defaults, front: false }],
   [
     'TLS',
     ['--cert-file=/c', '--key-file', '/k', '--trusted-ca-file', '/ca', '--client-cert-auth'],
     {},
     {
-      ...plain,
+      ...defaults,
       tls: { ...tls, pair: { cert: '/c', key: '/k' }, trustedCa: '/ca', clientCertAuth: true },
     },
   ],
@@ -80,11 +80,16 @@ test.each([
     'auto-TLS',
     ['--auto-tls', '--self-signed-cert-validity', '5'],
     {},
-    { ...plain, tls: { ...tls, years: 5 } },
+    { ...defaults, tls: { ...tls, years: 5 } },
   ],
-  ['--verbose', ['--verbose'], {}, { ...plain, verbose: true }],
-  ['an empty variable as unset', [], { PORT: '' }, plain],
-  ['regions with spaces', ['--regions', 'wnam, weur'], {}, { ...plain, regions: ['wnam', 'weur'] }],
+  ['--verbose', ['--verbose'], {}, { ...defaults, verbose: true }],
+  ['an empty variable as unset', [], { PORT: '' }, defaults],
+  [
+    'regions with spaces',
+    ['--regions', 'wnam, weur'],
+    {},
+    { ...defaults, regions: ['wnam', 'weur'] },
+  ],
 ])('parses %s', (_, argv, env, expected) => {
   expect(parseOptions(argv, env)).toEqual(expected)
 })
@@ -136,12 +141,12 @@ test('code, help and docs agree on the maximum number of members and ports', () 
     'Nine',
     'Ten',
   ]
-  const manual = readFileSync(
+  const guide = readFileSync(
     new URL('../../../../docs/guides/local-development.md', import.meta.url),
     'utf8',
   ).replaceAll('\n', ' ')
-  expect(manual).toContain(`One to ${words[MAX_MEMBERS]?.toLowerCase()} members.`)
-  expect(manual).toContain(`on port N, its members on N+2 to N+${MAX_MEMBERS + 1} `)
+  expect(guide).toContain(`One to ${words[MAX_MEMBERS]?.toLowerCase()} members.`)
+  expect(guide).toContain(`on port N, its members on N+2 to N+${MAX_MEMBERS + 1} `)
   expect(HELP).toContain(`Number of members, 1 to ${MAX_MEMBERS} `)
   expect(HELP).toContain(`N+2 to N+${MAX_MEMBERS + 1} `)
   expect(MAX_MEMBERS).toBe(MAX_INITIAL_MEMBERS)

@@ -83,14 +83,14 @@ test('never silently drops a security setting when a configuration file is used'
 })
 
 test('a single member without peer authentication listens for peers on loopback only', () => {
-  const listened = (line: string, cluster = 'a=http://a:1') => {
+  const listenHosts = (line: string, cluster = 'a=http://a:1') => {
     const urls = listenURLs('http://0.0.0.0:2380,http://[::]:2380', 'listen-peer-urls')
-    const own = peerListenURLs(urls, read(line).flags, parseInitialCluster(cluster), () => {})
-    return own.map(({ address }) => 'host' in address && address.host)
+    const selected = peerListenURLs(urls, read(line).flags, parseInitialCluster(cluster), () => {})
+    return selected.map(({ address }) => 'host' in address && address.host)
   }
-  expect(listened('')).toEqual(['127.0.0.1'])
-  expect(listened('--peer-secret-file secret')).toEqual(['0.0.0.0', '::'])
-  expect(listened('', 'a=http://a:1,b=http://b:1')).toEqual(['0.0.0.0', '::'])
+  expect(listenHosts('')).toEqual(['127.0.0.1'])
+  expect(listenHosts('--peer-secret-file secret')).toEqual(['0.0.0.0', '::'])
+  expect(listenHosts('', 'a=http://a:1,b=http://b:1')).toEqual(['0.0.0.0', '::'])
 })
 
 test('allows dotfiles in a member’s data directory and keeps their permissions', async () => {

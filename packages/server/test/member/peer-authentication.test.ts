@@ -15,7 +15,7 @@ import {
   type Certificate,
   issue,
 } from '../../../grpc/src/tls/certificates.ts'
-import { crlOf } from '../../../grpc/test/revocation-list.ts'
+import { createCrl } from '../../../grpc/test/revocation-list.ts'
 import { type Flags, readFlags } from '../../src/member/flags.ts'
 import { relayToPeers } from '../../src/member/peers.ts'
 import { type PeerContext, type PeerSecurity, peerSecurity } from '../../src/member/security.ts'
@@ -32,27 +32,27 @@ function file(content: string | Buffer): string {
 }
 
 const IS_AUTHORITY = basicConstraints(true)
-const authority = (name: string, by?: Certificate): Certificate =>
-  issue([['commonName', name]], 1, [IS_AUTHORITY], by?.issuer)
+const authority = (name: string, parent?: Certificate): Certificate =>
+  issue([['commonName', name]], 1, [IS_AUTHORITY], parent?.issuer)
 const [ours, publicAuthority] = [authority('ours'), authority('public')]
 
 const LOOPBACK = '127.0.0.1'
 
-function leaf(by: Certificate | null, { cn = ['m2'], names = [LOOPBACK], years = 1 } = {}) {
+function leaf(parent: Certificate | null, { cn = ['m2'], names = [LOOPBACK], years = 1 } = {}) {
   const extensions = names.length ? [alternativeNames(names)] : []
   const subject = cn.map((name) => ['commonName', name] as const)
-  const { cert, key } = issue(subject, years, extensions, by?.issuer)
+  const { cert, key } = issue(subject, years, extensions, parent?.issuer)
   return { cert, key }
 }
 
-const own = leaf(ours, { cn: ['m1'] })
-const pair = { cert: file(own.cert), key: file(own.key) }
+const memberCert = leaf(ours, { cn: ['m1'] })
+const pair = { cert: file(memberCert.cert), key: file(memberCert.key) }
 const HTTPS = ['--listen-peer-urls', 'https://127.0.0.1:2380']
 const PAIR = [...HTTPS, '--peer-cert-file', pair.cert, '--peer-key-file', pair.key]
 const CA = [...PAIR, '--peer-trusted-ca-file', file(ours.cert)]
 const SECRET = ['--peer-secret-file', file('s'.repeat(32))]
 
-function securityOf(argv: readonly string[], context?: PeerContext): PeerSecurity {
+function createSecurity(argv: readonly string[], context?: PeerContext): PeerSecurity {
   const flags = readFlags(argv, {}, () => {}) as Flags
   return peerSecurity(flags, listenURLs(flags['listen-peer-urls'], 'flag'), () => pair, context)
 }
@@ -97,8 +97,8 @@ async function caller(security: PeerSecurity) {
     security,
     Object.assign(() => {}, { line: () => {} }),
   )
-  return async (urls: string, more: object = {}): Promise<number> => {
-    const headers = { 'quorate-peer-urls': urls, authorization: 'confidential', ...more }
+  return async (urls: string, extraHeaders: object = {}): Promise<number> => {
+    const headers = { 'quorate-peer-urls': urls, authorization: 'confidential', ...extraHeaders }
     const [response] = await once(request({ socketPath, headers, agent: false }).end(), 'response')
     return response.resume().statusCode
   }
@@ -130,9 +130,9 @@ afterAll(() => {
 
 describe('a member with a peer secret', () => {
   test('calls a member with the same secret, and no member with another', async () => {
-    await expectAccepted(securityOf(SECRET), await member(securityOf(SECRET)))
-    const other = securityOf(['--peer-secret-file', file('x'.repeat(32))])
-    await expectRejected(securityOf(SECRET), await member(other))
+    await expectAccepted(createSecurity(SECRET), await member(createSecurity(SECRET)))
+    const other = createSecurity(['--peer-secret-file', file('x'.repeat(32))])
+    await expectRejected(createSecurity(SECRET), await member(other))
   })
 
   test.each<[string, TlsOptions]>([
@@ -141,19 +141,19 @@ describe('a member with a peer secret', () => {
     ['a self-signed certificate', leaf(null)],
     ['TLS 1.2', { ...leaf(publicAuthority), maxVersion: 'TLSv1.2' }],
   ])('sends nothing to a server with %s', async (_, options) => {
-    await expectRejected(securityOf(SECRET), await tlsPeer(options))
+    await expectRejected(createSecurity(SECRET), await tlsPeer(options))
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
-    await expectRejected(securityOf(SECRET), await tlsPeer(options))
+    await expectRejected(createSecurity(SECRET), await tlsPeer(options))
   })
 
   test('sends nothing to a server without TLS', async () => {
-    await expectRejected(securityOf(SECRET), await peer(createServer))
+    await expectRejected(createSecurity(SECRET), await peer(createServer))
   })
 
   test("tries a peer's next URL if the first one is an impostor", async () => {
     const impostor = await tlsPeer(leaf(publicAuthority))
-    const real = await member(securityOf(SECRET))
-    expect(await (await caller(securityOf(SECRET)))(`${impostor.url},${real.url}`)).toBe(200)
+    const real = await member(createSecurity(SECRET))
+    expect(await (await caller(createSecurity(SECRET)))(`${impostor.url},${real.url}`)).toBe(200)
     expect(await impostor.received()).toBe('')
   })
 })
@@ -173,12 +173,12 @@ describe('a member with peer certificates', () => {
 
   test.each<[string, string[], TlsOptions]>([
     ['a certificate of its CA', CA, good],
-    ['a certificate of an intermediate CA', crl(crlOf(good)), chain],
+    ['a certificate of an intermediate CA', crl(createCrl(good)), chain],
     ['an allowed common name', cn, good],
     ['an allowed host name', hostname, good],
     ['an allowed cipher suite', suite, tls12],
   ])('calls a server with %s', async (_, flags, options) => {
-    await expectAccepted(securityOf(flags), await tlsPeer(options))
+    await expectAccepted(createSecurity(flags), await tlsPeer(options))
   })
 
   test.each<[string, string[], TlsOptions]>([
@@ -196,10 +196,14 @@ describe('a member with peer certificates', () => {
       [...PAIR, '--peer-trusted-ca-file', file('')],
       leaf(publicAuthority),
     ],
-    ['a revoked certificate', crl(crlOf(good)), good],
-    ['a revoked certificate over TLS 1.2', crl(crlOf(good)), tls12],
-    ['a revoked intermediate CA', crl(crlOf(intermediate)), chain],
-    ['a certificate in the second list of a CRL file', crl(pem(crlOf()) + pem(crlOf(good))), good],
+    ['a revoked certificate', crl(createCrl(good)), good],
+    ['a revoked certificate over TLS 1.2', crl(createCrl(good)), tls12],
+    ['a revoked intermediate CA', crl(createCrl(intermediate)), chain],
+    [
+      'a certificate in the second list of a CRL file',
+      crl(pem(createCrl()) + pem(createCrl(good))),
+      good,
+    ],
     ['any certificate, while the CRL is unreadable', crl('garbage'), good],
     ['another common name', cn, leaf(ours, { cn: ['m9'] })],
     ['an allowed common name that is not its last', cn, leaf(ours, { cn: ['m2', 'm9'] })],
@@ -209,19 +213,19 @@ describe('a member with peer certificates', () => {
     ['another cipher suite', suite, { ...tls12, ciphers: 'ECDHE-ECDSA-AES128-GCM-SHA256' }],
   ])('sends nothing to a server with %s', async (_, flags, options) => {
     vi.stubEnv('NODE_TLS_REJECT_UNAUTHORIZED', '0')
-    await expectRejected(securityOf(flags), await tlsPeer(options))
+    await expectRejected(createSecurity(flags), await tlsPeer(options))
   })
 
   test('sends nothing to a server without TLS', async () => {
-    await expectRejected(securityOf(CA), await peer(createServer))
+    await expectRejected(createSecurity(CA), await peer(createServer))
   })
 
   test('notices a revocation although the server offers to resume the session', async () => {
-    const list = file(crlOf())
-    const call = await caller(securityOf([...CA, '--peer-crl-file', list]))
+    const list = file(createCrl())
+    const call = await caller(createSecurity([...CA, '--peer-crl-file', list]))
     const { url } = await tlsPeer(good)
     expect(await call(url)).toBe(200)
-    writeFileSync(list, crlOf(good))
+    writeFileSync(list, createCrl(good))
     expect(await call(url)).toBe(502)
   })
 
@@ -237,15 +241,15 @@ describe('a member with peer certificates', () => {
       ],
       'could act as a cluster member',
     ],
-  ])('does not start with %s', (_, flags, why) => {
-    expect(() => securityOf(flags)).toThrow(why)
+  ])('does not start with %s', (_, flags, message) => {
+    expect(() => createSecurity(flags)).toThrow(message)
   })
 })
 
 describe('a member without peer authentication', () => {
   test('sends no plaintext to an https URL', async () => {
     const server = await peer(createServer)
-    const call = await caller(securityOf([]))
+    const call = await caller(createSecurity([]))
     expect(await call(server.url)).toBe(502)
     expect(await server.received()).toBe('')
     expect(await call(server.url.replace('https:', 'http:'))).toBe(200)
@@ -254,20 +258,20 @@ describe('a member without peer authentication', () => {
   test('calls another machine only with --insecure-peers', async () => {
     const server = await tlsPeer(leaf(null))
     const auto = [...HTTPS, '--peer-auto-tls']
-    await expectAccepted(securityOf(auto), server)
+    await expectAccepted(createSecurity(auto), server)
     const remote = await tlsPeer(leaf(null))
     const address = vi.spyOn(tls.TLSSocket.prototype, 'remoteAddress', 'get')
     onTestFinished(() => address.mockRestore())
     address.mockReturnValue('192.0.2.1')
-    await expectRejected(securityOf(auto), remote)
-    await expectAccepted(securityOf([...auto, '--insecure-peers']), remote)
+    await expectRejected(createSecurity(auto), remote)
+    await expectAccepted(createSecurity([...auto, '--insecure-peers']), remote)
   })
 })
 
 describe('a member with a root password and no peer settings', () => {
   const PASSWORD = 'a long password'
   const LOCAL = 'm1=http://localhost:2380,m2=http://127.0.0.1:2382'
-  const contextOf = (home: string, cluster = LOCAL, password = PASSWORD): PeerContext => ({
+  const createContext = (home: string, cluster = LOCAL, password = PASSWORD): PeerContext => ({
     env: { XDG_STATE_HOME: home, QUORATE_ROOT_PASSWORD: password },
     bootstrap: { key: 'm1', founders: parseInitialCluster(cluster) },
   })
@@ -275,7 +279,7 @@ describe('a member with a root password and no peer settings', () => {
   test.each([[[]], [[...HTTPS, '--peer-auto-tls']], [PAIR]])(
     'serves no caller without credentials (%#)',
     async (flags) => {
-      const server = await member(securityOf(flags, contextOf(newPath())))
+      const server = await member(createSecurity(flags, createContext(newPath())))
       const address = { host: '127.0.0.1', port: Number(new URL(server.url).port) }
       // Knowing the password is not enough, so a handshake does not confirm a guess of it.
       const psk = Buffer.from(hkdfSync('sha256', PASSWORD, '', 'quorate peers', 32))
@@ -292,16 +296,16 @@ describe('a member with a root password and no peer settings', () => {
 
   test('is a peer only of members with the same user and password', async () => {
     const home = newPath()
-    const security = securityOf([], contextOf(home))
-    await expectAccepted(security, await member(securityOf([], contextOf(home))))
-    for (const other of [contextOf(newPath()), contextOf(home, LOCAL, 'another password')])
-      await expectRejected(security, await member(securityOf([], other)))
+    const security = createSecurity([], createContext(home))
+    await expectAccepted(security, await member(createSecurity([], createContext(home))))
+    for (const other of [createContext(newPath()), createContext(home, LOCAL, 'another password')])
+      await expectRejected(security, await member(createSecurity([], other)))
   })
 
   test('does not start if it cannot authenticate its peers', () => {
     const home = newPath()
     const start = (flags: string[], cluster?: string) => () =>
-      securityOf(flags, contextOf(home, cluster))
+      createSecurity(flags, createContext(home, cluster))
     expect(start(['--insecure-peers'])).toThrow('requires authenticated peers')
     expect(start([], `${LOCAL},m3=http://127.example:2380`)).toThrow('not a loopback address')
     expect(start([])).not.toThrow()
@@ -310,9 +314,9 @@ describe('a member with a root password and no peer settings', () => {
   })
 
   test('starts as a single member without a home directory, and rejects all peers', async () => {
-    const context = contextOf(file('not a directory'), 'm1=http://localhost:2380')
-    const security = securityOf([], context)
+    const context = createContext(file('not a directory'), 'm1=http://localhost:2380')
+    const security = createSecurity([], context)
     expect(security.warning).toContain('no member can join')
-    await expectRejected(securityOf([], context), await member(security))
+    await expectRejected(createSecurity([], context), await member(security))
   })
 })
