@@ -1,7 +1,7 @@
 /**
- * What a cluster on virtual time would be billed for: requests, rows, and the time its members are
- * awake. The members' own code runs, three of them 80 ms apart; memory is taken after ten idle
- * seconds, as the platform does.
+ * Measures a cluster's billable usage in simulated time: requests, rows, and time spent awake. It
+ * runs the real member code for three members that are 80 ms apart. Like the platform, it evicts a
+ * member after ten idle seconds.
  */
 
 import { requireOk } from '../test/harness/call-errors.ts'
@@ -12,18 +12,18 @@ import type { FakeSocket } from '../test/harness/sockets.ts'
 
 const LATENCY_MS = 80
 const SEED = 11
-/** Idle for so long, an object loses its memory. */
+/** How long an object can be idle before it is evicted. */
 const IDLE_MS = 10_000
-/** Until a new cluster sleeps and has lost its memory. */
+/** Enough time for a new cluster to go to sleep and be evicted. */
 const SETTLE_MS = 30_000
-/** How often it is looked who is awake. */
+/** How often to check for idle members. */
 const LOOK_MS = 500
 /** Durable Objects are billed by the second at a flat 128 MB. */
 const GB = 0.128
-/** WebSocket messages that make one billed request. */
+/** The number of WebSocket messages that are billed as one request. */
 const MESSAGES_PER_REQUEST = 20
 
-/** Prices in dollars of a paid plan, and what of each it includes a month. */
+/** Paid plan prices in dollars per unit, and the amount included each month. */
 export const PRICES = {
   request: { each: 0.15e-6, included: 1e6 },
   gbSecond: { each: 12.5e-6, included: 400_000 },
@@ -31,17 +31,20 @@ export const PRICES = {
   rowWritten: { each: 1e-6, included: 50e6 },
 } as const
 
-/** What is billed. */
+/** Billable usage over some period. */
 export interface Usage {
   readonly request: number
   readonly rowWritten: number
   readonly rowRead: number
   readonly gbSecond: number
-  /** Times that a member woke. */
+  /** The number of times a member woke up. */
   readonly wakes: number
 }
 
-/** Dollars of `times` such usages; `allowance`: less what a month of the plan includes. */
+/**
+ * Returns the cost in dollars of `usage` repeated `times` times. If `allowance` is true, the plan's
+ * monthly included usage is subtracted first.
+ */
 export function dollars(usage: Usage, times: number, allowance: boolean): number {
   let sum = 0
   for (const [what, { each, included }] of Object.entries(PRICES)) {
@@ -57,14 +60,14 @@ interface Incarnation {
   readonly wakes: number
 }
 
-/** Guards one cluster and its meter. It sleeps, without memory, when the constructor is done. */
+/** A simulated cluster with a usage meter. It starts out asleep, with all members evicted. */
 export class Bill {
   readonly cluster = new Cluster({ seed: SEED, latencyMs: LATENCY_MS })
   #calls = 0
-  /** Messages of clients on sockets that end in a member. */
+  /** The number of client messages sent on sockets that terminate at a member. */
   #messages = 0
   readonly #sockets: FakeSocket[] = []
-  /** Calls that may not be answered yet. */
+  /** Calls whose responses have not been checked yet. */
   #pending: PendingResponse[] = []
   readonly #idleSince = new Map<ClusterMember, number>()
   readonly #lives = new Map<ClusterMember, Incarnation>()
@@ -77,7 +80,7 @@ export class Bill {
     this.cluster.run(SETTLE_MS)
   }
 
-  /** A call from outside to a member, `ms` from now. */
+  /** Schedules a client call to a member, `ms` milliseconds from now. */
   at(ms: number, name: string, call: ICall): void {
     this.cluster.loop.after(ms, () => {
       this.#calls++
@@ -85,19 +88,19 @@ export class Bill {
     })
   }
 
-  /** A client's WebSocket at a member, with a watch of one key. */
+  /** Opens a client WebSocket to a member and watches one key. */
   watch(name: string, key: string): void {
     this.#calls++
     this.#messages++
     this.#sockets.push(this.cluster.member(name).watch({ create_request: { key: btoa(key) } }))
   }
 
-  /** How many responses each socket has had. */
+  /** The number of responses each socket has received. */
   get heard(): readonly number[] {
     return this.#sockets.map((socket) => socket.received.length)
   }
 
-  /** Runs for `ms`, and says what that would be billed. */
+  /** Runs the cluster for `ms` milliseconds and returns the usage in that period. */
   measure(ms: number): Usage {
     const before = this.#count()
     this.cluster.run(ms)
@@ -113,7 +116,7 @@ export class Bill {
     }
   }
 
-  /** No call was refused, or cut. */
+  /** Throws if any completed call was rejected or interrupted. */
   #check(): void {
     for (const { response } of this.#pending) if (response !== undefined) requireOk(response)
     this.#pending = this.#pending.filter(({ response }) => response === undefined)
@@ -138,7 +141,7 @@ export class Bill {
     }
   }
 
-  /** Takes down how long each has been awake. */
+  /** Adds each member's awake time and wake count since the last call to the totals. */
   #meter(): void {
     for (const member of this.cluster.members) {
       const { incarnation } = member.node
@@ -152,7 +155,7 @@ export class Bill {
     }
   }
 
-  /** Whose memory goes. */
+  /** Evicts members that have been idle for IDLE_MS, and schedules the next check. */
   #look(): void {
     const { loop, members } = this.cluster
     this.#meter()

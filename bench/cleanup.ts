@@ -1,4 +1,4 @@
-/** Whatever the bench starts or writes ends with it: also when it fails or is interrupted. */
+/** Cleans up the benchmark's processes and files on exit, even after a failure or a signal. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,12 +6,12 @@ import { join } from 'node:path'
 const open = new Set<() => unknown>()
 let ending = false
 
-/** The bench is being ended from outside: nothing is to be started any more. */
+/** Reports whether a signal has started the shutdown. Nothing new may be started after that. */
 export function isEnding(): boolean {
   return ending
 }
 
-/** Runs `end` when the bench is over, or when the returned function is called before. */
+/** Registers a cleanup to run on exit. Call the returned function to run it earlier instead. */
 export function atEnd(end: () => unknown): () => Promise<void> {
   open.add(end)
   return async () => {
@@ -20,12 +20,12 @@ export function atEnd(end: () => unknown): () => Promise<void> {
   }
 }
 
-/** A directory that goes with the bench. */
+/** Creates a temporary directory that is removed on exit. */
 export function temporaryDir(name: string): {
   readonly path: string
   readonly remove: () => Promise<void>
 } {
-  if (ending) throw new Error('the bench is being ended')
+  if (ending) throw new Error('the benchmark is shutting down')
   const path = mkdtempSync(join(tmpdir(), `quorate-bench-${name}-`))
   const remove = atEnd(() =>
     rmSync(path, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 }),
@@ -33,7 +33,7 @@ export function temporaryDir(name: string): {
   return { path, remove }
 }
 
-/** Last started, first ended: a process before its directory. */
+/** Runs all cleanups in reverse order, so a process stops before its directory is removed. */
 export async function endAll(): Promise<void> {
   for (const end of [...open].reverse()) {
     open.delete(end)
@@ -41,7 +41,7 @@ export async function endAll(): Promise<void> {
       await end()
     } catch (error) {
       process.stderr.write(
-        `bench: cleaning up: ${error instanceof Error ? error.message : error}\n`,
+        `bench: cleanup failed: ${error instanceof Error ? error.message : error}\n`,
       )
     }
   }

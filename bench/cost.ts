@@ -1,7 +1,7 @@
 /**
- * `npm run bench:cost`: what an hour costs, and what one wake costs, on virtual time (bill.ts).
- * GB-seconds are computed from the time awake; nothing here was billed by anybody. docs/reference/pricing.md
- * keeps the tables.
+ * `npm run bench:cost`: prints the cost of one hour of each workload, and of a single request to a
+ * sleeping cluster, in simulated time (see bill.ts). These are estimates, not real bills:
+ * GB-seconds are computed from the time spent awake. The results are in docs/reference/pricing.md.
  */
 import { get, grant, keepAlive, metrics, put } from '../test/harness/requests.ts'
 import { Bill, dollars, PRICES, type Usage } from './bill.ts'
@@ -9,7 +9,7 @@ import { Bill, dollars, PRICES, type Usage } from './bill.ts'
 const MINUTE_MS = 60_000
 const HOUR_MS = 60 * MINUTE_MS
 const HOURS_A_MONTH = 730
-/** Long enough for everybody to sleep again. */
+/** Long enough for all members to go back to sleep. */
 const WAKE_MS = 2 * MINUTE_MS
 const WATCHERS = 100
 const LEASE = 7
@@ -17,10 +17,10 @@ const VALUE = new Uint8Array(100)
 
 interface Scenario {
   readonly name: string
-  /** What is there before, and how many milliseconds of it are not measured. */
+  /** Prepares the cluster and returns how many milliseconds to run before measuring. */
   readonly before?: (bill: Bill) => number
   readonly plan: (bill: Bill) => void
-  /** Responses that every watcher must have had in the end. */
+  /** The number of responses every watcher must have received by the end. */
   readonly heard?: number
 }
 
@@ -28,13 +28,16 @@ function every(ms: number, until: number, plan: (at: number) => void): void {
   for (let at = 0; at < until; at += ms) plan(at)
 }
 
-/** Clients on sockets of their own at m2, all of whom watch `k`. */
+/** Connects WATCHERS clients to m2, each watching `k` on its own socket. */
 function watchers(bill: Bill): number {
   for (let i = 0; i < WATCHERS; i++) bill.watch('m2', 'k')
   return MINUTE_MS
 }
 
-/** A lease with a key, kept alive as often for some TTLs: what its grant has left to do is done. */
+/**
+ * Returns a setup that grants a lease with one key and renews it every `ms` for three TTLs, so that
+ * work left over from the grant is not measured.
+ */
 function leased(ttl: number, ms: number): (bill: Bill) => number {
   return (bill) => {
     bill.at(0, 'm1', grant(LEASE, ttl))
@@ -54,62 +57,62 @@ function aPutAMinute(bill: Bill): void {
 }
 
 const HOURS: readonly Scenario[] = [
-  { name: 'idle', plan: () => {} },
-  { name: 'a put a minute', plan: aPutAMinute },
+  { name: 'Idle', plan: () => {} },
+  { name: 'One put per minute', plan: aPutAMinute },
   {
-    name: 'a put every 5 s',
+    name: 'One put every 5 seconds',
     plan: (bill) => every(5000, HOUR_MS, (at) => bill.at(at, 'm2', put('k', VALUE))),
   },
   {
-    name: 'a put a second',
+    name: 'One put per second',
     plan: (bill) =>
       every(1000, HOUR_MS, (at) => bill.at(at, 'm2', put(`k${(at / 1000) % 100}`, VALUE))),
   },
   { name: `${WATCHERS} idle watchers`, before: watchers, plan: () => {}, heard: 1 },
   {
-    name: `${WATCHERS} watchers, a put a minute that all hear`,
+    name: `One put per minute, with ${WATCHERS} watchers`,
     before: watchers,
     plan: aPutAMinute,
     heard: 61,
   },
   {
-    name: 'one lease, TTL 60 s, kept alive every 20 s',
+    name: '60-second lease, renewed every 20 seconds',
     before: leased(60, 20_000),
     plan: keptAlive(20_000),
   },
   {
-    name: 'one lease, TTL 60 s, kept alive every second',
+    name: '60-second lease, renewed every second',
     before: leased(60, 1000),
     plan: keptAlive(1000),
   },
   {
-    name: 'one lease, TTL 3,600 s, kept alive every 20 min',
+    name: '1-hour lease, renewed every 20 minutes',
     before: leased(3600, 20 * MINUTE_MS),
     plan: keptAlive(20 * MINUTE_MS),
   },
 ]
 
 const WAKES: readonly Scenario[] = [
-  { name: 'a put', plan: (bill) => bill.at(0, 'm2', put('k', VALUE)) },
-  { name: 'a linearizable get', plan: (bill) => bill.at(0, 'm2', get('k')) },
-  { name: 'a lease granted and ended, with its key', plan: (bill) => leasedBriefly(bill) },
+  { name: 'Put', plan: (bill) => bill.at(0, 'm2', put('k', VALUE)) },
+  { name: 'Linearizable get', plan: (bill) => bill.at(0, 'm2', get('k')) },
+  { name: 'Lease with one key, from grant to expiry', plan: (bill) => leasedBriefly(bill) },
   {
-    name: 'a keepalive',
+    name: 'Keepalive',
     before: leased(3600, 20 * MINUTE_MS),
     plan: (bill) => bill.at(0, 'm1', keepAlive(LEASE)),
   },
   {
-    name: 'a serializable get',
+    name: 'Serializable get',
     plan: (bill) => bill.at(0, 'm2', get('k', { serializable: true })),
   },
-  { name: '`/metrics` of a member', plan: (bill) => bill.at(0, 'm2', metrics) },
+  { name: "Scraping one member's `/metrics`", plan: (bill) => bill.at(0, 'm2', metrics) },
   {
-    name: 'a watch opened on a WebSocket',
+    name: 'Opening a watch WebSocket',
     plan: (bill) => bill.cluster.loop.after(1, () => bill.watch('m2', 'k')),
   },
 ]
 
-/** It ends while everybody sleeps. */
+/** Grants a lease that expires while the cluster is asleep. */
 function leasedBriefly(bill: Bill): void {
   bill.at(0, 'm1', grant(LEASE, 60))
   bill.at(1000, 'm1', put('leased', VALUE, { lease: LEASE }))
@@ -121,7 +124,7 @@ function measure({ name, before, plan, heard }: Scenario, ms: number): Usage {
   plan(bill)
   const usage = bill.measure(ms)
   if (heard !== undefined && bill.heard.some((n) => n !== heard))
-    throw new Error(`${name}: heard ${bill.heard}, not ${heard}`)
+    throw new Error(`${name}: expected ${heard} responses per watcher, got ${bill.heard}`)
   return usage
 }
 
@@ -138,15 +141,15 @@ function head(cells: readonly string[]): void {
 }
 
 head([
-  'an hour of three members',
-  'wakes',
-  'requests',
-  'rows written',
-  'rows read',
-  'GB-s',
-  '$ an hour',
-  '$ a month',
-  'after allowance',
+  'Workload (one hour, three members)',
+  'Wakes',
+  'Requests',
+  'Rows written',
+  'Rows read',
+  'GB-seconds',
+  'Dollars per hour',
+  'Dollars per month',
+  'After included usage',
 ])
 for (const scenario of HOURS) {
   const usage = measure(scenario, HOUR_MS)
@@ -160,13 +163,13 @@ for (const scenario of HOURS) {
 }
 console.log('')
 head([
-  'once, to a cluster that sleeps',
-  'wakes',
-  'requests',
-  'rows written',
-  'rows read',
-  'GB-s',
-  '$ for a million',
+  'Operation on a sleeping cluster',
+  'Wakes',
+  'Requests',
+  'Rows written',
+  'Rows read',
+  'GB-seconds',
+  'Dollars per million',
 ])
 for (const scenario of WAKES) {
   const usage = measure(scenario, WAKE_MS)
@@ -177,14 +180,14 @@ for (const scenario of WAKES) {
   ])
 }
 console.log('')
-head(['price of a paid plan', '$ for a million', 'included a month'])
+head(['Unit (paid plan)', 'Dollars per million', 'Included per month'])
 for (const [what, { each, included }] of Object.entries(PRICES)) {
   const name =
     {
-      request: 'requests',
+      request: 'Requests',
       gbSecond: 'GB-seconds',
-      rowRead: 'rows read',
-      rowWritten: 'rows written',
+      rowRead: 'Rows read',
+      rowWritten: 'Rows written',
     }[what] ?? what
   row([name, `${(each * 1e6).toFixed(3)}`, n(included)])
 }

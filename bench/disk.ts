@@ -1,4 +1,4 @@
-/** What decides much of a put: how long the disk takes to say that something is on it. */
+/** Measures fsync latency, which accounts for much of a put's latency. */
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryDir } from './cleanup.ts'
@@ -7,8 +7,8 @@ import { spread } from './stats.ts'
 const TIMES = 50
 
 /**
- * Milliseconds of one fsync after 4 KiB more in a file, where the targets have their data; the
- * median of some.
+ * Returns the median time in milliseconds to fsync a 4 KiB append, on the file system that holds
+ * the targets' data.
  */
 export function fsyncMs(): number {
   const dir = temporaryDir('disk')

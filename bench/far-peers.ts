@@ -1,19 +1,25 @@
-/** Distance between the members of an etcd: a proxy before each, which knows who speaks to it. */
+/**
+ * Emulates latency between etcd members. Each member sits behind a TCP proxy that delays traffic
+ * according to which peer is connected.
+ */
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { atEnd } from './cleanup.ts'
 
-/** etcd's members say their id in the first request of each connection between them. */
+/** An etcd member sends its ID in the first request on each peer connection. */
 const SPEAKER = /^x-server-from: ([\da-f]+)\r$/im
 
 export interface FarPeers {
-  /** Where each member is to be reached by the others. */
+  /** The port that each member advertises to its peers. */
   readonly ports: readonly number[]
-  /** `oneWay(from, to)`: milliseconds from the member of that id to the one at that place. */
+  /**
+   * Sets the delays. `oneWay(from, to)` returns the milliseconds from the member with ID `from` to
+   * the member at index `to`.
+   */
   separate(oneWay: (from: string, to: number) => number): void
   stop(): Promise<void>
 }
 
-/** In front of members that listen at `targets`. Until they are separated, nothing takes time. */
+/** Starts a proxy for each port in `targets`. There is no delay until `setLatency` is called. */
 export async function farPeers(targets: readonly number[]): Promise<FarPeers> {
   let oneWay: (from: string, to: number) => number = () => 0
   const open = new Set<Socket>()
@@ -26,7 +32,7 @@ export async function farPeers(targets: readonly number[]): Promise<FarPeers> {
         open.add(source)
         source.on('data', (bytes) => {
           if (source === peer) from ||= SPEAKER.exec(bytes.toString('latin1'))?.[1] ?? ''
-          // Timers of one length go off in the order in which they were set.
+          // Timers with the same delay fire in the order they were set, so the bytes stay in order.
           setTimeout(() => into.write(bytes), oneWay(from, to))
         })
         source.on('error', () => {})

@@ -1,6 +1,6 @@
 /**
- * A small HTTP/1.1 client, cheap enough not to be what is measured: one connection, one request
- * out, nothing parsed twice.
+ * A minimal HTTP/1.1 client, cheap enough not to distort the measurements. Each connection has at
+ * most one request in flight.
  */
 import { connect, type Socket } from 'node:net'
 
@@ -12,7 +12,7 @@ export interface CallResponse {
 const HEAD_END = Buffer.from('\r\n\r\n')
 const NOTHING = Buffer.alloc(0)
 
-/** A request as bytes: made once, sent many times. */
+/** Serializes a POST request, so that it can be built once and sent many times. */
 export function post(port: number, path: string, body: string | Buffer): Buffer {
   const head = `POST ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\nContent-Type: application/json\r\n`
   return Buffer.concat([
@@ -27,7 +27,7 @@ export function get(port: number, path: string): Buffer {
   return Buffer.from(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\n\r\n`)
 }
 
-/** Guards one keep-alive connection: at most one request is out. */
+/** A keep-alive connection with at most one request in flight. */
 export class Connection {
   readonly socket: Socket
   #waiting: {
@@ -35,12 +35,12 @@ export class Connection {
     readonly reject: (error: Error) => void
   } | null = null
   /**
-   * What has come of the answer, at its beginning: it doubles, so that a long one is not copied for
-   * each chunk.
+   * Holds the first `#length` bytes of the response. It grows by doubling, so a long response is
+   * not copied again for every chunk.
    */
   #buffer: Buffer = NOTHING
   #length = 0
-  /** Bytes of the whole answer, once its head said so. */
+  /** The size of the whole response in bytes, or 0 until the headers provide it. */
   #expected = 0
   #ended: Error | null = null
 
@@ -70,18 +70,18 @@ export class Connection {
   ask(request: Uint8Array): Promise<CallResponse> {
     return new Promise((resolve, reject) => {
       if (this.#ended) return reject(this.#ended)
-      if (this.#waiting) return reject(new Error('one request at a time'))
+      if (this.#waiting) return reject(new Error('a request is already in flight'))
       this.#waiting = { resolve, reject }
       this.socket.write(request)
     })
   }
 
-  /** Orderly (FIN). */
+  /** Closes the connection gracefully (FIN). */
   close(): void {
     this.socket.destroy()
   }
 
-  /** As a caller does who vanishes (RST). */
+  /** Aborts the connection (RST), like a client that crashes. */
   reset(): void {
     this.socket.resetAndDestroy()
   }
@@ -141,7 +141,7 @@ export class Connection {
   }
 }
 
-/** The body that begins at `at`, or null as long as its last chunk is not there. */
+/** Decodes the chunked body that starts at `from`. Returns null if it is incomplete. */
 function dechunk(bytes: Buffer, from: number): Buffer | null {
   const parts: Buffer[] = []
   for (let at = from; ; ) {
@@ -156,7 +156,7 @@ function dechunk(bytes: Buffer, from: number): Buffer | null {
   }
 }
 
-/** One request on a connection of its own. */
+/** Sends one request on a new connection. */
 export async function once(port: number, request: Uint8Array): Promise<CallResponse> {
   const connection = await Connection.open(port)
   try {
@@ -166,10 +166,10 @@ export async function once(port: number, request: Uint8Array): Promise<CallRespo
   }
 }
 
-/** One JSON call whose answer must be 200. */
+/** Makes one JSON call and returns the parsed response. Throws unless the status is 200. */
 export async function call<T>(port: number, path: string, body: unknown): Promise<T> {
   const { status, body: response } = await once(port, post(port, path, JSON.stringify(body)))
   if (status !== 200)
-    throw new Error(`${path} answered ${status}: ${response.toString('utf8', 0, 300)}`)
+    throw new Error(`${path} returned ${status}: ${response.toString('utf8', 0, 300)}`)
   return JSON.parse(response.toString()) as T
 }

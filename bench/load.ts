@@ -1,13 +1,14 @@
 /**
- * The load: a closed loop on each connection, the same for every target. Every answer is checked.
+ * The load generator used for all targets. It runs a closed loop on each connection and checks
+ * every response.
  */
 import { type CallResponse, Connection } from './http.ts'
 import { quantile } from './stats.ts'
 
-/** Requests for one port, and what their answers must be. */
+/** The requests to send to one port, and a check for their responses. */
 export interface Work {
   readonly requests: readonly Buffer[]
-  /** Null, or what is wrong with the answer. */
+  /** Returns an error message, or null if the response is correct. */
   readonly check: (response: CallResponse) => string | null
 }
 
@@ -15,22 +16,22 @@ export interface Load {
   readonly ports: readonly number[]
   readonly connections: number
   readonly work: (port: number) => Work
-  /** How long; or how many requests in all, each of `work` in its order. */
+  /** How long to run. Alternatively, `count` is the total number of requests to send, in order. */
   readonly seconds?: number
   readonly count?: number
-  /** Not measured, at the beginning of `seconds`. */
+  /** Warm-up time before `seconds` starts. It is not measured. */
   readonly rampSeconds?: number
 }
 
 export interface Measured {
-  /** Answers a second, of the right ones, after the ramp. */
+  /** Correct responses per second, excluding the ramp-up. */
   readonly rate: number
-  /** Right answers in all, ramp included. */
+  /** The total number of correct responses, including the ramp-up. */
   readonly answered: number
   readonly p50: number
   readonly p99: number
   readonly errors: number
-  /** The first few of them. */
+  /** The messages of the first few errors. */
   readonly complaints: readonly string[]
 }
 
@@ -107,7 +108,7 @@ export async function run(load: Load): Promise<Measured> {
   }
 }
 
-/** Answer 200 with these bytes in the body. */
+/** Returns a check that requires status 200 and a body that contains all of `needles`. */
 export function expect(...needles: readonly string[]): (response: CallResponse) => string | null {
   const wanted = needles.map((needle) => Buffer.from(needle))
   return ({ status, body }) => {

@@ -1,7 +1,4 @@
-/**
- * `npm run bench`: measures Quorate against what it could be replaced by, on this machine, in one
- * run.
- */
+/** `npm run bench`: compares Quorate with its alternatives on this machine, in a single run. */
 import { availableParallelism, cpus, tmpdir } from 'node:os'
 import { endAll, endOnSignals, isEnding } from './cleanup.ts'
 import { HELP, OptionError, type Options, parseOptions } from './options.ts'
@@ -67,7 +64,7 @@ async function bench(options: Options): Promise<boolean> {
       for (const table of result.tables) print(formatTable(table))
     } catch (error) {
       if (isEnding()) return false
-      // One part's end is not the others'.
+      // Keep running the remaining benchmarks.
       failures.push(
         `${part.name}: ${error instanceof Error ? (error.stack ?? error.message) : error}`,
       )
@@ -76,8 +73,7 @@ async function bench(options: Options): Promise<boolean> {
   }
   const verdicts = found.flatMap((result) => result.verdicts)
   if (verdicts.length > 0) print(formatVerdicts(verdicts))
-  if (failures.length > 0)
-    print(`\nWhat must not happen and did:\n  ${failures.slice(0, 20).join('\n  ')}`)
+  if (failures.length > 0) print(`\nFailures:\n  ${failures.slice(0, 20).join('\n  ')}`)
   if (options.json) {
     const machine = {
       cpus: availableParallelism(),

@@ -1,4 +1,4 @@
-/** What the bench may be told. */
+/** Command-line options for the benchmarks. */
 import { parseArgs } from 'node:util'
 
 export const PARTS = [
@@ -22,7 +22,7 @@ export const PARTS = [
   'distance',
   'scale',
 ] as const
-/** What is run where no part is named. */
+/** The benchmarks that run if none are named. */
 const UNNAMED = PARTS.filter((name) => name !== 'scale')
 export type Part = (typeof PARTS)[number]
 
@@ -33,53 +33,56 @@ export interface Options {
   readonly connections: readonly number[]
   readonly long: boolean
   readonly json: boolean
-  /** Keys of the small and of the large cluster. */
+  /** The number of keys in the small and the large cluster. */
   readonly sizes: readonly [number, number]
-  /** Keys of the one member of `scale`. */
+  /** The number of keys for the `scale` benchmark. */
   readonly keys: number
-  /** Puts counted in rows. */
+  /** The number of puts for the `rows` benchmark. */
   readonly puts: number
   readonly soakSeconds: number
-  /** Root of another checkout, to be measured beside this one; null: none. */
+  /** The root of another checkout to compare with, or null. */
   readonly before: string | null
 }
 
-export const HELP = `npm run bench -- [parts] [options]
+export const HELP = `Usage: npm run bench -- [benchmarks] [options]
 
-Parts (all, if none is named):
-  puts      puts against a bare Durable Object and, with ETCD=path, a three-member etcd
-  gets      linearizable and serializable gets against the same
-  session   gets and puts on one session against as many HTTP connections, and against the same etcd
-  grpc      gets and puts by gRPC against the same etcd, by etcd's own benchmark (Go builds it, once)
-  routes    CPU time per put and get in workerd alone, by JSON through the port, and by gRPC
-  client    a call from a Worker by URL, by binding and embedded, against a plain JSON call
-  rows      rows written and read for a put, per member
-  memory    resident memory and restarts, at few keys and at many
-  size      times of a get and of a page of 1,000 keys, at few keys and at many
-  watch     events a second to 1, 100 and 1,000 watchers, and how late they are, against the same etcd
-  stall     memory while a client reads nothing of 1 GB of events, and whether others wait; against the same etcd
-  keepalive keepalives of leases a second, against the same etcd; rows written for them and for grants
-  reconnect all members are killed, and 10,000 watches come back at once: until the last is served, nothing missed
-  growth    calls whose work grows with the data, and how long others wait meanwhile, at many keys
-  deletion  how long others' writes wait for the deletion of many keys, a process a member, against the same etcd
-  history   puts after very many revisions beside the first, reads at old revisions, against the same etcd
-  distance  calls in each region of a cluster that spans regions, in round trips, against the same etcd
-  scale     one member with very many keys: time, memory and rows of everything that grows with them; only if named
-  soak      64 connections, some of which vanish in mid-request: nothing lost, nothing twice, no error
+Benchmarks (default: all except scale):
+  puts       put throughput, compared with a bare Durable Object and etcd
+  gets       linearizable and serializable gets, compared with the same baselines
+  session    gets and puts over one session, compared with HTTP connections and etcd
+  grpc       gets and puts over gRPC, using etcd's benchmark tool (built once with Go)
+  routes     CPU time per call: workerd alone, JSON through the proxy, and gRPC
+  client     calls from a Worker by URL, by binding and embedded, compared with fetch
+  rows       rows written and read per put, on each member
+  memory     resident memory and restart time, for a small and a large cluster
+  size       latency of gets and 1,000-key pages, for a small and a large cluster
+  watch      event throughput and latency for 1, 100 and 1,000 watchers
+  stall      memory use and lag while one client ignores 1 GB of watch events
+  keepalive  lease keepalive throughput, and rows written per keepalive and grant
+  reconnect  time for 10,000 watches to resume after all members are killed
+  growth     operations whose cost grows with the data, and how they delay other calls
+  deletion   how long a large delete blocks writes, with one process per member
+  history    puts after many revisions, and reads at old revisions
+  distance   latency from each region of a multi-region cluster
+  scale      time, memory and rows for one member with a very large number of keys
+  soak       64 connections that abort requests, checked for lost or duplicate writes
 
-  --seconds N          of each measurement               1 (--long: 3)
-  --rounds N           of all measurements, interleaved  3 (--long: 7)
-  --connections A,B    HTTP connections                  1,64,256
-  --sizes A,B          keys: few and many                1000,100000 (--long: 1000,1000000)
-  --keys N             keys of the member of scale        1000000
-  --puts N             puts counted in rows              10000 (--long: 100000)
-  --soak N             seconds of the soak               15 (--long: 120)
-  --before DIR         routes and deletion beside another checkout, installed there (git worktree add, npm ci)
-  --long               the full counts: more than half an hour
-  --json               figures for programs on stdout; what people read goes to stderr
+Options:
+  --seconds N        duration of each measurement   1 (--long: 3)
+  --rounds N         number of interleaved rounds   3 (--long: 7)
+  --connections A,B  numbers of HTTP connections    1,64,256
+  --sizes A,B        small and large key counts     1000,100000 (--long: 1000,1000000)
+  --keys N           number of keys for scale       1000000
+  --puts N           number of puts for rows        10000 (--long: 100000)
+  --soak N           duration of soak in seconds    15 (--long: 120)
+  --before DIR       compare routes, watch, growth and deletion with another checkout
+                     (create it with git worktree add, then run npm ci in it)
+  --long             use the full counts, which takes more than half an hour
+  --json             write JSON to stdout and the tables to stderr
 
-  ETCD=path            etcd 3.7.3's binary, or its directory
-  TMPDIR=path          where data is written: the disk decides much (bench/README.md)
+Environment:
+  ETCD=path          also run a three-member etcd 3.7.3 (its binary or directory)
+  TMPDIR=path        where to store data. Disk speed matters: see bench/README.md
 `
 
 export class OptionError extends Error {}
@@ -92,7 +95,7 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   const sizes = numbers('--sizes', values.sizes ?? (long ? '1000,1000000' : '1000,100000'))
   const [few, many] = sizes
   if (few === undefined || many === undefined || sizes.length !== 2 || few < 1000 || many <= few) {
-    throw new OptionError('--sizes: two numbers, the first at least 1000, the second greater')
+    throw new OptionError('--sizes: expected two increasing numbers, starting at 1000 or more')
   }
   return {
     parts,
@@ -138,14 +141,16 @@ function read(argv: readonly string[]) {
 function part(name: string): Part {
   const known = PARTS.find((p) => p === name)
   if (known === undefined)
-    throw new OptionError(`${JSON.stringify(name)} is no part; parts are ${PARTS.join(' ')}`)
+    throw new OptionError(
+      `unknown benchmark ${JSON.stringify(name)}. Valid names: ${PARTS.join(' ')}`,
+    )
   return known
 }
 
 function positive(flag: string, text: string): number {
   const value = Number(text)
   if (!(value > 0 && value <= 1e9))
-    throw new OptionError(`${flag}: ${JSON.stringify(text)} is not a number above 0`)
+    throw new OptionError(`${flag}: expected a positive number, got ${JSON.stringify(text)}`)
   return value
 }
 

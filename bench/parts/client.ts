@@ -1,6 +1,7 @@
 /**
- * What a call costs a Worker: by the client's three ways, against a plain JSON call of the same
- * cluster. Caller, edge and members share one workerd, so what differs is the way.
+ * Measures the cost of a call from a Worker over each of the client's three transports, compared
+ * with a plain JSON request to the same cluster. The caller, the edge and the members share one
+ * workerd, so only the transport differs.
  */
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
@@ -9,26 +10,29 @@ import { ratios, spread } from '../stats.ts'
 import { startApp } from '../targets/app.ts'
 
 const WAYS = {
-  json: 'JSON by fetch',
+  json: 'JSON over fetch',
   url: 'client, URL',
   binding: 'client, binding',
   embedded: 'client, embedded',
 }
 type Way = keyof typeof WAYS
-/** Calls of a measurement, by how many are outstanding. */
+/** The number of calls per measurement, keyed by the number of calls in flight. */
 const COUNTS = { 1: 300, 64: 3000 } as const
 
 interface Cell {
-  /** `event`: a put, and the watch that tells of it. */
+  /** `event` is a put followed by its watch event. */
   readonly operation: 'get' | 'put' | 'event'
   readonly outstanding: keyof typeof COUNTS
   readonly way: Way
-  /** Microseconds a call: of time, and of processor time. */
+  /** Elapsed time and CPU time per call, in microseconds. */
   readonly time: number[]
   readonly cpu: number[]
 }
 
-/** One watch hears of one put after the other; a plain call hears of none. */
+/**
+ * Returns the transports to measure. Events are measured one at a time, and not over plain JSON,
+ * which has no watch.
+ */
 function waysOf(operation: Cell['operation'], outstanding: Cell['outstanding']): Way[] {
   const ways = Object.keys(WAYS) as Way[]
   if (operation !== 'event') return ways
@@ -73,8 +77,8 @@ export async function client(options: Options, say: (text: string) => void): Pro
     name: 'client',
     tables: [
       {
-        title: `A call from a Worker, caller and three members on one thread (${options.rounds} rounds)`,
-        head: ['', 'outstanding', 'by', 'µs', 'µs of processor', '÷ JSON'],
+        title: `Calls from a Worker, with the caller and three members on one thread (${options.rounds} rounds)`,
+        head: ['', 'in flight', 'transport', 'µs', 'CPU µs', '÷ JSON'],
         rows: cells.map((cell) => [
           cell.operation,
           String(cell.outstanding),
@@ -88,7 +92,7 @@ export async function client(options: Options, say: (text: string) => void): Pro
     verdicts: cells
       .filter((cell) => cell.way === 'binding' && cell.outstanding === 64)
       .map((cell) => ({
-        what: `${cell.operation} by binding, processor time ÷ a JSON call's`,
+        what: `${cell.operation} over a binding: CPU time ÷ JSON`,
         value: share(cell),
         wanted: 0.5,
         atLeast: false,

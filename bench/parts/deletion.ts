@@ -1,6 +1,6 @@
 /**
- * How long the deletion of very many keys holds up others' writes, where each member has a process
- * of its own, beside the same of etcd's.
+ * Measures how long a large range delete blocks other writes, compared with etcd. Each member runs
+ * in its own process.
  */
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -17,18 +17,20 @@ import type { Target } from '../targets/target.ts'
 import { fill } from './size.ts'
 
 const SETTLE_MS = 1000
-/** Between two tries. */
+/** The delay before a failed put is retried. */
 const AGAIN_MS = 20
 
 interface Measured {
   readonly name: string
   readonly target: Target
-  /** A port of the member that leads. */
+  /** Returns the leader's port. */
   readonly port: () => Promise<number>
-  /** By round: milliseconds of the deletion, and of the slowest put beside it. */
+  /**
+   * The duration of the delete and of the slowest concurrent put in each round, in milliseconds.
+   */
   readonly deletions: number[]
   readonly puts: number[]
-  /** Microseconds of all members' processors a key. */
+  /** CPU time per key across all members, in microseconds. */
   readonly cpu: number[]
 }
 
@@ -67,8 +69,8 @@ export async function deletion(
     name: 'deletion',
     tables: [
       {
-        title: `Deletion of ${number(keys)} keys, a process a member (${rounds} rounds)`,
-        head: ['', 'ms', 'slowest put beside it, ms', 'µs of all processors a key'],
+        title: `Deleting ${number(keys)} keys, one process per member (${rounds} rounds)`,
+        head: ['', 'ms', 'slowest concurrent put (ms)', 'total CPU µs per key'],
         rows: all.map(({ name, deletions, puts, cpu }) => [
           name,
           ...[deletions, puts, cpu].map((values) => spreadText(spread(values))),
@@ -77,7 +79,7 @@ export async function deletion(
     ],
     verdicts: [
       {
-        what: `deletion of ${number(keys)} keys: slowest put beside it ÷ etcd's`,
+        what: `deleting ${number(keys)} keys: slowest concurrent put ÷ etcd`,
         value: ratios(ours?.puts ?? [], theirs?.puts ?? []).median,
         wanted: 1,
         atLeast: false,
@@ -114,7 +116,7 @@ async function measure(one: Measured, keys: number): Promise<void> {
   let over = false
   const all = { key: key(0), range_end: btoa('key0') }
   const deleted = call(port, '/v3/kv/deleterange', all)
-    // Of very many keys etcd says after 7 s that it timed out, and goes on.
+    // On a very large delete, etcd reports a timeout after 7 s but continues deleting.
     .catch(() => {})
     .finally(() => {
       one.deletions.push(performance.now() - began)
@@ -129,15 +131,16 @@ async function measure(one: Measured, keys: number): Promise<void> {
     '/v3/kv/range',
     { ...all, count_only: true },
   )
-  if (count !== '0') throw new Error(`${one.name} has ${count} keys of ${keys} left`)
-  // The other members may not have come as far.
+  if (count !== '0')
+    throw new Error(`${one.name}: ${count} of ${keys} keys remain after the delete`)
+  // Give the followers time to apply the delete.
   await sleep(SETTLE_MS)
   one.cpu.push(((cpuSeconds(target.pids()) - used) / keys) * 1e6)
-  // Every round finds the same.
+  // Compact, so that every round starts from the same state.
   await call(port, '/v3/kv/compaction', { revision: header.revision, physical: true })
 }
 
-/** Milliseconds until a put was taken, however often it was refused. */
+/** Retries a put until it succeeds, and returns the total time in milliseconds. */
 async function put(port: number): Promise<number> {
   const sent = performance.now()
   const body = { key: btoa('beside'), value: value() }

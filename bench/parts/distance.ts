@@ -1,7 +1,7 @@
 /**
- * What a cluster that spans regions takes for each kind of call, asked in each of its regions, in
- * milliseconds and beside the round trips that it consists of. Members are as far apart as the map
- * says; each caller asks the member beside it.
+ * Measures the latency of each kind of call from each region of a multi-region cluster, and
+ * compares it with the round trips that the call needs. Delays between members follow the distances
+ * between their regions. Each client calls the member in its own region.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,25 +18,28 @@ import { type Etcd, findEtcd, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { RawSocket } from '../websocket.ts'
 
-/** The first has the leader. */
+/** The leader is in the first region. */
 const CLUSTERS = [
   ['weur', 'enam', 'apac'],
   ['weur', 'eeur', 'enam', 'wnam', 'apac'],
 ] as const
-/** A region without a member: whom the file of distances doesn't name is beside every member. */
+/**
+ * A region with no member. It is missing from the RTT file, so callers in it reach every member
+ * without delay.
+ */
 const NOWHERE = 'afr'
 const CALLS = 10
 const SETTLE_MS = 1500
-/** By then all members sleep, and workerd has taken their memory. */
+/** Enough time for all members to go to sleep and for workerd to evict them. */
 const ASLEEP_MS = 14_000
 const PATIENCE_MS = 30_000
 const KEY = btoa('distance')
 const VALUE = btoa('x'.repeat(100))
 
-/** One kind of call, made once at the `at`-th member; milliseconds. */
+/** Makes one call at the member with index `at` and returns its latency in milliseconds. */
 type Measure = (side: Side, at: number) => Promise<number>
 
-/** A cluster, and one connection to each of its members. */
+/** A cluster under test, with one connection to each member. */
 interface Side {
   readonly target: Target
   readonly members: readonly number[]
@@ -51,11 +54,14 @@ interface Way {
 interface Kind {
   readonly what: string
   readonly measure: Measure
-  /** What it takes at most at a member `r` from the leader, whose quorum is `q` away. */
+  /**
+   * Returns the expected worst-case latency, given the round trip `r` from the member to the leader
+   * and the round trip `q` from the leader to a quorum.
+   */
   readonly way: (r: number, q: number, voters: number) => Way
-  /** etcd has no such call. */
+  /** True if etcd has no equivalent call. */
   readonly oursAlone?: boolean
-  /** Calls in a round, if it takes long. */
+  /** Overrides the number of calls per round, for slow calls. */
   readonly calls?: number
 }
 
@@ -64,19 +70,19 @@ interface Cell {
   readonly what: string
   readonly region: string
   readonly way: Way
-  /** Milliseconds, by target. */
+  /** Latencies in milliseconds, keyed by target name. */
   readonly ms: Map<string, number[]>
 }
 
 const isLeaders = (r: number) => r === 0
 
-/** Of five voters, the leader and who was asked are no quorum. */
+/** With five voters, the leader and the receiving follower are not a quorum, which adds Q. */
 function roundTrip(r: number, q: number, voters: number): Way {
   if (isLeaders(r)) return { name: 'Q', ms: q }
   return voters > 3 ? { name: 'R + Q', ms: r + q } : { name: 'R', ms: r }
 }
 
-/** A follower of three knows of a commit before its leader. */
+/** With three voters, a follower learns of a commit before the leader does. */
 function heardAfter(r: number, q: number, voters: number): Way {
   if (isLeaders(r)) return { name: 'Q', ms: q }
   const way = { name: 'R/2', ms: r / 2 }
@@ -104,18 +110,18 @@ const KINDS: readonly Kind[] = [
     way: () => ({ name: '0', ms: 0 }),
   },
   {
-    what: 'get of what this caller has just put (Quorate-Min-Revision)',
+    what: 'read-your-writes get (Quorate-Min-Revision)',
     measure: readOwnWrite,
     way: () => ({ name: '0', ms: 0 }),
     oursAlone: true,
   },
   {
-    what: 'an event of a put in the leader’s region',
+    what: "watch event for a put in the leader's region",
     measure: heard,
     way: heardAfter,
   },
   {
-    what: 'a lock let go in the leader’s region, held here',
+    what: "lock handoff from the leader's region",
     measure: handedOver,
     calls: 2,
     way: (r, q, voters) => both(heardAfter(r, q, voters), roundTrip(r, q, voters)),
@@ -173,9 +179,9 @@ export async function distance(options: Options, say: (text: string) => void): P
   }
 }
 
-// ---- the clusters ----
+// ---- cluster setup ----
 
-/** One way between two members, by their places, milliseconds. */
+/** Returns the one-way delay in milliseconds between the members at indexes `a` and `b`. */
 type OneWay = (a: number, b: number) => number
 
 function distancesOf(regions: readonly string[]): OneWay {
@@ -183,7 +189,7 @@ function distancesOf(regions: readonly string[]): OneWay {
   return (a, b) => (a === b ? 0 : oneWayMs(distances, regions[a] ?? '', regions[b] ?? ''))
 }
 
-/** The way from the leader to the nearest voters that make a quorum with it, and back. */
+/** Returns the round-trip time from the leader to its nearest quorum, in milliseconds. */
 function quorumMs(regions: readonly string[], ms: OneWay): number {
   const trips = regions.map((_, to) => 2 * ms(0, to)).sort((a, b) => a - b)
   return trips[Math.floor(regions.length / 2)] ?? Number.NaN
@@ -230,7 +236,7 @@ async function idOf(port: number): Promise<string> {
   return (await call<Status>(port, '/v3/maintenance/status', {})).header.member_id
 }
 
-/** Sees to it that the first member leads. */
+/** Transfers leadership to the first member. */
 async function lead(members: readonly number[]): Promise<void> {
   const deadline = Date.now() + PATIENCE_MS
   const first = members[0] ?? 0
@@ -238,7 +244,7 @@ async function lead(members: readonly number[]): Promise<void> {
   for (;;) {
     const { leader } = await call<Status>(first, '/v3/maintenance/status', {})
     if (leader === own) return
-    if (Date.now() > deadline) throw new Error('the leader does not go to the first region')
+    if (Date.now() > deadline) throw new Error('timed out moving the leader to the first region')
     for (const port of members)
       if ((await idOf(port)) === leader)
         await call(port, '/v3/maintenance/transfer-leadership', { targetID: own }).catch(() => {})
@@ -253,7 +259,7 @@ async function sideOf(target: Target): Promise<Side> {
   return { target, members: target.ports, connections }
 }
 
-// ---- the calls ----
+// ---- calls ----
 
 async function asked(side: Side, at: number, path: string, body: object): Promise<number> {
   const began = performance.now()
@@ -263,7 +269,7 @@ async function asked(side: Side, at: number, path: string, body: object): Promis
 
 async function ask<T>(side: Side, at: number, path: string, body: object): Promise<T> {
   const connection = side.connections[at]
-  if (connection === undefined) throw new Error(`there is no member ${at}`)
+  if (connection === undefined) throw new Error(`no member at index ${at}`)
   const response = await connection.ask(post(side.members[at] ?? 0, path, JSON.stringify(body)))
   if (response.status !== 200) throw new Error(`${path}: ${response.status} ${response.body}`)
   return JSON.parse(response.body.toString()) as T
@@ -292,7 +298,7 @@ async function heard(side: Side, at: number): Promise<number> {
       socket = new RawSocket(side.members[at] ?? 0, '/v3/watch', {
         open: () => socket?.send(JSON.stringify({ create_request: { key } })),
         message: (text) => (text.includes('"created":true') ? resolve() : event(performance.now())),
-        close: () => reject(new Error('a watch was closed')),
+        close: () => reject(new Error('the watch closed unexpectedly')),
       })
     })
     const began = performance.now()
@@ -310,7 +316,8 @@ async function handedOver(side: Side, at: number): Promise<number> {
   const [ours, theirs] = [await grant(0), await grant(at)]
   const lock = (lease: string) => ({ name, lease })
   const { key } = await ask<{ key: string }>(side, 0, '/v3/lock/lock', lock(ours))
-  // On a connection of its own: in the leader's region both would wait in one line.
+  // Use a new connection. In the leader's region, the unlock would otherwise queue behind this
+  // call.
   const next = call<{ key: string }>(side.members[at] ?? 0, '/v3/lock/lock', lock(theirs))
   await sleep(SETTLE_MS / 2)
   const began = performance.now()
@@ -323,7 +330,7 @@ async function handedOver(side: Side, at: number): Promise<number> {
   return ms
 }
 
-/** The first call to a cluster that sleeps, whose members have lost their memory. */
+/** Measures the first call to a sleeping cluster whose members have been evicted. */
 async function afterSleep(
   side: Side,
   regions: readonly string[],
@@ -337,25 +344,28 @@ async function afterSleep(
   ] as const
   for (const [what, path, body] of calls) {
     for (const [at, region] of regions.entries()) {
-      say(`distance: the first ${what} after sleep, in ${region}`)
+      say(`distance: first ${what} after sleep, from ${region}`)
       await sleep(ASLEEP_MS)
       const way = wayAfterSleep(what, 2 * ms(0, at), quorumMs(regions, ms))
       const began = performance.now()
       await call(side.members[at] ?? 0, path, body)
       const times = new Map([[side.target.name, [performance.now() - began]]])
-      cells.push({ regions, what: `the first ${what} after sleep`, region, way, ms: times })
+      cells.push({ regions, what: `first ${what} after sleep`, region, way, ms: times })
     }
   }
   return cells
 }
 
-/** The leader's votes confirm its own reads; what is asked elsewhere comes to it with a vote. */
+/**
+ * Returns the expected latency after sleep. The election confirms the leader's own reads, and a
+ * follower sends its pending request along with its vote.
+ */
 function wayAfterSleep(what: string, r: number, q: number): Way {
   if (!isLeaders(r)) return r < q ? { name: 'R + Q', ms: r + q } : { name: '2 R', ms: 2 * r }
   return what === 'put' ? { name: '2 Q', ms: 2 * q } : { name: 'Q', ms: q }
 }
 
-// ---- what came of it ----
+// ---- report ----
 
 function at(cell: Cell, target: string, q: number): number {
   return quantile(Float64Array.from(cell.ms.get(target) ?? []).sort(), q)
@@ -366,8 +376,8 @@ function table(regions: readonly string[], all: readonly Cell[], version: string
   const trips = regions.map((region, i) => `${region} ${number(2 * ms(0, i))}`).slice(1)
   const cells = all.filter((cell) => cell.regions === regions)
   return {
-    title: `Distance: ${regions.length} voters, the leader in ${regions[0]}; against etcd ${version ?? '(not there: set ETCD)'}`,
-    head: ['ms', 'asked in', 'the way', '', 'p50', 'p99', 'etcd p50', 'p99'],
+    title: `Distance: ${regions.length} voters, leader in ${regions[0]}, etcd ${version ?? 'not run (set ETCD)'}`,
+    head: ['ms', 'client region', 'expected', '', 'p50', 'p99', 'etcd p50', 'p99'],
     rows: cells.map((cell) => [
       cell.what,
       cell.region,
@@ -378,13 +388,13 @@ function table(regions: readonly string[], all: readonly Cell[], version: string
       ),
     ]),
     notes: [
-      `R: from the region to the leader and back: ${trips.join(', ')} ms. Q: from the leader to the nearest voters that make a quorum with it, and back: ${number(quorumMs(regions, ms))} ms.`,
-      'Each caller asks the member of its region. etcd’s members speak through proxies that take as long.',
+      `R is the round trip from the region to the leader: ${trips.join(', ')} ms. Q is the round trip from the leader to its nearest quorum: ${number(quorumMs(regions, ms))} ms.`,
+      'Each client calls the member in its region. Proxies add the same delays between etcd members.',
     ],
   }
 }
 
-/** The worst of all regions, since no region may be worse off. */
+/** Checks each target against the worst region, because every region must meet it. */
 function verdicts(cells: readonly Cell[]): Verdict[] {
   const worst = (ratio: (cell: Cell) => number, which: (cell: Cell) => boolean) =>
     Math.max(...cells.filter(which).map(ratio))
@@ -392,7 +402,7 @@ function verdicts(cells: readonly Cell[]): Verdict[] {
   const ofThree = (cell: Cell) => cell.regions === CLUSTERS[0]
   return [
     ...KINDS.slice(0, 2).map(({ what }) => ({
-      what: `${what} at a follower of three, to R`,
+      what: `${what} at a follower, three voters: latency ÷ R`,
       value: worst(
         (cell) => median(cell) / cell.way.ms,
         (cell) => ofThree(cell) && cell.what === what && cell.way.name === 'R',
@@ -401,7 +411,7 @@ function verdicts(cells: readonly Cell[]): Verdict[] {
       atLeast: false,
     })),
     {
-      what: 'any call from anywhere, to etcd’s (above 10 ms)',
+      what: 'worst latency ÷ etcd, for calls over 10 ms',
       value: worst(
         (cell) => median(cell) / at(cell, 'etcd', 0.5),
         (cell) => median(cell) > 10 && (cell.ms.get('etcd')?.length ?? 0) > 0,
