@@ -17,7 +17,7 @@ const IDLE_MS = 10_000
 /** Enough time for a new cluster to go to sleep and be evicted. */
 const SETTLE_MS = 30_000
 /** How often to check for idle members. */
-const LOOK_MS = 500
+const IDLE_CHECK_MS = 500
 /** Durable Objects are billed by the second at a flat 128 MB. */
 const GB = 0.128
 /** The number of WebSocket messages that are billed as one request. */
@@ -47,9 +47,9 @@ export interface Usage {
  */
 export function dollars(usage: Usage, times: number, allowance: boolean): number {
   let sum = 0
-  for (const [what, { each, included }] of Object.entries(PRICES)) {
+  for (const [metric, { each, included }] of Object.entries(PRICES)) {
     sum +=
-      Math.max(0, usage[what as keyof typeof PRICES] * times - (allowance ? included : 0)) * each
+      Math.max(0, usage[metric as keyof typeof PRICES] * times - (allowance ? included : 0)) * each
   }
   return sum
 }
@@ -70,13 +70,13 @@ export class Bill {
   /** Calls whose responses have not been checked yet. */
   #pending: PendingResponse[] = []
   readonly #idleSince = new Map<ClusterMember, number>()
-  readonly #lives = new Map<ClusterMember, Incarnation>()
+  readonly #incarnations = new Map<ClusterMember, Incarnation>()
   #awakeMs = 0
   #wakes = 0
 
   constructor() {
     this.cluster.disableLateAlarms()
-    this.#look()
+    this.#evictIdle()
     this.cluster.run(SETTLE_MS)
   }
 
@@ -96,17 +96,17 @@ export class Bill {
   }
 
   /** The number of responses each socket has received. */
-  get heard(): readonly number[] {
+  get responseCounts(): readonly number[] {
     return this.#sockets.map((socket) => socket.received.length)
   }
 
   /** Runs the cluster for `ms` milliseconds and returns the usage in that period. */
   measure(ms: number): Usage {
-    const before = this.#count()
+    const before = this.#totalUsage()
     this.cluster.run(ms)
-    this.#check()
-    const after = this.#count()
-    const difference = (what: keyof Usage): number => after[what] - before[what]
+    this.#checkResponses()
+    const after = this.#totalUsage()
+    const difference = (metric: keyof Usage): number => after[metric] - before[metric]
     return {
       request: difference('request'),
       rowWritten: difference('rowWritten'),
@@ -117,21 +117,21 @@ export class Bill {
   }
 
   /** Throws if any completed call was rejected or interrupted. */
-  #check(): void {
+  #checkResponses(): void {
     for (const { response } of this.#pending) if (response !== undefined) requireOk(response)
     this.#pending = this.#pending.filter(({ response }) => response === undefined)
   }
 
-  #count(): Usage {
-    const { net, members, alarmsSet, streamsOpened: streamsAsked, rowsWritten } = this.cluster
-    this.#meter()
-    const sum = (of: (member: ClusterMember) => number): number =>
-      members.reduce((total, m) => total + of(m), 0)
+  #totalUsage(): Usage {
+    const { net, members, alarmsSet, streamsOpened, rowsWritten } = this.cluster
+    this.#updateAwakeTime()
+    const sum = (select: (member: ClusterMember) => number): number =>
+      members.reduce((total, m) => total + select(m), 0)
     return {
       request:
         this.#calls +
         net.requests +
-        streamsAsked +
+        streamsOpened +
         sum(({ node }) => node.alarms) +
         (net.streamMessages + this.#messages) / MESSAGES_PER_REQUEST,
       rowWritten: rowsWritten + alarmsSet,
@@ -142,23 +142,23 @@ export class Bill {
   }
 
   /** Adds each member's awake time and wake count since the last call to the totals. */
-  #meter(): void {
+  #updateAwakeTime(): void {
     for (const member of this.cluster.members) {
       const { incarnation } = member.node
       if (incarnation === null) continue
-      const seen = this.#lives.get(member)
+      const seen = this.#incarnations.get(member)
       const { ms, times } = incarnation.member?.awake?.() ?? { ms: 0, times: 0 }
       const known = seen?.number === incarnation.number ? seen : { ms: 0, wakes: 0 }
       this.#awakeMs += ms - known.ms
       this.#wakes += times - known.wakes
-      this.#lives.set(member, { number: incarnation.number, ms, wakes: times })
+      this.#incarnations.set(member, { number: incarnation.number, ms, wakes: times })
     }
   }
 
   /** Evicts members that have been idle for IDLE_MS, and schedules the next check. */
-  #look(): void {
+  #evictIdle(): void {
     const { loop, members } = this.cluster
-    this.#meter()
+    this.#updateAwakeTime()
     for (const member of members) {
       const { incarnation, timers } = member.node
       if (incarnation === null) continue
@@ -169,6 +169,6 @@ export class Bill {
         member.evict()
       }
     }
-    loop.after(LOOK_MS, () => this.#look())
+    loop.after(IDLE_CHECK_MS, () => this.#evictIdle())
   }
 }

@@ -3,20 +3,20 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-const open = new Set<() => unknown>()
-let ending = false
+const cleanups = new Set<() => unknown>()
+let shuttingDown = false
 
 /** Reports whether a signal has started the shutdown. Nothing new may be started after that. */
-export function isEnding(): boolean {
-  return ending
+export function isShuttingDown(): boolean {
+  return shuttingDown
 }
 
 /** Registers a cleanup to run on exit. Call the returned function to run it earlier instead. */
-export function atEnd(end: () => unknown): () => Promise<void> {
-  open.add(end)
+export function onExit(cleanup: () => unknown): () => Promise<void> {
+  cleanups.add(cleanup)
   return async () => {
-    if (!open.delete(end)) return
-    await end()
+    if (!cleanups.delete(cleanup)) return
+    await cleanup()
   }
 }
 
@@ -25,20 +25,20 @@ export function temporaryDir(name: string): {
   readonly path: string
   readonly remove: () => Promise<void>
 } {
-  if (ending) throw new Error('the benchmark is shutting down')
+  if (shuttingDown) throw new Error('the benchmark is shutting down')
   const path = mkdtempSync(join(tmpdir(), `quorate-bench-${name}-`))
-  const remove = atEnd(() =>
+  const remove = onExit(() =>
     rmSync(path, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 }),
   )
   return { path, remove }
 }
 
 /** Runs all cleanups in reverse order, so a process stops before its directory is removed. */
-export async function endAll(): Promise<void> {
-  for (const end of [...open].reverse()) {
-    open.delete(end)
+export async function runCleanups(): Promise<void> {
+  for (const cleanup of [...cleanups].reverse()) {
+    cleanups.delete(cleanup)
     try {
-      await end()
+      await cleanup()
     } catch (error) {
       process.stderr.write(
         `bench: cleanup failed: ${error instanceof Error ? error.message : error}\n`,
@@ -47,16 +47,16 @@ export async function endAll(): Promise<void> {
   }
 }
 
-export function endOnSignals(): void {
+export function cleanUpOnSignals(): void {
   for (const [signal, code] of [
     ['SIGINT', 130],
     ['SIGTERM', 143],
     ['SIGHUP', 129],
   ] as const) {
     process.on(signal, () => {
-      if (ending) return
-      ending = true
-      void endAll().then(() => process.exit(code))
+      if (shuttingDown) return
+      shuttingDown = true
+      void runCleanups().then(() => process.exit(code))
     })
   }
 }

@@ -18,10 +18,10 @@ const VALUE = new Uint8Array(100)
 interface Scenario {
   readonly name: string
   /** Prepares the cluster and returns how many milliseconds to run before measuring. */
-  readonly before?: (bill: Bill) => number
+  readonly setup?: (bill: Bill) => number
   readonly plan: (bill: Bill) => void
   /** The number of responses every watcher must have received by the end. */
-  readonly heard?: number
+  readonly expectedResponses?: number
 }
 
 function every(ms: number, until: number, plan: (at: number) => void): void {
@@ -29,7 +29,7 @@ function every(ms: number, until: number, plan: (at: number) => void): void {
 }
 
 /** Connects WATCHERS clients to m2, each watching `k` on its own socket. */
-function watchers(bill: Bill): number {
+function openWatchers(bill: Bill): number {
   for (let i = 0; i < WATCHERS; i++) bill.watch('m2', 'k')
   return MINUTE_MS
 }
@@ -38,27 +38,27 @@ function watchers(bill: Bill): number {
  * Returns a setup that grants a lease with one key and renews it every `ms` for three TTLs, so that
  * work left over from the grant is not measured.
  */
-function leased(ttl: number, ms: number): (bill: Bill) => number {
+function setUpLease(ttl: number, ms: number): (bill: Bill) => number {
   return (bill) => {
     bill.at(0, 'm1', grant(LEASE, ttl))
     bill.at(1000, 'm1', put('leased', VALUE, { lease: LEASE }))
-    const before = Math.ceil((3 * ttl * 1000) / ms) * ms
-    every(ms, before, (at) => bill.at(at + ms / 2, 'm1', keepAlive(LEASE)))
-    return before
+    const setupMs = Math.ceil((3 * ttl * 1000) / ms) * ms
+    every(ms, setupMs, (at) => bill.at(at + ms / 2, 'm1', keepAlive(LEASE)))
+    return setupMs
   }
 }
 
-function keptAlive(ms: number): (bill: Bill) => void {
+function renewEvery(ms: number): (bill: Bill) => void {
   return (bill) => every(ms, HOUR_MS, (at) => bill.at(at, 'm1', keepAlive(LEASE)))
 }
 
-function aPutAMinute(bill: Bill): void {
+function putEveryMinute(bill: Bill): void {
   every(MINUTE_MS, HOUR_MS, (at) => bill.at(at, 'm2', put('k', VALUE)))
 }
 
 const HOURS: readonly Scenario[] = [
   { name: 'Idle', plan: () => {} },
-  { name: 'One put per minute', plan: aPutAMinute },
+  { name: 'One put per minute', plan: putEveryMinute },
   {
     name: 'One put every 5 seconds',
     plan: (bill) => every(5000, HOUR_MS, (at) => bill.at(at, 'm2', put('k', VALUE))),
@@ -68,37 +68,37 @@ const HOURS: readonly Scenario[] = [
     plan: (bill) =>
       every(1000, HOUR_MS, (at) => bill.at(at, 'm2', put(`k${(at / 1000) % 100}`, VALUE))),
   },
-  { name: `${WATCHERS} idle watchers`, before: watchers, plan: () => {}, heard: 1 },
+  { name: `${WATCHERS} idle watchers`, setup: openWatchers, plan: () => {}, expectedResponses: 1 },
   {
     name: `One put per minute, with ${WATCHERS} watchers`,
-    before: watchers,
-    plan: aPutAMinute,
-    heard: 61,
+    setup: openWatchers,
+    plan: putEveryMinute,
+    expectedResponses: 61,
   },
   {
     name: '60-second lease, renewed every 20 seconds',
-    before: leased(60, 20_000),
-    plan: keptAlive(20_000),
+    setup: setUpLease(60, 20_000),
+    plan: renewEvery(20_000),
   },
   {
     name: '60-second lease, renewed every second',
-    before: leased(60, 1000),
-    plan: keptAlive(1000),
+    setup: setUpLease(60, 1000),
+    plan: renewEvery(1000),
   },
   {
     name: '1-hour lease, renewed every 20 minutes',
-    before: leased(3600, 20 * MINUTE_MS),
-    plan: keptAlive(20 * MINUTE_MS),
+    setup: setUpLease(3600, 20 * MINUTE_MS),
+    plan: renewEvery(20 * MINUTE_MS),
   },
 ]
 
 const WAKES: readonly Scenario[] = [
   { name: 'Put', plan: (bill) => bill.at(0, 'm2', put('k', VALUE)) },
   { name: 'Linearizable get', plan: (bill) => bill.at(0, 'm2', get('k')) },
-  { name: 'Lease with one key, from grant to expiry', plan: (bill) => leasedBriefly(bill) },
+  { name: 'Lease with one key, from grant to expiry', plan: (bill) => grantExpiringLease(bill) },
   {
     name: 'Keepalive',
-    before: leased(3600, 20 * MINUTE_MS),
+    setup: setUpLease(3600, 20 * MINUTE_MS),
     plan: (bill) => bill.at(0, 'm1', keepAlive(LEASE)),
   },
   {
@@ -113,34 +113,39 @@ const WAKES: readonly Scenario[] = [
 ]
 
 /** Grants a lease that expires while the cluster is asleep. */
-function leasedBriefly(bill: Bill): void {
+function grantExpiringLease(bill: Bill): void {
   bill.at(0, 'm1', grant(LEASE, 60))
   bill.at(1000, 'm1', put('leased', VALUE, { lease: LEASE }))
 }
 
-function measure({ name, before, plan, heard }: Scenario, ms: number): Usage {
+function measure({ name, setup, plan, expectedResponses }: Scenario, ms: number): Usage {
   const bill = new Bill()
-  if (before !== undefined) bill.measure(before(bill))
+  if (setup !== undefined) bill.measure(setup(bill))
   plan(bill)
   const usage = bill.measure(ms)
-  if (heard !== undefined && bill.heard.some((n) => n !== heard))
-    throw new Error(`${name}: expected ${heard} responses per watcher, got ${bill.heard}`)
+  if (
+    expectedResponses !== undefined &&
+    bill.responseCounts.some((rounded) => rounded !== expectedResponses)
+  )
+    throw new Error(
+      `${name}: expected ${expectedResponses} responses per watcher, got ${bill.responseCounts}`,
+    )
   return usage
 }
 
-const n = (value: number) => Math.round(value).toLocaleString('en')
-const one = (value: number) => value.toLocaleString('en', { maximumFractionDigits: 1 })
+const rounded = (value: number) => Math.round(value).toLocaleString('en')
+const oneDecimal = (value: number) => value.toLocaleString('en', { maximumFractionDigits: 1 })
 
-function row(cells: readonly string[]): void {
+function printRow(cells: readonly string[]): void {
   console.log(`| ${cells.join(' | ')} |`)
 }
 
-function head(cells: readonly string[]): void {
-  row(cells)
-  row(cells.map((_, i) => (i === 0 ? '---' : '--:')))
+function printHeader(cells: readonly string[]): void {
+  printRow(cells)
+  printRow(cells.map((_, i) => (i === 0 ? '---' : '--:')))
 }
 
-head([
+printHeader([
   'Workload (one hour, three members)',
   'Wakes',
   'Requests',
@@ -153,16 +158,16 @@ head([
 ])
 for (const scenario of HOURS) {
   const usage = measure(scenario, HOUR_MS)
-  row([
+  printRow([
     scenario.name,
-    ...[usage.wakes, usage.request, usage.rowWritten, usage.rowRead, usage.gbSecond].map(n),
+    ...[usage.wakes, usage.request, usage.rowWritten, usage.rowRead, usage.gbSecond].map(rounded),
     dollars(usage, 1, false).toFixed(5),
     dollars(usage, HOURS_A_MONTH, false).toFixed(2),
     dollars(usage, HOURS_A_MONTH, true).toFixed(2),
   ])
 }
 console.log('')
-head([
+printHeader([
   'Operation on a sleeping cluster',
   'Wakes',
   'Requests',
@@ -173,21 +178,23 @@ head([
 ])
 for (const scenario of WAKES) {
   const usage = measure(scenario, WAKE_MS)
-  row([
+  printRow([
     scenario.name,
-    ...[usage.wakes, usage.request, usage.rowWritten, usage.rowRead, usage.gbSecond].map(one),
+    ...[usage.wakes, usage.request, usage.rowWritten, usage.rowRead, usage.gbSecond].map(
+      oneDecimal,
+    ),
     dollars(usage, 1e6, false).toFixed(2),
   ])
 }
 console.log('')
-head(['Unit (paid plan)', 'Dollars per million', 'Included per month'])
-for (const [what, { each, included }] of Object.entries(PRICES)) {
+printHeader(['Unit (paid plan)', 'Dollars per million', 'Included per month'])
+for (const [metric, { each, included }] of Object.entries(PRICES)) {
   const name =
     {
       request: 'Requests',
       gbSecond: 'GB-seconds',
       rowRead: 'Rows read',
       rowWritten: 'Rows written',
-    }[what] ?? what
-  row([name, `${(each * 1e6).toFixed(3)}`, n(included)])
+    }[metric] ?? metric
+  printRow([name, `${(each * 1e6).toFixed(3)}`, rounded(included)])
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { temporaryDir } from './cleanup.ts'
 import { spread } from './stats.ts'
 
-const TIMES = 50
+const SAMPLES = 50
 
 /**
  * Returns the median time in milliseconds to fsync a 4 KiB append, on the file system that holds
@@ -15,11 +15,11 @@ export function fsyncMs(): number {
   const file = openSync(join(dir.path, 'file'), 'w')
   const page = Buffer.alloc(4096, 1)
   const times: number[] = []
-  for (let i = 0; i < TIMES; i++) {
+  for (let i = 0; i < SAMPLES; i++) {
     writeSync(file, page)
-    const begin = performance.now()
+    const startedAt = performance.now()
     fsyncSync(file)
-    times.push(performance.now() - begin)
+    times.push(performance.now() - startedAt)
   }
   closeSync(file)
   void dir.remove()

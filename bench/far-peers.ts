@@ -3,57 +3,57 @@
  * according to which peer is connected.
  */
 import { connect, createServer, type Server, type Socket } from 'node:net'
-import { atEnd } from './cleanup.ts'
+import { onExit } from './cleanup.ts'
 
 /** An etcd member sends its ID in the first request on each peer connection. */
-const SPEAKER = /^x-server-from: ([\da-f]+)\r$/im
+const SENDER_HEADER = /^x-server-from: ([\da-f]+)\r$/im
 
-export interface FarPeers {
+export interface LatencyProxies {
   /** The port that each member advertises to its peers. */
   readonly ports: readonly number[]
   /**
    * Sets the delays. `oneWay(from, to)` returns the milliseconds from the member with ID `from` to
    * the member at index `to`.
    */
-  separate(oneWay: (from: string, to: number) => number): void
+  setLatency(oneWay: (from: string, to: number) => number): void
   stop(): Promise<void>
 }
 
 /** Starts a proxy for each port in `targets`. There is no delay until `setLatency` is called. */
-export async function farPeers(targets: readonly number[]): Promise<FarPeers> {
+export async function startLatencyProxies(targets: readonly number[]): Promise<LatencyProxies> {
   let oneWay: (from: string, to: number) => number = () => 0
   const open = new Set<Socket>()
   const servers = targets.map((target, to) =>
     createServer((peer) => {
       let from = ''
       const member = connect({ port: target, host: '127.0.0.1' })
-      const late = (source: Socket, into: Socket): void => {
+      const forward = (source: Socket, destination: Socket): void => {
         source.setNoDelay(true)
         open.add(source)
         source.on('data', (bytes) => {
-          if (source === peer) from ||= SPEAKER.exec(bytes.toString('latin1'))?.[1] ?? ''
+          if (source === peer) from ||= SENDER_HEADER.exec(bytes.toString('latin1'))?.[1] ?? ''
           // Timers with the same delay fire in the order they were set, so the bytes stay in order.
-          setTimeout(() => into.write(bytes), oneWay(from, to))
+          setTimeout(() => destination.write(bytes), oneWay(from, to))
         })
         source.on('error', () => {})
         source.on('close', () => {
           open.delete(source)
-          into.destroy()
+          destination.destroy()
         })
       }
-      late(peer, member)
-      late(member, peer)
+      forward(peer, member)
+      forward(member, peer)
     }),
   )
   const ports = await Promise.all(servers.map(listen))
-  const stop = atEnd(() => {
+  const stop = onExit(() => {
     for (const server of servers) server.close()
     for (const socket of open) socket.destroy()
   })
-  const separate: FarPeers['separate'] = (by) => {
-    oneWay = by
+  const setLatency: LatencyProxies['setLatency'] = (latency) => {
+    oneWay = latency
   }
-  return { ports, separate, stop }
+  return { ports, setLatency, stop }
 }
 
 function listen(server: Server): Promise<number> {

@@ -4,13 +4,13 @@
  */
 import { connect, type Socket } from 'node:net'
 
-export interface CallResponse {
+export interface HttpResponse {
   readonly status: number
   readonly body: Buffer
 }
 
 const HEAD_END = Buffer.from('\r\n\r\n')
-const NOTHING = Buffer.alloc(0)
+const EMPTY = Buffer.alloc(0)
 
 /** Serializes a POST request, so that it can be built once and sent many times. */
 export function post(port: number, path: string, body: string | Buffer): Buffer {
@@ -30,15 +30,15 @@ export function get(port: number, path: string): Buffer {
 /** A keep-alive connection with at most one request in flight. */
 export class Connection {
   readonly socket: Socket
-  #waiting: {
-    readonly resolve: (response: CallResponse) => void
+  #pending: {
+    readonly resolve: (response: HttpResponse) => void
     readonly reject: (error: Error) => void
   } | null = null
   /**
    * Holds the first `#length` bytes of the response. It grows by doubling, so a long response is
    * not copied again for every chunk.
    */
-  #buffer: Buffer = NOTHING
+  #buffer: Buffer = EMPTY
   #length = 0
   /** The size of the whole response in bytes, or 0 until the headers provide it. */
   #expected = 0
@@ -47,7 +47,7 @@ export class Connection {
   private constructor(socket: Socket) {
     this.socket = socket
     socket.setNoDelay(true)
-    socket.on('data', (chunk) => this.#data(chunk))
+    socket.on('data', (chunk) => this.#onData(chunk))
     socket.on('error', (error) => this.#end(error))
     socket.on('close', () => this.#end(new Error('the connection was closed')))
   }
@@ -67,11 +67,11 @@ export class Connection {
     return this.#ended !== null
   }
 
-  ask(request: Uint8Array): Promise<CallResponse> {
+  send(request: Uint8Array): Promise<HttpResponse> {
     return new Promise((resolve, reject) => {
       if (this.#ended) return reject(this.#ended)
-      if (this.#waiting) return reject(new Error('a request is already in flight'))
-      this.#waiting = { resolve, reject }
+      if (this.#pending) return reject(new Error('a request is already in flight'))
+      this.#pending = { resolve, reject }
       this.socket.write(request)
     })
   }
@@ -88,23 +88,23 @@ export class Connection {
 
   #end(error: Error): void {
     this.#ended ??= error
-    const waiting = this.#waiting
-    this.#waiting = null
-    waiting?.reject(this.#ended)
+    const pending = this.#pending
+    this.#pending = null
+    pending?.reject(this.#ended)
   }
 
-  #data(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     this.#append(chunk)
     if (this.#length < this.#expected) return
     const received = this.#buffer.subarray(0, this.#length)
     const response = this.#parse(received)
     if (response === null) return
-    this.#buffer = NOTHING
+    this.#buffer = EMPTY
     this.#length = 0
     this.#expected = 0
-    const waiting = this.#waiting
-    this.#waiting = null
-    waiting?.resolve(response)
+    const pending = this.#pending
+    this.#pending = null
+    pending?.resolve(response)
   }
 
   #append(chunk: Buffer): void {
@@ -118,7 +118,7 @@ export class Connection {
     this.#length = length
   }
 
-  #parse(bytes: Buffer): CallResponse | null {
+  #parse(bytes: Buffer): HttpResponse | null {
     const end = bytes.indexOf(HEAD_END)
     if (end < 0) return null
     const head = bytes.toString('latin1', 0, end).toLowerCase()
@@ -137,7 +137,7 @@ export class Connection {
       const body = dechunk(bytes, from)
       return body === null ? null : { status, body }
     }
-    return { status, body: NOTHING }
+    return { status, body: EMPTY }
   }
 }
 
@@ -157,10 +157,10 @@ function dechunk(bytes: Buffer, from: number): Buffer | null {
 }
 
 /** Sends one request on a new connection. */
-export async function once(port: number, request: Uint8Array): Promise<CallResponse> {
+export async function sendOnce(port: number, request: Uint8Array): Promise<HttpResponse> {
   const connection = await Connection.open(port)
   try {
-    return await connection.ask(request)
+    return await connection.send(request)
   } finally {
     connection.close()
   }
@@ -168,7 +168,7 @@ export async function once(port: number, request: Uint8Array): Promise<CallRespo
 
 /** Makes one JSON call and returns the parsed response. Throws unless the status is 200. */
 export async function call<T>(port: number, path: string, body: unknown): Promise<T> {
-  const { status, body: response } = await once(port, post(port, path, JSON.stringify(body)))
+  const { status, body: response } = await sendOnce(port, post(port, path, JSON.stringify(body)))
   if (status !== 200)
     throw new Error(`${path} returned ${status}: ${response.toString('utf8', 0, 300)}`)
   return JSON.parse(response.toString()) as T

@@ -2,20 +2,20 @@
  * The load generator used for all targets. It runs a closed loop on each connection and checks
  * every response.
  */
-import { type CallResponse, Connection } from './http.ts'
+import { Connection, type HttpResponse } from './http.ts'
 import { quantile } from './stats.ts'
 
 /** The requests to send to one port, and a check for their responses. */
-export interface Work {
+export interface Workload {
   readonly requests: readonly Buffer[]
   /** Returns an error message, or null if the response is correct. */
-  readonly check: (response: CallResponse) => string | null
+  readonly check: (response: HttpResponse) => string | null
 }
 
 export interface Load {
   readonly ports: readonly number[]
   readonly connections: number
-  readonly work: (port: number) => Work
+  readonly work: (port: number) => Workload
   /** How long to run. Alternatively, `count` is the total number of requests to send, in order. */
   readonly seconds?: number
   readonly count?: number
@@ -23,22 +23,22 @@ export interface Load {
   readonly rampSeconds?: number
 }
 
-export interface Measured {
+export interface LoadResult {
   /** Correct responses per second, excluding the ramp-up. */
   readonly rate: number
   /** The total number of correct responses, including the ramp-up. */
-  readonly answered: number
+  readonly completed: number
   readonly p50: number
   readonly p99: number
   readonly errors: number
   /** The messages of the first few errors. */
-  readonly complaints: readonly string[]
+  readonly errorMessages: readonly string[]
 }
 
-const COMPLAINTS = 5
+const MAX_ERROR_MESSAGES = 5
 
-export async function run(load: Load): Promise<Measured> {
-  const works = new Map(load.ports.map((port) => [port, load.work(port)]))
+export async function runLoad(load: Load): Promise<LoadResult> {
+  const workloads = new Map(load.ports.map((port) => [port, load.work(port)]))
   const connections = await Promise.all(
     Array.from({ length: load.connections }, async (_, i) => {
       const port = load.ports[i % load.ports.length] ?? 0
@@ -46,24 +46,25 @@ export async function run(load: Load): Promise<Measured> {
     }),
   )
   const latencies: number[] = []
-  const complaints: string[] = []
-  let answered = 0
+  const errorMessages: string[] = []
+  let completed = 0
   let measured = 0
   let errors = 0
   let next = 0
-  const wrong = (text: string): void => {
+  const recordError = (text: string): void => {
     errors++
-    if (complaints.length < COMPLAINTS) complaints.push(text)
+    if (errorMessages.length < MAX_ERROR_MESSAGES) errorMessages.push(text)
   }
   const start = performance.now()
-  const begin = start + (load.rampSeconds ?? 0) * 1000
-  const end = load.seconds === undefined ? Number.POSITIVE_INFINITY : begin + load.seconds * 1000
+  const measureFrom = start + (load.rampSeconds ?? 0) * 1000
+  const end =
+    load.seconds === undefined ? Number.POSITIVE_INFINITY : measureFrom + load.seconds * 1000
   const count = load.count ?? Number.POSITIVE_INFINITY
-  let last = begin
+  let last = measureFrom
 
   async function loop(port: number, first: Connection): Promise<void> {
     let connection = first
-    const { requests, check } = works.get(port) ?? { requests: [], check: () => null }
+    const { requests, check } = workloads.get(port) ?? { requests: [], check: () => null }
     try {
       while (next < count) {
         const request = requests[next++ % requests.length]
@@ -71,21 +72,21 @@ export async function run(load: Load): Promise<Measured> {
         const sent = performance.now()
         if (sent >= end) return
         try {
-          const response = await connection.ask(request)
+          const response = await connection.send(request)
           const now = performance.now()
           const problem = check(response)
-          if (problem !== null) wrong(problem)
+          if (problem !== null) recordError(problem)
           else {
-            answered++
-            if (now >= begin && now < end) {
+            completed++
+            if (now >= measureFrom && now < end) {
               measured++
               last = now
-              if (sent >= begin) latencies.push(now - sent)
+              if (sent >= measureFrom) latencies.push(now - sent)
             }
           }
         } catch (error) {
-          wrong(error instanceof Error ? error.message : String(error))
-          if (errors > 1000 + answered) return
+          recordError(error instanceof Error ? error.message : String(error))
+          if (errors > 1000 + completed) return
           connection.close()
           connection = await Connection.open(port)
         }
@@ -96,23 +97,23 @@ export async function run(load: Load): Promise<Measured> {
   }
 
   await Promise.all(connections.map(({ port, connection }) => loop(port, connection)))
-  const span = (load.seconds === undefined ? last - begin : load.seconds * 1000) / 1000
+  const span = (load.seconds === undefined ? last - measureFrom : load.seconds * 1000) / 1000
   const sorted = Float64Array.from(latencies).sort()
   return {
     rate: measured / span,
-    answered,
+    completed,
     p50: quantile(sorted, 0.5),
     p99: quantile(sorted, 0.99),
     errors,
-    complaints,
+    errorMessages,
   }
 }
 
 /** Returns a check that requires status 200 and a body that contains all of `needles`. */
-export function expect(...needles: readonly string[]): (response: CallResponse) => string | null {
-  const wanted = needles.map((needle) => Buffer.from(needle))
+export function expect(...needles: readonly string[]): (response: HttpResponse) => string | null {
+  const expected = needles.map((needle) => Buffer.from(needle))
   return ({ status, body }) => {
-    if (status === 200 && wanted.every((needle) => body.includes(needle))) return null
+    if (status === 200 && expected.every((needle) => body.includes(needle))) return null
     return `${status} ${body.toString('utf8', 0, 200)}`
   }
 }

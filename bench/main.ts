@@ -1,6 +1,6 @@
 /** `npm run bench`: compares Quorate with its alternatives on this machine, in a single run. */
 import { availableParallelism, cpus, tmpdir } from 'node:os'
-import { endAll, endOnSignals, isEnding } from './cleanup.ts'
+import { cleanUpOnSignals, isShuttingDown, runCleanups } from './cleanup.ts'
 import { HELP, OptionError, type Options, parseOptions } from './options.ts'
 import { client } from './parts/client.ts'
 import { deletion } from './parts/deletion.ts'
@@ -21,9 +21,9 @@ import { throughput } from './parts/throughput.ts'
 import { watch } from './parts/watch.ts'
 import { type Found, formatTable, formatVerdicts, reached } from './report.ts'
 
-type Part = (options: Options, say: (text: string) => void) => Promise<Found>
+type Benchmark = (options: Options, log: (text: string) => void) => Promise<Found>
 
-function chosen({ parts }: Options): Part[] {
+function selectBenchmarks({ parts }: Options): Benchmark[] {
   return [
     ...(parts.has('puts') || parts.has('gets') ? [throughput] : []),
     ...(parts.has('session') ? [session] : []),
@@ -46,32 +46,34 @@ function chosen({ parts }: Options): Part[] {
 }
 
 async function bench(options: Options): Promise<boolean> {
-  const began = Date.now()
-  const say = (text: string) =>
-    process.stderr.write(`[${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s] ${text}\n`)
+  const startedAt = Date.now()
+  const log = (text: string) =>
+    process.stderr.write(
+      `[${((Date.now() - startedAt) / 1000).toFixed(0).padStart(4)} s] ${text}\n`,
+    )
   const print = (text: string) =>
     (options.json ? process.stderr : process.stdout).write(`${text}\n`)
-  const found: Found[] = []
+  const results: Found[] = []
   const failures: string[] = []
-  for (const part of chosen(options)) {
-    if (isEnding()) return false
+  for (const part of selectBenchmarks(options)) {
+    if (isShuttingDown()) return false
     const start = Date.now()
     try {
-      const result = await part(options, say)
-      found.push(result)
+      const result = await part(options, log)
+      results.push(result)
       failures.push(...result.failures)
-      say(`${result.name}: done in ${Math.round((Date.now() - start) / 1000)} s`)
+      log(`${result.name}: done in ${Math.round((Date.now() - start) / 1000)} s`)
       for (const table of result.tables) print(formatTable(table))
     } catch (error) {
-      if (isEnding()) return false
+      if (isShuttingDown()) return false
       // Keep running the remaining benchmarks.
       failures.push(
         `${part.name}: ${error instanceof Error ? (error.stack ?? error.message) : error}`,
       )
-      say(`${part.name} failed`)
+      log(`${part.name} failed`)
     }
   }
-  const verdicts = found.flatMap((result) => result.verdicts)
+  const verdicts = results.flatMap((result) => result.verdicts)
   if (verdicts.length > 0) print(formatVerdicts(verdicts))
   if (failures.length > 0) print(`\nFailures:\n  ${failures.slice(0, 20).join('\n  ')}`)
   if (options.json) {
@@ -82,15 +84,15 @@ async function bench(options: Options): Promise<boolean> {
       data: tmpdir(),
     }
     const targets = verdicts.map((verdict) => ({ ...verdict, reached: reached(verdict) }))
-    const parts = Object.fromEntries(found.map(({ name, data }) => [name, data]))
+    const parts = Object.fromEntries(results.map(({ name, data }) => [name, data]))
     process.stdout.write(
-      `${JSON.stringify({ machine, seconds: (Date.now() - began) / 1000, targets, failures, parts }, null, 2)}\n`,
+      `${JSON.stringify({ machine, seconds: (Date.now() - startedAt) / 1000, targets, failures, parts }, null, 2)}\n`,
     )
   }
   return failures.length === 0
 }
 
-endOnSignals()
+cleanUpOnSignals()
 try {
   const options = parseOptions(process.argv.slice(2))
   if (options === 'help') process.stdout.write(HELP)
@@ -101,5 +103,5 @@ try {
   )
   process.exitCode = 1
 } finally {
-  await endAll()
+  await runCleanups()
 }

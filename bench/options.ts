@@ -23,7 +23,7 @@ export const PARTS = [
   'scale',
 ] as const
 /** The benchmarks that run if none are named. */
-const UNNAMED = PARTS.filter((name) => name !== 'scale')
+const DEFAULT_PARTS = PARTS.filter((name) => name !== 'scale')
 export type Part = (typeof PARTS)[number]
 
 export interface Options {
@@ -88,31 +88,37 @@ Environment:
 export class OptionError extends Error {}
 
 export function parseOptions(argv: readonly string[]): Options | 'help' {
-  const { values, positionals } = read(argv)
+  const { values, positionals } = readArgs(argv)
   if (values.help) return 'help'
   const long = values.long ?? false
-  const parts = new Set(positionals.length > 0 ? positionals.map(part) : UNNAMED)
-  const sizes = numbers('--sizes', values.sizes ?? (long ? '1000,1000000' : '1000,100000'))
-  const [few, many] = sizes
-  if (few === undefined || many === undefined || sizes.length !== 2 || few < 1000 || many <= few) {
+  const parts = new Set(positionals.length > 0 ? positionals.map(parsePart) : DEFAULT_PARTS)
+  const sizes = parseNumbers('--sizes', values.sizes ?? (long ? '1000,1000000' : '1000,100000'))
+  const [small, large] = sizes
+  if (
+    small === undefined ||
+    large === undefined ||
+    sizes.length !== 2 ||
+    small < 1000 ||
+    large <= small
+  ) {
     throw new OptionError('--sizes: expected two increasing numbers, starting at 1000 or more')
   }
   return {
     parts,
-    seconds: positive('--seconds', values.seconds ?? (long ? '3' : '1')),
-    rounds: Math.ceil(positive('--rounds', values.rounds ?? (long ? '7' : '3'))),
-    connections: numbers('--connections', values.connections ?? '1,64,256'),
+    seconds: parsePositive('--seconds', values.seconds ?? (long ? '3' : '1')),
+    rounds: Math.ceil(parsePositive('--rounds', values.rounds ?? (long ? '7' : '3'))),
+    connections: parseNumbers('--connections', values.connections ?? '1,64,256'),
     long,
     json: values.json ?? false,
-    sizes: [few, many],
-    keys: Math.ceil(positive('--keys', values.keys ?? '1000000')),
-    puts: Math.ceil(positive('--puts', values.puts ?? (long ? '100000' : '10000'))),
-    soakSeconds: positive('--soak', values.soak ?? (long ? '120' : '15')),
+    sizes: [small, large],
+    keys: Math.ceil(parsePositive('--keys', values.keys ?? '1000000')),
+    puts: Math.ceil(parsePositive('--puts', values.puts ?? (long ? '100000' : '10000'))),
+    soakSeconds: parsePositive('--soak', values.soak ?? (long ? '120' : '15')),
     before: values.before ?? null,
   }
 }
 
-function read(argv: readonly string[]) {
+function readArgs(argv: readonly string[]) {
   const string = { type: 'string' } as const
   const boolean = { type: 'boolean' } as const
   try {
@@ -138,7 +144,7 @@ function read(argv: readonly string[]) {
   }
 }
 
-function part(name: string): Part {
+function parsePart(name: string): Part {
   const known = PARTS.find((p) => p === name)
   if (known === undefined)
     throw new OptionError(
@@ -147,13 +153,13 @@ function part(name: string): Part {
   return known
 }
 
-function positive(flag: string, text: string): number {
+function parsePositive(flag: string, text: string): number {
   const value = Number(text)
   if (!(value > 0 && value <= 1e9))
     throw new OptionError(`${flag}: expected a positive number, got ${JSON.stringify(text)}`)
   return value
 }
 
-function numbers(flag: string, text: string): number[] {
-  return text.split(',').map((item) => Math.ceil(positive(flag, item.trim())))
+function parseNumbers(flag: string, text: string): number[] {
+  return text.split(',').map((item) => Math.ceil(parsePositive(flag, item.trim())))
 }

@@ -1,7 +1,7 @@
 /** What is asked of every target: etcd's JSON, keys of one width, values of 100 random bytes. */
 import { randomBytes, randomInt } from 'node:crypto'
 import { post } from './http.ts'
-import { expect, type Work } from './load.ts'
+import { expect, type Workload } from './load.ts'
 
 export const VALUE_BYTES = 100
 /** Different requests of one kind; sent round and round. */
@@ -22,7 +22,7 @@ export function value(): string {
 }
 
 /** `port` and what to send there: random keys of `keys`. */
-export function puts(port: number, keys: number, pool = POOL): Work {
+export function puts(port: number, keys: number, pool = POOL): Workload {
   return putsOf(
     port,
     Array.from({ length: pool }, () => randomInt(keys)),
@@ -30,14 +30,14 @@ export function puts(port: number, keys: number, pool = POOL): Work {
 }
 
 /** Each key once, in order. */
-export function putsOfEach(port: number, keys: number): Work {
+export function putsOfEach(port: number, keys: number): Workload {
   return putsOf(
     port,
     Array.from({ length: keys }, (_, i) => i),
   )
 }
 
-function putsOf(port: number, keys: readonly number[]): Work {
+function putsOf(port: number, keys: readonly number[]): Workload {
   const requests = keys.map((i) =>
     post(port, '/v3/kv/put', JSON.stringify({ key: key(i), value: value() })),
   )
@@ -45,7 +45,7 @@ function putsOf(port: number, keys: readonly number[]): Work {
 }
 
 /** Gets of keys that are all there. */
-export function gets(port: number, keys: number, serializable: boolean): Work {
+export function gets(port: number, keys: number, serializable: boolean): Workload {
   const requests = Array.from({ length: Math.min(POOL, keys) }, () => {
     const ask = { key: key(randomInt(keys)), ...(serializable ? { serializable } : {}) }
     return post(port, '/v3/kv/range', JSON.stringify(ask))

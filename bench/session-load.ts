@@ -4,7 +4,7 @@ import { randomBytes, randomInt } from 'node:crypto'
 import { RPCS } from '../src/etcd/generated/rpcs.ts'
 import { SessionClient } from '../test/harness/session-client.ts'
 import { etcd as messages } from '../test/proto/generated/etcd.js'
-import type { Measured } from './load.ts'
+import type { LoadResult } from './load.ts'
 import { keyBytes, VALUE_BYTES } from './requests.ts'
 import { quantile } from './stats.ts'
 
@@ -14,7 +14,7 @@ const POOL = 4096
 export const OPERATIONS = ['put', 'get, linearizable'] as const
 export type Operation = (typeof OPERATIONS)[number]
 
-export type SessionResult = Pick<Measured, 'rate' | 'answered' | 'p50' | 'p99' | 'complaints'>
+export type SessionResult = Pick<LoadResult, 'rate' | 'completed' | 'p50' | 'p99' | 'errorMessages'>
 
 export interface SessionLoad {
   readonly port: number
@@ -60,7 +60,7 @@ export async function runSession(load: SessionLoad): Promise<SessionResult> {
   client.cut()
   const sorted = Float64Array.from(latencies).sort()
   const [p50, p99] = [quantile(sorted, 0.5), quantile(sorted, 0.99)]
-  return { rate: measured / seconds, answered, p50, p99, complaints }
+  return { rate: measured / seconds, completed: answered, p50, p99, errorMessages: complaints }
 }
 
 function putRequests(keys: number): Uint8Array[] {

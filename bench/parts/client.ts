@@ -9,13 +9,13 @@ import { type Found, number } from '../report.ts'
 import { ratios, spread } from '../stats.ts'
 import { startApp } from '../targets/app.ts'
 
-const WAYS = {
+const TRANSPORTS = {
   json: 'JSON over fetch',
   url: 'client, URL',
   binding: 'client, binding',
   embedded: 'client, embedded',
 }
-type Way = keyof typeof WAYS
+type Transport = keyof typeof TRANSPORTS
 /** The number of calls per measurement, keyed by the number of calls in flight. */
 const COUNTS = { 1: 300, 64: 3000 } as const
 
@@ -23,7 +23,7 @@ interface Cell {
   /** `event` is a put followed by its watch event. */
   readonly operation: 'get' | 'put' | 'event'
   readonly outstanding: keyof typeof COUNTS
-  readonly way: Way
+  readonly way: Transport
   /** Elapsed time and CPU time per call, in microseconds. */
   readonly time: number[]
   readonly cpu: number[]
@@ -33,46 +33,55 @@ interface Cell {
  * Returns the transports to measure. Events are measured one at a time, and not over plain JSON,
  * which has no watch.
  */
-function waysOf(operation: Cell['operation'], outstanding: Cell['outstanding']): Way[] {
-  const ways = Object.keys(WAYS) as Way[]
-  if (operation !== 'event') return ways
-  return outstanding === 1 ? ways.filter((way) => way !== 'json') : []
+function transportsFor(
+  operation: Cell['operation'],
+  outstanding: Cell['outstanding'],
+): Transport[] {
+  const transports = Object.keys(TRANSPORTS) as Transport[]
+  if (operation !== 'event') return transports
+  return outstanding === 1 ? transports.filter((transport) => transport !== 'json') : []
 }
 
-export async function client(options: Options, say: (text: string) => void): Promise<Found> {
+export async function client(options: Options, log: (text: string) => void): Promise<Found> {
   const app = await startApp()
   const cells: Cell[] = (['get', 'put', 'event'] as const).flatMap((operation) =>
     ([1, 64] as const).flatMap((outstanding) =>
-      waysOf(operation, outstanding).map((way) => ({
+      transportsFor(operation, outstanding).map((transport) => ({
         operation,
         outstanding,
-        way,
+        way: transport,
         time: [],
         cpu: [],
       })),
     ),
   )
-  const measure = async ({ operation, outstanding, way, time, cpu }: Cell): Promise<void> => {
+  const measure = async ({
+    operation,
+    outstanding,
+    way: transport,
+    time,
+    cpu,
+  }: Cell): Promise<void> => {
     const count = COUNTS[outstanding]
-    const [began, before] = [performance.now(), cpuSeconds(app.pids)]
-    await app.fetch({ way, operation, outstanding, count })
-    time.push(((performance.now() - began) * 1000) / count)
+    const [startedAt, before] = [performance.now(), cpuSeconds(app.pids)]
+    await app.fetch({ way: transport, operation, outstanding, count })
+    time.push(((performance.now() - startedAt) * 1000) / count)
     cpu.push(((cpuSeconds(app.pids) - before) * 1e6) / count)
   }
   try {
     for (const cell of cells) await measure({ ...cell, time: [], cpu: [] })
     for (let round = 0; round < options.rounds; round++) {
-      say(`client: round ${round + 1} of ${options.rounds}`)
+      log(`client: round ${round + 1} of ${options.rounds}`)
       for (const cell of round % 2 === 0 ? cells : cells.toReversed()) await measure(cell)
     }
   } finally {
     await app.stop()
   }
-  const plain = ({ operation, outstanding }: Cell): Cell | undefined =>
+  const baseline = ({ operation, outstanding }: Cell): Cell | undefined =>
     cells.find(
       (c) => c.way === 'json' && c.operation === operation && c.outstanding === outstanding,
     )
-  const share = (cell: Cell): number => ratios(cell.cpu, plain(cell)?.cpu ?? []).median
+  const cpuRatio = (cell: Cell): number => ratios(cell.cpu, baseline(cell)?.cpu ?? []).median
   return {
     name: 'client',
     tables: [
@@ -82,10 +91,10 @@ export async function client(options: Options, say: (text: string) => void): Pro
         rows: cells.map((cell) => [
           cell.operation,
           String(cell.outstanding),
-          WAYS[cell.way],
+          TRANSPORTS[cell.way],
           number(spread(cell.time).median),
           number(spread(cell.cpu).median),
-          plain(cell) === undefined ? '' : number(share(cell)),
+          baseline(cell) === undefined ? '' : number(cpuRatio(cell)),
         ]),
       },
     ],
@@ -93,7 +102,7 @@ export async function client(options: Options, say: (text: string) => void): Pro
       .filter((cell) => cell.way === 'binding' && cell.outstanding === 64)
       .map((cell) => ({
         what: `${cell.operation} over a binding: CPU time ÷ JSON`,
-        value: share(cell),
+        value: cpuRatio(cell),
         wanted: 0.5,
         atLeast: false,
       })),

@@ -18,9 +18,9 @@ import { fill } from './size.ts'
 
 const SETTLE_MS = 1000
 /** The delay before a failed put is retried. */
-const AGAIN_MS = 20
+const RETRY_MS = 20
 
-interface Measured {
+interface TargetSamples {
   readonly name: string
   readonly target: Target
   /** Returns the leader's port. */
@@ -36,19 +36,19 @@ interface Measured {
 
 export async function deletion(
   { rounds, before, sizes: [, keys] }: Options,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<Found> {
   const etcd = findEtcd()
-  const all: Measured[] = []
-  const add = (target: Target, port: Measured['port']): void => {
-    all.push({ name: target.name, target, port, deletions: [], puts: [], cpu: [] })
+  const results: TargetSamples[] = []
+  const add = (target: Target, port: TargetSamples['port']): void => {
+    results.push({ name: target.name, target, port, deletions: [], puts: [], cpu: [] })
   }
   try {
     for (const root of [undefined, ...(before === null ? [] : [resolve(before)])]) {
       const name = root === undefined ? 'quorate' : 'before'
       const at = root === undefined ? {} : { root }
       const cluster = await startCluster({ name, members: 3, separate: true, ...at })
-      add(cluster, () => leaderOf(cluster))
+      add(cluster, () => findLeaderPort(cluster))
       await awaitLeader(cluster)
     }
     if (etcd !== null) {
@@ -56,22 +56,24 @@ export async function deletion(
       add(target, async () => target.ports[0] ?? 0)
     }
     for (let round = 0; round < rounds; round++) {
-      for (const one of all) {
-        say(`deletion: round ${round + 1} of ${rounds}, ${one.name}`)
-        await measure(one, keys)
+      for (const samples of results) {
+        log(`deletion: round ${round + 1} of ${rounds}, ${samples.name}`)
+        await measure(samples, keys)
       }
     }
   } finally {
-    for (const { target } of all.reverse()) await target.stop()
+    for (const { target } of results.reverse()) await target.stop()
   }
-  const [ours, theirs] = ['quorate', 'etcd'].map((name) => all.find((one) => one.name === name))
+  const [ours, theirs] = ['quorate', 'etcd'].map((name) =>
+    results.find((samples) => samples.name === name),
+  )
   return {
     name: 'deletion',
     tables: [
       {
         title: `Deleting ${number(keys)} keys, one process per member (${rounds} rounds)`,
         head: ['', 'ms', 'slowest concurrent put (ms)', 'total CPU µs per key'],
-        rows: all.map(({ name, deletions, puts, cpu }) => [
+        rows: results.map(({ name, deletions, puts, cpu }) => [
           name,
           ...[deletions, puts, cpu].map((values) => spreadText(spread(values))),
         ]),
@@ -85,7 +87,7 @@ export async function deletion(
         atLeast: false,
       },
     ],
-    data: all.map(({ target: _target, port: _port, ...figures }) => figures),
+    data: results.map(({ target: _target, port: _port, ...figures }) => figures),
     failures: [],
   }
 }
@@ -96,7 +98,7 @@ interface Status {
 }
 
 /** Returns the port of the leader. */
-async function leaderOf(cluster: Cluster): Promise<number> {
+async function findLeaderPort(cluster: Cluster): Promise<number> {
   const file = readFileSync(join(cluster.dir, 'members.json'), 'utf8')
   for (const { url } of JSON.parse(file) as readonly { readonly url: string }[]) {
     const port = Number(new URL(url).port)
@@ -106,42 +108,42 @@ async function leaderOf(cluster: Cluster): Promise<number> {
   throw new Error('the cluster has no leader')
 }
 
-async function measure(one: Measured, keys: number): Promise<void> {
-  const { target } = one
+async function measure(samples: TargetSamples, keys: number): Promise<void> {
+  const { target } = samples
   await fill(target, keys)
-  const port = await one.port()
-  await put(port)
-  const used = cpuSeconds(target.pids())
-  const began = performance.now()
-  let over = false
-  const all = { key: key(0), range_end: btoa('key0') }
-  const deleted = call(port, '/v3/kv/deleterange', all)
+  const port = await samples.port()
+  await timePut(port)
+  const cpuBefore = cpuSeconds(target.pids())
+  const startedAt = performance.now()
+  let done = false
+  const allKeys = { key: key(0), range_end: btoa('key0') }
+  const deleted = call(port, '/v3/kv/deleterange', allKeys)
     // On a very large delete, etcd reports a timeout after 7 s but continues deleting.
     .catch(() => {})
     .finally(() => {
-      one.deletions.push(performance.now() - began)
-      over = true
+      samples.deletions.push(performance.now() - startedAt)
+      done = true
     })
   let slowest = 0
-  while (!over) slowest = Math.max(slowest, await put(port))
+  while (!done) slowest = Math.max(slowest, await timePut(port))
   await deleted
-  one.puts.push(Math.max(slowest, await put(port)))
+  samples.puts.push(Math.max(slowest, await timePut(port)))
   const { count = '0', header } = await call<{ count?: string; header: { revision: string } }>(
     port,
     '/v3/kv/range',
-    { ...all, count_only: true },
+    { ...allKeys, count_only: true },
   )
   if (count !== '0')
-    throw new Error(`${one.name}: ${count} of ${keys} keys remain after the delete`)
+    throw new Error(`${samples.name}: ${count} of ${keys} keys remain after the delete`)
   // Give the followers time to apply the delete.
   await sleep(SETTLE_MS)
-  one.cpu.push(((cpuSeconds(target.pids()) - used) / keys) * 1e6)
+  samples.cpu.push(((cpuSeconds(target.pids()) - cpuBefore) / keys) * 1e6)
   // Compact, so that every round starts from the same state.
   await call(port, '/v3/kv/compaction', { revision: header.revision, physical: true })
 }
 
 /** Retries a put until it succeeds, and returns the total time in milliseconds. */
-async function put(port: number): Promise<number> {
+async function timePut(port: number): Promise<number> {
   const sent = performance.now()
   const body = { key: btoa('beside'), value: value() }
   while (
@@ -150,6 +152,6 @@ async function put(port: number): Promise<number> {
       () => false,
     ))
   )
-    await sleep(AGAIN_MS)
+    await sleep(RETRY_MS)
   return performance.now() - sent
 }

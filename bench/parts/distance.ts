@@ -27,26 +27,26 @@ const CLUSTERS = [
  * A region with no member. It is missing from the RTT file, so callers in it reach every member
  * without delay.
  */
-const NOWHERE = 'afr'
+const CLIENT_REGION = 'afr'
 const CALLS = 10
 const SETTLE_MS = 1500
 /** Enough time for all members to go to sleep and for workerd to evict them. */
 const ASLEEP_MS = 14_000
-const PATIENCE_MS = 30_000
+const TIMEOUT_MS = 30_000
 const KEY = btoa('distance')
 const VALUE = btoa('x'.repeat(100))
 
 /** Makes one call at the member with index `at` and returns its latency in milliseconds. */
-type Measure = (side: Side, at: number) => Promise<number>
+type Measure = (subject: Subject, at: number) => Promise<number>
 
 /** A cluster under test, with one connection to each member. */
-interface Side {
+interface Subject {
   readonly target: Target
   readonly members: readonly number[]
   readonly connections: readonly Connection[]
 }
 
-interface Way {
+interface ExpectedLatency {
   readonly name: string
   readonly ms: number
 }
@@ -58,9 +58,9 @@ interface Kind {
    * Returns the expected worst-case latency, given the round trip `r` from the member to the leader
    * and the round trip `q` from the leader to a quorum.
    */
-  readonly way: (r: number, q: number, voters: number) => Way
+  readonly expected: (r: number, q: number, voters: number) => ExpectedLatency
   /** True if etcd has no equivalent call. */
-  readonly oursAlone?: boolean
+  readonly quorateOnly?: boolean
   /** Overrides the number of calls per round, for slow calls. */
   readonly calls?: number
 }
@@ -69,74 +69,76 @@ interface Cell {
   readonly regions: readonly string[]
   readonly what: string
   readonly region: string
-  readonly way: Way
+  readonly way: ExpectedLatency
   /** Latencies in milliseconds, keyed by target name. */
   readonly ms: Map<string, number[]>
 }
 
-const isLeaders = (r: number) => r === 0
+const isLeaderRegion = (r: number) => r === 0
 
 /** With five voters, the leader and the receiving follower are not a quorum, which adds Q. */
-function roundTrip(r: number, q: number, voters: number): Way {
-  if (isLeaders(r)) return { name: 'Q', ms: q }
+function roundTrip(r: number, q: number, voters: number): ExpectedLatency {
+  if (isLeaderRegion(r)) return { name: 'Q', ms: q }
   return voters > 3 ? { name: 'R + Q', ms: r + q } : { name: 'R', ms: r }
 }
 
 /** With three voters, a follower learns of a commit before the leader does. */
-function heardAfter(r: number, q: number, voters: number): Way {
-  if (isLeaders(r)) return { name: 'Q', ms: q }
-  const way = { name: 'R/2', ms: r / 2 }
-  return voters > 3 ? both({ name: 'Q', ms: q }, way) : way
+function eventLatency(r: number, q: number, voters: number): ExpectedLatency {
+  if (isLeaderRegion(r)) return { name: 'Q', ms: q }
+  const expected = { name: 'R/2', ms: r / 2 }
+  return voters > 3 ? addLatencies({ name: 'Q', ms: q }, expected) : expected
 }
 
-function both(a: Way, b: Way): Way {
+function addLatencies(a: ExpectedLatency, b: ExpectedLatency): ExpectedLatency {
   return { name: `${a.name} + ${b.name}`, ms: a.ms + b.ms }
 }
 
 const KINDS: readonly Kind[] = [
   {
     what: 'put',
-    measure: (side, at) => asked(side, at, '/v3/kv/put', { key: KEY, value: VALUE }),
-    way: roundTrip,
+    measure: (subject, at) => timeCall(subject, at, '/v3/kv/put', { key: KEY, value: VALUE }),
+    expected: roundTrip,
   },
   {
     what: 'linearizable get',
-    measure: (side, at) => asked(side, at, '/v3/kv/range', { key: KEY }),
-    way: roundTrip,
+    measure: (subject, at) => timeCall(subject, at, '/v3/kv/range', { key: KEY }),
+    expected: roundTrip,
   },
   {
     what: 'serializable get',
-    measure: (side, at) => asked(side, at, '/v3/kv/range', { key: KEY, serializable: true }),
-    way: () => ({ name: '0', ms: 0 }),
+    measure: (subject, at) =>
+      timeCall(subject, at, '/v3/kv/range', { key: KEY, serializable: true }),
+    expected: () => ({ name: '0', ms: 0 }),
   },
   {
     what: 'read-your-writes get (Quorate-Min-Revision)',
     measure: readOwnWrite,
-    way: () => ({ name: '0', ms: 0 }),
-    oursAlone: true,
+    expected: () => ({ name: '0', ms: 0 }),
+    quorateOnly: true,
   },
   {
     what: "watch event for a put in the leader's region",
-    measure: heard,
-    way: heardAfter,
+    measure: timeWatchEvent,
+    expected: eventLatency,
   },
   {
     what: "lock handoff from the leader's region",
-    measure: handedOver,
+    measure: timeLockHandoff,
     calls: 2,
-    way: (r, q, voters) => both(heardAfter(r, q, voters), roundTrip(r, q, voters)),
+    expected: (r, q, voters) => addLatencies(eventLatency(r, q, voters), roundTrip(r, q, voters)),
   },
 ]
 
-export async function distance(options: Options, say: (text: string) => void): Promise<Found> {
+export async function distance(options: Options, log: (text: string) => void): Promise<Found> {
   const etcd = findEtcd()
   const cells: Cell[] = []
   for (const regions of CLUSTERS) {
     const ms = distancesOf(regions)
-    const sides: Side[] = []
+    const subjects: Subject[] = []
     try {
-      sides.push(await sideOf(await startQuorate(regions, ms)))
-      if (etcd !== null) sides.push(await sideOf(await startFarEtcd(etcd.binary, regions, ms)))
+      subjects.push(await prepareSubject(await startQuorate(regions, ms)))
+      if (etcd !== null)
+        subjects.push(await prepareSubject(await startEtcdWithLatency(etcd.binary, regions, ms)))
       const quorum = quorumMs(regions, ms)
       for (const kind of KINDS)
         for (const [at, region] of regions.entries())
@@ -144,27 +146,27 @@ export async function distance(options: Options, say: (text: string) => void): P
             regions,
             what: kind.what,
             region,
-            way: kind.way(2 * ms(0, at), quorum, regions.length),
-            ms: new Map(sides.map(({ target }) => [target.name, []])),
+            way: kind.expected(2 * ms(0, at), quorum, regions.length),
+            ms: new Map(subjects.map(({ target }) => [target.name, []])),
           })
       for (let round = 0; round < options.rounds; round++) {
         for (const kind of KINDS) {
-          say(`distance: ${regions.length} voters, round ${round + 1}, ${kind.what}`)
+          log(`distance: ${regions.length} voters, round ${round + 1}, ${kind.what}`)
           for (const [at, region] of regions.entries())
-            for (const side of sides) {
-              if (kind.oursAlone === true && side !== sides[0]) continue
+            for (const subject of subjects) {
+              if (kind.quorateOnly === true && subject !== subjects[0]) continue
               const times = cells
                 .find((c) => c.regions === regions && c.what === kind.what && c.region === region)
-                ?.ms.get(side.target.name)
+                ?.ms.get(subject.target.name)
               for (let n = 0; n < (kind.calls ?? CALLS); n++)
-                times?.push(await kind.measure(side, at))
+                times?.push(await kind.measure(subject, at))
             }
         }
       }
-      if (regions === CLUSTERS[0] && sides[0] !== undefined)
-        cells.push(...(await afterSleep(sides[0], regions, ms, say)))
+      if (regions === CLUSTERS[0] && subjects[0] !== undefined)
+        cells.push(...(await measureAfterSleep(subjects[0], regions, ms, log)))
     } finally {
-      for (const { target, connections } of sides.reverse()) {
+      for (const { target, connections } of subjects.reverse()) {
         for (const connection of connections) connection.close()
         await target.stop()
       }
@@ -204,7 +206,7 @@ async function startQuorate(regions: readonly string[], ms: OneWay): Promise<Tar
       Object.fromEntries(regions.slice(a + 1).map((to, b) => [to, 2 * ms(a, a + 1 + b)])),
     ]),
   )
-  writeFileSync(file, JSON.stringify({ caller: NOWHERE, rtt }))
+  writeFileSync(file, JSON.stringify({ caller: CLIENT_REGION, rtt }))
   const cluster = await startCluster({
     name: 'quorate',
     members: regions.length,
@@ -214,16 +216,16 @@ async function startQuorate(regions: readonly string[], ms: OneWay): Promise<Tar
   return { ...cluster, ports: regions.map((_, i) => cluster.port + 2 + i) }
 }
 
-async function startFarEtcd(
+async function startEtcdWithLatency(
   binary: string,
   regions: readonly string[],
   ms: OneWay,
 ): Promise<Target> {
   const etcd: Etcd = await startEtcd(binary, { members: regions.length, far: true })
   const ids = await Promise.all(etcd.clients.map(idOf))
-  await lead(etcd.clients)
-  const places = new Map(ids.map((id, i) => [BigInt(id).toString(16), i]))
-  etcd.far?.separate((from, to) => ms(places.get(from) ?? to, to))
+  await moveLeaderToFirst(etcd.clients)
+  const indexes = new Map(ids.map((id, i) => [BigInt(id).toString(16), i]))
+  etcd.far?.setLatency((from, to) => ms(indexes.get(from) ?? to, to))
   return { ...etcd, ports: etcd.clients }
 }
 
@@ -237,8 +239,8 @@ async function idOf(port: number): Promise<string> {
 }
 
 /** Transfers leadership to the first member. */
-async function lead(members: readonly number[]): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS
+async function moveLeaderToFirst(members: readonly number[]): Promise<void> {
+  const deadline = Date.now() + TIMEOUT_MS
   const first = members[0] ?? 0
   const own = await idOf(first)
   for (;;) {
@@ -252,8 +254,8 @@ async function lead(members: readonly number[]): Promise<void> {
   }
 }
 
-async function sideOf(target: Target): Promise<Side> {
-  await lead(target.ports)
+async function prepareSubject(target: Target): Promise<Subject> {
+  await moveLeaderToFirst(target.ports)
   const connections = await Promise.all(target.ports.map((port) => Connection.open(port)))
   await sleep(SETTLE_MS)
   return { target, members: target.ports, connections }
@@ -261,81 +263,81 @@ async function sideOf(target: Target): Promise<Side> {
 
 // ---- calls ----
 
-async function asked(side: Side, at: number, path: string, body: object): Promise<number> {
-  const began = performance.now()
-  await ask(side, at, path, body)
-  return performance.now() - began
+async function timeCall(subject: Subject, at: number, path: string, body: object): Promise<number> {
+  const startedAt = performance.now()
+  await callMember(subject, at, path, body)
+  return performance.now() - startedAt
 }
 
-async function ask<T>(side: Side, at: number, path: string, body: object): Promise<T> {
-  const connection = side.connections[at]
+async function callMember<T>(subject: Subject, at: number, path: string, body: object): Promise<T> {
+  const connection = subject.connections[at]
   if (connection === undefined) throw new Error(`no member at index ${at}`)
-  const response = await connection.ask(post(side.members[at] ?? 0, path, JSON.stringify(body)))
+  const response = await connection.send(post(subject.members[at] ?? 0, path, JSON.stringify(body)))
   if (response.status !== 200) throw new Error(`${path}: ${response.status} ${response.body}`)
   return JSON.parse(response.body.toString()) as T
 }
 
-async function readOwnWrite(side: Side, at: number): Promise<number> {
-  const { header } = await ask<{ header: { revision: string } }>(side, at, '/v3/kv/put', {
+async function readOwnWrite(subject: Subject, at: number): Promise<number> {
+  const { header } = await callMember<{ header: { revision: string } }>(subject, at, '/v3/kv/put', {
     key: KEY,
     value: VALUE,
   })
-  const port = side.members[at] ?? 0
+  const port = subject.members[at] ?? 0
   const plain = post(port, '/v3/kv/range', JSON.stringify({ key: KEY })).toString()
-  const named = plain.replace('\r\n', `\r\nQuorate-Min-Revision: ${header.revision}\r\n`)
-  const began = performance.now()
-  await side.connections[at]?.ask(Buffer.from(named))
-  return performance.now() - began
+  const withMinRevision = plain.replace('\r\n', `\r\nQuorate-Min-Revision: ${header.revision}\r\n`)
+  const startedAt = performance.now()
+  await subject.connections[at]?.send(Buffer.from(withMinRevision))
+  return performance.now() - startedAt
 }
 
-async function heard(side: Side, at: number): Promise<number> {
+async function timeWatchEvent(subject: Subject, at: number): Promise<number> {
   const key = btoa(`distance/${at}`)
   let socket: RawSocket | null = null
   try {
     let event = (_: number): void => {}
-    const comes = new Promise<number>((resolve) => (event = resolve))
+    const received = new Promise<number>((resolve) => (event = resolve))
     await new Promise<void>((resolve, reject) => {
-      socket = new RawSocket(side.members[at] ?? 0, '/v3/watch', {
+      socket = new RawSocket(subject.members[at] ?? 0, '/v3/watch', {
         open: () => socket?.send(JSON.stringify({ create_request: { key } })),
         message: (text) => (text.includes('"created":true') ? resolve() : event(performance.now())),
         close: () => reject(new Error('the watch closed unexpectedly')),
       })
     })
-    const began = performance.now()
-    await ask(side, 0, '/v3/kv/put', { key, value: VALUE })
-    return (await comes) - began
+    const startedAt = performance.now()
+    await callMember(subject, 0, '/v3/kv/put', { key, value: VALUE })
+    return (await received) - startedAt
   } finally {
     ;(socket as RawSocket | null)?.close()
   }
 }
 
-async function handedOver(side: Side, at: number): Promise<number> {
+async function timeLockHandoff(subject: Subject, at: number): Promise<number> {
   const name = btoa('distance-lock')
   const grant = async (member: number) =>
-    (await ask<{ ID: string }>(side, member, '/v3/lease/grant', { TTL: 60 })).ID
+    (await callMember<{ ID: string }>(subject, member, '/v3/lease/grant', { TTL: 60 })).ID
   const [ours, theirs] = [await grant(0), await grant(at)]
   const lock = (lease: string) => ({ name, lease })
-  const { key } = await ask<{ key: string }>(side, 0, '/v3/lock/lock', lock(ours))
+  const { key } = await callMember<{ key: string }>(subject, 0, '/v3/lock/lock', lock(ours))
   // Use a new connection. In the leader's region, the unlock would otherwise queue behind this
   // call.
-  const next = call<{ key: string }>(side.members[at] ?? 0, '/v3/lock/lock', lock(theirs))
+  const next = call<{ key: string }>(subject.members[at] ?? 0, '/v3/lock/lock', lock(theirs))
   await sleep(SETTLE_MS / 2)
-  const began = performance.now()
-  const letGo = ask(side, 0, '/v3/lock/unlock', { key })
+  const startedAt = performance.now()
+  const unlock = callMember(subject, 0, '/v3/lock/unlock', { key })
   const held = await next
-  const ms = performance.now() - began
-  await letGo
-  await ask(side, at, '/v3/lock/unlock', { key: held.key })
-  for (const ID of [ours, theirs]) await ask(side, 0, '/v3/lease/revoke', { ID })
+  const ms = performance.now() - startedAt
+  await unlock
+  await callMember(subject, at, '/v3/lock/unlock', { key: held.key })
+  for (const ID of [ours, theirs]) await callMember(subject, 0, '/v3/lease/revoke', { ID })
   return ms
 }
 
 /** Measures the first call to a sleeping cluster whose members have been evicted. */
-async function afterSleep(
-  side: Side,
+async function measureAfterSleep(
+  subject: Subject,
   regions: readonly string[],
   ms: OneWay,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<Cell[]> {
   const cells: Cell[] = []
   const calls = [
@@ -344,13 +346,13 @@ async function afterSleep(
   ] as const
   for (const [what, path, body] of calls) {
     for (const [at, region] of regions.entries()) {
-      say(`distance: first ${what} after sleep, from ${region}`)
+      log(`distance: first ${what} after sleep, from ${region}`)
       await sleep(ASLEEP_MS)
-      const way = wayAfterSleep(what, 2 * ms(0, at), quorumMs(regions, ms))
-      const began = performance.now()
-      await call(side.members[at] ?? 0, path, body)
-      const times = new Map([[side.target.name, [performance.now() - began]]])
-      cells.push({ regions, what: `first ${what} after sleep`, region, way, ms: times })
+      const expected = latencyAfterSleep(what, 2 * ms(0, at), quorumMs(regions, ms))
+      const startedAt = performance.now()
+      await call(subject.members[at] ?? 0, path, body)
+      const times = new Map([[subject.target.name, [performance.now() - startedAt]]])
+      cells.push({ regions, what: `first ${what} after sleep`, region, way: expected, ms: times })
     }
   }
   return cells
@@ -360,8 +362,8 @@ async function afterSleep(
  * Returns the expected latency after sleep. The election confirms the leader's own reads, and a
  * follower sends its pending request along with its vote.
  */
-function wayAfterSleep(what: string, r: number, q: number): Way {
-  if (!isLeaders(r)) return r < q ? { name: 'R + Q', ms: r + q } : { name: '2 R', ms: 2 * r }
+function latencyAfterSleep(what: string, r: number, q: number): ExpectedLatency {
+  if (!isLeaderRegion(r)) return r < q ? { name: 'R + Q', ms: r + q } : { name: '2 R', ms: 2 * r }
   return what === 'put' ? { name: '2 Q', ms: 2 * q } : { name: 'Q', ms: q }
 }
 
@@ -396,16 +398,16 @@ function table(regions: readonly string[], all: readonly Cell[], version: string
 
 /** Checks each target against the worst region, because every region must meet it. */
 function verdicts(cells: readonly Cell[]): Verdict[] {
-  const worst = (ratio: (cell: Cell) => number, which: (cell: Cell) => boolean) =>
-    Math.max(...cells.filter(which).map(ratio))
+  const worst = (ratio: (cell: Cell) => number, filter: (cell: Cell) => boolean) =>
+    Math.max(...cells.filter(filter).map(ratio))
   const median = (cell: Cell) => at(cell, 'quorate', 0.5)
-  const ofThree = (cell: Cell) => cell.regions === CLUSTERS[0]
+  const hasThreeVoters = (cell: Cell) => cell.regions === CLUSTERS[0]
   return [
     ...KINDS.slice(0, 2).map(({ what }) => ({
       what: `${what} at a follower, three voters: latency ÷ R`,
       value: worst(
         (cell) => median(cell) / cell.way.ms,
-        (cell) => ofThree(cell) && cell.what === what && cell.way.name === 'R',
+        (cell) => hasThreeVoters(cell) && cell.what === what && cell.way.name === 'R',
       ),
       wanted: 1.2,
       atLeast: false,

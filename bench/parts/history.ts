@@ -3,7 +3,7 @@
  * at old revisions of a key that was put once, and of one that was put very often.
  */
 import { call, post } from '../http.ts'
-import { expect, type Load, run } from '../load.ts'
+import { expect, type Load, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
 import { type Found, number, type Table, type Verdict } from '../report.ts'
@@ -40,7 +40,11 @@ export async function history(options: Options, say: (text: string) => void): Pr
   const load = async (target: Target, what: string | null, one: Omit<Load, 'ports'>) => {
     say(`history: ${what ?? 'puts between'}, ${target.name}`)
     const used = cpuSeconds(target.pids())
-    const { answered, errors, complaints } = await run({ ports: target.ports, ...one })
+    const {
+      completed: answered,
+      errors,
+      errorMessages: complaints,
+    } = await runLoad({ ports: target.ports, ...one })
     const cpu = ((cpuSeconds(target.pids()) - used) / answered) * 1e6
     if (what !== null) costs.push({ what, target: target.name, cpu })
     if (errors > 0)

@@ -8,8 +8,8 @@ import Long from 'long'
 import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import { SessionClient } from '../../test/harness/session-client.ts'
 import { etcd as messages } from '../../test/proto/generated/etcd.js'
-import { call, get, once, post } from '../http.ts'
-import { expect, run } from '../load.ts'
+import { call, get, post, sendOnce } from '../http.ts'
+import { expect, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
 import { type Found, number, spreadText, type Table, type Verdict } from '../report.ts'
@@ -81,11 +81,14 @@ export async function keepalive(options: Options, say: (text: string) => void): 
           const measure = { POST: byPost, WebSocket: bySocket, session: bySession }[way]
           const take = async (): Promise<number> => {
             const used = cpuSeconds(target.pids())
-            const { rate, p50, p99, errors, answered, complaints } = await measure(
-              target,
-              ids,
-              options.seconds,
-            )
+            const {
+              rate,
+              p50,
+              p99,
+              errors,
+              completed: answered,
+              errorMessages: complaints,
+            } = await measure(target, ids, options.seconds)
             cell.cpu.push(((cpuSeconds(target.pids()) - used) / answered) * 1e6)
             if (errors > 0)
               failures.push(
@@ -127,7 +130,7 @@ async function grants(
 ): Promise<undefined> {
   const requests = [post(cluster.port, '/v3/lease/grant', JSON.stringify({ TTL }))]
   const work = () => ({ requests, check: expect('"ID"') })
-  const { errors, complaints } = await run({
+  const { errors, errorMessages: complaints } = await runLoad({
     ports: cluster.ports,
     connections,
     count: GRANTS,
@@ -138,11 +141,11 @@ async function grants(
 
 interface Load {
   readonly rate: number
-  readonly answered: number
+  readonly completed: number
   readonly p50: number
   readonly p99: number
   readonly errors: number
-  readonly complaints: readonly string[]
+  readonly errorMessages: readonly string[]
 }
 
 function byPost(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
@@ -150,7 +153,7 @@ function byPost(target: Target, ids: readonly string[], seconds: number): Promis
     requests: ids.map((ID) => post(port, PATH, JSON.stringify({ ID }))),
     check: expect(`"TTL":"${TTL}"`),
   })
-  return run({
+  return runLoad({
     ports: target.ports,
     connections: CONNECTIONS,
     seconds,
@@ -186,11 +189,11 @@ class Responses {
     const sorted = Float64Array.from(this.#latencies).sort()
     return {
       rate: this.#measured / this.#seconds,
-      answered: this.#answered,
+      completed: this.#answered,
       p50: quantile(sorted, 0.5),
       p99: quantile(sorted, 0.99),
       errors: this.complaints.length,
-      complaints: this.complaints.slice(0, 5),
+      errorMessages: this.complaints.slice(0, 5),
     }
   }
 }
@@ -309,7 +312,7 @@ async function costOf(
 async function counted({ port }: Cluster): Promise<Counted[]> {
   return Promise.all(
     ['m1', 'm2', 'm3'].map(async (member) => {
-      const { status, body } = await once(port, get(port, `/members/${member}/metrics`))
+      const { status, body } = await sendOnce(port, get(port, `/members/${member}/metrics`))
       const text = body.toString()
       const boot = /boot="([0-9a-f]+)"/.exec(text)?.[1]
       const written = /^quorate_rows_written_total (\d+)/m.exec(text)?.[1]

@@ -267,7 +267,7 @@ class Load {
       try {
         connection ??= await Connection.open(this.#port)
         const body = JSON.stringify({ key: btoa(keyOf(i)), value: VALUE })
-        const { status, body: response } = await connection.ask(
+        const { status, body: response } = await connection.send(
           post(this.#port, '/v3/kv/put', body),
         )
         if (status !== 200) continue

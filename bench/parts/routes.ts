@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path'
 import { build } from '../../test/etcd/build.ts'
-import { run as runLoad } from '../load.ts'
+import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
 import { type Found, number, spreadText } from '../report.ts'
@@ -88,6 +88,6 @@ async function load(route: Route, operation: Operation, { ports }: Target): Prom
   // A get needs a key that exists, so the puts cover every key.
   const work = (port: number) =>
     operation === 'put' ? putsOfEach(port, KEYS) : gets(port, KEYS, false)
-  const { answered } = await runLoad({ ports, connections: CLIENTS, count: CALLS, work })
+  const { completed: answered } = await runLoad({ ports, connections: CLIENTS, count: CALLS, work })
   if (answered !== CALLS) throw new Error(`${route}: only ${answered} calls succeeded`)
 }

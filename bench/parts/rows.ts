@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { REQUEST_WINDOW_ENTRIES } from '../../src/limits.ts'
-import { call, get, once } from '../http.ts'
-import { run } from '../load.ts'
+import { call, get, sendOnce } from '../http.ts'
+import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { count, type Found, number, type Table, type Verdict } from '../report.ts'
 import { puts } from '../requests.ts'
@@ -65,7 +65,7 @@ async function measure(connections: number, n: number, failures: string[]): Prom
       count: n,
       work: (port: number) => puts(port, keys, n),
     }
-    const { answered, errors, complaints } = await run(load)
+    const { completed: answered, errors, errorMessages: complaints } = await runLoad(load)
     if (errors > 0) failures.push(`rows: ${errors} wrong answers, first: ${complaints.join(' | ')}`)
     const after = await settled(cluster)
     const { header } = await call<{ header: { revision: string } }>(cluster.port, '/v3/kv/range', {
@@ -101,7 +101,7 @@ async function settled(cluster: Cluster): Promise<Counted[]> {
 }
 
 async function ask(cluster: Cluster): Promise<Counted[]> {
-  const { status, body } = await once(cluster.port, get(cluster.port, '/bench/rows'))
+  const { status, body } = await sendOnce(cluster.port, get(cluster.port, '/bench/rows'))
   if (status !== 200) throw new Error(`/bench/rows answered ${status}: ${body}`)
   return JSON.parse(body.toString()) as Counted[]
 }

@@ -8,7 +8,7 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { temporaryDir } from '../cleanup.ts'
-import { Connection, call, get, once, post } from '../http.ts'
+import { Connection, call, get, post, sendOnce } from '../http.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds, residentMiB } from '../processes.ts'
 import { count, type Found, number, type Table } from '../report.ts'
@@ -106,7 +106,10 @@ function steps(keys: number, dir: string): Step[] {
       name: 'restore of it, until a get is answered',
       elsewhere: true,
       run: async (cluster) => {
-        const { body } = await once(cluster.port, get(cluster.port, '/clusters/default/backups'))
+        const { body } = await sendOnce(
+          cluster.port,
+          get(cluster.port, '/clusters/default/backups'),
+        )
         const { backups } = JSON.parse(body.toString()) as { backups: string[] }
         const from = encodeURIComponent(backups.at(-1) ?? '')
         await ask(cluster, `/clusters/again/restore?from=${from}`, {})
@@ -186,7 +189,7 @@ async function measure(cluster: Cluster, step: Step): Promise<Measured> {
 
 /** Rows that the first member of the cluster has read and written in this life. */
 async function rowsOf({ port }: Cluster): Promise<{ read: number; written: number }> {
-  const text = (await once(port, get(port, '/metrics'))).body.toString()
+  const text = (await sendOnce(port, get(port, '/metrics'))).body.toString()
   const of = (name: string) =>
     Number(new RegExp(`^${name}(?:\\{[^}]*\\})? (\\S+)`, 'm').exec(text)?.[1])
   return { read: of('quorate_rows_read_total'), written: of('quorate_rows_written_total') }
@@ -210,7 +213,7 @@ async function restart(cluster: Cluster, keys: number, serializable: boolean): P
   cluster.killMembers()
   const [request] = gets(cluster.port, keys, serializable).requests
   while (request !== undefined) {
-    const response = await once(cluster.port, request).catch(() => null)
+    const response = await sendOnce(cluster.port, request).catch(() => null)
     if (response?.status === 200) return undefined
     await sleep(2)
   }
@@ -223,7 +226,7 @@ async function getSome({ port }: Cluster, keys: number): Promise<string> {
   const times: number[] = []
   for (const request of requests.slice(0, GETS)) {
     const sent = performance.now()
-    const complaint = check(await connection.ask(request))
+    const complaint = check(await connection.send(request))
     times.push(performance.now() - sent)
     if (complaint !== null) throw new Error(complaint)
   }
@@ -246,7 +249,7 @@ async function walk({ port }: Cluster): Promise<string> {
   for (let from = ALL.key; ; ) {
     const ask = { key: from, range_end: ALL.range_end, limit: String(PAGE), revision }
     const sent = performance.now()
-    const { body } = await connection.ask(post(port, '/v3/kv/range', JSON.stringify(ask)))
+    const { body } = await connection.send(post(port, '/v3/kv/range', JSON.stringify(ask)))
     times.push(performance.now() - sent)
     const { header, kvs = [], more } = JSON.parse(body.toString()) as Page
     if (revision === '0') revision = header.revision

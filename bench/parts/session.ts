@@ -2,7 +2,7 @@
  * Gets and puts on one session, as many outstanding as there are connections by HTTP beside it, and
  * against etcd's JSON gateway: how many a second, and what each costs in processor time.
  */
-import { run } from '../load.ts'
+import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
 import { type Found, number, spreadText, type Table } from '../report.ts'
@@ -51,13 +51,18 @@ export async function session(options: Options, say: (text: string) => void): Pr
       return runSession({ ...load, port: ports[0] ?? 0, rampSeconds: RAMP_SECONDS })
     const work = (port: number) =>
       operation === 'put' ? puts(port, KEYS) : gets(port, KEYS, false)
-    return run({ ports, connections: OUTSTANDING, seconds, rampSeconds: RAMP_SECONDS, work })
+    return runLoad({ ports, connections: OUTSTANDING, seconds, rampSeconds: RAMP_SECONDS, work })
   }
   try {
     for (const target of new Set(Object.values(targets))) {
       say(`session: filling ${target.name}: ${KEYS} keys`)
       const work = (port: number) => putsOfEach(port, KEYS)
-      await run({ ports: target.ports.slice(0, 1), connections: OUTSTANDING, count: KEYS, work })
+      await runLoad({
+        ports: target.ports.slice(0, 1),
+        connections: OUTSTANDING,
+        count: KEYS,
+        work,
+      })
     }
     for (const cell of cells) await measure(cell, WARM_SECONDS)
     for (let round = 0; round < options.rounds; round++) {
@@ -65,7 +70,13 @@ export async function session(options: Options, say: (text: string) => void): Pr
       for (const cell of round % 2 === 0 ? cells : [...cells].reverse()) {
         const pids = targets[cell.way]?.pids() ?? []
         const before = cpuSeconds(pids)
-        const { rate, answered, p50, p99, complaints } = await measure(cell, options.seconds)
+        const {
+          rate,
+          completed: answered,
+          p50,
+          p99,
+          errorMessages: complaints,
+        } = await measure(cell, options.seconds)
         cell.cpu.push(((cpuSeconds(pids) - before) / answered) * 1e6)
         cell.rates.push(rate)
         cell.p50.push(p50)

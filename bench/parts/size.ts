@@ -3,8 +3,8 @@
  * a page.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type CallResponse, Connection, call, once, post } from '../http.ts'
-import { run } from '../load.ts'
+import { Connection, call, type HttpResponse, post, sendOnce } from '../http.ts'
+import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { hasProc, residentMiB } from '../processes.ts'
 import { type Found, number, spreadText, type Table, type Verdict } from '../report.ts'
@@ -110,7 +110,7 @@ async function start(
     say(`size: ${membersText(members)}, filling ${keys} keys`)
     await fill(cluster, keys)
     await checkFilled(cluster, keys)
-    await run({
+    await runLoad({
       ports: cluster.ports,
       connections: 64,
       count: PUTS_AFTER,
@@ -138,7 +138,7 @@ export async function fill({ ports }: Target, keys: number): Promise<void> {
         requestPut: { key: key(from + i), value: value() },
       }))
       ok(
-        await connection.ask(post(port, '/v3/kv/txn', JSON.stringify({ success }))),
+        await connection.send(post(port, '/v3/kv/txn', JSON.stringify({ success }))),
         '"succeeded":true',
       )
     }
@@ -154,7 +154,7 @@ async function checkFilled({ port }: Cluster, keys: number): Promise<void> {
   if (Number(count) !== keys + 1) throw new Error(`${keys + 1} keys were put, ${count} are there`)
 }
 
-function ok({ status, body }: CallResponse, needle: string): string {
+function ok({ status, body }: HttpResponse, needle: string): string {
   const text = body.toString('latin1')
   if (status !== 200 || !text.includes(needle)) throw new Error(`${status} ${text.slice(0, 300)}`)
   return text
@@ -170,7 +170,7 @@ async function reads(
   const timed = async (
     name: string,
     make: () => Buffer,
-    check: (response: CallResponse) => string | null,
+    check: (response: HttpResponse) => string | null,
   ) => {
     const times: number[] = []
     for (
@@ -179,7 +179,7 @@ async function reads(
     ) {
       const request = make()
       const sent = performance.now()
-      const response = await connection.ask(request)
+      const response = await connection.send(request)
       times.push(performance.now() - sent)
       const problem = check(response)
       if (problem !== null) failures.push(`size: ${name}: ${problem}`)
@@ -195,7 +195,7 @@ async function reads(
       const make = () => requests[i++ % requests.length] ?? Buffer.alloc(0)
       await timed(`get, ${serializable ? 'serializable' : 'linearizable'}`, make, check)
     }
-    const full = ({ status, body }: CallResponse): string | null =>
+    const full = ({ status, body }: HttpResponse): string | null =>
       status === 200 && occurrences(body, '"value":"') === PAGE
         ? null
         : `${status}, ${body.length} bytes, ${body.toString('latin1', 0, 200)}`
@@ -218,7 +218,7 @@ async function reads(
  * From the first key to the last, page by page at the first page's revision, as Kubernetes does;
  * then again.
  */
-function walk(port: number, keys: number, full: (response: CallResponse) => string | null) {
+function walk(port: number, keys: number, full: (response: HttpResponse) => string | null) {
   const pages = Math.floor(keys / PAGE)
   let page = 0
   let revision = '0'
@@ -234,7 +234,7 @@ function walk(port: number, keys: number, full: (response: CallResponse) => stri
     }
     return post(port, '/v3/kv/range', JSON.stringify(ask))
   }
-  const check = (response: CallResponse): string | null => {
+  const check = (response: HttpResponse): string | null => {
     if (page === 0)
       revision = /"revision":"(\d+)"/.exec(response.body.toString('latin1', 0, 300))?.[1] ?? '0'
     page = (page + 1) % pages
@@ -271,7 +271,7 @@ async function restart({ cluster, keys, figures }: Sized): Promise<void> {
 async function answered(port: number, request: Buffer, since: number): Promise<void> {
   while (performance.now() - since < RESTART_PATIENCE_MS) {
     try {
-      const { status } = await once(port, request)
+      const { status } = await sendOnce(port, request)
       if (status === 200) return
     } catch {
       // Not there yet.

@@ -3,7 +3,7 @@
  * error, nothing that was acknowledged lost, nothing applied twice.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { type CallResponse, Connection, call, post } from '../http.ts'
+import { Connection, call, type HttpResponse, post } from '../http.ts'
 import type { Options } from '../options.ts'
 import { residentMiB } from '../processes.ts'
 import { count, type Found } from '../report.ts'
@@ -123,7 +123,7 @@ async function client(port: number, id: number, end: number, seen: Seen): Promis
       continue
     }
     try {
-      const response = await connection.ask(put)
+      const response = await connection.send(put)
       if (good(response, '"revision":"', seen)) seen.acknowledged.add(name)
       else seen.unknown.add(name)
       if (i % 4 !== 0) continue
@@ -133,7 +133,7 @@ async function client(port: number, id: number, end: number, seen: Seen): Promis
         '/v3/kv/range',
         JSON.stringify({ key: encoded, ...(serializable ? { serializable } : {}) }),
       )
-      const found = await connection.ask(read)
+      const found = await connection.send(read)
       if (!good(found, '"header":', seen) || serializable || !seen.acknowledged.has(name)) continue
       if (!found.body.includes(wanted) || !found.body.includes('"version":"1"'))
         seen.stale.push(`${name}: ${found.body}`)
@@ -151,12 +151,12 @@ async function client(port: number, id: number, end: number, seen: Seen): Promis
 function vanish(connection: Connection, request: Buffer): boolean {
   const whole = Math.random() < 0.7
   connection
-    .ask(whole ? request : request.subarray(0, Math.floor(Math.random() * request.length)))
+    .send(whole ? request : request.subarray(0, Math.floor(Math.random() * request.length)))
     .catch(() => {})
   return whole
 }
 
-function good({ status, body }: CallResponse, needle: string, seen: Seen): boolean {
+function good({ status, body }: HttpResponse, needle: string, seen: Seen): boolean {
   if (status === 200 && body.includes(needle)) {
     seen.answered++
     return true

@@ -121,7 +121,7 @@ async function wave(
   const write = async (): Promise<void> => {
     const connection = await Connection.open(port)
     while (left-- > 0) {
-      const { status } = await connection.ask(put)
+      const { status } = await connection.send(put)
       if (status !== 200) throw new Error(`a put was answered ${status}`)
       answered = performance.now()
     }

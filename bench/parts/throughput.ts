@@ -5,7 +5,7 @@
 import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { fsyncMs } from '../disk.ts'
-import { type Measured, run, type Work } from '../load.ts'
+import { type LoadResult, runLoad, type Workload } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
 import { type Found, number, spreadText, type Table, type Verdict } from '../report.ts'
@@ -24,7 +24,7 @@ const WARM_SECONDS = 2
 
 interface Operation {
   readonly name: string
-  readonly work: (port: number) => Work
+  readonly work: (port: number) => Workload
 }
 
 const PUT: Operation = { name: 'put', work: (port) => puts(port, KEYS) }
@@ -76,7 +76,7 @@ export async function throughput(options: Options, say: (text: string) => void):
       say(`filling ${target.name}: ${KEYS} keys`)
       const work = (port: number) => putsOfEach(port, KEYS)
       // On one port, so that each key is sent once.
-      const filled = await run({
+      const filled = await runLoad({
         ports: target.ports.slice(0, 1),
         connections: FILL_CONNECTIONS,
         count: KEYS,
@@ -85,7 +85,7 @@ export async function throughput(options: Options, say: (text: string) => void):
       note(failures, `${target.name}, filling`, filled)
       // Until what is called often has been compiled.
       for (const { work: warm } of operations) {
-        await run({
+        await runLoad({
           ports: target.ports,
           connections: FILL_CONNECTIONS,
           seconds: WARM_SECONDS,
@@ -127,7 +127,7 @@ async function loadCeiling({ connections, seconds }: Options, say: (text: string
   const trivial = await startTrivial()
   const rates = new Map<number, number>()
   for (const n of connections) {
-    const { rate } = await run({
+    const { rate } = await runLoad({
       ports: trivial.ports,
       connections: n,
       seconds,
@@ -183,8 +183,8 @@ async function measure(
         rampSeconds: RAMP_SECONDS,
         work: which.operation.work,
       }
-      const measured = await run(load)
-      cell.cpu.push(((cpuSeconds(which.target.pids()) - before) / measured.answered) * 1e6)
+      const measured = await runLoad(load)
+      cell.cpu.push(((cpuSeconds(which.target.pids()) - before) / measured.completed) * 1e6)
       cell.rates.push(measured.rate)
       cell.p50.push(measured.p50)
       cell.p99.push(measured.p99)
@@ -194,7 +194,11 @@ async function measure(
   return cells.map(({ cell }) => cell)
 }
 
-function note(failures: string[], where: string, { errors, complaints }: Measured): void {
+function note(
+  failures: string[],
+  where: string,
+  { errors, errorMessages: complaints }: LoadResult,
+): void {
   if (errors > 0)
     failures.push(`${where}: ${errors} wrong answers, first: ${complaints.join(' | ')}`)
 }

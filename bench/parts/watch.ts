@@ -182,7 +182,7 @@ async function crowded(
   const writer = async (): Promise<void> => {
     const connection = await Connection.open(port)
     while (left-- > 0) {
-      const { status } = await connection.ask(body)
+      const { status } = await connection.send(body)
       if (status !== 200) throw new Error(`a put was answered ${status}`)
       lastPut = performance.now()
     }
@@ -226,7 +226,7 @@ async function batched(target: Target, cell: Cell): Promise<void> {
   const writer = async (): Promise<void> => {
     const connection = await Connection.open(port)
     while (left-- > 0) {
-      const { status } = await connection.ask(body)
+      const { status } = await connection.send(body)
       if (status !== 200) throw new Error(`a transaction was answered ${status}`)
     }
     connection.close()
@@ -282,7 +282,7 @@ async function scattered(target: Target, cell: Cell): Promise<void> {
       '/v3/kv/put',
       JSON.stringify({ key: btoa(`scattered${at}`), value: VALUE }),
     )
-    const { status } = await connection.ask(put)
+    const { status } = await connection.send(put)
     if (status !== 200) throw new Error(`a put was answered ${status}`)
     const answered = performance.now()
     while (watcher.events === before) {

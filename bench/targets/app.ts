@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url'
 import { Miniflare } from 'miniflare'
 import { workerWithMembers } from '../../test/harness/miniflare.ts'
-import { atEnd } from '../cleanup.ts'
+import { onExit } from '../cleanup.ts'
 import { descendants } from '../processes.ts'
 
 export interface App {
@@ -29,7 +29,7 @@ export async function startApp(): Promise<App> {
       }),
     ],
   } as ConstructorParameters<typeof Miniflare>[0])
-  const stop = atEnd(() => miniflare.dispose())
+  const stop = onExit(() => miniflare.dispose())
   const url = (await miniflare.ready).origin
   const app = await miniflare.getWorker('app')
   return {

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { atEnd, temporaryDir } from '../cleanup.ts'
+import { onExit, temporaryDir } from '../cleanup.ts'
 import { call } from '../http.ts'
 import { descendants } from '../processes.ts'
 import type { Target } from './target.ts'
@@ -76,7 +76,7 @@ export async function startCluster({
     stdio: ['ignore', 'pipe', 'pipe'],
   })
   const gone = new Promise<void>((resolve) => child.once('close', () => resolve()))
-  const stop = atEnd(async () => {
+  const stop = onExit(async () => {
     child.kill('SIGTERM')
     await gone
     await dir.remove()

@@ -6,8 +6,8 @@ import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { atEnd, temporaryDir } from '../cleanup.ts'
-import { type FarPeers, farPeers } from '../far-peers.ts'
+import { onExit, temporaryDir } from '../cleanup.ts'
+import { type LatencyProxies, startLatencyProxies } from '../far-peers.ts'
 import { call } from '../http.ts'
 import { descendants } from '../processes.ts'
 import type { Target } from './target.ts'
@@ -41,7 +41,7 @@ export interface Etcd extends Target {
   /** Where clients reach each member. */
   readonly clients: readonly number[]
   /** Stands between the members; null: nothing does. */
-  readonly far: FarPeers | null
+  readonly far: LatencyProxies | null
 }
 
 export interface EtcdOptions {
@@ -60,7 +60,7 @@ export async function startEtcd(
   const ports = await freePorts(members * 2)
   const clients = ports.slice(0, members)
   const peers = ports.slice(members)
-  const far = apart ? await farPeers(peers) : null
+  const far = apart ? await startLatencyProxies(peers) : null
   const url = (port: number | undefined) => `http://127.0.0.1:${port}`
   const advertised = (far?.ports ?? peers).map(url)
   const cluster = advertised.map((peer, i) => `e${i}=${peer}`).join(',')
@@ -87,7 +87,7 @@ export async function startEtcd(
     for (const stream of [child.stdout, child.stderr])
       stream?.setEncoding('utf8').on('data', (text: string) => (output += text))
   }
-  const stop = atEnd(async () => {
+  const stop = onExit(async () => {
     for (const { child } of children) child.stdin?.end()
     await Promise.all(children.map(({ gone }) => gone))
     await far?.stop()

@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process'
 import { createServer } from 'node:net'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
-import { atEnd } from '../cleanup.ts'
+import { onExit } from '../cleanup.ts'
 import type { Target } from './target.ts'
 
 const BODY =
@@ -38,7 +38,7 @@ export async function startTrivial(): Promise<Target> {
     },
   )
   const gone = new Promise<void>((resolve) => child.once('close', () => resolve()))
-  const stop = atEnd(async () => {
+  const stop = onExit(async () => {
     child.stdin.end()
     await gone
   })
