@@ -1,6 +1,6 @@
 /**
- * Calls whose work grows with the data: how long each takes at very many keys, beside the same of
- * etcd's, and how long others wait meanwhile.
+ * Measures operations whose cost grows with the data: how long each takes with many keys, compared
+ * with etcd, and how much it delays concurrent calls.
  */
 import { createReadStream, createWriteStream } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -19,39 +19,39 @@ import { findEtcd, run, startEtcd, toolOf } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { fill } from './size.ts'
 
-/** Between a probe's answer and its next, and between two looks at memory. */
+/** The pause between probe requests, and the interval between memory samples. */
 const PROBE_PAUSE_MS = 100
 const LOOK_MS = 100
 const ALL = { key: btoa('\0'), range_end: btoa('\0') }
-/** One count takes less than the clock of processor time can tell. */
+/** A single count is faster than the resolution of the CPU clock, so it is repeated. */
 const COUNTS = 100
-/** Keys that are put once more, and read as they were before. */
+/** The number of keys that are overwritten and then read at the earlier revision. */
 const AGAIN = 10_000
 
 interface Measured {
   readonly name: string
   readonly target: string
   readonly ms: number
-  /** Seconds of processor time, and the most resident MiB, of all the target's processes. */
+  /** CPU seconds and peak resident MiB, across all of the target's processes. */
   readonly cpu: number
   readonly memory: number
-  /** Milliseconds of each put and get beside it. */
+  /** The latency of each concurrent put and get, in milliseconds. */
   readonly puts: readonly number[]
   readonly gets: readonly number[]
-  /** Puts and gets that were refused. */
+  /** The number of concurrent puts and gets that failed. */
   readonly refused: number
 }
 
 interface Step {
   readonly name: string
-  /** Most of etcd's time that it may take. */
+  /** The maximum acceptable ratio to etcd's time. */
   readonly wanted?: number
   run(target: Target): Promise<unknown>
-  /** Not measured. */
+  /** Cleans up after `run`. It is not measured. */
   after?(target: Target): Promise<unknown>
-  /** Nobody puts or gets beside it. */
+  /** Runs the step without concurrent puts and gets. */
   readonly alone?: boolean
-  /** etcd does it by processes of its own, whose time and memory nobody counts. */
+  /** etcd runs this step in separate processes, whose CPU time and memory are not counted. */
   readonly apart?: boolean
 }
 
@@ -65,17 +65,17 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
     await post('/v3/kv/compaction', { revision: header.revision, physical: true })(target)
   }
   let restored: Target | null = null
-  /** By target: the revision before some keys were put again. */
+  /** Each target's revision before the keys were overwritten. */
   const before = new Map<Target, string>()
   return [
     {
-      name: 'filling, 100 keys a transaction',
+      name: 'load, 100 keys per transaction',
       wanted: 1.5,
       alone: true,
       run: (target) => fill(target, keys),
     },
     {
-      name: `count of all keys, ${COUNTS} times`,
+      name: `count all keys, ${COUNTS} times`,
       wanted: 1,
       run: async (target) => {
         for (let i = 0; i < COUNTS; i++) await count(target)
@@ -83,7 +83,7 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
     },
     { name: 'hashkv', wanted: 2, run: post('/v3/maintenance/hashkv', {}) },
     {
-      name: 'snapshot, into a file',
+      name: 'snapshot to a file',
       wanted: 2,
       run: (target) =>
         target.name === 'etcd'
@@ -94,7 +94,7 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
           : download(`${urlOf(target)}/clusters/default/snapshot`, file(target)),
     },
     {
-      name: 'restore of it, until a get is answered',
+      name: 'restore, until the first get succeeds',
       wanted: 2,
       apart: true,
       run: async (target) => {
@@ -102,7 +102,7 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
           restored = await startEtcd(etcd ?? '', { snapshot: file(target) })
         else {
           await upload(`${urlOf(target)}/clusters/again/restore`, file(target))
-          // A quorum has to have the state before anybody is sure of it.
+          // The restore is complete only once a quorum has the state.
           const get = post('/clusters/again/v3/kv/range', { key: key(0) })
           while (!(await get(target).then(Boolean, () => false))) await sleep(PROBE_PAUSE_MS)
         }
@@ -113,12 +113,12 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
       },
     },
     { name: 'physical compaction', run: compact },
-    { name: 'hashkv, compacted', wanted: 2, run: post('/v3/maintenance/hashkv', {}) },
-    { name: 'delete of all keys', wanted: 2, run: post('/v3/kv/deleterange', ALL) },
-    { name: 'physical compaction of the deleted', run: compact },
+    { name: 'hashkv after compaction', wanted: 2, run: post('/v3/maintenance/hashkv', {}) },
+    { name: 'delete all keys', wanted: 2, run: post('/v3/kv/deleterange', ALL) },
+    { name: 'physical compaction after the delete', run: compact },
     { name: 'defragment', run: post('/v3/maintenance/defragment', {}) },
     {
-      name: `${number(Math.min(AGAIN, keys))} keys put, and put again`,
+      name: `put and overwrite ${number(Math.min(AGAIN, keys))} keys`,
       alone: true,
       run: async (target) => {
         await fill(target, Math.min(AGAIN, keys))
@@ -128,7 +128,7 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
       },
     },
     {
-      name: 'range of these as they were before',
+      name: 'range at the revision before the overwrite',
       run: (target) =>
         post('/v3/kv/range', { key: key(0), range_end: key(AGAIN), revision: before.get(target) })(
           target,
@@ -174,8 +174,7 @@ export async function growth(
     await dir.remove()
   }
   for (const { name, target, refused } of measured)
-    if (refused > 0)
-      failures.push(`${name}, ${target}: ${refused} puts and gets beside it were refused`)
+    if (refused > 0) failures.push(`${name}, ${target}: ${refused} concurrent puts and gets failed`)
   return {
     name: 'growth',
     tables: [table(keys, measured)],
@@ -191,17 +190,17 @@ function urlOf({ ports }: Target): string {
 
 async function download(url: string, path: string): Promise<void> {
   const { status, body } = await fetch(url)
-  if (status !== 200 || body === null) throw new Error(`${url} answered ${status}`)
+  if (status !== 200 || body === null) throw new Error(`${url} returned ${status}`)
   await pipeline(Readable.fromWeb(body), createWriteStream(path))
 }
 
 async function upload(url: string, path: string): Promise<void> {
   const body = Readable.toWeb(createReadStream(path))
   const response = await fetch(url, { method: 'POST', body, duplex: 'half' } as RequestInit)
-  if (!response.ok) throw new Error(`${url} answered ${response.status}: ${await response.text()}`)
+  if (!response.ok) throw new Error(`${url} returned ${response.status}: ${await response.text()}`)
 }
 
-/** Runs it, and unless it is to be alone, puts and gets one after the other until it is over. */
+/** Runs a step. Unless `noProbes` is set, it also sends puts and gets until the step finishes. */
 async function measure(target: Target, step: Step): Promise<Measured> {
   const port = target.ports[0] ?? 0
   const probe = btoa('beside')
@@ -252,14 +251,14 @@ async function measure(target: Target, step: Step): Promise<Measured> {
 function table(keys: number, measured: readonly Measured[]): Table {
   const ms = (figure: number): string => (Number.isFinite(figure) ? `${Math.round(figure)}` : '–')
   return {
-    title: `Calls that grow with the data, ${number(keys)} keys, three members`,
+    title: `Operations that grow with the data, ${number(keys)} keys, three members`,
     head: [
       'call',
       '',
       'ms',
-      'processor s',
+      'CPU s',
       'resident MiB',
-      'puts beside it: median',
+      'concurrent puts: median',
       'slowest',
       'gets: median',
       'slowest',
@@ -282,8 +281,8 @@ function verdicts(keys: number, measured: readonly Measured[], all: readonly Ste
     const [ours, theirs] = [of(name, 'quorate'), of(name, 'etcd')]
     if (wanted === undefined || ours === undefined || theirs === undefined) return []
     const what = `${name}, ${number(keys)} keys`
-    const time = { what: `${what}: time ÷ etcd's`, value: ours.ms / theirs.ms }
-    const cpu = { what: `${what}: processor time ÷ etcd's`, value: ours.cpu / theirs.cpu }
+    const time = { what: `${what}: time ÷ etcd`, value: ours.ms / theirs.ms }
+    const cpu = { what: `${what}: CPU time ÷ etcd`, value: ours.cpu / theirs.cpu }
     return (Number.isNaN(cpu.value) ? [time] : [time, cpu]).map((one) => ({
       ...one,
       wanted,

@@ -1,6 +1,6 @@
 /**
- * Puts and gets by gRPC, asked by etcd's own `benchmark`: how many a second, and what each costs in
- * processor time, beside etcd. At full counts `etcdctl check perf` judges both, too.
+ * Measures the throughput and CPU time of puts and gets over gRPC with etcd's `benchmark` tool,
+ * compared with etcd. With `--long`, it also runs `etcdctl check perf` against both.
  */
 import { build } from '../../test/etcd/build.ts'
 import type { Options } from '../options.ts'
@@ -12,16 +12,16 @@ import { findEtcd, run, startEtcd, toolOf } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 
 const CLIENTS = 64
-/** HTTP/2 connections that they share. */
+/** The number of HTTP/2 connections that the clients share. */
 const CONNECTIONS = 8
 const CALLS = 5000
 const LONG_CALLS = 50_000
-/** Until what is called often has been compiled. */
+/** Enough calls to warm up the JIT compiler. */
 const WARM_CALLS = 3000
 
 const OPERATIONS = {
   put: ['put', '--key-space-size=10000', '--sequential-keys', '--val-size=100'],
-  // The key that every target has when it is ready.
+  // Every target has the key "bench", which the readiness check writes.
   'get, linearizable': ['range', 'bench', '--consistency=l'],
   'get, serializable': ['range', 'bench', '--consistency=s'],
 } as const
@@ -33,9 +33,9 @@ interface Cell {
   readonly rates: number[]
   readonly p50: number[]
   readonly p99: number[]
-  /** Microseconds of processor time a call. */
+  /** CPU time per call, in microseconds. */
   readonly cpu: number[]
-  /** Of it, the server's that has the ports; etcd has none. */
+  /** The gRPC proxy's share of `cpu`. etcd has no proxy. */
   readonly port: number[]
 }
 
@@ -67,9 +67,9 @@ export async function grpc(options: Options, say: (text: string) => void): Promi
     }
     if (options.long && etcd !== null)
       for (const { name, ports } of targets) {
-        say(`etcdctl check perf: ${name}, a minute`)
+        say(`etcdctl check perf: ${name} (takes one minute)`)
         const args = ['--endpoints', `127.0.0.1:${ports[0]}`, 'check', 'perf']
-        // It exits with 1 where it finds a server too slow.
+        // etcdctl exits with status 1 if the server is too slow.
         const { stdout } = await run(toolOf(etcd.binary, 'etcdctl'), args).catch((error) => error)
         const lines = String(stdout).match(/^(PASS|FAIL|\w+ too).*$/gm) ?? []
         judged.push(`etcdctl check perf, ${name}: ${lines.join('; ')}`)
@@ -92,7 +92,7 @@ async function measure(
   ask: (cell: Cell, calls: number) => Promise<string>,
 ): Promise<void> {
   const pids = cell.target.pids()
-  // The cluster's last process is the one that was started, and has the ports.
+  // The last PID is the Node process, which runs the gRPC proxy.
   const port = cell.target.name === 'etcd' ? [] : pids.slice(-1)
   const before = [cpuSeconds(pids), cpuSeconds(port)] as const
   const output = await ask(cell, calls)
@@ -113,8 +113,8 @@ function table(
   const theirs = (operation: Operation): Cell | undefined =>
     cells.find((cell) => cell.operation === operation && cell.target.name === 'etcd')
   return {
-    title: `gRPC by etcd's benchmark: ${CLIENTS} clients on ${CONNECTIONS} connections (${rounds} rounds)`,
-    head: ['', 'of', 'a second', 'p50 ms', 'p99 ms', 'µs of processor', 'the port’s', '÷ etcd'],
+    title: `gRPC with etcd's benchmark tool: ${CLIENTS} clients on ${CONNECTIONS} connections (${rounds} rounds)`,
+    head: ['', 'target', 'calls/s', 'p50 ms', 'p99 ms', 'CPU µs', "proxy's share", '÷ etcd'],
     rows: cells.map(({ operation, target, rates, p50, p99, cpu, port }) => [
       operation,
       target.name,
@@ -122,7 +122,7 @@ function table(
       target.name === 'etcd' ? '' : spreadText(ratios(rates, theirs(operation)?.rates ?? [])),
     ]),
     notes: [
-      version === null ? 'etcd: not run; ETCD=path says where one is.' : `etcd: ${version}.`,
+      version === null ? 'etcd: not run. Set ETCD=path to include it.' : `etcd: ${version}.`,
       ...judged,
     ],
   }

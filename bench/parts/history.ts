@@ -1,6 +1,6 @@
 /**
- * What the past costs the present: puts after very many revisions beside the first ones, and reads
- * at old revisions of a key that was put once, and of one that was put very often.
+ * Measures how history affects performance. It compares puts after many revisions with the first
+ * puts, and historical reads of a key with many versions with those of a key with one.
  */
 import { call, post } from '../http.ts'
 import { expect, type Load, runLoad } from '../load.ts'
@@ -14,17 +14,20 @@ import type { Target } from '../targets/target.ts'
 
 const CONNECTIONS = 64
 const KEYS = 10_000
-/** Puts at the beginning and at the end that are measured. */
+/** The number of puts measured at the start and at the end. */
 const SOME = 20_000
 const READS = 5000
-/** Revisions that are read, spread evenly over all of the often-put key. */
+/**
+ * The number of distinct revisions to read, spread evenly over the frequently written key's
+ * history.
+ */
 const READ_REVISIONS = 500
 const MOST_GROWTH = 1.15
 
 interface Cost {
   readonly what: string
   readonly target: string
-  /** Microseconds of processor time an answer, of all the target's processes. */
+  /** CPU time per response across all of the target's processes, in microseconds. */
   readonly cpu: number
 }
 
@@ -38,7 +41,7 @@ export async function history(options: Options, say: (text: string) => void): Pr
   const costs: Cost[] = []
   const targets: Target[] = []
   const load = async (target: Target, what: string | null, one: Omit<Load, 'ports'>) => {
-    say(`history: ${what ?? 'puts between'}, ${target.name}`)
+    say(`history: ${what ?? 'building history'}, ${target.name}`)
     const used = cpuSeconds(target.pids())
     const {
       completed: answered,
@@ -48,17 +51,17 @@ export async function history(options: Options, say: (text: string) => void): Pr
     const cpu = ((cpuSeconds(target.pids()) - used) / answered) * 1e6
     if (what !== null) costs.push({ what, target: target.name, cpu })
     if (errors > 0)
-      failures.push(`history, ${target.name}: ${errors} wrong answers: ${complaints.join(' | ')}`)
+      failures.push(`history, ${target.name}: ${errors} bad responses: ${complaints.join(' | ')}`)
   }
   const some = (count: number): Omit<Load, 'ports'> => ({
     connections: CONNECTIONS,
     count,
     work: (port) => puts(port, KEYS),
   })
-  const first = `the first ${number(SOME)} puts`
-  const last = `as many after ${number(revisions)} revisions`
-  const once = 'reads at old revisions, 1 version'
-  const often = `the same, ${number(versions)} versions`
+  const first = `first ${number(SOME)} puts`
+  const last = `puts after ${number(revisions)} revisions`
+  const once = 'historical reads, 1 version'
+  const often = `historical reads, ${number(versions)} versions`
   try {
     const cluster = await startCluster({ name: 'quorate', members: 3 })
     targets.push(cluster)
@@ -104,7 +107,7 @@ function putsOfOne(port: number) {
   return { requests: [post(port, '/v3/kv/put', body)], check: expect('"revision":"') }
 }
 
-/** Of a key, as it was at revisions from `from` on. */
+/** Returns reads of one key at revisions starting at `from`. */
 function readsOf(port: number, name: string, from: number, versions: number) {
   const requests = Array.from({ length: READ_REVISIONS }, (_, i) => {
     const revision = from + Math.floor((i * versions) / READ_REVISIONS)
@@ -119,13 +122,13 @@ function cpuOf(costs: readonly Cost[], what: string, target: string): number {
 
 function table(whats: readonly string[], costs: readonly Cost[]): Table {
   return {
-    title: 'What the past costs, µs of processor time an answer',
+    title: 'Cost of history, CPU µs per response',
     head: ['', 'quorate', 'etcd', 'ratio'],
     rows: whats.map((what) => {
       const [ours, theirs] = [cpuOf(costs, what, 'quorate'), cpuOf(costs, what, 'etcd')]
       return [what, number(ours), number(theirs), number(ours / theirs)]
     }),
-    notes: [`${CONNECTIONS} connections, puts of ${number(KEYS)} keys; nothing is compacted.`],
+    notes: [`${CONNECTIONS} connections, puts spread over ${number(KEYS)} keys, no compaction.`],
   }
 }
 
@@ -138,13 +141,13 @@ function verdicts(
     cpuOf(costs, to, 'quorate') / cpuOf(costs, from, 'quorate')
   return [
     {
-      what: `a put, ${last}, to ${first}`,
+      what: `${last} ÷ ${first}`,
       value: growth(first, last),
       wanted: MOST_GROWTH,
       atLeast: false,
     },
     {
-      what: `a read at an old revision, ${often.replace('the same, ', '')} to 1`,
+      what: `${often} ÷ 1 version`,
       value: growth(once, often),
       wanted: 2,
       atLeast: false,

@@ -1,6 +1,6 @@
 /**
- * Keepalives of leases a second, by POST and by WebSocket, as a ratio to etcd's; and the rows that
- * they and grants cost.
+ * Measures lease keepalive throughput over POST, WebSockets and a session, relative to etcd. It
+ * also counts the rows written per keepalive and per grant.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -33,13 +33,13 @@ interface Cell {
   readonly way: Way
   readonly target: string
   readonly rates: number[]
-  /** Microseconds of processor time an answer, of all the target's processes. */
+  /** CPU time per response across all of the target's processes, in microseconds. */
   readonly cpu: number[]
   readonly p50: number[]
   readonly p99: number[]
 }
 
-/** Rows written by each member for one call. */
+/** The rows that each member writes per call. */
 interface Rows {
   readonly what: string
   readonly calls: number
@@ -62,12 +62,10 @@ export async function keepalive(options: Options, say: (text: string) => void): 
     const leases = new Map<Target, string[]>()
     for (const target of targets) leases.set(target, await granted(target))
     rows.push(
-      await costOf(cluster, 'a grant, one after the other', GRANTS, () =>
-        grants(cluster, 1, failures),
-      ),
+      await costOf(cluster, 'grant, 1 connection', GRANTS, () => grants(cluster, 1, failures)),
     )
     rows.push(
-      await costOf(cluster, `a grant, ${CONNECTIONS} connections`, GRANTS, () =>
+      await costOf(cluster, `grant, ${CONNECTIONS} connections`, GRANTS, () =>
         grants(cluster, CONNECTIONS, failures),
       ),
     )
@@ -92,7 +90,7 @@ export async function keepalive(options: Options, say: (text: string) => void): 
             cell.cpu.push(((cpuSeconds(target.pids()) - used) / answered) * 1e6)
             if (errors > 0)
               failures.push(
-                `keepalive, ${way}, ${target.name}: ${errors} wrong answers: ${complaints.join(' | ')}`,
+                `keepalive, ${way}, ${target.name}: ${errors} bad responses: ${complaints.join(' | ')}`,
               )
             cell.rates.push(rate)
             cell.p50.push(p50)
@@ -100,7 +98,7 @@ export async function keepalive(options: Options, say: (text: string) => void): 
             return answered
           }
           if (target !== cluster || round > 0) await take()
-          else rows.push(await costOf(cluster, `a keepalive by ${way}`, null, take))
+          else rows.push(await costOf(cluster, `keepalive over ${way}`, null, take))
         }
       }
     }
@@ -136,7 +134,7 @@ async function grants(
     count: GRANTS,
     work,
   })
-  if (errors > 0) failures.push(`keepalive: ${errors} grants went wrong: ${complaints.join(' | ')}`)
+  if (errors > 0) failures.push(`keepalive: ${errors} grants failed: ${complaints.join(' | ')}`)
 }
 
 interface Load {
@@ -162,7 +160,7 @@ function byPost(target: Target, ids: readonly string[], seconds: number): Promis
   })
 }
 
-/** Guards what is known of the answers that have come. */
+/** Collects response counts, latencies and errors. */
 class Responses {
   readonly end: number
   readonly complaints: string[] = []
@@ -177,7 +175,7 @@ class Responses {
     this.end = this.#begin + seconds * 1000
   }
 
-  /** A right one, to what was sent at that moment. */
+  /** Records a correct response to a request that was sent at time `sent`. */
   add(sent: number): void {
     const now = performance.now()
     this.#answered++
@@ -198,7 +196,7 @@ class Responses {
   }
 }
 
-/** One stream on one session, on which each lease is a closed loop. */
+/** Runs a closed loop for each lease, all on one stream of one session. */
 async function bySession(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
   const responses = new Responses(seconds)
   const client = new SessionClient(target.ports[0] ?? 0)
@@ -209,7 +207,7 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
     ]),
   )
   const sent = new Map<string, number>()
-  /** What is asked for in one turn of the event loop leaves in one message. */
+  /** Requests from the same event loop iteration are batched into one message. */
   let waiting: Uint8Array[] = []
   const ask = (ID: string): void => {
     const now = performance.now()
@@ -229,7 +227,7 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
   }
   const stream = client.call(RPCS.LeaseKeepAlive.id, undefined, {}, (message) => {
     const { ID, TTL: ttl } = messages.LeaseKeepAliveResponse.decode(message)
-    if (Number(ttl) !== TTL) responses.complaints.push(`a TTL of ${ttl}`)
+    if (Number(ttl) !== TTL) responses.complaints.push(`unexpected TTL ${ttl}`)
     else responses.add(sent.get(String(ID)) ?? Number.NaN)
     ask(String(ID))
   })
@@ -240,7 +238,7 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
   return responses.load()
 }
 
-/** A socket for each lease, each a closed loop. */
+/** Runs a closed loop for each lease, each on its own socket. */
 async function bySocket(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
   const right = Buffer.from(`"TTL":"${TTL}"`)
   const responses = new Responses(seconds)
@@ -263,7 +261,7 @@ async function bySocket(target: Target, ids: readonly string[], seconds: number)
       },
       close: () => {
         closed++
-        if (performance.now() < end) complaints.push('a socket was closed')
+        if (performance.now() < end) complaints.push('a socket closed early')
       },
     })
     return socket
@@ -271,7 +269,7 @@ async function bySocket(target: Target, ids: readonly string[], seconds: number)
   await until(
     () => closed === sockets.length,
     seconds * 1000 + PATIENCE_MS,
-    'not all sockets were answered',
+    'timed out waiting for keepalive responses',
   )
   return responses.load()
 }
@@ -283,27 +281,30 @@ interface Counted {
   readonly written: number
 }
 
-/** `calls` null: as many as `work` says. */
+/**
+ * Returns the rows written per call during `work`. If `calls` is null, `work` returns the number of
+ * calls.
+ */
 async function costOf(
   cluster: Cluster,
   what: string,
   calls: number | null,
   work: () => Promise<number | undefined>,
 ): Promise<Rows> {
-  // It may have slept while others were measured; what its wake costs, and the first renewal after
-  // it, is not asked here.
+  // The cluster may have gone to sleep while other targets ran. Exclude the cost of waking up and
+  // of the first renewal after that.
   const { ID } = await call<{ ID: string }>(cluster.port, '/v3/lease/grant', { TTL })
   await call(cluster.port, PATH, { ID })
   await sleep(300)
   const before = await counted(cluster)
   const made = await work()
-  // All have applied what came last, and nobody sleeps yet.
+  // Long enough for all members to apply the last entry, but too short for them to sleep.
   await sleep(300)
   const after = await counted(cluster)
   const n = calls ?? made ?? 0
   const members = after.map(({ boot, written }, i) => {
     const from = before[i]
-    if (from?.boot !== boot) throw new Error('a member began another life: its counts are lost')
+    if (from?.boot !== boot) throw new Error('a member restarted and lost its row counts')
     return (written - from.written) / n
   })
   return { what, calls: n, members }
@@ -317,7 +318,7 @@ async function counted({ port }: Cluster): Promise<Counted[]> {
       const boot = /boot="([0-9a-f]+)"/.exec(text)?.[1]
       const written = /^quorate_rows_written_total (\d+)/m.exec(text)?.[1]
       if (status !== 200 || boot === undefined || written === undefined)
-        throw new Error(`no metrics of ${member}: ${text}`)
+        throw new Error(`cannot read the metrics of ${member}: ${text}`)
       return { boot, written: Number(written) }
     }),
   )
@@ -329,7 +330,10 @@ function find(cells: readonly Cell[], way: Way, target: string): Cell | undefine
   return cells.find((cell) => cell.way === way && cell.target === target)
 }
 
-/** By each way; etcd has no sessions, so ours are held to the best that etcd has. */
+/**
+ * Returns our rate relative to etcd's on the same transport. etcd has no sessions, so a session is
+ * compared with etcd's fastest transport.
+ */
 function ratioOf(cells: readonly Cell[], way: Way): Spread {
   const theirs = WAYS.flatMap((other) =>
     way === 'session' || other === way ? (find(cells, other, 'etcd') ?? []) : [],
@@ -344,8 +348,8 @@ function ratioOf(cells: readonly Cell[], way: Way): Spread {
 function table(cells: readonly Cell[], version: string | null): Table {
   const middle = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
   return {
-    title: `Keepalives of ${CONNECTIONS} leases at a time, etcd ${version ?? 'not run'}`,
-    head: ['by', '', 'a second', 'ratio to etcd', 'µs of processor', 'p50 ms', 'p99 ms'],
+    title: `Keepalives for ${CONNECTIONS} concurrent leases, etcd ${version ?? 'not run'}`,
+    head: ['transport', '', 'calls/s', '÷ etcd', 'CPU µs', 'p50 ms', 'p99 ms'],
     rows: cells.map(({ way, target, rates, cpu, p50, p99 }) => [
       way,
       target,
@@ -354,35 +358,37 @@ function table(cells: readonly Cell[], version: string | null): Table {
       ...[cpu, p50, p99].map(middle),
     ]),
     notes: [
-      "etcd's leader renews from memory; ours asks a quorum first, one round for all that wait.",
-      'By session: one socket, one stream; held to the better of the two that etcd has.',
+      "etcd's leader renews from memory. Quorate confirms each batch of renewals with a quorum.",
+      "The session uses one socket and one stream, and is compared with etcd's fastest transport.",
     ],
   }
 }
 
 function rowsTable(rows: readonly Rows[]): Table {
   return {
-    title: 'Rows written for one, per member (m1 m2 m3), the cluster awake',
+    title: 'Rows written per call and member (m1 m2 m3), while the cluster is awake',
     head: ['', 'calls', 'rows'],
     rows: rows.map(({ what, calls, members }) => [
       what,
       number(calls),
       members.map(number).join(' '),
     ]),
-    notes: ["From the members' /metrics; setting an alarm is a row more, which they do not count."],
+    notes: [
+      "Taken from each member's /metrics. Setting an alarm costs one more row, which is not counted.",
+    ],
   }
 }
 
 function verdicts(cells: readonly Cell[], rows: readonly Rows[]): Verdict[] {
   return [
     ...WAYS.map((way) => ({
-      what: `keepalives a second by ${way}, to etcd's${way === 'session' ? ' best' : ''}`,
+      what: `keepalive rate over ${way} ÷ etcd${way === 'session' ? ' (fastest transport)' : ''}`,
       value: ratioOf(cells, way).median,
       wanted: way === 'session' ? 1 : 0.5,
       atLeast: true,
     })),
     ...rows.map(({ what, members }) => ({
-      what: `rows written for ${what}, the member with most`,
+      what: `rows written per ${what}, busiest member`,
       value: Math.max(...members),
       wanted: what.includes('keepalive') ? 0 : 4.2,
       atLeast: false,

@@ -1,6 +1,6 @@
 /**
- * What a deploy does to watches: every member is restarted at once, and all clients come back at
- * once while puts go on.
+ * Measures the effect of a deploy on watches. All members restart at once, and all clients
+ * reconnect at once while puts continue.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, call, post } from '../http.ts'
@@ -16,7 +16,7 @@ const SOCKETS = 100
 const WRITERS = 4
 const WARM_MS = 2000
 const AFTER_MS = 1000
-/** What a client waits before it tries again, milliseconds. */
+/** How long a client waits before it retries. */
 const AGAIN_MS = 20
 const PATIENCE_MS = 60_000
 const PAGE = 1000
@@ -25,14 +25,14 @@ const VALUE = btoa('x'.repeat(100))
 
 const keyOf = (i: number): string => `reconnect/${String(i).padStart(5, '0')}`
 
-/** Milliseconds after SIGKILL. */
+/** The results of one restart. Times are in milliseconds after the SIGKILL. */
 interface Restart {
   readonly firstPut: number
-  /** The last of all watches is created. */
+  /** When the last watch was recreated. */
   readonly created: number
-  /** Everything put until then is heard by whom it concerns. */
+  /** When the watchers had received every put made up to `created`. */
   readonly served: number
-  /** Put in all, and how many times a socket had to try again. */
+  /** The total number of successful puts and of reconnection attempts. */
   readonly puts: number
   readonly tries: number
 }
@@ -50,20 +50,20 @@ interface Message {
 }
 
 /**
- * Guards one client: it watches some keys, whatever becomes of its connection, and knows how far it
- * has heard of each.
+ * A client that watches a set of keys. When its connection drops, it reconnects and resumes each
+ * watch after the last event it received.
  */
 class Client {
   readonly keys: readonly string[]
-  /** By key: revision and version of its last event. */
+  /** The revision and version of the last event for each key. */
   readonly heard = new Map<string, { readonly revision: number; readonly version: number }>()
-  /** Watches created on the present connection, and when the last was. */
+  /** The number of watches created on the current connection, and when the last one was created. */
   created = 0
   createdAt = 0
   tries = 0
   complaint: string | null = null
   readonly #port: number
-  /** Where each watch begins, the first time: behind what was there. */
+  /** The store's revision at startup. A watch with no events yet starts just after it. */
   readonly #start: number
   #socket: RawSocket | null = null
   #over = false
@@ -104,7 +104,7 @@ class Client {
 
   #message({ result }: Message): void {
     if (result?.canceled || result === undefined)
-      this.complaint ??= `a watch was cancelled: ${JSON.stringify(result)}`
+      this.complaint ??= `a watch was canceled: ${JSON.stringify(result)}`
     if (result?.created) {
       this.created++
       this.createdAt = performance.now()
@@ -113,7 +113,8 @@ class Client {
       const key = atob(kv.key)
       const last = this.heard.get(key)
       const now = { revision: Number(kv.mod_revision), version: Number(kv.version) }
-      // The version counts the puts of a key: each must come, once, in order.
+      // Every put increments the key's version, so a gap or repeat means a missed or duplicate
+      // event.
       if (now.version !== (last?.version ?? 0) + 1) {
         this.complaint ??= `${key}: version ${now.version} after ${last?.version ?? 0}`
       }
@@ -159,7 +160,7 @@ async function restart(cluster: Cluster, failures: string[]): Promise<Restart> {
   const allCreated = (): boolean => clients.every(({ created }) => created === each)
   const load = new Load(port)
   try {
-    await until(allCreated, PATIENCE_MS, 'not all watches were created')
+    await until(allCreated, PATIENCE_MS, 'timed out creating the watches')
     load.start()
     await sleep(WARM_MS)
     const tries = clients.reduce((sum, client) => sum + client.tries, 0)
@@ -169,9 +170,9 @@ async function restart(cluster: Cluster, failures: string[]): Promise<Restart> {
     await until(
       () => clients.every(({ created }) => created === 0),
       PATIENCE_MS,
-      'not all connections broke',
+      'timed out waiting for the connections to drop',
     )
-    await until(allCreated, PATIENCE_MS, 'not all watches were created again')
+    await until(allCreated, PATIENCE_MS, 'timed out recreating the watches')
     const created = Math.max(...clients.map(({ createdAt }) => createdAt)) - killed
     const known = new Map(load.put)
     const hasHeard = (): boolean =>
@@ -179,7 +180,7 @@ async function restart(cluster: Cluster, failures: string[]): Promise<Restart> {
         ([i, revision]) =>
           (clients[Math.floor(i / each)]?.heard.get(keyOf(i))?.revision ?? 0) >= revision,
       )
-    await until(hasHeard, PATIENCE_MS, 'not everything put was heard of')
+    await until(hasHeard, PATIENCE_MS, 'timed out waiting for the watchers to catch up')
     const served = performance.now() - killed
     await sleep(AFTER_MS)
     await load.stop()
@@ -200,7 +201,7 @@ async function restart(cluster: Cluster, failures: string[]): Promise<Restart> {
   }
 }
 
-/** What the store has of each key is what its watcher heard last. */
+/** Checks that the last event received for each key matches the key's version in the store. */
 async function nothingMissed(port: number, clients: readonly Client[]): Promise<void> {
   const each = KEYS / SOCKETS
   const last = new Map<string, number>()
@@ -220,18 +221,18 @@ async function nothingMissed(port: number, clients: readonly Client[]): Promise<
     for (let i = 0; i < KEYS; i++) {
       const heard = clients[Math.floor(i / each)]?.heard.get(keyOf(i))?.version ?? 0
       if (heard !== (last.get(keyOf(i)) ?? 0))
-        return `${keyOf(i)}: heard of ${heard} puts of ${last.get(keyOf(i)) ?? 0}`
+        return `${keyOf(i)}: received ${heard} of ${last.get(keyOf(i)) ?? 0} events`
     }
     return undefined
   }
-  await until(() => missing() === undefined, PATIENCE_MS, 'something was missed').catch((error) => {
+  await until(() => missing() === undefined, PATIENCE_MS, 'events were missed').catch((error) => {
     throw new Error(`${error instanceof Error ? error.message : error}: ${missing()}`)
   })
 }
 
-/** Guards writers that put one key after the other, and try again where nobody answers. */
+/** A set of writers that cycle through the keys and reconnect after a connection error. */
 class Load {
-  /** Revision of the last put of each key that was answered. */
+  /** The revision of the last acknowledged put of each key. */
   readonly put = new Map<number, number>()
   answered = 0
   firstResponse = Number.NaN
@@ -249,7 +250,7 @@ class Load {
     this.#writers = Array.from({ length: WRITERS }, () => this.#write())
   }
 
-  /** Takes down when the first put is answered that was sent after this moment. */
+  /** Makes `firstResponse` record the first successful put that is sent after `moment`. */
   answeredAfter(moment: number): void {
     this.#after = moment
   }
@@ -292,18 +293,18 @@ function table(restarts: readonly Restart[]): Table {
     return [what, number(median), number(min), number(max)]
   }
   return {
-    title: `${number(KEYS)} watches on ${SOCKETS} sockets that come back at once after all members were killed`,
-    head: ['milliseconds after the kill', 'median', 'least', 'most'],
+    title: `Resuming ${number(KEYS)} watches on ${SOCKETS} sockets after all members are killed`,
+    head: ['milliseconds after the kill', 'median', 'min', 'max'],
     rows: [
-      line('a put sent after it is answered', ({ firstPut }) => firstPut),
-      line('the last watch is created again', ({ created }) => created),
-      line('all put until then is heard', ({ served }) => served),
-      line('(puts answered in all)', ({ puts }) => puts),
-      line('(connections tried)', ({ tries }) => tries),
+      line('first new put succeeds', ({ firstPut }) => firstPut),
+      line('last watch is recreated', ({ created }) => created),
+      line('all watchers have caught up', ({ served }) => served),
+      line('(total successful puts)', ({ puts }) => puts),
+      line('(connection attempts)', ({ tries }) => tries),
     ],
     notes: [
-      `${WRITERS} connections put the keys meanwhile. Each watch goes on behind the last event it heard; versions show that none is missed or comes twice.`,
-      'The start of the runtime is in all of them.',
+      `${WRITERS} connections write throughout. Each watch resumes after its last event, and key versions confirm that there are no gaps or duplicates.`,
+      "All times include the runtime's startup.",
     ],
   }
 }
@@ -312,7 +313,7 @@ function verdicts(restarts: readonly Restart[]): Verdict[] {
   const value = spread(restarts.map(({ served }) => served)).max / 1000
   return [
     {
-      what: `seconds until the last of ${number(KEYS)} watches is served again`,
+      what: `seconds until all ${number(KEYS)} watches have resumed`,
       value,
       wanted: WANTED_SECONDS,
       atLeast: false,

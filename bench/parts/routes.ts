@@ -1,6 +1,7 @@
 /**
- * CPU time per put and per linearizable get on each route: workerd alone (what Cloudflare runs),
- * JSON through the port, and gRPC. With `--before`, as a ratio to another checkout.
+ * Measures CPU time per put and per linearizable get on each route: workerd alone (what Cloudflare
+ * runs), JSON through the proxy, and gRPC. With `--before`, it also reports the ratio to another
+ * checkout.
  */
 import { resolve } from 'node:path'
 import { build } from '../../test/etcd/build.ts'
@@ -17,7 +18,7 @@ import type { Target } from '../targets/target.ts'
 const CLIENTS = 64
 const KEYS = 10_000
 const CALLS = 10_000
-const ROUTES = ['workerd alone', 'JSON through the port', 'gRPC'] as const
+const ROUTES = ['workerd alone', 'JSON through the proxy', 'gRPC'] as const
 
 type Route = (typeof ROUTES)[number]
 type Operation = 'put' | 'get'

@@ -1,4 +1,7 @@
-/** Rows written and read for a put, per member: what Durable Objects are billed by. */
+/**
+ * Measures the rows that each member writes and reads per put. Durable Objects are billed by the
+ * row.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { REQUEST_WINDOW_ENTRIES } from '../../src/limits.ts'
@@ -11,9 +14,9 @@ import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
 import type { Counted } from '../targets/counted.ts'
 
 const CONNECTIONS = [1, 64]
-/** Each key is put so often: what compaction has to remove. */
+/** Each key is written this many times, so that compaction has old versions to remove. */
 const PUTS_PER_KEY = 10
-/** Rows are done with once they have not changed for so long. */
+/** The row counts are final once they have not changed for this long. */
 const QUIET_MS = 1000
 const QUIET_PATIENCE_MS = 120_000
 
@@ -27,11 +30,10 @@ interface Rows {
 interface Counts {
   readonly connections: number
   readonly puts: number
-  /** A put, until it was answered and applied everywhere. */
+  /** Rows per put, until it is acknowledged and applied on all members. */
   readonly atPut: readonly Rows[]
   /**
-   * The same and what followed: the log's truncation, the removal of old versions by a compaction
-   * to the last revision.
+   * Total rows per put, including the later log truncation and a compaction to the latest revision.
    */
   readonly overIncarnation: readonly Rows[]
 }
@@ -66,7 +68,8 @@ async function measure(connections: number, n: number, failures: string[]): Prom
       work: (port: number) => puts(port, keys, n),
     }
     const { completed: answered, errors, errorMessages: complaints } = await runLoad(load)
-    if (errors > 0) failures.push(`rows: ${errors} wrong answers, first: ${complaints.join(' | ')}`)
+    if (errors > 0)
+      failures.push(`rows: ${errors} bad responses, starting with: ${complaints.join(' | ')}`)
     const after = await settled(cluster)
     const { header } = await call<{ header: { revision: string } }>(cluster.port, '/v3/kv/range', {
       key: btoa('none'),
@@ -85,7 +88,7 @@ async function measure(connections: number, n: number, failures: string[]): Prom
   }
 }
 
-/** The counts, once nothing changes any more. */
+/** Waits until the row counts stop changing, and returns them. */
 async function settled(cluster: Cluster): Promise<Counted[]> {
   let last = await ask(cluster)
   let since = Date.now()
@@ -95,14 +98,14 @@ async function settled(cluster: Cluster): Promise<Counted[]> {
     const now = await ask(cluster)
     if (now.some(({ written }, i) => written !== last[i]?.written)) since = Date.now()
     last = now
-    if (Date.now() > deadline) throw new Error('the members write on and on')
+    if (Date.now() > deadline) throw new Error('timed out waiting for the members to stop writing')
   }
   return last
 }
 
 async function ask(cluster: Cluster): Promise<Counted[]> {
   const { status, body } = await sendOnce(cluster.port, get(cluster.port, '/bench/rows'))
-  if (status !== 200) throw new Error(`/bench/rows answered ${status}: ${body}`)
+  if (status !== 200) throw new Error(`/bench/rows returned ${status}: ${body}`)
   return JSON.parse(body.toString()) as Counted[]
 }
 
@@ -128,7 +131,7 @@ function difference(
   return to.map(({ member, incarnation, read, written }, i) => {
     const start = from[i]
     if (start?.incarnation !== incarnation)
-      throw new Error(`${member} began another life: its counts are lost`)
+      throw new Error(`${member} restarted and lost its row counts`)
     return {
       member,
       leads: member === leader,
@@ -142,15 +145,15 @@ function table(counts: readonly Counts[]): Table {
   const cells = (list: readonly Rows[], what: 'written' | 'read') =>
     list.map((rows) => number(rows[what])).join(' ')
   return {
-    title: 'Rows a put, per member (m1 m2 m3)',
+    title: 'Rows per put and member (m1 m2 m3)',
     head: [
       'connections',
       'puts',
       'leader',
-      'written at the put',
-      'read at the put',
-      'written over its life',
-      'read over its life',
+      'written initially',
+      'read initially',
+      'total written',
+      'total read',
     ],
     rows: counts.map(({ connections, puts, atPut, overIncarnation }) => [
       String(connections),
@@ -162,15 +165,15 @@ function table(counts: readonly Counts[]): Table {
       cells(overIncarnation, 'read'),
     ]),
     notes: [
-      `Each key is put ${PUTS_PER_KEY} times; "over its life" counts the truncation of the log and a compaction to the last revision too.`,
-      `Members keep the batches of the last ${count(REQUEST_WINDOW_ENTRIES)} entries for their request ids: count many more puts than that to see their end.`,
+      `Each key is written ${PUTS_PER_KEY} times. The totals include log truncation and a compaction to the latest revision.`,
+      `Members keep the last ${count(REQUEST_WINDOW_ENTRIES)} entries for their request IDs. Use many more puts than that to include the cost of removing them.`,
     ],
   }
 }
 
 function verdicts(counts: readonly Counts[]): Verdict[] {
   return counts.map(({ connections, overIncarnation }) => ({
-    what: `rows written for a put over its life, the member with most, ${connections} ${connections === 1 ? 'connection' : 'connections'}`,
+    what: `total rows written per put, busiest member, ${connections} ${connections === 1 ? 'connection' : 'connections'}`,
     value: Math.max(...overIncarnation.map((rows) => rows.written)),
     wanted: connections === 1 ? 3.2 : 1.2,
     atLeast: false,

@@ -1,6 +1,7 @@
 /**
- * One member with very many keys: how long each kind of work takes, and what it needs of memory and
- * of rows. Of what an object holds on Cloudflare (10 GB, 128 MB of memory) this is the proof.
+ * Measures the time, memory and rows that each operation needs on one member with a very large
+ * number of keys. This shows whether a member fits Cloudflare's limits of 10 GB of storage and 128
+ * MB of memory.
  */
 import { createWriteStream, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -21,27 +22,27 @@ const LOOK_MS = 100
 const GETS = 2000
 const PAGE = 1000
 const ALL = { key: btoa('\0'), range_end: btoa('\0') }
-/** One in so many keys is put again, so that compaction has something to remove. */
+/** One in this many keys is overwritten, so that compaction has something to remove. */
 const AGAIN = 10
 
 interface Measured {
   readonly name: string
   readonly seconds: number
-  /** Seconds of processor time, and the most resident MiB, of all processes. */
+  /** CPU seconds and peak resident MiB, across all processes. */
   readonly cpu: number
   readonly memory: number
-  /** As the platform bills them. NaN where the member began anew meanwhile. */
+  /** Billable rows, or NaN if the member restarted during the step. */
   readonly rowsRead: number
   readonly rowsWritten: number
-  /** What else is to be said of it. */
+  /** Additional details to print. */
   readonly result: string
 }
 
 interface Step {
   readonly name: string
-  /** Another member writes the rows. */
+  /** True if a different member writes the rows. */
   readonly elsewhere?: boolean
-  /** What else is to be said of it, if there is anything. */
+  /** Runs the step and returns any additional details to print. */
   run(cluster: Cluster): Promise<string | undefined>
 }
 
@@ -61,23 +62,23 @@ function steps(keys: number, dir: string): Step[] {
   }
   return [
     {
-      name: 'filling, 100 keys a transaction',
+      name: 'load, 100 keys per transaction',
       run: async (cluster) => {
         await fill(cluster, keys)
         return databaseSize(cluster)
       },
     },
     {
-      name: 'killed: to the first serializable get',
+      name: 'first serializable get after a crash',
       run: (cluster) => restart(cluster, keys, true),
     },
     {
-      name: 'killed: to the first linearizable get',
+      name: 'first linearizable get after a crash',
       run: (cluster) => restart(cluster, keys, false),
     },
-    { name: `${count(GETS)} gets, one after the other`, run: (cluster) => getSome(cluster, keys) },
-    { name: `all, in pages of ${count(PAGE)}`, run: (cluster) => walk(cluster) },
-    { name: 'count of all', run: countAll },
+    { name: `${count(GETS)} sequential gets`, run: (cluster) => getSome(cluster, keys) },
+    { name: `read all keys in pages of ${count(PAGE)}`, run: (cluster) => walk(cluster) },
+    { name: 'count all keys', run: countAll },
     {
       name: 'HashKV',
       run: async (cluster) => {
@@ -86,24 +87,25 @@ function steps(keys: number, dir: string): Step[] {
       },
     },
     {
-      name: 'snapshot, into a file',
+      name: 'snapshot to a file',
       run: async (cluster) => {
         const file = join(dir, 'snapshot.db')
         const { status, body } = await fetch(`${urlOf(cluster)}/clusters/default/snapshot`)
-        if (status !== 200 || body === null) throw new Error(`the snapshot answered ${status}`)
+        if (status !== 200 || body === null)
+          throw new Error(`the snapshot request returned ${status}`)
         await pipeline(Readable.fromWeb(body), createWriteStream(file))
         return megabytes(statSync(file).size)
       },
     },
     {
-      name: 'backup into the bucket',
+      name: 'backup to a bucket',
       run: async (cluster) => {
         await ask(cluster, '/clusters/default/backup', {})
         return undefined
       },
     },
     {
-      name: 'restore of it, until a get is answered',
+      name: 'restore, until the first get succeeds',
       elsewhere: true,
       run: async (cluster) => {
         const { body } = await sendOnce(
@@ -117,17 +119,17 @@ function steps(keys: number, dir: string): Step[] {
         return undefined
       },
     },
-    { name: `${count(again)} of the keys put again`, run: (cluster) => fillAgain(cluster, again) },
-    { name: 'physical compaction of these', run: compact },
+    { name: `overwrite ${count(again)} keys`, run: (cluster) => fillAgain(cluster, again) },
+    { name: 'physical compaction after the overwrites', run: compact },
     {
-      name: 'deletion of all',
+      name: 'delete all keys',
       run: async (cluster) => {
         const { deleted } = await ask<{ deleted: string }>(cluster, '/v3/kv/deleterange', ALL)
         return `${count(Number(deleted))} keys`
       },
     },
-    { name: 'physical compaction of the deleted', run: compact },
-    { name: 'count of what is left', run: countAll },
+    { name: 'physical compaction after the delete', run: compact },
+    { name: 'count the remaining keys', run: countAll },
   ]
 }
 
@@ -170,7 +172,7 @@ async function measure(cluster: Cluster, step: Step): Promise<Measured> {
     const cpu = cpuSeconds(pids) - used
     const now = await rowsOf(cluster)
     const isSame = cluster.pids().every((pid) => pids.includes(pid))
-    // It counts anew after a sleep.
+    // The counters reset when the member sleeps.
     const isCounted = isSame && !step.elsewhere && now.read >= rows.read
     return {
       name: step.name,
@@ -187,7 +189,7 @@ async function measure(cluster: Cluster, step: Step): Promise<Measured> {
   }
 }
 
-/** Rows that the first member of the cluster has read and written in this life. */
+/** Returns the rows that the first member has read and written in its current incarnation. */
 async function rowsOf({ port }: Cluster): Promise<{ read: number; written: number }> {
   const text = (await sendOnce(port, get(port, '/metrics'))).body.toString()
   const of = (name: string) =>
@@ -208,7 +210,7 @@ async function databaseSize({ port }: Cluster): Promise<string> {
   return `database: ${megabytes(Number(dbSize))}`
 }
 
-/** SIGKILL, and the time until the first answer. */
+/** Kills the member with SIGKILL and waits for the first successful get. */
 async function restart(cluster: Cluster, keys: number, serializable: boolean): Promise<undefined> {
   cluster.killMembers()
   const [request] = gets(cluster.port, keys, serializable).requests
@@ -235,7 +237,7 @@ async function getSome({ port }: Cluster, keys: number): Promise<string> {
   return `p50 ${number(quantile(times, 0.5))} ms, p99 ${number(quantile(times, 0.99))} ms`
 }
 
-/** From the first key to the last at the first page's revision, as Kubernetes does. */
+/** Pages through all keys at the revision of the first page, as Kubernetes does. */
 async function walk({ port }: Cluster): Promise<string> {
   interface Page {
     readonly header: { readonly revision: string }
@@ -260,10 +262,10 @@ async function walk({ port }: Cluster): Promise<string> {
   }
   connection.close()
   times.sort((a, b) => a - b)
-  return `${count(found)} keys, a page p50 ${number(quantile(times, 0.5))} ms, p99 ${number(quantile(times, 0.99))} ms`
+  return `${count(found)} keys, per page: p50 ${number(quantile(times, 0.5))} ms, p99 ${number(quantile(times, 0.99))} ms`
 }
 
-/** Puts the first so many keys again. */
+/** Overwrites the first `keys` keys. */
 async function fillAgain(cluster: Cluster, keys: number): Promise<undefined> {
   await fill(cluster, keys)
   return undefined
@@ -272,8 +274,8 @@ async function fillAgain(cluster: Cluster, keys: number): Promise<undefined> {
 function table(keys: number, measured: readonly Measured[]): Table {
   const rows = (figure: number): string => (Number.isNaN(figure) ? '–' : count(figure))
   return {
-    title: `One member with ${count(keys)} keys (values of 100 bytes)`,
-    head: ['', 's', 'processor s', 'most resident MiB', 'rows read', 'rows written', ''],
+    title: `One member with ${count(keys)} keys (100-byte values)`,
+    head: ['', 's', 'CPU s', 'peak resident MiB', 'rows read', 'rows written', ''],
     rows: measured.map((one) => [
       one.name,
       number(one.seconds),
