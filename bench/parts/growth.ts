@@ -21,14 +21,14 @@ import { fill } from './size.ts'
 
 /** The pause between probe requests, and the interval between memory samples. */
 const PROBE_PAUSE_MS = 100
-const LOOK_MS = 100
+const MEMORY_SAMPLE_MS = 100
 const ALL = { key: btoa('\0'), range_end: btoa('\0') }
 /** A single count is faster than the resolution of the CPU clock, so it is repeated. */
-const COUNTS = 100
+const COUNT_REPEATS = 100
 /** The number of keys that are overwritten and then read at the earlier revision. */
-const AGAIN = 10_000
+const OVERWRITTEN_KEYS = 10_000
 
-interface Measured {
+interface StepResult {
   readonly name: string
   readonly target: string
   readonly ms: number
@@ -45,14 +45,14 @@ interface Measured {
 interface Step {
   readonly name: string
   /** The maximum acceptable ratio to etcd's time. */
-  readonly wanted?: number
+  readonly maxRatio?: number
   run(target: Target): Promise<unknown>
   /** Cleans up after `run`. It is not measured. */
   after?(target: Target): Promise<unknown>
   /** Runs the step without concurrent puts and gets. */
-  readonly alone?: boolean
+  readonly noProbes?: boolean
   /** etcd runs this step in separate processes, whose CPU time and memory are not counted. */
-  readonly apart?: boolean
+  readonly external?: boolean
 }
 
 function steps(keys: number, dir: string, etcd: string | null): Step[] {
@@ -70,21 +70,21 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
   return [
     {
       name: 'load, 100 keys per transaction',
-      wanted: 1.5,
-      alone: true,
+      maxRatio: 1.5,
+      noProbes: true,
       run: (target) => fill(target, keys),
     },
     {
-      name: `count all keys, ${COUNTS} times`,
-      wanted: 1,
+      name: `count all keys, ${COUNT_REPEATS} times`,
+      maxRatio: 1,
       run: async (target) => {
-        for (let i = 0; i < COUNTS; i++) await count(target)
+        for (let i = 0; i < COUNT_REPEATS; i++) await count(target)
       },
     },
-    { name: 'hashkv', wanted: 2, run: post('/v3/maintenance/hashkv', {}) },
+    { name: 'hashkv', maxRatio: 2, run: post('/v3/maintenance/hashkv', {}) },
     {
       name: 'snapshot to a file',
-      wanted: 2,
+      maxRatio: 2,
       run: (target) =>
         target.name === 'etcd'
           ? run(toolOf(etcd ?? '', 'etcdctl'), [
@@ -95,8 +95,8 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
     },
     {
       name: 'restore, until the first get succeeds',
-      wanted: 2,
-      apart: true,
+      maxRatio: 2,
+      external: true,
       run: async (target) => {
         if (target.name === 'etcd')
           restored = await startEtcd(etcd ?? '', { snapshot: file(target) })
@@ -113,36 +113,38 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
       },
     },
     { name: 'physical compaction', run: compact },
-    { name: 'hashkv after compaction', wanted: 2, run: post('/v3/maintenance/hashkv', {}) },
-    { name: 'delete all keys', wanted: 2, run: post('/v3/kv/deleterange', ALL) },
+    { name: 'hashkv after compaction', maxRatio: 2, run: post('/v3/maintenance/hashkv', {}) },
+    { name: 'delete all keys', maxRatio: 2, run: post('/v3/kv/deleterange', ALL) },
     { name: 'physical compaction after the delete', run: compact },
     { name: 'defragment', run: post('/v3/maintenance/defragment', {}) },
     {
-      name: `put and overwrite ${number(Math.min(AGAIN, keys))} keys`,
-      alone: true,
+      name: `put and overwrite ${number(Math.min(OVERWRITTEN_KEYS, keys))} keys`,
+      noProbes: true,
       run: async (target) => {
-        await fill(target, Math.min(AGAIN, keys))
+        await fill(target, Math.min(OVERWRITTEN_KEYS, keys))
         const { header } = await count(target)
         before.set(target, header.revision)
-        await fill(target, Math.min(AGAIN, keys))
+        await fill(target, Math.min(OVERWRITTEN_KEYS, keys))
       },
     },
     {
       name: 'range at the revision before the overwrite',
       run: (target) =>
-        post('/v3/kv/range', { key: key(0), range_end: key(AGAIN), revision: before.get(target) })(
-          target,
-        ),
+        post('/v3/kv/range', {
+          key: key(0),
+          range_end: key(OVERWRITTEN_KEYS),
+          revision: before.get(target),
+        })(target),
     },
   ]
 }
 
 export async function growth(
   { sizes: [, keys], before }: Options,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<Found> {
   const etcd = findEtcd()
-  const measured: Measured[] = []
+  const measured: StepResult[] = []
   const failures: string[] = []
   const targets: Target[] = []
   const dir = temporaryDir('growth')
@@ -159,13 +161,13 @@ export async function growth(
     if (etcd !== null) targets.push(await startEtcd(etcd.binary))
     for (const step of steps(keys, dir.path, etcd?.binary ?? null)) {
       for (const target of targets) {
-        say(`growth: ${step.name}, ${target.name}`)
+        log(`growth: ${step.name}, ${target.name}`)
         try {
           measured.push(await measure(target, step))
           await step.after?.(target)
         } catch (error) {
-          const why = error instanceof Error ? error.message : error
-          failures.push(`${step.name}, ${target.name}: ${why}`)
+          const reason = error instanceof Error ? error.message : error
+          failures.push(`${step.name}, ${target.name}: ${reason}`)
         }
       }
     }
@@ -173,8 +175,8 @@ export async function growth(
     for (const target of targets.reverse()) await target.stop()
     await dir.remove()
   }
-  for (const { name, target, refused } of measured)
-    if (refused > 0) failures.push(`${name}, ${target}: ${refused} concurrent puts and gets failed`)
+  for (const { name, target, refused: failed } of measured)
+    if (failed > 0) failures.push(`${name}, ${target}: ${failed} concurrent puts and gets failed`)
   return {
     name: 'growth',
     tables: [table(keys, measured)],
@@ -201,54 +203,54 @@ async function upload(url: string, path: string): Promise<void> {
 }
 
 /** Runs a step. Unless `noProbes` is set, it also sends puts and gets until the step finishes. */
-async function measure(target: Target, step: Step): Promise<Measured> {
+async function measure(target: Target, step: Step): Promise<StepResult> {
   const port = target.ports[0] ?? 0
   const probe = btoa('beside')
   const pids = target.pids()
   const puts: number[] = []
   const gets: number[] = []
-  let refused = 0
-  let over = false
+  let failed = 0
+  let done = false
   let memory = residentMiB(pids)
   const loop = async (times: number[], path: string, body: object): Promise<void> => {
-    while (!over) {
-      const began = performance.now()
-      await call(port, path, body).catch(() => refused++)
-      times.push(performance.now() - began)
+    while (!done) {
+      const startedAt = performance.now()
+      await call(port, path, body).catch(() => failed++)
+      times.push(performance.now() - startedAt)
       await sleep(PROBE_PAUSE_MS)
     }
   }
-  const look = async (): Promise<void> => {
-    for (; !over; await sleep(LOOK_MS)) memory = Math.max(memory, residentMiB(pids))
+  const sampleMemory = async (): Promise<void> => {
+    for (; !done; await sleep(MEMORY_SAMPLE_MS)) memory = Math.max(memory, residentMiB(pids))
   }
-  const used = cpuSeconds(pids)
-  const began = performance.now()
-  const loops = [look()]
-  if (!step.alone) {
+  const cpuBefore = cpuSeconds(pids)
+  const startedAt = performance.now()
+  const loops = [sampleMemory()]
+  if (!step.noProbes) {
     loops.push(loop(puts, '/v3/kv/put', { key: probe, value: value() }))
     loops.push(loop(gets, '/v3/kv/range', { key: probe }))
   }
   try {
     await step.run(target)
-    const ms = performance.now() - began
-    const isCounted = !(step.apart && target.name === 'etcd')
+    const ms = performance.now() - startedAt
+    const isCounted = !(step.external && target.name === 'etcd')
     return {
       name: step.name,
       target: target.name,
       ms,
-      cpu: isCounted ? cpuSeconds(pids) - used : Number.NaN,
+      cpu: isCounted ? cpuSeconds(pids) - cpuBefore : Number.NaN,
       memory: isCounted ? memory : Number.NaN,
       puts,
       gets,
-      refused,
+      refused: failed,
     }
   } finally {
-    over = true
+    done = true
     await Promise.all(loops)
   }
 }
 
-function table(keys: number, measured: readonly Measured[]): Table {
+function table(keys: number, measured: readonly StepResult[]): Table {
   const ms = (figure: number): string => (Number.isFinite(figure) ? `${Math.round(figure)}` : '–')
   return {
     title: `Operations that grow with the data, ${number(keys)} keys, three members`,
@@ -263,10 +265,10 @@ function table(keys: number, measured: readonly Measured[]): Table {
       'gets: median',
       'slowest',
     ],
-    rows: measured.map(({ name, target, ms: took, cpu, memory, puts, gets }) => [
+    rows: measured.map(({ name, target, ms: elapsed, cpu, memory, puts, gets }) => [
       name,
       target,
-      ms(took),
+      ms(elapsed),
       number(cpu),
       ms(memory),
       ...[puts, gets].flatMap((times) => [ms(quantile(times, 0.5)), ms(Math.max(...times))]),
@@ -274,18 +276,22 @@ function table(keys: number, measured: readonly Measured[]): Table {
   }
 }
 
-function verdicts(keys: number, measured: readonly Measured[], all: readonly Step[]): Verdict[] {
-  const of = (name: string, target: string) =>
-    measured.find((one) => one.name === name && one.target === target)
-  return all.flatMap(({ name, wanted }) => {
-    const [ours, theirs] = [of(name, 'quorate'), of(name, 'etcd')]
-    if (wanted === undefined || ours === undefined || theirs === undefined) return []
+function verdicts(
+  keys: number,
+  measured: readonly StepResult[],
+  allSteps: readonly Step[],
+): Verdict[] {
+  const findResult = (name: string, target: string) =>
+    measured.find((result) => result.name === name && result.target === target)
+  return allSteps.flatMap(({ name, maxRatio }) => {
+    const [ours, theirs] = [findResult(name, 'quorate'), findResult(name, 'etcd')]
+    if (maxRatio === undefined || ours === undefined || theirs === undefined) return []
     const what = `${name}, ${number(keys)} keys`
     const time = { what: `${what}: time ÷ etcd`, value: ours.ms / theirs.ms }
     const cpu = { what: `${what}: CPU time ÷ etcd`, value: ours.cpu / theirs.cpu }
-    return (Number.isNaN(cpu.value) ? [time] : [time, cpu]).map((one) => ({
-      ...one,
-      wanted,
+    return (Number.isNaN(cpu.value) ? [time] : [time, cpu]).map((result) => ({
+      ...result,
+      wanted: maxRatio,
       atLeast: false,
     }))
   })

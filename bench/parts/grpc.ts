@@ -17,7 +17,7 @@ const CONNECTIONS = 8
 const CALLS = 5000
 const LONG_CALLS = 50_000
 /** Enough calls to warm up the JIT compiler. */
-const WARM_CALLS = 3000
+const WARMUP_CALLS = 3000
 
 const OPERATIONS = {
   put: ['put', '--key-space-size=10000', '--sequential-keys', '--val-size=100'],
@@ -39,7 +39,7 @@ interface Cell {
   readonly port: number[]
 }
 
-export async function grpc(options: Options, say: (text: string) => void): Promise<Found> {
+export async function grpc(options: Options, log: (text: string) => void): Promise<Found> {
   const etcd = findEtcd()
   const benchmark = build('benchmark', 'go.etcd.io/etcd/v3/tools/benchmark')
   const quorate = await startCluster({ name: 'quorate', members: 3 })
@@ -51,37 +51,40 @@ export async function grpc(options: Options, say: (text: string) => void): Promi
       return { operation, target, rates: [], p50: [], p99: [], cpu: [], port: [] }
     }),
   )
-  const ask = async ({ operation, target }: Cell, calls: number): Promise<string> => {
+  const runTool = async ({ operation, target }: Cell, calls: number): Promise<string> => {
     const endpoint = `--endpoints=127.0.0.1:${target.ports[0]}`
     const clients = [`--clients=${CLIENTS}`, `--conns=${CONNECTIONS}`]
     const args = [endpoint, ...clients, ...OPERATIONS[operation], `--total=${calls}`]
     return (await run(benchmark, args)).stdout
   }
-  const judged: string[] = []
+  const perfResults: string[] = []
   try {
-    for (const cell of cells) await ask(cell, WARM_CALLS)
+    for (const cell of cells) await runTool(cell, WARMUP_CALLS)
     for (let round = 0; round < options.rounds; round++) {
-      say(`gRPC: round ${round + 1} of ${options.rounds}`)
+      log(`gRPC: round ${round + 1} of ${options.rounds}`)
       for (const cell of round % 2 === 0 ? cells : [...cells].reverse())
-        await measure(cell, options.long ? LONG_CALLS : CALLS, ask)
+        await measure(cell, options.long ? LONG_CALLS : CALLS, runTool)
     }
     if (options.long && etcd !== null)
       for (const { name, ports } of targets) {
-        say(`etcdctl check perf: ${name} (takes one minute)`)
+        log(`etcdctl check perf: ${name} (takes one minute)`)
         const args = ['--endpoints', `127.0.0.1:${ports[0]}`, 'check', 'perf']
         // etcdctl exits with status 1 if the server is too slow.
         const { stdout } = await run(toolOf(etcd.binary, 'etcdctl'), args).catch((error) => error)
         const lines = String(stdout).match(/^(PASS|FAIL|\w+ too).*$/gm) ?? []
-        judged.push(`etcdctl check perf, ${name}: ${lines.join('; ')}`)
+        perfResults.push(`etcdctl check perf, ${name}: ${lines.join('; ')}`)
       }
   } finally {
     for (const target of targets.reverse()) await target.stop()
   }
   return {
     name: 'grpc',
-    tables: [table(cells, options, etcd?.version ?? null, judged)],
+    tables: [table(cells, options, etcd?.version ?? null, perfResults)],
     verdicts: [],
-    data: { cells: cells.map(({ target, ...cell }) => ({ ...cell, target: target.name })), judged },
+    data: {
+      cells: cells.map(({ target, ...cell }) => ({ ...cell, target: target.name })),
+      judged: perfResults,
+    },
     failures: [],
   }
 }
@@ -89,26 +92,26 @@ export async function grpc(options: Options, say: (text: string) => void): Promi
 async function measure(
   cell: Cell,
   calls: number,
-  ask: (cell: Cell, calls: number) => Promise<string>,
+  runTool: (cell: Cell, calls: number) => Promise<string>,
 ): Promise<void> {
   const pids = cell.target.pids()
   // The last PID is the Node process, which runs the gRPC proxy.
-  const port = cell.target.name === 'etcd' ? [] : pids.slice(-1)
-  const before = [cpuSeconds(pids), cpuSeconds(port)] as const
-  const output = await ask(cell, calls)
+  const proxyPids = cell.target.name === 'etcd' ? [] : pids.slice(-1)
+  const before = [cpuSeconds(pids), cpuSeconds(proxyPids)] as const
+  const output = await runTool(cell, calls)
   const figure = (pattern: RegExp): number => Number(pattern.exec(output)?.[1] ?? Number.NaN)
   cell.rates.push(figure(/Requests\/sec:\s*([\d.]+)/))
   cell.p50.push(1000 * figure(/50% in ([\d.]+) secs/))
   cell.p99.push(1000 * figure(/99% in ([\d.]+) secs/))
   cell.cpu.push(((cpuSeconds(pids) - before[0]) / calls) * 1e6)
-  cell.port.push(((cpuSeconds(port) - before[1]) / calls) * 1e6)
+  cell.port.push(((cpuSeconds(proxyPids) - before[1]) / calls) * 1e6)
 }
 
 function table(
   cells: readonly Cell[],
   { rounds }: Options,
   version: string | null,
-  judged: readonly string[],
+  perfResults: readonly string[],
 ): Table {
   const theirs = (operation: Operation): Cell | undefined =>
     cells.find((cell) => cell.operation === operation && cell.target.name === 'etcd')
@@ -123,7 +126,7 @@ function table(
     ]),
     notes: [
       version === null ? 'etcd: not run. Set ETCD=path to include it.' : `etcd: ${version}.`,
-      ...judged,
+      ...perfResults,
     ],
   }
 }

@@ -15,14 +15,14 @@ import type { Target } from '../targets/target.ts'
 const CONNECTIONS = 64
 const KEYS = 10_000
 /** The number of puts measured at the start and at the end. */
-const SOME = 20_000
+const MEASURED_PUTS = 20_000
 const READS = 5000
 /**
  * The number of distinct revisions to read, spread evenly over the frequently written key's
  * history.
  */
 const READ_REVISIONS = 500
-const MOST_GROWTH = 1.15
+const MAX_GROWTH = 1.15
 
 interface Cost {
   readonly what: string
@@ -33,32 +33,32 @@ interface Cost {
 
 const key = (name: string): string => btoa(name)
 
-export async function history(options: Options, say: (text: string) => void): Promise<Found> {
+export async function history(options: Options, log: (text: string) => void): Promise<Found> {
   const revisions = options.long ? 1_000_000 : 60_000
   const versions = revisions / 10
   const etcd = findEtcd()
   const failures: string[] = []
   const costs: Cost[] = []
   const targets: Target[] = []
-  const load = async (target: Target, what: string | null, one: Omit<Load, 'ports'>) => {
-    say(`history: ${what ?? 'building history'}, ${target.name}`)
-    const used = cpuSeconds(target.pids())
+  const load = async (target: Target, what: string | null, spec: Omit<Load, 'ports'>) => {
+    log(`history: ${what ?? 'building history'}, ${target.name}`)
+    const cpuBefore = cpuSeconds(target.pids())
     const {
       completed: answered,
       errors,
       errorMessages: complaints,
-    } = await runLoad({ ports: target.ports, ...one })
-    const cpu = ((cpuSeconds(target.pids()) - used) / answered) * 1e6
+    } = await runLoad({ ports: target.ports, ...spec })
+    const cpu = ((cpuSeconds(target.pids()) - cpuBefore) / answered) * 1e6
     if (what !== null) costs.push({ what, target: target.name, cpu })
     if (errors > 0)
       failures.push(`history, ${target.name}: ${errors} bad responses: ${complaints.join(' | ')}`)
   }
-  const some = (count: number): Omit<Load, 'ports'> => ({
+  const randomPuts = (count: number): Omit<Load, 'ports'> => ({
     connections: CONNECTIONS,
     count,
     work: (port) => puts(port, KEYS),
   })
-  const first = `first ${number(SOME)} puts`
+  const first = `first ${number(MEASURED_PUTS)} puts`
   const last = `puts after ${number(revisions)} revisions`
   const once = 'historical reads, 1 version'
   const often = `historical reads, ${number(versions)} versions`
@@ -67,26 +67,27 @@ export async function history(options: Options, say: (text: string) => void): Pr
     targets.push(cluster)
     await awaitLeader(cluster)
     if (etcd !== null) targets.push(await startEtcd(etcd.binary))
-    for (const target of targets) await load(target, first, some(SOME))
-    for (const target of targets) await load(target, null, some(revisions - SOME - versions))
-    const begins = new Map<Target, number>()
+    for (const target of targets) await load(target, first, randomPuts(MEASURED_PUTS))
+    for (const target of targets)
+      await load(target, null, randomPuts(revisions - MEASURED_PUTS - versions))
+    const startRevisions = new Map<Target, number>()
     for (const target of targets) {
       const { header } = await call<{ header: { revision: string } }>(
         target.ports[0] ?? 0,
         '/v3/kv/put',
         { key: key('once'), value: value() },
       )
-      begins.set(target, Number(header.revision))
-      await load(target, null, { ...some(versions), work: putsOfOne })
+      startRevisions.set(target, Number(header.revision))
+      await load(target, null, { ...randomPuts(versions), work: hotKeyPuts })
     }
-    for (const target of targets) await load(target, last, some(SOME))
+    for (const target of targets) await load(target, last, randomPuts(MEASURED_PUTS))
     for (const [what, name] of [
       [once, 'once'],
       [often, 'often'],
     ] as const) {
       for (const target of targets) {
-        const from = (begins.get(target) ?? 0) + 1
-        const work = (port: number) => readsOf(port, name, from, versions)
+        const from = (startRevisions.get(target) ?? 0) + 1
+        const work = (port: number) => historicalReads(port, name, from, versions)
         await load(target, what, { connections: CONNECTIONS, count: READS, work })
       }
     }
@@ -102,13 +103,13 @@ export async function history(options: Options, say: (text: string) => void): Pr
   }
 }
 
-function putsOfOne(port: number) {
+function hotKeyPuts(port: number) {
   const body = JSON.stringify({ key: key('often'), value: value() })
   return { requests: [post(port, '/v3/kv/put', body)], check: expect('"revision":"') }
 }
 
 /** Returns reads of one key at revisions starting at `from`. */
-function readsOf(port: number, name: string, from: number, versions: number) {
+function historicalReads(port: number, name: string, from: number, versions: number) {
   const requests = Array.from({ length: READ_REVISIONS }, (_, i) => {
     const revision = from + Math.floor((i * versions) / READ_REVISIONS)
     return post(port, '/v3/kv/range', JSON.stringify({ key: key(name), revision }))
@@ -120,11 +121,11 @@ function cpuOf(costs: readonly Cost[], what: string, target: string): number {
   return costs.find((cost) => cost.what === what && cost.target === target)?.cpu ?? Number.NaN
 }
 
-function table(whats: readonly string[], costs: readonly Cost[]): Table {
+function table(labels: readonly string[], costs: readonly Cost[]): Table {
   return {
     title: 'Cost of history, CPU µs per response',
     head: ['', 'quorate', 'etcd', 'ratio'],
-    rows: whats.map((what) => {
+    rows: labels.map((what) => {
       const [ours, theirs] = [cpuOf(costs, what, 'quorate'), cpuOf(costs, what, 'etcd')]
       return [what, number(ours), number(theirs), number(ours / theirs)]
     }),
@@ -143,7 +144,7 @@ function verdicts(
     {
       what: `${last} ÷ ${first}`,
       value: growth(first, last),
-      wanted: MOST_GROWTH,
+      wanted: MAX_GROWTH,
       atLeast: false,
     },
     {

@@ -24,13 +24,13 @@ const CONNECTIONS = 64
 const TTL = 300
 const GRANTS = 300
 const RAMP_SECONDS = 0.5
-const PATIENCE_MS = 30_000
+const TIMEOUT_MS = 30_000
 const PATH = '/v3/lease/keepalive'
-const WAYS = ['POST', 'WebSocket', 'session'] as const
-type Way = (typeof WAYS)[number]
+const TRANSPORTS = ['POST', 'WebSocket', 'session'] as const
+type Transport = (typeof TRANSPORTS)[number]
 
 interface Cell {
-  readonly way: Way
+  readonly way: Transport
   readonly target: string
   readonly rates: number[]
   /** CPU time per response across all of the target's processes, in microseconds. */
@@ -46,39 +46,43 @@ interface Rows {
   readonly members: readonly number[]
 }
 
-export async function keepalive(options: Options, say: (text: string) => void): Promise<Found> {
+export async function keepalive(options: Options, log: (text: string) => void): Promise<Found> {
   const etcd = findEtcd()
   const failures: string[] = []
   const cluster = await startCluster({ name: 'quorate', members: 3 })
   await awaitLeader(cluster)
   const targets: Target[] = [cluster, ...(etcd === null ? [] : [await startEtcd(etcd.binary)])]
-  const cells: Cell[] = WAYS.flatMap((way) =>
+  const cells: Cell[] = TRANSPORTS.flatMap((transport) =>
     targets
-      .filter((target) => way !== 'session' || target === cluster)
-      .map(({ name }) => ({ way, target: name, rates: [], cpu: [], p50: [], p99: [] })),
+      .filter((target) => transport !== 'session' || target === cluster)
+      .map(({ name }) => ({ way: transport, target: name, rates: [], cpu: [], p50: [], p99: [] })),
   )
   const rows: Rows[] = []
   try {
     const leases = new Map<Target, string[]>()
-    for (const target of targets) leases.set(target, await granted(target))
+    for (const target of targets) leases.set(target, await grantLeases(target))
     rows.push(
-      await costOf(cluster, 'grant, 1 connection', GRANTS, () => grants(cluster, 1, failures)),
+      await measureRows(cluster, 'grant, 1 connection', GRANTS, () =>
+        runGrants(cluster, 1, failures),
+      ),
     )
     rows.push(
-      await costOf(cluster, `grant, ${CONNECTIONS} connections`, GRANTS, () =>
-        grants(cluster, CONNECTIONS, failures),
+      await measureRows(cluster, `grant, ${CONNECTIONS} connections`, GRANTS, () =>
+        runGrants(cluster, CONNECTIONS, failures),
       ),
     )
     for (let round = 0; round < options.rounds; round++) {
-      for (const way of WAYS) {
+      for (const transport of TRANSPORTS) {
         for (const target of targets) {
-          const cell = find(cells, way, target.name)
+          const cell = find(cells, transport, target.name)
           if (cell === undefined) continue
-          say(`keepalive: round ${round + 1}, ${way}, ${target.name}`)
+          log(`keepalive: round ${round + 1}, ${transport}, ${target.name}`)
           const ids = leases.get(target) ?? []
-          const measure = { POST: byPost, WebSocket: bySocket, session: bySession }[way]
-          const take = async (): Promise<number> => {
-            const used = cpuSeconds(target.pids())
+          const measure = { POST: runOverPost, WebSocket: runOverSockets, session: runOverSession }[
+            transport
+          ]
+          const sample = async (): Promise<number> => {
+            const cpuBefore = cpuSeconds(target.pids())
             const {
               rate,
               p50,
@@ -87,18 +91,18 @@ export async function keepalive(options: Options, say: (text: string) => void): 
               completed: answered,
               errorMessages: complaints,
             } = await measure(target, ids, options.seconds)
-            cell.cpu.push(((cpuSeconds(target.pids()) - used) / answered) * 1e6)
+            cell.cpu.push(((cpuSeconds(target.pids()) - cpuBefore) / answered) * 1e6)
             if (errors > 0)
               failures.push(
-                `keepalive, ${way}, ${target.name}: ${errors} bad responses: ${complaints.join(' | ')}`,
+                `keepalive, ${transport}, ${target.name}: ${errors} bad responses: ${complaints.join(' | ')}`,
               )
             cell.rates.push(rate)
             cell.p50.push(p50)
             cell.p99.push(p99)
             return answered
           }
-          if (target !== cluster || round > 0) await take()
-          else rows.push(await costOf(cluster, `keepalive over ${way}`, null, take))
+          if (target !== cluster || round > 0) await sample()
+          else rows.push(await measureRows(cluster, `keepalive over ${transport}`, null, sample))
         }
       }
     }
@@ -115,13 +119,13 @@ export async function keepalive(options: Options, say: (text: string) => void): 
   }
 }
 
-async function granted(target: Target): Promise<string[]> {
+async function grantLeases(target: Target): Promise<string[]> {
   const port = target.ports[0] ?? 0
   const grant = () => call<{ ID: string }>(port, '/v3/lease/grant', { TTL: TTL })
   return (await Promise.all(Array.from({ length: CONNECTIONS }, grant))).map(({ ID }) => ID)
 }
 
-async function grants(
+async function runGrants(
   cluster: Cluster,
   connections: number,
   failures: string[],
@@ -137,7 +141,7 @@ async function grants(
   if (errors > 0) failures.push(`keepalive: ${errors} grants failed: ${complaints.join(' | ')}`)
 }
 
-interface Load {
+interface KeepaliveResult {
   readonly rate: number
   readonly completed: number
   readonly p50: number
@@ -146,7 +150,11 @@ interface Load {
   readonly errorMessages: readonly string[]
 }
 
-function byPost(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
+function runOverPost(
+  target: Target,
+  ids: readonly string[],
+  seconds: number,
+): Promise<KeepaliveResult> {
   const work = (port: number) => ({
     requests: ids.map((ID) => post(port, PATH, JSON.stringify({ ID }))),
     check: expect(`"TTL":"${TTL}"`),
@@ -161,44 +169,48 @@ function byPost(target: Target, ids: readonly string[], seconds: number): Promis
 }
 
 /** Collects response counts, latencies and errors. */
-class Responses {
+class ResponseStats {
   readonly end: number
-  readonly complaints: string[] = []
+  readonly errorMessages: string[] = []
   readonly #seconds: number
-  readonly #begin = performance.now() + RAMP_SECONDS * 1000
+  readonly #measureFrom = performance.now() + RAMP_SECONDS * 1000
   readonly #latencies: number[] = []
-  #answered = 0
+  #completed = 0
   #measured = 0
 
   constructor(seconds: number) {
     this.#seconds = seconds
-    this.end = this.#begin + seconds * 1000
+    this.end = this.#measureFrom + seconds * 1000
   }
 
   /** Records a correct response to a request that was sent at time `sent`. */
   add(sent: number): void {
     const now = performance.now()
-    this.#answered++
-    if (now >= this.#begin && now < this.end) this.#measured++
-    if (sent >= this.#begin && now < this.end) this.#latencies.push(now - sent)
+    this.#completed++
+    if (now >= this.#measureFrom && now < this.end) this.#measured++
+    if (sent >= this.#measureFrom && now < this.end) this.#latencies.push(now - sent)
   }
 
-  load(): Load {
+  result(): KeepaliveResult {
     const sorted = Float64Array.from(this.#latencies).sort()
     return {
       rate: this.#measured / this.#seconds,
-      completed: this.#answered,
+      completed: this.#completed,
       p50: quantile(sorted, 0.5),
       p99: quantile(sorted, 0.99),
-      errors: this.complaints.length,
-      errorMessages: this.complaints.slice(0, 5),
+      errors: this.errorMessages.length,
+      errorMessages: this.errorMessages.slice(0, 5),
     }
   }
 }
 
 /** Runs a closed loop for each lease, all on one stream of one session. */
-async function bySession(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
-  const responses = new Responses(seconds)
+async function runOverSession(
+  target: Target,
+  ids: readonly string[],
+  seconds: number,
+): Promise<KeepaliveResult> {
+  const responses = new ResponseStats(seconds)
   const client = new SessionClient(target.ports[0] ?? 0)
   const requests = new Map(
     ids.map((ID) => [
@@ -208,8 +220,8 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
   )
   const sent = new Map<string, number>()
   /** Requests from the same event loop iteration are batched into one message. */
-  let waiting: Uint8Array[] = []
-  const ask = (ID: string): void => {
+  let queued: Uint8Array[] = []
+  const renew = (ID: string): void => {
     const now = performance.now()
     const request = requests.get(ID)
     if (now >= responses.end || request === undefined) {
@@ -218,46 +230,50 @@ async function bySession(target: Target, ids: readonly string[], seconds: number
       return
     }
     sent.set(ID, now)
-    if (waiting.push(request) > 1) return
+    if (queued.push(request) > 1) return
     setImmediate(() => {
-      const some = waiting
-      waiting = []
-      client.send({ requests: some.map((message) => ({ call: stream.id, request: message })) })
+      const batch = queued
+      queued = []
+      client.send({ requests: batch.map((message) => ({ call: stream.id, request: message })) })
     })
   }
   const stream = client.call(RPCS.LeaseKeepAlive.id, undefined, {}, (message) => {
     const { ID, TTL: ttl } = messages.LeaseKeepAliveResponse.decode(message)
-    if (Number(ttl) !== TTL) responses.complaints.push(`unexpected TTL ${ttl}`)
+    if (Number(ttl) !== TTL) responses.errorMessages.push(`unexpected TTL ${ttl}`)
     else responses.add(sent.get(String(ID)) ?? Number.NaN)
-    ask(String(ID))
+    renew(String(ID))
   })
-  for (const ID of ids) ask(ID)
+  for (const ID of ids) renew(ID)
   const { code, text } = await stream
-  if (code !== 0) responses.complaints.push(`${code} ${text}`)
+  if (code !== 0) responses.errorMessages.push(`${code} ${text}`)
   client.cut()
-  return responses.load()
+  return responses.result()
 }
 
 /** Runs a closed loop for each lease, each on its own socket. */
-async function bySocket(target: Target, ids: readonly string[], seconds: number): Promise<Load> {
-  const right = Buffer.from(`"TTL":"${TTL}"`)
-  const responses = new Responses(seconds)
-  const { end, complaints } = responses
+async function runOverSockets(
+  target: Target,
+  ids: readonly string[],
+  seconds: number,
+): Promise<KeepaliveResult> {
+  const expected = Buffer.from(`"TTL":"${TTL}"`)
+  const responses = new ResponseStats(seconds)
+  const { end, errorMessages: complaints } = responses
   let closed = 0
   const sockets = ids.map((ID) => {
     const request = JSON.stringify({ ID })
     let sent = 0
-    const ask = (): void => {
+    const renew = (): void => {
       sent = performance.now()
       if (sent < end) socket.send(request)
       else socket.close()
     }
     const socket = new RawSocket(target.ports[0] ?? 0, PATH, {
-      open: ask,
+      open: renew,
       message: (text) => {
-        if (text.includes(right)) responses.add(sent)
+        if (text.includes(expected)) responses.add(sent)
         else complaints.push(text.toString().slice(0, 200))
-        ask()
+        renew()
       },
       close: () => {
         closed++
@@ -268,15 +284,15 @@ async function bySocket(target: Target, ids: readonly string[], seconds: number)
   })
   await until(
     () => closed === sockets.length,
-    seconds * 1000 + PATIENCE_MS,
+    seconds * 1000 + TIMEOUT_MS,
     'timed out waiting for keepalive responses',
   )
-  return responses.load()
+  return responses.result()
 }
 
 // ---- rows ----
 
-interface Counted {
+interface RowCounter {
   readonly boot: string
   readonly written: number
 }
@@ -285,7 +301,7 @@ interface Counted {
  * Returns the rows written per call during `work`. If `calls` is null, `work` returns the number of
  * calls.
  */
-async function costOf(
+async function measureRows(
   cluster: Cluster,
   what: string,
   calls: number | null,
@@ -296,12 +312,12 @@ async function costOf(
   const { ID } = await call<{ ID: string }>(cluster.port, '/v3/lease/grant', { TTL })
   await call(cluster.port, PATH, { ID })
   await sleep(300)
-  const before = await counted(cluster)
-  const made = await work()
+  const before = await readRowCounters(cluster)
+  const completed = await work()
   // Long enough for all members to apply the last entry, but too short for them to sleep.
   await sleep(300)
-  const after = await counted(cluster)
-  const n = calls ?? made ?? 0
+  const after = await readRowCounters(cluster)
+  const n = calls ?? completed ?? 0
   const members = after.map(({ boot, written }, i) => {
     const from = before[i]
     if (from?.boot !== boot) throw new Error('a member restarted and lost its row counts')
@@ -310,7 +326,7 @@ async function costOf(
   return { what, calls: n, members }
 }
 
-async function counted({ port }: Cluster): Promise<Counted[]> {
+async function readRowCounters({ port }: Cluster): Promise<RowCounter[]> {
   return Promise.all(
     ['m1', 'm2', 'm3'].map(async (member) => {
       const { status, body } = await sendOnce(port, get(port, `/members/${member}/metrics`))
@@ -326,36 +342,36 @@ async function counted({ port }: Cluster): Promise<Counted[]> {
 
 // ---- report ----
 
-function find(cells: readonly Cell[], way: Way, target: string): Cell | undefined {
-  return cells.find((cell) => cell.way === way && cell.target === target)
+function find(cells: readonly Cell[], transport: Transport, target: string): Cell | undefined {
+  return cells.find((cell) => cell.way === transport && cell.target === target)
 }
 
 /**
  * Returns our rate relative to etcd's on the same transport. etcd has no sessions, so a session is
  * compared with etcd's fastest transport.
  */
-function ratioOf(cells: readonly Cell[], way: Way): Spread {
-  const theirs = WAYS.flatMap((other) =>
-    way === 'session' || other === way ? (find(cells, other, 'etcd') ?? []) : [],
+function ratioOf(cells: readonly Cell[], transport: Transport): Spread {
+  const theirs = TRANSPORTS.flatMap((other) =>
+    transport === 'session' || other === transport ? (find(cells, other, 'etcd') ?? []) : [],
   )
   const rounds = Math.max(0, ...theirs.map(({ rates }) => rates.length))
   const best = Array.from({ length: rounds }, (_, round) =>
     Math.max(...theirs.map(({ rates }) => rates[round] ?? 0)),
   )
-  return ratios(find(cells, way, 'quorate')?.rates ?? [], best)
+  return ratios(find(cells, transport, 'quorate')?.rates ?? [], best)
 }
 
 function table(cells: readonly Cell[], version: string | null): Table {
-  const middle = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
+  const medianText = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
   return {
     title: `Keepalives for ${CONNECTIONS} concurrent leases, etcd ${version ?? 'not run'}`,
     head: ['transport', '', 'calls/s', '÷ etcd', 'CPU µs', 'p50 ms', 'p99 ms'],
-    rows: cells.map(({ way, target, rates, cpu, p50, p99 }) => [
-      way,
+    rows: cells.map(({ way: transport, target, rates, cpu, p50, p99 }) => [
+      transport,
       target,
-      middle(rates),
-      target === 'etcd' ? '' : spreadText(ratioOf(cells, way)),
-      ...[cpu, p50, p99].map(middle),
+      medianText(rates),
+      target === 'etcd' ? '' : spreadText(ratioOf(cells, transport)),
+      ...[cpu, p50, p99].map(medianText),
     ]),
     notes: [
       "etcd's leader renews from memory. Quorate confirms each batch of renewals with a quorum.",
@@ -381,10 +397,10 @@ function rowsTable(rows: readonly Rows[]): Table {
 
 function verdicts(cells: readonly Cell[], rows: readonly Rows[]): Verdict[] {
   return [
-    ...WAYS.map((way) => ({
-      what: `keepalive rate over ${way} ÷ etcd${way === 'session' ? ' (fastest transport)' : ''}`,
-      value: ratioOf(cells, way).median,
-      wanted: way === 'session' ? 1 : 0.5,
+    ...TRANSPORTS.map((transport) => ({
+      what: `keepalive rate over ${transport} ÷ etcd${transport === 'session' ? ' (fastest transport)' : ''}`,
+      value: ratioOf(cells, transport).median,
+      wanted: transport === 'session' ? 1 : 0.5,
       atLeast: true,
     })),
     ...rows.map(({ what, members }) => ({

@@ -17,10 +17,10 @@ const WRITERS = 4
 const WARM_MS = 2000
 const AFTER_MS = 1000
 /** How long a client waits before it retries. */
-const AGAIN_MS = 20
-const PATIENCE_MS = 60_000
+const RETRY_MS = 20
+const TIMEOUT_MS = 60_000
 const PAGE = 1000
-const WANTED_SECONDS = 5
+const TARGET_SECONDS = 5
 const VALUE = btoa('x'.repeat(100))
 
 const keyOf = (i: number): string => `reconnect/${String(i).padStart(5, '0')}`
@@ -56,17 +56,17 @@ interface Message {
 class Client {
   readonly keys: readonly string[]
   /** The revision and version of the last event for each key. */
-  readonly heard = new Map<string, { readonly revision: number; readonly version: number }>()
+  readonly lastEvents = new Map<string, { readonly revision: number; readonly version: number }>()
   /** The number of watches created on the current connection, and when the last one was created. */
   created = 0
   createdAt = 0
-  tries = 0
-  complaint: string | null = null
+  attempts = 0
+  errorMessage: string | null = null
   readonly #port: number
   /** The store's revision at startup. A watch with no events yet starts just after it. */
   readonly #start: number
   #socket: RawSocket | null = null
-  #over = false
+  #stopped = false
 
   constructor(port: number, keys: readonly string[], start: number) {
     this.#port = port
@@ -76,58 +76,58 @@ class Client {
   }
 
   close(): void {
-    this.#over = true
+    this.#stopped = true
     this.#socket?.close()
   }
 
   #open(): void {
     this.created = 0
-    this.tries++
+    this.attempts++
     const socket = new RawSocket(this.#port, '/v3/watch', {
       open: () => {
         const requests = this.keys.map((key, i) => {
-          const start_revision = (this.heard.get(key)?.revision ?? this.#start) + 1
+          const start_revision = (this.lastEvents.get(key)?.revision ?? this.#start) + 1
           return JSON.stringify({
             create_request: { key: btoa(key), start_revision, watch_id: i + 1 },
           })
         })
         socket.send(...requests)
       },
-      message: (text) => this.#message(JSON.parse(text.toString()) as Message),
+      message: (text) => this.#onMessage(JSON.parse(text.toString()) as Message),
       close: () => {
         this.created = 0
-        if (!this.#over) setTimeout(() => this.#over || this.#open(), AGAIN_MS)
+        if (!this.#stopped) setTimeout(() => this.#stopped || this.#open(), RETRY_MS)
       },
     })
     this.#socket = socket
   }
 
-  #message({ result }: Message): void {
+  #onMessage({ result }: Message): void {
     if (result?.canceled || result === undefined)
-      this.complaint ??= `a watch was canceled: ${JSON.stringify(result)}`
+      this.errorMessage ??= `a watch was canceled: ${JSON.stringify(result)}`
     if (result?.created) {
       this.created++
       this.createdAt = performance.now()
     }
     for (const { kv } of result?.events ?? []) {
       const key = atob(kv.key)
-      const last = this.heard.get(key)
+      const last = this.lastEvents.get(key)
       const now = { revision: Number(kv.mod_revision), version: Number(kv.version) }
       // Every put increments the key's version, so a gap or repeat means a missed or duplicate
       // event.
       if (now.version !== (last?.version ?? 0) + 1) {
-        this.complaint ??= `${key}: version ${now.version} after ${last?.version ?? 0}`
+        this.errorMessage ??= `${key}: version ${now.version} after ${last?.version ?? 0}`
       }
-      this.heard.set(key, now)
+      this.lastEvents.set(key, now)
     }
   }
 }
 
-export async function reconnect({ rounds }: Options, say: (text: string) => void): Promise<Found> {
+export async function reconnect({ rounds }: Options, log: (text: string) => void): Promise<Found> {
   const failures: string[] = []
   const restarts: Restart[] = []
   for (let round = 0; round < rounds; round++) {
-    say(`reconnect: round ${round + 1}`)
+    log(`reconnect: round ${round + 1}`)
     const cluster = await startCluster({ name: 'reconnect', members: 3 })
     try {
       await awaitLeader(cluster)
@@ -152,47 +152,48 @@ async function restart(cluster: Cluster, failures: string[]): Promise<Restart> {
   const { header } = await call<{ header: { revision: string } }>(port, '/v3/kv/range', {
     key: btoa('none'),
   })
-  const each = KEYS / SOCKETS
+  const keysPerSocket = KEYS / SOCKETS
   const clients = Array.from({ length: SOCKETS }, (_, s) => {
-    const keys = Array.from({ length: each }, (_, i) => keyOf(s * each + i))
+    const keys = Array.from({ length: keysPerSocket }, (_, i) => keyOf(s * keysPerSocket + i))
     return new Client(port, keys, Number(header.revision))
   })
-  const allCreated = (): boolean => clients.every(({ created }) => created === each)
-  const load = new Load(port)
+  const allCreated = (): boolean => clients.every(({ created }) => created === keysPerSocket)
+  const load = new Writers(port)
   try {
-    await until(allCreated, PATIENCE_MS, 'timed out creating the watches')
+    await until(allCreated, TIMEOUT_MS, 'timed out creating the watches')
     load.start()
     await sleep(WARM_MS)
-    const tries = clients.reduce((sum, client) => sum + client.tries, 0)
+    const attempts = clients.reduce((sum, client) => sum + client.attempts, 0)
     const killed = performance.now()
-    load.answeredAfter(killed)
+    load.trackFirstPutAfter(killed)
     cluster.killMembers()
     await until(
       () => clients.every(({ created }) => created === 0),
-      PATIENCE_MS,
+      TIMEOUT_MS,
       'timed out waiting for the connections to drop',
     )
-    await until(allCreated, PATIENCE_MS, 'timed out recreating the watches')
+    await until(allCreated, TIMEOUT_MS, 'timed out recreating the watches')
     const created = Math.max(...clients.map(({ createdAt }) => createdAt)) - killed
-    const known = new Map(load.put)
-    const hasHeard = (): boolean =>
+    const known = new Map(load.revisions)
+    const hasCaughtUp = (): boolean =>
       [...known].every(
         ([i, revision]) =>
-          (clients[Math.floor(i / each)]?.heard.get(keyOf(i))?.revision ?? 0) >= revision,
+          (clients[Math.floor(i / keysPerSocket)]?.lastEvents.get(keyOf(i))?.revision ?? 0) >=
+          revision,
       )
-    await until(hasHeard, PATIENCE_MS, 'timed out waiting for the watchers to catch up')
+    await until(hasCaughtUp, TIMEOUT_MS, 'timed out waiting for the watchers to catch up')
     const served = performance.now() - killed
     await sleep(AFTER_MS)
     await load.stop()
-    await nothingMissed(port, clients)
-    for (const { complaint } of clients)
-      if (complaint !== null) failures.push(`reconnect: ${complaint}`)
-    const retried = clients.reduce((sum, client) => sum + client.tries, 0) - tries
+    await checkNoMissedEvents(port, clients)
+    for (const { errorMessage } of clients)
+      if (errorMessage !== null) failures.push(`reconnect: ${errorMessage}`)
+    const retried = clients.reduce((sum, client) => sum + client.attempts, 0) - attempts
     return {
       firstPut: load.firstResponse - killed,
       created,
       served,
-      puts: load.answered,
+      puts: load.completed,
       tries: retried,
     }
   } finally {
@@ -202,8 +203,8 @@ async function restart(cluster: Cluster, failures: string[]): Promise<Restart> {
 }
 
 /** Checks that the last event received for each key matches the key's version in the store. */
-async function nothingMissed(port: number, clients: readonly Client[]): Promise<void> {
-  const each = KEYS / SOCKETS
+async function checkNoMissedEvents(port: number, clients: readonly Client[]): Promise<void> {
+  const keysPerSocket = KEYS / SOCKETS
   const last = new Map<string, number>()
   for (let at = 0; at < KEYS; at += PAGE) {
     const range = {
@@ -219,27 +220,28 @@ async function nothingMissed(port: number, clients: readonly Client[]): Promise<
   }
   const missing = (): string | undefined => {
     for (let i = 0; i < KEYS; i++) {
-      const heard = clients[Math.floor(i / each)]?.heard.get(keyOf(i))?.version ?? 0
-      if (heard !== (last.get(keyOf(i)) ?? 0))
-        return `${keyOf(i)}: received ${heard} of ${last.get(keyOf(i)) ?? 0} events`
+      const received =
+        clients[Math.floor(i / keysPerSocket)]?.lastEvents.get(keyOf(i))?.version ?? 0
+      if (received !== (last.get(keyOf(i)) ?? 0))
+        return `${keyOf(i)}: received ${received} of ${last.get(keyOf(i)) ?? 0} events`
     }
     return undefined
   }
-  await until(() => missing() === undefined, PATIENCE_MS, 'events were missed').catch((error) => {
+  await until(() => missing() === undefined, TIMEOUT_MS, 'events were missed').catch((error) => {
     throw new Error(`${error instanceof Error ? error.message : error}: ${missing()}`)
   })
 }
 
 /** A set of writers that cycle through the keys and reconnect after a connection error. */
-class Load {
+class Writers {
   /** The revision of the last acknowledged put of each key. */
-  readonly put = new Map<number, number>()
-  answered = 0
+  readonly revisions = new Map<number, number>()
+  completed = 0
   firstResponse = Number.NaN
   readonly #port: number
   #after = Number.POSITIVE_INFINITY
   #next = 0
-  #over = false
+  #stopped = false
   #writers: Promise<void>[] = []
 
   constructor(port: number) {
@@ -251,18 +253,18 @@ class Load {
   }
 
   /** Makes `firstResponse` record the first successful put that is sent after `moment`. */
-  answeredAfter(moment: number): void {
+  trackFirstPutAfter(moment: number): void {
     this.#after = moment
   }
 
   async stop(): Promise<void> {
-    this.#over = true
+    this.#stopped = true
     await Promise.all(this.#writers)
   }
 
   async #write(): Promise<void> {
     let connection: Connection | null = null
-    while (!this.#over) {
+    while (!this.#stopped) {
       const i = (this.#next++ * 7919) % KEYS
       const sent = performance.now()
       try {
@@ -273,14 +275,14 @@ class Load {
         )
         if (status !== 200) continue
         const { header } = JSON.parse(response.toString()) as { header: { revision: string } }
-        this.put.set(i, Math.max(this.put.get(i) ?? 0, Number(header.revision)))
-        this.answered++
+        this.revisions.set(i, Math.max(this.revisions.get(i) ?? 0, Number(header.revision)))
+        this.completed++
         if (sent >= this.#after && Number.isNaN(this.firstResponse))
           this.firstResponse = performance.now()
       } catch {
         connection?.close()
         connection = null
-        await sleep(AGAIN_MS)
+        await sleep(RETRY_MS)
       }
     }
     connection?.close()
@@ -288,8 +290,8 @@ class Load {
 }
 
 function table(restarts: readonly Restart[]): Table {
-  const line = (what: string, of: (restart: Restart) => number): string[] => {
-    const { median, min, max } = spread(restarts.map(of))
+  const line = (what: string, select: (restart: Restart) => number): string[] => {
+    const { median, min, max } = spread(restarts.map(select))
     return [what, number(median), number(min), number(max)]
   }
   return {
@@ -300,7 +302,7 @@ function table(restarts: readonly Restart[]): Table {
       line('last watch is recreated', ({ created }) => created),
       line('all watchers have caught up', ({ served }) => served),
       line('(total successful puts)', ({ puts }) => puts),
-      line('(connection attempts)', ({ tries }) => tries),
+      line('(connection attempts)', ({ tries: attempts }) => attempts),
     ],
     notes: [
       `${WRITERS} connections write throughout. Each watch resumes after its last event, and key versions confirm that there are no gaps or duplicates.`,
@@ -315,7 +317,7 @@ function verdicts(restarts: readonly Restart[]): Verdict[] {
     {
       what: `seconds until all ${number(KEYS)} watches have resumed`,
       value,
-      wanted: WANTED_SECONDS,
+      wanted: TARGET_SECONDS,
       atLeast: false,
     },
   ]

@@ -23,7 +23,7 @@ const ROUTES = ['workerd alone', 'JSON through the proxy', 'gRPC'] as const
 type Route = (typeof ROUTES)[number]
 type Operation = 'put' | 'get'
 
-export async function routes(options: Options, say: (text: string) => void): Promise<Found> {
+export async function routes(options: Options, log: (text: string) => void): Promise<Found> {
   const roots = [null, ...(options.before === null ? [] : [resolve(options.before)])]
   const rows: string[][] = []
   const data: object[] = []
@@ -32,7 +32,7 @@ export async function routes(options: Options, say: (text: string) => void): Pro
     try {
       for (const root of roots) targets.push(await start(route, root))
       for (const operation of ['put', 'get'] as const) {
-        say(`${route}: ${operation}`)
+        log(`${route}: ${operation}`)
         const [now = [], before = []] = await measure(route, operation, targets, options.rounds)
         data.push({ route, operation, now, before })
         const compared =

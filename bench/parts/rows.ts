@@ -18,7 +18,7 @@ const CONNECTIONS = [1, 64]
 const PUTS_PER_KEY = 10
 /** The row counts are final once they have not changed for this long. */
 const QUIET_MS = 1000
-const QUIET_PATIENCE_MS = 120_000
+const QUIET_TIMEOUT_MS = 120_000
 
 interface Rows {
   readonly member: string
@@ -38,11 +38,11 @@ interface Counts {
   readonly overIncarnation: readonly Rows[]
 }
 
-export async function rows(options: Options, say: (text: string) => void): Promise<Found> {
+export async function rows(options: Options, log: (text: string) => void): Promise<Found> {
   const failures: string[] = []
   const counts: Counts[] = []
   for (const connections of CONNECTIONS) {
-    say(`rows: ${options.puts} puts on ${connections} connections`)
+    log(`rows: ${options.puts} puts on ${connections} connections`)
     counts.push(await measure(connections, options.puts, failures))
   }
   return {
@@ -60,7 +60,7 @@ async function measure(connections: number, n: number, failures: string[]): Prom
   try {
     await awaitLeader(cluster)
     const keys = Math.ceil(n / PUTS_PER_KEY)
-    const before = await settled(cluster)
+    const before = await waitForStableCounts(cluster)
     const load = {
       ports: cluster.ports,
       connections,
@@ -70,13 +70,13 @@ async function measure(connections: number, n: number, failures: string[]): Prom
     const { completed: answered, errors, errorMessages: complaints } = await runLoad(load)
     if (errors > 0)
       failures.push(`rows: ${errors} bad responses, starting with: ${complaints.join(' | ')}`)
-    const after = await settled(cluster)
+    const after = await waitForStableCounts(cluster)
     const { header } = await call<{ header: { revision: string } }>(cluster.port, '/v3/kv/range', {
       key: btoa('none'),
     })
     await call(cluster.port, '/v3/kv/compaction', { revision: header.revision })
-    const end = await settled(cluster)
-    const leader = await leaderOf(cluster)
+    const end = await waitForStableCounts(cluster)
+    const leader = await findLeader(cluster)
     return {
       connections,
       puts: answered,
@@ -89,13 +89,13 @@ async function measure(connections: number, n: number, failures: string[]): Prom
 }
 
 /** Waits until the row counts stop changing, and returns them. */
-async function settled(cluster: Cluster): Promise<Counted[]> {
-  let last = await ask(cluster)
+async function waitForStableCounts(cluster: Cluster): Promise<Counted[]> {
+  let last = await fetchCounts(cluster)
   let since = Date.now()
-  const deadline = since + QUIET_PATIENCE_MS
+  const deadline = since + QUIET_TIMEOUT_MS
   while (Date.now() - since < QUIET_MS) {
     await sleep(50)
-    const now = await ask(cluster)
+    const now = await fetchCounts(cluster)
     if (now.some(({ written }, i) => written !== last[i]?.written)) since = Date.now()
     last = now
     if (Date.now() > deadline) throw new Error('timed out waiting for the members to stop writing')
@@ -103,14 +103,14 @@ async function settled(cluster: Cluster): Promise<Counted[]> {
   return last
 }
 
-async function ask(cluster: Cluster): Promise<Counted[]> {
+async function fetchCounts(cluster: Cluster): Promise<Counted[]> {
   const { status, body } = await sendOnce(cluster.port, get(cluster.port, '/bench/rows'))
   if (status !== 200) throw new Error(`/bench/rows returned ${status}: ${body}`)
   return JSON.parse(body.toString()) as Counted[]
 }
 
-async function leaderOf(cluster: Cluster): Promise<string> {
-  for (const { member } of await ask(cluster)) {
+async function findLeader(cluster: Cluster): Promise<string> {
+  for (const { member } of await fetchCounts(cluster)) {
     const path = `/members/${member}/v3/maintenance/status`
     const { header, leader } = await call<{ header: { member_id: string }; leader: string }>(
       cluster.port,

@@ -18,14 +18,14 @@ import { quantile } from '../stats.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
 import { fill } from './size.ts'
 
-const LOOK_MS = 100
+const MEMORY_SAMPLE_MS = 100
 const GETS = 2000
 const PAGE = 1000
 const ALL = { key: btoa('\0'), range_end: btoa('\0') }
 /** One in this many keys is overwritten, so that compaction has something to remove. */
-const AGAIN = 10
+const OVERWRITE_ONE_IN = 10
 
-interface Measured {
+interface StepResult {
   readonly name: string
   readonly seconds: number
   /** CPU seconds and peak resident MiB, across all processes. */
@@ -41,24 +41,29 @@ interface Measured {
 interface Step {
   readonly name: string
   /** True if a different member writes the rows. */
-  readonly elsewhere?: boolean
+  readonly onOtherMember?: boolean
   /** Runs the step and returns any additional details to print. */
   run(cluster: Cluster): Promise<string | undefined>
 }
 
 function steps(keys: number, dir: string): Step[] {
-  const ask = <T>({ port }: Cluster, path: string, body: object) => call<T>(port, path, body)
+  const callCluster = <T>({ port }: Cluster, path: string, body: object) =>
+    call<T>(port, path, body)
   const countAll = async (cluster: Cluster): Promise<string> => {
     const all = { ...ALL, count_only: true }
-    const response = await ask<{ count?: string }>(cluster, '/v3/kv/range', all)
+    const response = await callCluster<{ count?: string }>(cluster, '/v3/kv/range', all)
     return `${count(Number(response.count ?? 0))} keys`
   }
-  const again = Math.ceil(keys / AGAIN)
+  const overwrites = Math.ceil(keys / OVERWRITE_ONE_IN)
   const compact = async (cluster: Cluster): Promise<undefined> => {
-    const { header } = await ask<{ header: { revision: string } }>(cluster, '/v3/kv/range', {
-      key: key(0),
-    })
-    await ask(cluster, '/v3/kv/compaction', { revision: header.revision, physical: true })
+    const { header } = await callCluster<{ header: { revision: string } }>(
+      cluster,
+      '/v3/kv/range',
+      {
+        key: key(0),
+      },
+    )
+    await callCluster(cluster, '/v3/kv/compaction', { revision: header.revision, physical: true })
   }
   return [
     {
@@ -76,13 +81,13 @@ function steps(keys: number, dir: string): Step[] {
       name: 'first linearizable get after a crash',
       run: (cluster) => restart(cluster, keys, false),
     },
-    { name: `${count(GETS)} sequential gets`, run: (cluster) => getSome(cluster, keys) },
+    { name: `${count(GETS)} sequential gets`, run: (cluster) => timeGets(cluster, keys) },
     { name: `read all keys in pages of ${count(PAGE)}`, run: (cluster) => walk(cluster) },
     { name: 'count all keys', run: countAll },
     {
       name: 'HashKV',
       run: async (cluster) => {
-        const { hash } = await ask<{ hash: number }>(cluster, '/v3/maintenance/hashkv', {})
+        const { hash } = await callCluster<{ hash: number }>(cluster, '/v3/maintenance/hashkv', {})
         return String(hash)
       },
     },
@@ -100,13 +105,13 @@ function steps(keys: number, dir: string): Step[] {
     {
       name: 'backup to a bucket',
       run: async (cluster) => {
-        await ask(cluster, '/clusters/default/backup', {})
+        await callCluster(cluster, '/clusters/default/backup', {})
         return undefined
       },
     },
     {
       name: 'restore, until the first get succeeds',
-      elsewhere: true,
+      onOtherMember: true,
       run: async (cluster) => {
         const { body } = await sendOnce(
           cluster.port,
@@ -114,17 +119,24 @@ function steps(keys: number, dir: string): Step[] {
         )
         const { backups } = JSON.parse(body.toString()) as { backups: string[] }
         const from = encodeURIComponent(backups.at(-1) ?? '')
-        await ask(cluster, `/clusters/again/restore?from=${from}`, {})
-        await ask(cluster, '/clusters/again/v3/kv/range', { key: key(0) })
+        await callCluster(cluster, `/clusters/again/restore?from=${from}`, {})
+        await callCluster(cluster, '/clusters/again/v3/kv/range', { key: key(0) })
         return undefined
       },
     },
-    { name: `overwrite ${count(again)} keys`, run: (cluster) => fillAgain(cluster, again) },
+    {
+      name: `overwrite ${count(overwrites)} keys`,
+      run: (cluster) => overwrite(cluster, overwrites),
+    },
     { name: 'physical compaction after the overwrites', run: compact },
     {
       name: 'delete all keys',
       run: async (cluster) => {
-        const { deleted } = await ask<{ deleted: string }>(cluster, '/v3/kv/deleterange', ALL)
+        const { deleted } = await callCluster<{ deleted: string }>(
+          cluster,
+          '/v3/kv/deleterange',
+          ALL,
+        )
         return `${count(Number(deleted))} keys`
       },
     },
@@ -133,15 +145,15 @@ function steps(keys: number, dir: string): Step[] {
   ]
 }
 
-export async function scale({ keys }: Options, say: (text: string) => void): Promise<Found> {
+export async function scale({ keys }: Options, log: (text: string) => void): Promise<Found> {
   const dir = temporaryDir('scale')
   const failures: string[] = []
-  const measured: Measured[] = []
+  const measured: StepResult[] = []
   const cluster = await startCluster({ name: 'scale', members: 1 })
   try {
     await awaitLeader(cluster)
     for (const step of steps(keys, dir.path)) {
-      say(`scale: ${step.name}`)
+      log(`scale: ${step.name}`)
       try {
         measured.push(await measure(cluster, step))
       } catch (error) {
@@ -155,25 +167,26 @@ export async function scale({ keys }: Options, say: (text: string) => void): Pro
   return { name: 'scale', tables: [table(keys, measured)], verdicts: [], data: measured, failures }
 }
 
-async function measure(cluster: Cluster, step: Step): Promise<Measured> {
+async function measure(cluster: Cluster, step: Step): Promise<StepResult> {
   let memory = 0
-  let over = false
-  const look = async (): Promise<void> => {
-    for (; !over; await sleep(LOOK_MS)) memory = Math.max(memory, residentMiB(cluster.pids()))
+  let done = false
+  const sampleMemory = async (): Promise<void> => {
+    for (; !done; await sleep(MEMORY_SAMPLE_MS))
+      memory = Math.max(memory, residentMiB(cluster.pids()))
   }
-  const looking = look()
+  const sampling = sampleMemory()
   const pids = cluster.pids()
-  const rows = await rowsOf(cluster)
-  const used = cpuSeconds(pids)
-  const began = performance.now()
+  const rows = await readRowCounts(cluster)
+  const cpuBefore = cpuSeconds(pids)
+  const startedAt = performance.now()
   try {
     const result = (await step.run(cluster)) ?? ''
-    const seconds = (performance.now() - began) / 1000
-    const cpu = cpuSeconds(pids) - used
-    const now = await rowsOf(cluster)
+    const seconds = (performance.now() - startedAt) / 1000
+    const cpu = cpuSeconds(pids) - cpuBefore
+    const now = await readRowCounts(cluster)
     const isSame = cluster.pids().every((pid) => pids.includes(pid))
     // The counters reset when the member sleeps.
-    const isCounted = isSame && !step.elsewhere && now.read >= rows.read
+    const isCounted = isSame && !step.onOtherMember && now.read >= rows.read
     return {
       name: step.name,
       seconds,
@@ -184,17 +197,17 @@ async function measure(cluster: Cluster, step: Step): Promise<Measured> {
       result,
     }
   } finally {
-    over = true
-    await looking
+    done = true
+    await sampling
   }
 }
 
 /** Returns the rows that the first member has read and written in its current incarnation. */
-async function rowsOf({ port }: Cluster): Promise<{ read: number; written: number }> {
+async function readRowCounts({ port }: Cluster): Promise<{ read: number; written: number }> {
   const text = (await sendOnce(port, get(port, '/metrics'))).body.toString()
-  const of = (name: string) =>
+  const metric = (name: string) =>
     Number(new RegExp(`^${name}(?:\\{[^}]*\\})? (\\S+)`, 'm').exec(text)?.[1])
-  return { read: of('quorate_rows_read_total'), written: of('quorate_rows_written_total') }
+  return { read: metric('quorate_rows_read_total'), written: metric('quorate_rows_written_total') }
 }
 
 function urlOf({ port }: Cluster): string {
@@ -222,15 +235,15 @@ async function restart(cluster: Cluster, keys: number, serializable: boolean): P
   return undefined
 }
 
-async function getSome({ port }: Cluster, keys: number): Promise<string> {
+async function timeGets({ port }: Cluster, keys: number): Promise<string> {
   const connection = await Connection.open(port)
   const { requests, check } = gets(port, keys, false)
   const times: number[] = []
   for (const request of requests.slice(0, GETS)) {
     const sent = performance.now()
-    const complaint = check(await connection.send(request))
+    const problem = check(await connection.send(request))
     times.push(performance.now() - sent)
-    if (complaint !== null) throw new Error(complaint)
+    if (problem !== null) throw new Error(problem)
   }
   connection.close()
   times.sort((a, b) => a - b)
@@ -249,9 +262,9 @@ async function walk({ port }: Cluster): Promise<string> {
   let found = 0
   let revision = '0'
   for (let from = ALL.key; ; ) {
-    const ask = { key: from, range_end: ALL.range_end, limit: String(PAGE), revision }
+    const request = { key: from, range_end: ALL.range_end, limit: String(PAGE), revision }
     const sent = performance.now()
-    const { body } = await connection.send(post(port, '/v3/kv/range', JSON.stringify(ask)))
+    const { body } = await connection.send(post(port, '/v3/kv/range', JSON.stringify(request)))
     times.push(performance.now() - sent)
     const { header, kvs = [], more } = JSON.parse(body.toString()) as Page
     if (revision === '0') revision = header.revision
@@ -266,24 +279,24 @@ async function walk({ port }: Cluster): Promise<string> {
 }
 
 /** Overwrites the first `keys` keys. */
-async function fillAgain(cluster: Cluster, keys: number): Promise<undefined> {
+async function overwrite(cluster: Cluster, keys: number): Promise<undefined> {
   await fill(cluster, keys)
   return undefined
 }
 
-function table(keys: number, measured: readonly Measured[]): Table {
+function table(keys: number, measured: readonly StepResult[]): Table {
   const rows = (figure: number): string => (Number.isNaN(figure) ? '–' : count(figure))
   return {
     title: `One member with ${count(keys)} keys (100-byte values)`,
     head: ['', 's', 'CPU s', 'peak resident MiB', 'rows read', 'rows written', ''],
-    rows: measured.map((one) => [
-      one.name,
-      number(one.seconds),
-      number(one.cpu),
-      String(Math.round(one.memory)),
-      rows(one.rowsRead),
-      rows(one.rowsWritten),
-      one.result,
+    rows: measured.map((step) => [
+      step.name,
+      number(step.seconds),
+      number(step.cpu),
+      String(Math.round(step.memory)),
+      rows(step.rowsRead),
+      rows(step.rowsWritten),
+      step.result,
     ]),
   }
 }
