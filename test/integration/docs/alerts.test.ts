@@ -1,6 +1,6 @@
 /**
- * What docs/ has for Prometheus, by its own promtool: each alert fires when it should, and ends. In
- * the table a minute is a sample: `0+10x15` is 0, 10, 20, … 150.
+ * Checks the Prometheus files in docs/ with promtool: each alert must fire when expected and then
+ * clear. The series have one sample per minute: `0+10x15` expands to 0, 10, 20, … 150.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 
 interface Case {
   readonly series: Readonly<Record<string, string>>
-  /** Minutes from the beginning. */
+  /** Minutes from the start of the series. */
   readonly fires: number
   readonly cleared: number
 }
@@ -20,9 +20,9 @@ const rules = fileURLToPath(new URL('../../../docs/alerts.yml', import.meta.url)
 const read = (name: string) =>
   readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8')
 
-/** A gauge that is up for a quarter of an hour. */
+/** Returns a gauge series that stays at `high` for 15 minutes. */
 const risen = (normal: number, high: number) => `${normal}+0x4 ${high}+0x14 ${normal}+0x60`
-/** A counter that counts so many a minute for a quarter of an hour, and then no more. */
+/** Returns a counter series that grows by `perMinute` for 15 minutes and then stays flat. */
 const counted = (aMinute: number) => `0+0x4 0+${aMinute}x14 ${aMinute * 14}+0x60`
 const quarter = (series: Case['series']): Case => ({ series, fires: 19, cleared: 50 })
 const M1 = 'instance="m1"'
@@ -93,7 +93,7 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 }
 
-test('each alert has a case', () => {
+test('every alert has a test case', () => {
   const named = read('alerts.yml').matchAll(/- alert: (\w+)/g)
   expect(Object.keys(CASES)).toEqual([...named].map(([, name]) => name))
 })
@@ -106,7 +106,7 @@ describe('promtool', () => {
       )
   })
 
-  /** JSON is YAML. */
+  /** Runs promtool on `file`. An object is written as JSON, which is valid YAML. */
   function promtool(args: readonly string[], file: string | object): void {
     const dir = mkdtempSync(join(tmpdir(), 'quorate-alerts-'))
     onTestFinished(() => rmSync(dir, { recursive: true, force: true }))
@@ -115,7 +115,7 @@ describe('promtool', () => {
     execFileSync('promtool', [...args, path], { stdio: 'pipe' })
   }
 
-  test('sees each alert fire, and end', () => {
+  test('each alert fires and then clears', () => {
     const tests = Object.entries(CASES).map(([name, { series, fires, cleared }]) => {
       const expr = `count(ALERTS{alertname="${name}",alertstate="firing"})`
       return {
@@ -131,7 +131,7 @@ describe('promtool', () => {
     promtool(['test', 'rules'], { rule_files: [rules], tests })
   })
 
-  test('can read what the dashboard asks', () => {
+  test("the dashboard's queries are valid", () => {
     const asked: string[] = []
     JSON.parse(read('dashboard.json'), (key, value: unknown) => {
       if (key === 'expr' && typeof value === 'string') asked.push(value)
@@ -145,7 +145,7 @@ describe('promtool', () => {
     promtool(['check', 'rules'], { groups: [{ name: 'dashboard', rules }] })
   })
 
-  test('takes the configuration that the manual has', () => {
+  test('the documented scrape configuration is valid', () => {
     const [, config = ''] =
       /```yaml\n(scrape_configs:.*?)```/s.exec(read('reference/metrics.md')) ?? []
     promtool(['check', 'config'], config)

@@ -1,11 +1,11 @@
 /**
- * Writes that touch nothing but what is their row's own, so that many rows can be tried at once;
- * and what is left of a row afterwards.
+ * Writes that touch only the data of their own test row, so that many rows can run concurrently,
+ * and helpers that read the resulting state of each row.
  */
 import type { Api, Reply } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 
-/** A row's number, and the id of a member that all rows may update. */
+/** A row's number, and the ID of a member that every row may update. */
 export interface Row {
   readonly n: number
   readonly member: string
@@ -17,7 +17,10 @@ const ALL = { key: b64('\0'), range_end: b64('\0') }
 
 type Write = readonly [path: string, body: (row: Row) => object]
 
-/** Of keys, leases and alarms. A row has a key `old` and a lease of its number. */
+/**
+ * Writes to keys, leases and alarms. Each row starts with a key `old` and a lease whose ID is the
+ * row's number.
+ */
 export const PLAIN = {
   put: ['/v3/kv/put', (row) => putting(row, '1')],
   'put another': ['/v3/kv/put', (row) => ({ ...putting(row, '2'), prev_kv: true })],
@@ -40,8 +43,9 @@ export const PLAIN = {
 } as const satisfies Readonly<Record<string, Write>>
 
 /**
- * Of users, roles and members: each ends what others' permission was checked by, or is one at a
- * time, so these rows are tried one by one.
+ * Writes to users, roles and members. An auth change invalidates the permission checks of
+ * concurrent requests, and only one membership change runs at a time, so these rows run
+ * sequentially.
  */
 export const ALONE = {
   'add user': ['/v3/auth/user/add', ({ n }) => ({ name: `u${n}`, options: { no_password: true } })],
@@ -51,12 +55,15 @@ export const ALONE = {
     '/v3/cluster/member/update',
     ({ member }) => ({ ID: member, peerURLs: ['http://m2.weur:2380'] }),
   ],
-  'remove nobody': ['/v3/cluster/member/remove', ({ n }) => ({ ID: String(n) })],
+  'remove unknown member': ['/v3/cluster/member/remove', ({ n }) => ({ ID: String(n) })],
 } as const satisfies Readonly<Record<string, Write>>
 
 export const WRITES: Readonly<Record<string, Write>> = { ...PLAIN, ...ALONE }
 
-/** What an answer says beside where and when: revisions, members' names, the row's own number. */
+/**
+ * Returns a response as text that is comparable across rows. Omits headers, revisions, counts and
+ * member details, and masks the row's number.
+ */
 export function summarize({ status, body }: Reply, { n }: Row): string {
   const skip = /^(header|revision|create_revision|mod_revision|lease|count)$/
   const text = JSON.stringify({ status, body }, (name, value) => {
@@ -73,8 +80,8 @@ export function summarize({ status, body }: Reply, { n }: Row): string {
 }
 
 /**
- * What is there of each of these rows, as texts: keys with values and versions, leases, users,
- * roles.
+ * Returns the state of each row as text: its keys with their values and versions, and its leases,
+ * users and roles.
  */
 export async function stateOf(api: Api, root: string, rows: readonly Row[]): Promise<string[]> {
   const look = (path: string, body: object) => api.ok(`/v3/${path}`, body, root)

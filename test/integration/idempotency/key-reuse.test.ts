@@ -17,12 +17,12 @@ vi.mock('../../../src/limits.ts', async (original: () => Promise<object>) => ({
 
 const { api, cluster, overlapping } = useDeployment()
 
-/** One of the two clusters. */
+/** One of the two clusters under comparison. */
 interface Twin {
   readonly api: Api
   /** Member IDs by name. */
   readonly members: Record<string, string>
-  /** By user. */
+  /** Auth tokens by user name. */
   readonly tokens: Map<string, string | undefined>
 }
 
@@ -58,14 +58,14 @@ const key =
 const kv = { put: '/v3/kv/put', del: '/v3/kv/deleterange', txn: '/v3/kv/txn' }
 const ALL = { key: 'AA==', range_end: 'AA==' }
 
-/** Each write, by a name for the rows below. */
+/** The writes, keyed by the names that the tables below use. */
 const CALLS: Readonly<
   Record<string, readonly [path: string, body: (at: Fixture) => object | string]>
 > = {
   put: [kv.put, (p) => ({ key: key('x')(p), value: b64('1') })],
-  // The same content in other words: order, names, white space, url-safe base64 without padding, a
-  // field at its default.
-  'put, spelled otherwise': [
+  // The same request, encoded differently: field order, field names, whitespace, URL-safe base64
+  // without padding, and a field set to its default.
+  'put, other encoding': [
     kv.put,
     (p) =>
       `{ "lease":0, "value":"MQ", "prevKv":false,\n"key":"${key('x')(p).replace(/=+$/, '')}" }`,
@@ -141,9 +141,9 @@ const CALLS: Readonly<
     ({ members }) => ({ ID: members.m3, peerURLs: ['http://m3.weur:2380'] }),
   ],
   remove: ['/v3/cluster/member/remove', () => ({ ID: 99 })],
-  'taken from alice': ['/v3/auth/user/revoke', () => ({ name: 'alice', role: 'ranges' })],
-  'given to alice': ['/v3/auth/user/grant', () => ({ user: 'alice', role: 'ranges' })],
-  'password of alice': [
+  'revoke from alice': ['/v3/auth/user/revoke', () => ({ name: 'alice', role: 'ranges' })],
+  'grant to alice': ['/v3/auth/user/grant', () => ({ user: 'alice', role: 'ranges' })],
+  'change password of alice': [
     '/v3/auth/user/changepw',
     () => ({ name: 'alice', password: PASSWORDS.alice }),
   ],
@@ -158,12 +158,12 @@ async function step(
   member = 0,
 ): Promise<Reply> {
   const [user, call] = [text.slice(0, text.indexOf(' ')), text.slice(text.indexOf(' ') + 1)]
-  if (call === 'lead moved') return transferLeadership(twin)
+  if (call === 'transfer leadership') return transferLeadership(twin)
   const [path, body] = CALLS[call] ?? []
   if (path === undefined || body === undefined) throw new Error(`no such call: ${call}`)
   const reply = await twin.api.member(member).post(path, body(fixture), twin.tokens.get(user), id)
   // A password change invalidates the user's tokens.
-  if (call === 'password of alice') twin.tokens.set('alice', await logIn(twin.api, 'alice'))
+  if (call === 'change password of alice') twin.tokens.set('alice', await logIn(twin.api, 'alice'))
   return reply
 }
 
@@ -187,7 +187,7 @@ function normalize(reply: Reply, twin: Twin): Reply {
   const normalized = JSON.parse(text) as Reply
   // The API orders members by ID.
   const members = normalized.body.members as { ID: string }[] | undefined
-  members?.sort((one, other) => (one.ID < other.ID ? -1 : 1))
+  members?.sort((a, b) => (a.ID < b.ID ? -1 : 1))
   return normalized
 }
 
@@ -212,18 +212,18 @@ async function expectMembersAgree(): Promise<void> {
 type Row = readonly [first: string, second: string, statuses: string, revisions: number]
 
 const DIFFERENT: readonly Row[] = [
-  // Other user.
+  // Different user.
   ['alice put', 'bob put', '200 200', 2],
   ['alice put', 'low put', '200 403', 1],
   ['low put', 'alice put', '403 200', 1],
   ['low put', 'root put', '403 200', 1],
-  ['alice put', 'nobody put', '200 400', 1],
-  ['nobody put', 'alice put', '400 200', 1],
+  ['alice put', 'anonymous put', '200 400', 1],
+  ['anonymous put', 'alice put', '400 200', 1],
   ['alice put', 'badtoken put', '200 401', 1],
   ['root del, prev', 'bob del, prev', '200 200', 1],
   ['root txn, reads all', 'low txn, reads all', '200 403', 1],
   ['root txn, reads all', 'alice txn, reads all', '200 403', 1],
-  ['root txn, nested', 'nobody txn, nested', '200 400', 1],
+  ['root txn, nested', 'anonymous txn, nested', '200 400', 1],
   ['low grant', 'root grant', '200 400', 0],
   ['root user add', 'low user add', '200 403', 0],
   ['low user add', 'root user add', '403 200', 0],
@@ -231,7 +231,7 @@ const DIFFERENT: readonly Row[] = [
   ['root role add', 'alice role add', '200 403', 0],
   ['root alarm on', 'low alarm off', '200 403', 0],
   ['root update', 'low update', '200 403', 0],
-  // Other content.
+  // Different content.
   ['alice put', 'alice put 2', '200 200', 2],
   ['alice put', 'alice put y', '200 200', 2],
   ['alice put', 'alice put, prev', '200 200', 2],
@@ -243,7 +243,7 @@ const DIFFERENT: readonly Row[] = [
   ['root user add, password', 'root user add, other password', '200 400', 0],
   ['root compact earlier', 'root compact', '200 200', 0],
   ['root update', 'root update other', '200 200', 0],
-  // Other method.
+  // Different method.
   ['low grant', 'low txn, reads all', '200 403', 0],
   ['low grant', 'low txn, deletes all', '200 403', 0],
   ['low grant', 'root put', '200 200', 1],
@@ -262,7 +262,7 @@ const DIFFERENT: readonly Row[] = [
   ['root put', 'root update', '200 200', 1],
   ['root update', 'root put', '200 200', 1],
   ['root put', 'root remove', '200 404', 1],
-  ['root password of alice', 'root put', '200 200', 1],
+  ['root change password of alice', 'root put', '200 200', 1],
 ]
 
 describe('two different requests under one key behave as they do without keys', () => {
@@ -288,8 +288,8 @@ const RETRIES: readonly (readonly [
   revisions: number,
 ])[] = [
   ['alice put', '', 'alice put', 1],
-  ['alice put', '', 'alice put, spelled otherwise', 1],
-  ['alice put, spelled otherwise', '', 'alice put', 1],
+  ['alice put', '', 'alice put, other encoding', 1],
+  ['alice put, other encoding', '', 'alice put', 1],
   ['alice put, prev', '', 'alice put, prev', 1],
   ['alice del, prev', '', 'alice del, prev', 1],
   ['alice txn', '', 'alice txn', 1],
@@ -302,12 +302,12 @@ const RETRIES: readonly (readonly [
   ['root role add', '', 'root role add', 0],
   ['root alarm on', '', 'root alarm on', 0],
   ['root update', '', 'root update', 0],
-  ['alice put', 'root lead moved', 'alice put', 1],
-  ['low grant', 'root lead moved', 'low grant', 0],
-  ['root role add', 'root lead moved', 'root role add', 0],
+  ['alice put', 'root transfer leadership', 'alice put', 1],
+  ['low grant', 'root transfer leadership', 'low grant', 0],
+  ['root role add', 'root transfer leadership', 'root role add', 0],
   ['alice put', 'root role add', 'alice put', 1],
   ['alice put', 'bob put 2', 'alice put', 2],
-  ['alice put', 'root password of alice', 'alice put', 1],
+  ['alice put', 'root change password of alice', 'alice put', 1],
 ]
 
 describe('a retry is applied once and gets the same response', () => {
@@ -328,10 +328,10 @@ describe('a retry is applied once and gets the same response', () => {
     const fixture = await prepare(keyed, count++)
     const id = newKey()
     expect((await step('alice txn', keyed, fixture, id)).status).toBe(200)
-    await step('root taken from alice', keyed, fixture)
+    await step('root revoke from alice', keyed, fixture)
     for (const member of [1, 2, 3])
       expect((await step('alice txn', keyed, fixture, id, member)).status).toBe(403)
-    await step('root given to alice', keyed, fixture)
+    await step('root grant to alice', keyed, fixture)
     expect((await revision(keyed)) - fixture.revision).toBe(1)
   })
 
@@ -352,10 +352,10 @@ const CONCURRENT: readonly Row[] = [
   ['root alarm on', 'low alarm off', '200 403 200', 0],
   ['alice put', 'alice put 2', '200 200 200', 2],
   ['alice put', 'bob put', '200 200 200', 2],
-  ['alice put', 'alice put, spelled otherwise', '200 200 200', 1],
+  ['alice put', 'alice put, other encoding', '200 200 200', 1],
   ['alice put', 'low put', '200 403 200', 1],
   ['low put', 'alice put', '403 200 403', 1],
-  ['alice put', 'nobody put', '200 400 200', 1],
+  ['alice put', 'anonymous put', '200 400 200', 1],
   ['alice put', 'alice txn', '200 200 200', 2],
   ['alice put', 'bob del', '200 200 200', 2],
   ['root txn, reads all', 'low txn, reads all', '200 403 200', 1],
@@ -461,7 +461,7 @@ test('no ID in a response header or in the log works as the key of that request'
   for (const id of ids) {
     const fixture = { n: 1, revision: await revision(keyed), members: {} }
     expect((await step('low txn, reads all', keyed, fixture, id)).status).toBe(403)
-    expect((await step('nobody txn, reads all', keyed, fixture, id)).status).toBe(400)
+    expect((await step('anonymous txn, reads all', keyed, fixture, id)).status).toBe(400)
     // Even the original request is applied again.
     expect((await keyed.api.post(kv.put, body, token, id)).status).toBe(200)
     expect((await revision(keyed)) - fixture.revision).toBe(1)

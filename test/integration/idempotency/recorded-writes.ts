@@ -4,7 +4,7 @@ import { type Api, type Json, newKey } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { enableAuth, logIn, type User } from '../../harness/users.ts'
 
-type Who = User | 'nobody'
+type Who = User | 'anonymous'
 
 interface Write {
   readonly who: Who
@@ -30,7 +30,7 @@ const WRITES: readonly (readonly [who: Who, path: string, body: object, status: 
   ['alice', '/v3/kv/put', put('a/put', { prev_kv: true }), 200],
   ['alice', '/v3/kv/put', put('a/leased', { lease: 77 }), 404],
   ['alice', '/v3/kv/put', put('z/put'), 403],
-  ['nobody', '/v3/kv/put', put('a/put'), 400],
+  ['anonymous', '/v3/kv/put', put('a/put'), 400],
   ['alice', '/v3/kv/deleterange', { key: b64('a/put'), prev_kv: true }, 200],
   ['alice', '/v3/kv/deleterange', { key: b64('a/put'), range_end: b64('a/q') }, 200],
   ['alice', '/v3/kv/txn', { success: [{ request_put: put('a/txn') }, range('a/', 'a0')] }, 200],

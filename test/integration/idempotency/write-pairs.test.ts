@@ -15,10 +15,10 @@ const { api, overlapping } = useDeployment()
 const CALLERS = [
   ['root', 'root'],
   ['low', 'root'],
-  ['nobody', 'root'],
+  ['anonymous', 'root'],
   ['alice', 'bob'],
 ] as const
-/** With what the others are paired. */
+/** The writes that each serial write is paired with. */
 const MIXED = ['put', 'grant', 'txn that reads all', ...Object.keys(ALONE)]
 type Who = (typeof CALLERS)[number][number]
 
@@ -77,7 +77,7 @@ interface Outcome {
 
 let count = 100_000
 
-/** Runs each pair on a row of its own and returns the outcomes by the pair's name. */
+/** Runs each pair on its own row and returns the results, keyed by the pair's name. */
 async function run(
   all: readonly Pair[],
   send: (pair: Pair, row: Row) => Promise<readonly Reply[]>,
@@ -107,7 +107,7 @@ async function inOrder([first, firstBy, second, secondBy]: Pair, row: Row, key?:
 
 const baselines = new Map<string, Outcome>()
 
-/** Returns the outcomes of the pairs in order and without keys. Each pair runs only once. */
+/** Returns the results of running the pairs in order and without keys. Each pair runs only once. */
 async function withoutKeys(all: readonly Pair[]): Promise<Record<string, Outcome>> {
   const missing = all.filter((pair) => !baselines.has(nameOf(pair)))
   if (missing.length > 0)

@@ -1,4 +1,7 @@
-/** Membership changes under faults, at full counts. Runs in-process, on virtual time. */
+/**
+ * Membership changes under faults, with all crash points and many seeds. Runs in-process, on
+ * virtual time.
+ */
 import { test } from 'vitest'
 import { Prng } from '../../harness/prng.ts'
 import { seeds } from '../../harness/seed.ts'

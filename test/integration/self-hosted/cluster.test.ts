@@ -7,16 +7,16 @@ import { expect, test } from 'vitest'
 import { start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
 import { call, get, type Listed, machines, membersOf, put, ready } from './machine.ts'
 
-test.concurrent('three machines with a secret are a cluster: one dies and comes back, one is added, one removed', async ({
+test.concurrent('three machines with a shared secret form a cluster, survive a crash, and add and remove a member', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
   const secret = join(dir, 'secret')
-  writeFileSync(secret, 'no more than a secret of this test')
+  writeFileSync(secret, 'a secret that only this test uses')
   const [m1, m2, m3, m4] = await machines(dir, 'm1', 'm2', 'm3', 'm4')
   const initialMembers = [m1, m2, m3].map(({ name, peerURL }) => `${name}=${peerURL}`).join()
   const flags = ['--peer-secret-file', secret, '--initial-cluster', initialMembers]
-  // Two are enough to begin; the third comes late.
+  // Two members are enough to bootstrap. The third joins late.
   const [first, second] = [m1.run(...flags), m2.run(...flags)]
   await ready(first, second)
   await ready(m3.run(...flags))
@@ -26,14 +26,14 @@ test.concurrent('three machines with a secret are a cluster: one dies and comes 
     [m1, m2, m3].map(({ url }) => url).sort(),
   )
 
-  // Whoever does not know the secret gets nothing, not even a refusal that he could read.
+  // A client without the secret gets no readable response, not even an error.
   const { port } = new URL(m2.peerURL)
-  const stranger = connect(Number(port), '127.0.0.1')
-  stranger
+  const intruder = connect(Number(port), '127.0.0.1')
+  intruder
     .on('error', () => {})
     .end('GET /default/m2 HTTP/1.1\r\nHost: peer.quorate.internal\r\n\r\n')
-  expect(await text(stranger).catch(() => '')).not.toContain('HTTP')
-  // Nor does he keep a connection by saying nothing: there are only so many.
+  expect(await text(intruder).catch(() => '')).not.toContain('HTTP')
+  // Connections are limited, so such a client must not be able to hold one open by staying silent.
   let isCut = false
   connect(Number(port), '127.0.0.1')
     .on('error', () => {})
@@ -54,7 +54,7 @@ test.concurrent('three machines with a secret are a cluster: one dies and comes 
   await ready(m1.run(...flags))
   expect(await get(m1.url, 'a')).toBe('without m1')
 
-  // As in etcd, not before m1 has been there again for five seconds.
+  // As in etcd, adding a member fails until m1 has been connected for five seconds.
   let member: Listed | undefined
   const add = async () => {
     const added = { peerURLs: [m4.peerURL] }
@@ -68,11 +68,14 @@ test.concurrent('three machines with a secret are a cluster: one dies and comes 
   expect((await membersOf(m2.url)).find(({ ID }) => ID === member?.ID)?.name).toBe('m4')
   await call(m1.url, '/v3/cluster/member/remove', { ID: member?.ID })
   expect(await fourth.exited).toBe(0)
-  expect(await m4.run('--peer-secret-file', secret).exited, 'a removed member stays away').toBe(0)
+  expect(
+    await m4.run('--peer-secret-file', secret).exited,
+    'a removed member exits when restarted',
+  ).toBe(0)
   expect(await waitFor(() => isCut, 60_000)).toBe(true)
 })
 
-test.concurrent('a founder with another token is left out, until it has the right one', async ({
+test.concurrent('an initial member cannot join until it has the right cluster token', async ({
   onTestFinished,
 }) => {
   const [m1, m2, m3] = await machines(temporaryDir(onTestFinished), 'm1', 'm2', 'm3')
@@ -90,7 +93,7 @@ test.concurrent('a founder with another token is left out, until it has the righ
   expect(await get(m3.url, 'a')).toBe('ours')
 })
 
-test.concurrent('with a password, root can log in without the third member, and the peer port is closed', async ({
+test.concurrent('with a password, root can log in without the third member, and the peer port requires TLS', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -102,7 +105,7 @@ test.concurrent('with a password, root can log in without the third member, and 
   expect(await (await fetch(m1.peerURL)).text()).toContain('this port requires TLS')
 })
 
-test.concurrent('keys move to a cluster of npm start by a snapshot, and back', async ({
+test.concurrent('a snapshot moves keys to an `npm start` cluster and back', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -127,7 +130,7 @@ test.concurrent('keys move to a cluster of npm start by a snapshot, and back', a
   writeFileSync(join(dir, 'back.db'), new Uint8Array(await back.arrayBuffer()))
 
   const missing = after.run(...cluster(after), '--initial-snapshot', join(dir, 'none.db'))
-  expect(await missing.exited, 'it does not wait for a file that is not there').toBe(1)
+  expect(await missing.exited, 'exits if the snapshot file is missing').toBe(1)
   await ready(after.run(...cluster(after), '--initial-snapshot', join(dir, 'back.db')))
   expect(await get(after.url, 'moved')).toBe('and back')
 
