@@ -21,35 +21,39 @@ const read = (name: string) =>
   readFileSync(new URL(`../../../docs/${name}`, import.meta.url), 'utf8')
 
 /** Returns a gauge series that stays at `high` for 15 minutes. */
-const risen = (normal: number, high: number) => `${normal}+0x4 ${high}+0x14 ${normal}+0x60`
+const gaugeSpike = (normal: number, high: number) => `${normal}+0x4 ${high}+0x14 ${normal}+0x60`
 /** Returns a counter series that grows by `perMinute` for 15 minutes and then stays flat. */
-const counted = (aMinute: number) => `0+0x4 0+${aMinute}x14 ${aMinute * 14}+0x60`
-const quarter = (series: Case['series']): Case => ({ series, fires: 19, cleared: 50 })
+const counterBurst = (perMinute: number) => `0+0x4 0+${perMinute}x14 ${perMinute * 14}+0x60`
+const shortIncident = (series: Case['series']): Case => ({ series, fires: 19, cleared: 50 })
 const M1 = 'instance="m1"'
 
 const CASES: Readonly<Record<string, Case>> = {
-  QuorateMemberDown: quarter({ [`up{job="quorate",${M1}}`]: risen(1, 0) }),
-  QuorateNoLeader: quarter({ [`etcd_server_has_leader{${M1}}`]: risen(1, 0) }),
-  QuorateLeaderChanges: quarter({
-    [`etcd_server_leader_changes_seen_total{${M1}}`]: counted(1),
+  QuorateMemberDown: shortIncident({ [`up{job="quorate",${M1}}`]: gaugeSpike(1, 0) }),
+  QuorateNoLeader: shortIncident({ [`etcd_server_has_leader{${M1}}`]: gaugeSpike(1, 0) }),
+  QuorateLeaderChanges: shortIncident({
+    [`etcd_server_leader_changes_seen_total{${M1}}`]: counterBurst(1),
     [`etcd_server_has_leader{${M1}}`]: '1+0x80',
   }),
-  QuorateHeartbeatsLate: quarter({
-    [`etcd_server_heartbeat_send_failures_total{${M1}}`]: counted(3),
+  QuorateHeartbeatsLate: shortIncident({
+    [`etcd_server_heartbeat_send_failures_total{${M1}}`]: counterBurst(3),
   }),
-  QuorateProposalsFailing: quarter({ [`etcd_server_proposals_failed_total{${M1}}`]: counted(1) }),
-  QuorateReadsFailing: quarter({ [`etcd_server_read_indexes_failed_total{${M1}}`]: counted(1) }),
-  QuorateDatabaseNearQuota: quarter({
-    [`etcd_mvcc_db_total_size_in_bytes{${M1}}`]: risen(100, 900),
+  QuorateProposalsFailing: shortIncident({
+    [`etcd_server_proposals_failed_total{${M1}}`]: counterBurst(1),
+  }),
+  QuorateReadsFailing: shortIncident({
+    [`etcd_server_read_indexes_failed_total{${M1}}`]: counterBurst(1),
+  }),
+  QuorateDatabaseNearQuota: shortIncident({
+    [`etcd_mvcc_db_total_size_in_bytes{${M1}}`]: gaugeSpike(100, 900),
     [`etcd_server_quota_backend_bytes{${M1}}`]: '1000+0x80',
   }),
-  QuorateNoSpace: quarter({ [`quorate_alarms{alarm="NOSPACE",${M1}}`]: risen(0, 1) }),
-  QuorateCorrupt: quarter({ [`quorate_alarms{alarm="CORRUPT",${M1}}`]: risen(0, 1) }),
-  QuorateMemberLostData: quarter({
-    [`quorate_member_lost_data{member="m2",${M1}}`]: risen(0, 1),
+  QuorateNoSpace: shortIncident({ [`quorate_alarms{alarm="NOSPACE",${M1}}`]: gaugeSpike(0, 1) }),
+  QuorateCorrupt: shortIncident({ [`quorate_alarms{alarm="CORRUPT",${M1}}`]: gaugeSpike(0, 1) }),
+  QuorateMemberLostData: shortIncident({
+    [`quorate_member_lost_data{member="m2",${M1}}`]: gaugeSpike(0, 1),
   }),
-  QuoratePeerUnreachable: quarter({ [`quorate_peer_up{peer="m2",${M1}}`]: risen(1, 0) }),
-  QuorateSlowApply: quarter({ [`etcd_server_slow_apply_total{${M1}}`]: counted(1) }),
+  QuoratePeerUnreachable: shortIncident({ [`quorate_peer_up{peer="m2",${M1}}`]: gaugeSpike(1, 0) }),
+  QuorateSlowApply: shortIncident({ [`etcd_server_slow_apply_total{${M1}}`]: counterBurst(1) }),
   QuorateSlowCommit: {
     series: {
       [`quorate_wait_seconds_bucket{on="commit",le="2",${M1}}`]: '0+0x80',
@@ -94,8 +98,8 @@ const CASES: Readonly<Record<string, Case>> = {
 }
 
 test('every alert has a test case', () => {
-  const named = read('alerts.yml').matchAll(/- alert: (\w+)/g)
-  expect(Object.keys(CASES)).toEqual([...named].map(([, name]) => name))
+  const alerts = read('alerts.yml').matchAll(/- alert: (\w+)/g)
+  expect(Object.keys(CASES)).toEqual([...alerts].map(([, name]) => name))
 })
 
 describe('promtool', () => {
@@ -120,7 +124,10 @@ describe('promtool', () => {
       const expr = `count(ALERTS{alertname="${name}",alertstate="firing"})`
       return {
         interval: '1m',
-        input_series: Object.entries(series).map(([one, values]) => ({ series: one, values })),
+        input_series: Object.entries(series).map(([selector, values]) => ({
+          series: selector,
+          values,
+        })),
         promql_expr_test: [
           { expr, eval_time: '4m' },
           { expr, eval_time: `${fires}m`, exp_samples: [{ labels: '{}', value: 1 }] },
@@ -132,13 +139,13 @@ describe('promtool', () => {
   })
 
   test("the dashboard's queries are valid", () => {
-    const asked: string[] = []
+    const queries: string[] = []
     JSON.parse(read('dashboard.json'), (key, value: unknown) => {
-      if (key === 'expr' && typeof value === 'string') asked.push(value)
+      if (key === 'expr' && typeof value === 'string') queries.push(value)
       return value
     })
-    expect(asked.length).toBeGreaterThan(30)
-    const rules = asked.map((expr, i) => ({
+    expect(queries.length).toBeGreaterThan(30)
+    const rules = queries.map((expr, i) => ({
       record: `panel_${i}`,
       expr: expr.replaceAll('$__rate_interval', '5m'),
     }))

@@ -12,7 +12,7 @@ export interface Row {
 }
 
 const key = ({ n }: Row, name: string): string => b64(`a/${n}/${name}`)
-const putting = (row: Row, value: string): object => ({ key: key(row, 'x'), value: b64(value) })
+const putBody = (row: Row, value: string): object => ({ key: key(row, 'x'), value: b64(value) })
 const ALL = { key: b64('\0'), range_end: b64('\0') }
 
 type Write = readonly [path: string, body: (row: Row) => object]
@@ -21,15 +21,15 @@ type Write = readonly [path: string, body: (row: Row) => object]
  * Writes to keys, leases and alarms. Each row starts with a key `old` and a lease whose ID is the
  * row's number.
  */
-export const PLAIN = {
-  put: ['/v3/kv/put', (row) => putting(row, '1')],
-  'put another': ['/v3/kv/put', (row) => ({ ...putting(row, '2'), prev_kv: true })],
+export const PARALLEL_WRITES = {
+  put: ['/v3/kv/put', (row) => putBody(row, '1')],
+  'put another': ['/v3/kv/put', (row) => ({ ...putBody(row, '2'), prev_kv: true })],
   delete: ['/v3/kv/deleterange', (row) => ({ key: key(row, 'old'), prev_kv: true })],
   'txn that reads all': [
     '/v3/kv/txn',
     (row) => ({
       success: [
-        { request_put: putting(row, '1') },
+        { request_put: putBody(row, '1') },
         { request_range: { ...ALL, count_only: true, limit: '1' } },
       ],
     }),
@@ -47,7 +47,7 @@ export const PLAIN = {
  * concurrent requests, and only one membership change runs at a time, so these rows run
  * sequentially.
  */
-export const ALONE = {
+export const SERIAL_WRITES = {
   'add user': ['/v3/auth/user/add', ({ n }) => ({ name: `u${n}`, options: { no_password: true } })],
   'delete user': ['/v3/auth/user/delete', ({ n }) => ({ name: `u${n}` })],
   'add role': ['/v3/auth/role/add', ({ n }) => ({ name: `r${n}` })],
@@ -58,7 +58,7 @@ export const ALONE = {
   'remove unknown member': ['/v3/cluster/member/remove', ({ n }) => ({ ID: String(n) })],
 } as const satisfies Readonly<Record<string, Write>>
 
-export const WRITES: Readonly<Record<string, Write>> = { ...PLAIN, ...ALONE }
+export const WRITES: Readonly<Record<string, Write>> = { ...PARALLEL_WRITES, ...SERIAL_WRITES }
 
 /**
  * Returns a response as text that is comparable across rows. Omits headers, revisions, counts and
@@ -83,21 +83,25 @@ export function summarize({ status, body }: Reply, { n }: Row): string {
  * Returns the state of each row as text: its keys with their values and versions, and its leases,
  * users and roles.
  */
-export async function stateOf(api: Api, root: string, rows: readonly Row[]): Promise<string[]> {
-  const look = (path: string, body: object) => api.ok(`/v3/${path}`, body, root)
-  const of = new Map<number, string[]>(rows.map(({ n }) => [n, []]))
-  const add = (n: number, what: string): unknown => of.get(n)?.push(what)
-  const { kvs = [] } = await look('kv/range', { key: b64('a/'), range_end: b64('a0') })
+export async function readRowStates(
+  api: Api,
+  root: string,
+  rows: readonly Row[],
+): Promise<string[]> {
+  const query = (path: string, body: object) => api.ok(`/v3/${path}`, body, root)
+  const entriesByRow = new Map<number, string[]>(rows.map(({ n }) => [n, []]))
+  const add = (n: number, entry: string): unknown => entriesByRow.get(n)?.push(entry)
+  const { kvs = [] } = await query('kv/range', { key: b64('a/'), range_end: b64('a0') })
   for (const { key, value, version } of kvs as { key: string; value?: string; version: string }[]) {
     const [, n, name] = Buffer.from(key, 'base64').toString('latin1').split('/')
     add(Number(n), `${name}=${value ?? ''} v${version}`)
   }
-  const { leases = [] } = await look('lease/leases', {})
+  const { leases = [] } = await query('lease/leases', {})
   for (const { ID } of leases as { ID: string }[])
     add(Number(ID) % 1_000_000, Number(ID) > 1_000_000 ? 'granted' : 'lease')
-  const { users = [] } = await look('auth/user/list', {})
-  const { roles = [] } = await look('auth/role/list', {})
+  const { users = [] } = await query('auth/user/list', {})
+  const { roles = [] } = await query('auth/role/list', {})
   for (const name of [...(users as string[]), ...(roles as string[])])
     add(Number(name.slice(1)), name.slice(0, 1))
-  return rows.map(({ n }) => (of.get(n) ?? []).sort().join(', '))
+  return rows.map(({ n }) => (entriesByRow.get(n) ?? []).sort().join(', '))
 }

@@ -30,14 +30,15 @@ let keyed: Twin
 let control: Twin
 
 async function createTwin(name: string): Promise<Twin> {
-  const own = api.cluster(name)
-  await own.ok('')
-  const { members } = await own.ok('/v3/cluster/member/list')
-  await enableAuth(own)
+  const clusterApi = api.cluster(name)
+  await clusterApi.ok('')
+  const { members } = await clusterApi.ok('/v3/cluster/member/list')
+  await enableAuth(clusterApi)
   const tokens = new Map([['badtoken', BAD_TOKEN]])
-  for (const user of Object.keys(PASSWORDS) as User[]) tokens.set(user, await logIn(own, user))
+  for (const user of Object.keys(PASSWORDS) as User[])
+    tokens.set(user, await logIn(clusterApi, user))
   const ids = (members as { name: string; ID: string }[]).map(({ name, ID }) => [name, ID])
-  return { api: own, members: Object.fromEntries(ids), tokens }
+  return { api: clusterApi, members: Object.fromEntries(ids), tokens }
 }
 
 beforeAll(async () => {
@@ -60,7 +61,7 @@ const ALL = { key: 'AA==', range_end: 'AA==' }
 
 /** The writes, keyed by the names that the tables below use. */
 const CALLS: Readonly<
-  Record<string, readonly [path: string, body: (at: Fixture) => object | string]>
+  Record<string, readonly [path: string, body: (fixture: Fixture) => object | string]>
 > = {
   put: [kv.put, (p) => ({ key: key('x')(p), value: b64('1') })],
   // The same request, encoded differently: field order, field names, whitespace, URL-safe base64
@@ -376,7 +377,7 @@ describe.each([
     const id = newKey()
     const replies = await overlapping(() =>
       Promise.all(
-        [first, second, first].map((one, i) => step(one, keyed, fixture, id, members[i])),
+        [first, second, first].map((stepName, i) => step(stepName, keyed, fixture, id, members[i])),
       ),
     )
     expect(replies.map(({ status }) => status).join(' '), JSON.stringify(replies)).toBe(statuses)
@@ -418,14 +419,25 @@ test('every login under one key gets a new token for its own user', async () => 
   const id = newKey()
   const authenticate = (name: string, password: string, member = 0) =>
     keyed.api.member(member).post('/v3/auth/authenticate', { name, password }, undefined, id)
-  const as = async (name: User, member: number): Promise<string> => {
+  const logInAs = async (name: User, member: number): Promise<string> => {
     const { status, body } = await authenticate(name, PASSWORDS[name], member)
     expect(status).toBe(200)
     return body.token as string
   }
-  const tokens = [await as('root', 0), await as('low', 0), await as('root', 0), await as('low', 0)]
+  const tokens = [
+    await logInAs('root', 0),
+    await logInAs('low', 0),
+    await logInAs('root', 0),
+    await logInAs('low', 0),
+  ]
   const concurrent = () =>
-    Promise.all([as('root', 1), as('low', 2), as('root', 3), as('low', 1), as('low', 1)])
+    Promise.all([
+      logInAs('root', 1),
+      logInAs('low', 2),
+      logInAs('root', 3),
+      logInAs('low', 1),
+      logInAs('low', 1),
+    ])
   tokens.push(...(await overlapping(concurrent)))
   expect(new Set(tokens).size).toBe(9)
   const listUsers = async (token: string) =>

@@ -4,20 +4,20 @@ import { type Api, type Json, newKey } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { enableAuth, logIn, type User } from '../../harness/users.ts'
 
-type Who = User | 'anonymous'
+type Caller = User | 'anonymous'
 
 interface Write {
-  readonly who: Who
+  readonly caller: Caller
   readonly method: string
   readonly path: string
   readonly body: object
   readonly key: string
 }
 
-const put = (key: string, more: object = {}): object => ({
+const put = (key: string, fields: object = {}): object => ({
   key: b64(key),
   value: b64('1'),
-  ...more,
+  ...fields,
 })
 const range = (key: string, end: string): object => ({
   request_range: { key: b64(key), range_end: b64(end) },
@@ -25,7 +25,7 @@ const range = (key: string, end: string): object => ({
 const MEMBER = '/v3/cluster/member'
 
 /** `record` adds the writes that change members and clusters. */
-const WRITES: readonly (readonly [who: Who, path: string, body: object, status: number])[] = [
+const WRITES: readonly (readonly [who: Caller, path: string, body: object, status: number])[] = [
   ['alice', '/v3/kv/put', put('a/put'), 200],
   ['alice', '/v3/kv/put', put('a/put', { prev_kv: true }), 200],
   ['alice', '/v3/kv/put', put('a/leased', { lease: 77 }), 404],
@@ -66,10 +66,11 @@ const WRITES: readonly (readonly [who: Who, path: string, body: object, status: 
   ['root', `${MEMBER}/remove`, { ID: 99 }, 404],
 ]
 
-const nameOf = ({ who, path, body }: Write): string => `${who} ${path} ${JSON.stringify(body)}`
+const nameOf = ({ caller, path, body }: Write): string =>
+  `${caller} ${path} ${JSON.stringify(body)}`
 
 export class RecordedWrites {
-  readonly tokens: Partial<Record<Who, string>> = {}
+  readonly tokens: Partial<Record<Caller, string>> = {}
   readonly #api: Api
   readonly #responses = new Map<Write, string>()
 
@@ -81,8 +82,8 @@ export class RecordedWrites {
   /** Enables auth and makes each write for the first time. */
   async record(): Promise<void> {
     await enableAuth(this.#api)
-    for (const who of ['root', 'low', 'alice'] as const)
-      this.tokens[who] = await logIn(this.#api, who)
+    for (const caller of ['root', 'low', 'alice'] as const)
+      this.tokens[caller] = await logIn(this.#api, caller)
     await this.asRoot('/v3/kv/put', put('a/put'))
     await this.asRoot('/v3/kv/put', put('z/put'))
     await this.asRoot('/clusters/gone')
@@ -108,8 +109,14 @@ export class RecordedWrites {
   }
 
   /** Makes a write under a new key, checks its status, and records the response. */
-  async add(who: Who, path: string, body: object, status: number, method = 'POST'): Promise<void> {
-    const write = { who, method, path, body, key: newKey() }
+  async add(
+    caller: Caller,
+    path: string,
+    body: object,
+    status: number,
+    method = 'POST',
+  ): Promise<void> {
+    const write = { caller, method, path, body, key: newKey() }
     const response = await this.#send(write, this.#api)
     expect(response, nameOf(write)).toMatch(new RegExp(`^${status} `))
     this.#responses.set(write, response)
@@ -121,10 +128,10 @@ export class RecordedWrites {
     const retry = async ([write, response]: [Write, string]) =>
       expect(await this.#send(write, via), nameOf(write)).toBe(response)
     const changesMembers = ([{ path }]: [Write, string]) => path.startsWith(MEMBER)
-    const all = [...this.#responses]
-    await Promise.all(all.filter((one) => !changesMembers(one)).map(retry))
+    const entries = [...this.#responses]
+    await Promise.all(entries.filter((entry) => !changesMembers(entry)).map(retry))
     // Only one membership change runs at a time, and a concurrent one is delayed by a second.
-    for (const one of all.filter(changesMembers)) await retry(one)
+    for (const entry of entries.filter(changesMembers)) await retry(entry)
     expect(await this.#state()).toBe(before)
   }
 
@@ -138,13 +145,13 @@ export class RecordedWrites {
     return members as { name?: string; ID: string }[]
   }
 
-  async #send({ who, method, path, body, key }: Write, via: Api): Promise<string> {
+  async #send({ caller, method, path, body, key }: Write, via: Api): Promise<string> {
     const api = path.startsWith('/clusters') ? this.#api : via
     const reply = await api.send(
       method,
       path,
       method === 'POST' ? body : undefined,
-      this.tokens[who],
+      this.tokens[caller],
       key,
     )
     // These fields describe the responding member and the present, not the write.

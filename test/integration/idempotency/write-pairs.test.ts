@@ -7,7 +7,14 @@ import { beforeAll, expect, test } from 'vitest'
 import { newKey, type Reply } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { enableAuth, logIn } from '../../harness/users.ts'
-import { ALONE, PLAIN, type Row, stateOf, summarize, WRITES } from './isolated-writes.ts'
+import {
+  PARALLEL_WRITES,
+  type Row,
+  readRowStates,
+  SERIAL_WRITES,
+  summarize,
+  WRITES,
+} from './isolated-writes.ts'
 import { expectEqualHashes, useDeployment } from './setup.ts'
 
 const { api, overlapping } = useDeployment()
@@ -19,25 +26,25 @@ const CALLERS = [
   ['alice', 'bob'],
 ] as const
 /** The writes that each serial write is paired with. */
-const MIXED = ['put', 'grant', 'txn that reads all', ...Object.keys(ALONE)]
-type Who = (typeof CALLERS)[number][number]
+const MIXED = ['put', 'grant', 'txn that reads all', ...Object.keys(SERIAL_WRITES)]
+type Caller = (typeof CALLERS)[number][number]
 
 let member = ''
-const tokens: Partial<Record<Who, string>> = {}
+const tokens: Partial<Record<Caller, string>> = {}
 beforeAll(async () => {
   await enableAuth(api)
-  for (const who of ['root', 'low', 'alice', 'bob'] as const) tokens[who] = await logIn(api, who)
+  for (const user of ['root', 'low', 'alice', 'bob'] as const) tokens[user] = await logIn(api, user)
   const { members } = await api.ok('/v3/cluster/member/list', {}, tokens.root)
   member = (members as { name: string; ID: string }[]).find(({ name }) => name === 'm2')?.ID ?? ''
 })
 
 /** Two writes and their callers, by name. */
-type Pair = readonly [first: string, firstBy: Who, second: string, secondBy: Who]
+type Pair = readonly [first: string, firstBy: Caller, second: string, secondBy: Caller]
 
 function pairs(
   firsts: readonly string[],
   seconds: readonly string[],
-  callers: readonly (readonly [Who, Who])[] = CALLERS,
+  callers: readonly (readonly [Caller, Caller])[] = CALLERS,
 ): Pair[] {
   return callers
     .flatMap(([firstBy, secondBy]) =>
@@ -49,10 +56,10 @@ function pairs(
 const nameOf = ([first, firstBy, second, secondBy]: Pair): string =>
   `${firstBy} ${first}, ${secondBy} ${second}`
 
-function write(name: string, by: Who, row: Row, key?: string, number = 0): Promise<Reply> {
+function write(name: string, caller: Caller, row: Row, key?: string, number = 0): Promise<Reply> {
   const [path, body] = WRITES[name] ?? []
   if (path === undefined || body === undefined) throw new Error(`no such write: ${name}`)
-  return api.member(number).post(path, body(row), tokens[by], key)
+  return api.member(number).post(path, body(row), tokens[caller], key)
 }
 
 /** Creates the key `old` and a lease for each row. */
@@ -70,7 +77,7 @@ async function prepare(rows: readonly Row[]): Promise<void> {
   )
 }
 
-interface Outcome {
+interface PairResult {
   readonly responses: readonly string[]
   readonly state: string
 }
@@ -79,24 +86,27 @@ let count = 100_000
 
 /** Runs each pair on its own row and returns the results, keyed by the pair's name. */
 async function run(
-  all: readonly Pair[],
+  testPairs: readonly Pair[],
   send: (pair: Pair, row: Row) => Promise<readonly Reply[]>,
-): Promise<Record<string, Outcome>> {
-  const cases = all.map((pair) => ({ pair, row: { n: count++, member } }))
+): Promise<Record<string, PairResult>> {
+  const cases = testPairs.map((pair) => ({ pair, row: { n: count++, member } }))
   const rows = cases.map(({ row }) => row)
   await prepare(rows)
   const replies: (readonly Reply[])[] = []
-  if (all.some(([first, , second]) => first in ALONE || second in ALONE))
+  if (testPairs.some(([first, , second]) => first in SERIAL_WRITES || second in SERIAL_WRITES))
     for (const { pair, row } of cases) replies.push(await send(pair, row))
   else
     replies.push(
       ...(await overlapping(() => Promise.all(cases.map(({ pair, row }) => send(pair, row))))),
     )
-  const states = await stateOf(api, tokens.root ?? '', rows)
+  const states = await readRowStates(api, tokens.root ?? '', rows)
   return Object.fromEntries(
     cases.map(({ pair, row }, i) => [
       nameOf(pair),
-      { responses: (replies[i] ?? []).map((one) => summarize(one, row)), state: states[i] ?? '' },
+      {
+        responses: (replies[i] ?? []).map((reply) => summarize(reply, row)),
+        state: states[i] ?? '',
+      },
     ]),
   )
 }
@@ -105,55 +115,60 @@ async function inOrder([first, firstBy, second, secondBy]: Pair, row: Row, key?:
   return [await write(first, firstBy, row, key), await write(second, secondBy, row, key)]
 }
 
-const baselines = new Map<string, Outcome>()
+const baselines = new Map<string, PairResult>()
 
 /** Returns the results of running the pairs in order and without keys. Each pair runs only once. */
-async function withoutKeys(all: readonly Pair[]): Promise<Record<string, Outcome>> {
-  const missing = all.filter((pair) => !baselines.has(nameOf(pair)))
+async function withoutKeys(testPairs: readonly Pair[]): Promise<Record<string, PairResult>> {
+  const missing = testPairs.filter((pair) => !baselines.has(nameOf(pair)))
   if (missing.length > 0)
     for (const entry of Object.entries(await run(missing, inOrder))) baselines.set(...entry)
-  return Object.fromEntries(all.map(nameOf).map((name) => [name, baselines.get(name) as Outcome]))
+  return Object.fromEntries(
+    testPairs.map(nameOf).map((name) => [name, baselines.get(name) as PairResult]),
+  )
 }
 
-const PLAIN_PAIRS = pairs(Object.keys(PLAIN), Object.keys(PLAIN))
+const PARALLEL_PAIRS = pairs(Object.keys(PARALLEL_WRITES), Object.keys(PARALLEL_WRITES))
 
 test.each([
-  ['keys, leases and alarms', PLAIN_PAIRS],
+  ['keys, leases and alarms', PARALLEL_PAIRS],
   [
     'users, roles and members',
     [
-      ...pairs(Object.keys(ALONE), MIXED, CALLERS.slice(0, 2)),
-      ...pairs(['put', 'grant'], Object.keys(ALONE), CALLERS.slice(0, 2)),
+      ...pairs(Object.keys(SERIAL_WRITES), MIXED, CALLERS.slice(0, 2)),
+      ...pairs(['put', 'grant'], Object.keys(SERIAL_WRITES), CALLERS.slice(0, 2)),
     ],
   ],
-])('consecutive writes of %s under one key behave as they do without keys', async (_, all) => {
-  const expected = await withoutKeys(all)
-  // The pairs include successes and both kinds of auth errors.
-  const responses = Object.values(expected).flatMap(({ responses }) => responses)
-  for (const status of [200, 400, 403]) expect(responses.join()).toContain(`"status":${status}`)
-  expect(await run(all, (pair, row) => inOrder(pair, row, newKey()))).toEqual(expected)
-})
+])(
+  'consecutive writes of %s under one key behave as they do without keys',
+  async (_, testPairs) => {
+    const expected = await withoutKeys(testPairs)
+    // The pairs include successes and both kinds of auth errors.
+    const responses = Object.values(expected).flatMap(({ responses }) => responses)
+    for (const status of [200, 400, 403]) expect(responses.join()).toContain(`"status":${status}`)
+    expect(await run(testPairs, (pair, row) => inOrder(pair, row, newKey()))).toEqual(expected)
+  },
+)
 
 test.each([
   ['one member', [1, 1]],
   ['two members', [2, 3]],
 ] as const)('concurrent writes to %s under one key apply in either order', async (_, [a, b]) => {
-  const all = PLAIN_PAIRS.filter(([first, , second]) => first <= second)
+  const testPairs = PARALLEL_PAIRS.filter(([first, , second]) => first <= second)
   const reverse = ([first, firstBy, second, secondBy]: Pair): Pair => [
     second,
     secondBy,
     first,
     firstBy,
   ]
-  const actual = await run(all, ([first, firstBy, second, secondBy], row) => {
+  const actual = await run(testPairs, ([first, firstBy, second, secondBy], row) => {
     const key = newKey()
     return Promise.all([write(first, firstBy, row, key, a), write(second, secondBy, row, key, b)])
   })
-  const forward = await withoutKeys(all)
-  const backward = await withoutKeys(all.map(reverse))
-  for (const pair of all) {
+  const forward = await withoutKeys(testPairs)
+  const backward = await withoutKeys(testPairs.map(reverse))
+  for (const pair of testPairs) {
     const name = nameOf(pair)
-    const { responses, state } = backward[nameOf(reverse(pair))] as Outcome
+    const { responses, state } = backward[nameOf(reverse(pair))] as PairResult
     const allowed = [forward[name], { responses: responses.toReversed(), state }]
     expect(allowed, name).toContainEqual(actual[name])
   }

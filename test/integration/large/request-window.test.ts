@@ -10,10 +10,10 @@ import { put } from '../../harness/requests.ts'
 test('more concurrent writes than the request window holds are each applied once', () => {
   const cluster = new Cluster({ alwaysAwake: true })
   const before = cluster.leader.put('a')
-  const asked = cluster.members.flatMap((member) =>
+  const calls = cluster.members.flatMap((member) =>
     Array.from({ length: REQUEST_WINDOW_ENTRIES * 0.45 }, () => member.send(put('b'))),
   )
   cluster.run(7000)
-  expect(asked.filter(({ response }) => !response || response.code).length).toBe(0)
-  expect(cluster.leader.put('a')).toBe(before + asked.length + 1)
+  expect(calls.filter(({ response }) => !response || response.code).length).toBe(0)
+  expect(cluster.leader.put('a')).toBe(before + calls.length + 1)
 })

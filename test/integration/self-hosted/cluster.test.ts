@@ -34,10 +34,10 @@ test.concurrent('three machines with a shared secret form a cluster, survive a c
     .end('GET /default/m2 HTTP/1.1\r\nHost: peer.quorate.internal\r\n\r\n')
   expect(await text(intruder).catch(() => '')).not.toContain('HTTP')
   // Connections are limited, so such a client must not be able to hold one open by staying silent.
-  let isCut = false
+  let isClosed = false
   connect(Number(port), '127.0.0.1')
     .on('error', () => {})
-    .on('close', () => (isCut = true))
+    .on('close', () => (isClosed = true))
     .resume()
 
   first.child.kill('SIGKILL')
@@ -57,8 +57,8 @@ test.concurrent('three machines with a shared secret form a cluster, survive a c
   // As in etcd, adding a member fails until m1 has been connected for five seconds.
   let member: Listed | undefined
   const add = async () => {
-    const added = { peerURLs: [m4.peerURL] }
-    member = (await call<{ member: Listed }>(m1.url, '/v3/cluster/member/add', added)).member
+    const request = { peerURLs: [m4.peerURL] }
+    member = (await call<{ member: Listed }>(m1.url, '/v3/cluster/member/add', request)).member
     return true
   }
   expect(await waitFor(() => add().catch(() => false), 60_000)).toBe(true)
@@ -72,7 +72,7 @@ test.concurrent('three machines with a shared secret form a cluster, survive a c
     await m4.run('--peer-secret-file', secret).exited,
     'a removed member exits when restarted',
   ).toBe(0)
-  expect(await waitFor(() => isCut, 60_000)).toBe(true)
+  expect(await waitFor(() => isClosed, 60_000)).toBe(true)
 })
 
 test.concurrent('an initial member cannot join until it has the right cluster token', async ({
@@ -80,14 +80,15 @@ test.concurrent('an initial member cannot join until it has the right cluster to
 }) => {
   const [m1, m2, m3] = await machines(temporaryDir(onTestFinished), 'm1', 'm2', 'm3')
   const ours = ['--initial-cluster-token', 'ours']
-  const stranger = m3.run('--initial-cluster-token', 'theirs')
+  const mismatched = m3.run('--initial-cluster-token', 'theirs')
   await ready(m1.run(...ours), m2.run(...ours))
   await put(m1.url, 'a', 'ours')
-  const isTold = () => stranger.output().includes('a different --initial-cluster-token')
-  expect(await waitFor(isTold, 60_000)).toBe(true)
+  const hasLoggedMismatch = () =>
+    mismatched.output().includes('a different --initial-cluster-token')
+  expect(await waitFor(hasLoggedMismatch, 60_000)).toBe(true)
   await expect(get(m3.url, 'a')).rejects.toThrow('has not joined its cluster')
-  stranger.child.kill()
-  await stranger.exited
+  mismatched.child.kill()
+  await mismatched.exited
   rmSync(m3.dir, { recursive: true })
   await ready(m3.run(...ours))
   expect(await get(m3.url, 'a')).toBe('ours')
@@ -109,34 +110,40 @@ test.concurrent('a snapshot moves keys to an `npm start` cluster and back', asyn
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const [alone, after] = await machines(dir, 'alone', 'after')
-  const cluster = (machine: typeof alone) => [
+  const [original, restoredMachine] = await machines(dir, 'alone', 'after')
+  const cluster = (machine: typeof original) => [
     '--initial-cluster',
     `${machine.name}=${machine.peerURL}`,
   ]
-  const first = alone.run(...cluster(alone))
+  const first = original.run(...cluster(original))
   await ready(first)
-  await put(alone.url, 'moved', 'there')
-  const there = await fetch(`${alone.url}/clusters/default/snapshot`)
+  await put(original.url, 'moved', 'there')
+  const snapshot = await fetch(`${original.url}/clusters/default/snapshot`)
 
-  const common = start(['--port', '0', '--data-dir', join(dir, 'common')], { direct: true })
-  const url = await waitForUrl(common)
-  const body = await there.arrayBuffer()
+  const local = start(['--port', '0', '--data-dir', join(dir, 'common')], { direct: true })
+  const url = await waitForUrl(local)
+  const body = await snapshot.arrayBuffer()
   const restored = await fetch(`${url}/clusters/default/restore`, { method: 'POST', body })
   expect(restored.status, await restored.text()).toBe(200)
   expect(await get(url, 'moved')).toBe('there')
   await put(url, 'moved', 'and back')
-  const back = await fetch(`${url}/clusters/default/snapshot`)
-  writeFileSync(join(dir, 'back.db'), new Uint8Array(await back.arrayBuffer()))
+  const secondSnapshot = await fetch(`${url}/clusters/default/snapshot`)
+  writeFileSync(join(dir, 'back.db'), new Uint8Array(await secondSnapshot.arrayBuffer()))
 
-  const missing = after.run(...cluster(after), '--initial-snapshot', join(dir, 'none.db'))
+  const missing = restoredMachine.run(
+    ...cluster(restoredMachine),
+    '--initial-snapshot',
+    join(dir, 'none.db'),
+  )
   expect(await missing.exited, 'exits if the snapshot file is missing').toBe(1)
-  await ready(after.run(...cluster(after), '--initial-snapshot', join(dir, 'back.db')))
-  expect(await get(after.url, 'moved')).toBe('and back')
+  await ready(
+    restoredMachine.run(...cluster(restoredMachine), '--initial-snapshot', join(dir, 'back.db')),
+  )
+  expect(await get(restoredMachine.url, 'moved')).toBe('and back')
 
   first.child.kill('SIGTERM')
   await first.exited
   expect(first.child.signalCode).toBe('SIGTERM')
-  await ready(alone.run())
-  expect(await get(alone.url, 'moved')).toBe('there')
+  await ready(original.run())
+  expect(await get(original.url, 'moved')).toBe('there')
 })
