@@ -1,4 +1,4 @@
-/** What Linux says of processes. Elsewhere there are no such figures. */
+/** Process statistics from /proc. They are available only on Linux. */
 import { readdirSync, readFileSync } from 'node:fs'
 
 export const hasProc = process.platform === 'linux'
@@ -23,7 +23,7 @@ function stat(pid: number): Stat | null {
   }
 }
 
-/** Processes called `name` below `root`. */
+/** Returns the PIDs of all descendants of `root` that are named `name`. */
 export function descendants(root: number, name: string): number[] {
   if (!hasProc) return []
   const all = readdirSync('/proc')
@@ -39,13 +39,13 @@ export function descendants(root: number, name: string): number[] {
     .map((process) => process.pid)
 }
 
-/** Seconds of processor time these have used; NaN where nobody says. */
+/** Returns the total CPU time of the processes in seconds, or NaN if it is unavailable. */
 export function cpuSeconds(pids: readonly number[]): number {
   if (pids.length === 0) return Number.NaN
   return pids.reduce((sum, pid) => sum + (stat(pid)?.ticks ?? Number.NaN), 0) / 100
 }
 
-/** Resident memory in MiB; NaN where nobody says. */
+/** Returns the total resident memory of the processes in MiB, or NaN if it is unavailable. */
 export function residentMiB(pids: readonly number[]): number {
   if (pids.length === 0) return Number.NaN
   return pids.reduce((sum, pid) => sum + residentOf(pid), 0)

@@ -1,4 +1,4 @@
-/** Figures as a table that a person reads. */
+/** A table of results for display. */
 import type { Spread } from './stats.ts'
 
 export interface Table {
@@ -8,7 +8,7 @@ export interface Table {
   readonly notes?: readonly string[]
 }
 
-/** One figure that has a target. */
+/** A measurement and its performance target. */
 export interface Verdict {
   readonly what: string
   readonly value: number
@@ -16,14 +16,14 @@ export interface Verdict {
   readonly atLeast: boolean
 }
 
-/** What one part of the bench found: for people, and for programs. */
+/** The result of one benchmark, in both human-readable and machine-readable form. */
 export interface Found {
   readonly name: string
   readonly tables: readonly Table[]
   readonly verdicts: readonly Verdict[]
-  /** Everything measured. */
+  /** The raw measurements, for `--json`. */
   readonly data: unknown
-  /** What must not happen and did. */
+  /** Correctness failures. Any failure makes the run exit with status 1. */
   readonly failures: readonly string[]
 }
 
@@ -54,17 +54,17 @@ export function reached({ value, wanted, atLeast }: Verdict): boolean {
 export function formatVerdicts(verdicts: readonly Verdict[]): string {
   return formatTable({
     title: 'Targets',
-    head: ['figure', 'wanted', 'is', ''],
+    head: ['metric', 'target', 'result', ''],
     rows: verdicts.map((verdict) => [
       verdict.what,
       `${verdict.atLeast ? '≥' : '≤'} ${verdict.wanted}`,
       number(verdict.value),
-      Number.isNaN(verdict.value) ? 'not run' : reached(verdict) ? 'reached' : 'missed',
+      Number.isNaN(verdict.value) ? 'not run' : reached(verdict) ? 'met' : 'missed',
     ]),
   })
 }
 
-/** Three digits that say something. */
+/** Formats a number with about three significant digits. */
 export function number(value: number): string {
   if (Number.isNaN(value)) return '–'
   if (Math.abs(value) >= 1000) return Math.round(value).toLocaleString('en')
@@ -75,7 +75,7 @@ export function count(value: number): string {
   return value.toLocaleString('en')
 }
 
-/** `1.24 (1.10–1.31)` */
+/** Formats a median and its range, such as `1.24 (1.10–1.31)`. */
 export function spreadText({ median, min, max }: Spread): string {
   return Number.isNaN(median) ? '–' : `${number(median)} (${number(min)}–${number(max)})`
 }

@@ -1,10 +1,13 @@
-/** What is asked of every target: etcd's JSON, keys of one width, values of 100 random bytes. */
+/**
+ * Builds the requests sent to all targets: etcd's JSON API, with fixed-width keys and random
+ * 100-byte values.
+ */
 import { randomBytes, randomInt } from 'node:crypto'
 import { post } from './http.ts'
 import { expect, type Workload } from './load.ts'
 
 export const VALUE_BYTES = 100
-/** Different requests of one kind; sent round and round. */
+/** The number of distinct requests that the load generator cycles through. */
 const POOL = 4096
 
 export function keyBytes(i: number): Buffer {
@@ -21,7 +24,7 @@ export function value(): string {
   return VALUES[randomInt(VALUES.length)] ?? ''
 }
 
-/** `port` and what to send there: random keys of `keys`. */
+/** Returns `pool` puts, each to a random one of the first `keys` keys. */
 export function puts(port: number, keys: number, pool = POOL): Workload {
   return putsOf(
     port,
@@ -29,7 +32,7 @@ export function puts(port: number, keys: number, pool = POOL): Workload {
   )
 }
 
-/** Each key once, in order. */
+/** Returns one put for each key, in order. */
 export function putsOfEach(port: number, keys: number): Workload {
   return putsOf(
     port,
@@ -44,7 +47,7 @@ function putsOf(port: number, keys: readonly number[]): Workload {
   return { requests, check: expect('"revision":"') }
 }
 
-/** Gets of keys that are all there. */
+/** Returns gets of random keys, all of which must exist. */
 export function gets(port: number, keys: number, serializable: boolean): Workload {
   const requests = Array.from({ length: Math.min(POOL, keys) }, () => {
     const ask = { key: key(randomInt(keys)), ...(serializable ? { serializable } : {}) }

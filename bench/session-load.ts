@@ -1,4 +1,7 @@
-/** Gets and puts on one session (docs/reference/session-protocol.md), as many outstanding as one wants. */
+/**
+ * Generates gets and puts over one session (docs/reference/session-protocol.md), with a
+ * configurable number of calls in flight.
+ */
 
 import { randomBytes, randomInt } from 'node:crypto'
 import { RPCS } from '../src/etcd/generated/rpcs.ts'
@@ -8,7 +11,7 @@ import type { LoadResult } from './load.ts'
 import { keyBytes, VALUE_BYTES } from './requests.ts'
 import { quantile } from './stats.ts'
 
-/** Different requests of one kind; sent round and round. */
+/** The number of distinct requests that the load generator cycles through. */
 const POOL = 4096
 
 export const OPERATIONS = ['put', 'get, linearizable'] as const
@@ -19,15 +22,15 @@ export type SessionResult = Pick<LoadResult, 'rate' | 'completed' | 'p50' | 'p99
 export interface SessionLoad {
   readonly port: number
   readonly operation: Operation
-  /** Keys that there are, of which one is drawn for each call. */
+  /** The number of existing keys. Each call uses a random one. */
   readonly keys: number
   readonly outstanding: number
   readonly seconds: number
-  /** Not counted, before the `seconds`. */
+  /** Warm-up time before `seconds` starts. It is not measured. */
   readonly rampSeconds: number
 }
 
-/** One socket, on which each of the outstanding calls is a closed loop. */
+/** Runs `outstanding` closed loops over one socket. */
 export async function runSession(load: SessionLoad): Promise<SessionResult> {
   const { port, operation, keys, outstanding, seconds, rampSeconds } = load
   const client = new SessionClient(port)
@@ -45,7 +48,7 @@ export async function runSession(load: SessionLoad): Promise<SessionResult> {
       const sent = performance.now()
       if (sent >= end || complaints.length > 0) return
       const request = requests[next++ % requests.length]
-      // Every write has a name, as it must have for a client that may be cut off.
+      // Send an idempotency key with every write, as a real client must to survive a disconnect.
       const options = operation === 'put' ? { requestId: randomBytes(16) } : {}
       const { code, text, messages: said } = await client.call(method, request, options)
       const now = performance.now()

@@ -1,4 +1,4 @@
-/** What many measurements come to. */
+/** The median and range of a set of samples. */
 
 export interface Spread {
   readonly median: number
@@ -15,7 +15,7 @@ export function spread(values: readonly number[]): Spread {
   }
 }
 
-/** `sorted` is in ascending order; between two values the straight line. */
+/** Returns a quantile using linear interpolation. `sorted` must be in ascending order. */
 export function quantile(sorted: ArrayLike<number>, q: number): number {
   if (sorted.length === 0) return Number.NaN
   const at = (sorted.length - 1) * q
@@ -24,7 +24,7 @@ export function quantile(sorted: ArrayLike<number>, q: number): number {
   return low + (high - low) * (at - Math.floor(at))
 }
 
-/** The ratios of two series measured side by side, round by round. */
+/** Returns the spread of the per-round ratios of two series. */
 export function ratios(ours: readonly number[], theirs: readonly number[]): Spread {
   return spread(ours.flatMap((value, i) => (theirs[i] === undefined ? [] : [value / theirs[i]])))
 }

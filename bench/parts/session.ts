@@ -1,6 +1,6 @@
 /**
- * Gets and puts on one session, as many outstanding as there are connections by HTTP beside it, and
- * against etcd's JSON gateway: how many a second, and what each costs in processor time.
+ * Measures the throughput and CPU time of gets and puts over one session. It compares them with the
+ * same number of calls in flight over HTTP connections, and with etcd's JSON gateway.
  */
 import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
@@ -27,7 +27,7 @@ interface Cell {
   readonly rates: number[]
   readonly p50: number[]
   readonly p99: number[]
-  /** Microseconds of processor time an answer, of all the target's processes. */
+  /** CPU time per response across all of the target's processes, in microseconds. */
   readonly cpu: number[]
 }
 
@@ -55,7 +55,7 @@ export async function session(options: Options, say: (text: string) => void): Pr
   }
   try {
     for (const target of new Set(Object.values(targets))) {
-      say(`session: filling ${target.name}: ${KEYS} keys`)
+      say(`session: loading ${KEYS} keys into ${target.name}`)
       const work = (port: number) => putsOfEach(port, KEYS)
       await runLoad({
         ports: target.ports.slice(0, 1),
@@ -93,8 +93,8 @@ export async function session(options: Options, say: (text: string) => void): Pr
     name: 'session',
     tables: [table(cells, options, etcd?.version ?? null)],
     verdicts: [
-      { what: 'put by session ÷ etcd', operation: 'put' as const, wanted: 1 },
-      { what: 'get by session ÷ etcd', operation: 'get, linearizable' as const, wanted: 1.3 },
+      { what: 'put over a session ÷ etcd', operation: 'put' as const, wanted: 1 },
+      { what: 'get over a session ÷ etcd', operation: 'get, linearizable' as const, wanted: 1.3 },
     ].map(({ what, operation, wanted }) => ({
       what,
       value: versus(cells, operation, 'session', 'etcd').median,
@@ -120,14 +120,14 @@ function versus(cells: readonly Cell[], operation: Operation, way: Way, other: W
 function table(cells: readonly Cell[], options: Options, version: string | null): Table {
   const rounded = `${options.rounds} rounds of ${options.seconds} s`
   return {
-    title: `${OUTSTANDING} calls outstanding: on one session, or on as many connections (${rounded})`,
-    head: ['', 'by', 'a second', 'µs of processor', 'p50 ms', 'p99 ms', 'session ÷ this'],
+    title: `${OUTSTANDING} calls in flight, over one session or one connection each (${rounded})`,
+    head: ['', 'transport', 'calls/s', 'CPU µs', 'p50 ms', 'p99 ms', 'session ÷ this'],
     rows: cells.map(({ operation, way, rates, p50, p99, cpu }) => [
       operation,
       way,
       ...[rates, cpu, p50, p99].map((values) => number(spread(values).median)),
       way === 'session' ? '' : spreadText(versus(cells, operation, 'session', way)),
     ]),
-    notes: [version === null ? 'etcd: not run; ETCD=path says where one is.' : `etcd: ${version}.`],
+    notes: [version === null ? 'etcd: not run. Set ETCD=path to include it.' : `etcd: ${version}.`],
   }
 }

@@ -1,7 +1,4 @@
-/**
- * What grows with the number of keys and what does not: memory, restarts, the time of a get and of
- * a page.
- */
+/** Measures how memory, restart time and read latency change with the number of keys. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, call, type HttpResponse, post, sendOnce } from '../http.ts'
 import { runLoad } from '../load.ts'
@@ -20,12 +17,13 @@ const PAGE = 1000
 const ZERO = Buffer.from([0])
 const END = ZERO.toString('base64')
 /**
- * Puts after filling, in both clusters: logs and write-ahead files end alike, whatever came before.
+ * The number of extra puts after loading. They leave both clusters with similar Raft logs and
+ * write-ahead logs, regardless of how many keys were loaded.
  */
 const PUTS_AFTER = 5000
 const RESTART_PATIENCE_MS = 60_000
 
-/** One cluster of one size, and what was measured of it round by round. */
+/** A cluster of one size, with its measurements from each round. */
 interface Sized {
   readonly cluster: Cluster
   readonly keys: number
@@ -38,24 +36,24 @@ interface Pair {
   readonly many: Sized
 }
 
-/** What a figure is, for the table and the verdicts. */
+/** A metric shown in the table. */
 interface Figure {
   readonly name: string
   readonly part: 'memory' | 'size'
-  /** Held against the target. */
+  /** True if the metric has a performance target. */
   readonly target: boolean
 }
 
 const FIGURES: readonly Figure[] = [
-  { name: 'resident MiB, after a restart and reads', part: 'memory', target: true },
-  { name: 'resident MiB, after filling', part: 'memory', target: false },
-  { name: 'restart to a serializable get, ms', part: 'memory', target: false },
-  { name: 'restart to a linearizable get, ms', part: 'memory', target: true },
+  { name: 'resident MiB after a restart and reads', part: 'memory', target: true },
+  { name: 'resident MiB after loading', part: 'memory', target: false },
+  { name: 'first serializable get after a restart, ms', part: 'memory', target: false },
+  { name: 'first linearizable get after a restart, ms', part: 'memory', target: true },
   ...[
     'get, linearizable',
     'get, serializable',
     'page of 1,000 keys',
-    'page of a walk through all',
+    'page of a full scan',
   ].flatMap((name) =>
     ['p50', 'p99'].map((q) => ({
       name: `${name}, ${q} ms`,
@@ -105,9 +103,9 @@ async function start(
       return { cluster, keys, figures: new Map() }
     }),
   )
-  if (!few || !many) throw new Error('two sizes are measured')
+  if (!few || !many) throw new Error('expected two sizes')
   for (const { cluster, keys, figures } of [few, many]) {
-    say(`size: ${membersText(members)}, filling ${keys} keys`)
+    say(`size: ${membersText(members)}, loading ${keys} keys`)
     await fill(cluster, keys)
     await checkFilled(cluster, keys)
     await runLoad({
@@ -116,7 +114,7 @@ async function start(
       count: PUTS_AFTER,
       work: (port) => puts(port, keys),
     })
-    add(figures, 'resident MiB, after filling', residentMiB(cluster.pids()))
+    add(figures, 'resident MiB after loading', residentMiB(cluster.pids()))
   }
   return { members, few, many }
 }
@@ -125,7 +123,7 @@ function add(figures: Map<string, number[]>, name: string, figure: number): void
   figures.set(name, [...(figures.get(name) ?? []), figure])
 }
 
-/** Puts so many keys, a hundred in a transaction of four connections. */
+/** Writes `keys` keys over four connections, 100 per transaction. */
 export async function fill({ ports }: Target, keys: number): Promise<void> {
   const port = ports[0] ?? 0
   let next = 0
@@ -150,8 +148,8 @@ export async function fill({ ports }: Target, keys: number): Promise<void> {
 async function checkFilled({ port }: Cluster, keys: number): Promise<void> {
   const all = { key: END, range_end: END, count_only: true }
   const { count } = await call<{ count: string }>(port, '/v3/kv/range', all)
-  // One is awaitLeader's.
-  if (Number(count) !== keys + 1) throw new Error(`${keys + 1} keys were put, ${count} are there`)
+  // awaitLeader() wrote one extra key.
+  if (Number(count) !== keys + 1) throw new Error(`expected ${keys + 1} keys, found ${count}`)
 }
 
 function ok({ status, body }: HttpResponse, needle: string): string {
@@ -208,22 +206,22 @@ async function reads(
       },
       full,
     )
-    await timed('page of a walk through all', ...walk(port, keys, full))
+    await timed('page of a full scan', ...walk(port, keys, full))
   } finally {
     connection.close()
   }
 }
 
 /**
- * From the first key to the last, page by page at the first page's revision, as Kubernetes does;
- * then again.
+ * Pages through all keys at the revision of the first page, as Kubernetes does, and then starts
+ * over.
  */
 function walk(port: number, keys: number, full: (response: HttpResponse) => string | null) {
   const pages = Math.floor(keys / PAGE)
   let page = 0
   let revision = '0'
   const make = (): Buffer => {
-    // Behind the last key of the page before, as clients do.
+    // Start just after the last key of the previous page, as clients do.
     const from =
       page === 0 ? key(0) : Buffer.concat([keyBytes(page * PAGE - 1), ZERO]).toString('base64')
     const ask = {
@@ -249,10 +247,12 @@ function occurrences(body: Buffer, needle: string): number {
   return n
 }
 
-/** SIGKILL, and the time until the first answer of each kind. */
+/**
+ * Kills the members with SIGKILL and measures the time to the first successful get of each kind.
+ */
 async function restart({ cluster, keys, figures }: Sized): Promise<void> {
   for (const serializable of [true, false]) {
-    await sleep(1500) // a runtime that lived shorter is not started again at once
+    await sleep(1500) // A runtime that exits sooner than this is restarted with a delay.
     const killed = performance.now()
     cluster.killMembers()
     const [request] = gets(cluster.port, keys, serializable).requests
@@ -260,12 +260,12 @@ async function restart({ cluster, keys, figures }: Sized): Promise<void> {
     await answered(cluster.port, request, killed)
     add(
       figures,
-      `restart to a ${serializable ? 'serializable' : 'linearizable'} get, ms`,
+      `first ${serializable ? 'serializable' : 'linearizable'} get after a restart, ms`,
       performance.now() - killed,
     )
   }
   await reads({ cluster, keys, figures: new Map() }, 0.25, [])
-  add(figures, 'resident MiB, after a restart and reads', residentMiB(cluster.pids()))
+  add(figures, 'resident MiB after a restart and reads', residentMiB(cluster.pids()))
 }
 
 async function answered(port: number, request: Buffer, since: number): Promise<void> {
@@ -274,24 +274,24 @@ async function answered(port: number, request: Buffer, since: number): Promise<v
       const { status } = await sendOnce(port, request)
       if (status === 200) return
     } catch {
-      // Not there yet.
+      // The server is not up yet.
     }
     await sleep(2)
   }
-  throw new Error(`no answer ${RESTART_PATIENCE_MS / 1000} s after a restart`)
+  throw new Error(`no response within ${RESTART_PATIENCE_MS / 1000} s of a restart`)
 }
 
 function table({ members, few, many }: Pair, { parts }: Options): Table {
-  const head = ['figure', `${number(few.keys)} keys`, `${number(many.keys)} keys`, 'ratio']
+  const head = ['metric', `${number(few.keys)} keys`, `${number(many.keys)} keys`, 'ratio']
   const rows = FIGURES.filter(({ part }) => parts.has(part)).map(({ name }) => {
     const [a, b] = [few.figures.get(name) ?? [], many.figures.get(name) ?? []]
     return [name, number(spread(a).median), number(spread(b).median), spreadText(ratios(b, a))]
   })
   return {
-    title: `${membersText(members)} in one process, by number of keys (values of 100 bytes)`,
+    title: `${membersText(members)} in one process, by number of keys (100-byte values)`,
     head,
     rows,
-    notes: hasProc ? [] : ['Memory and restarts need Linux: not run.'],
+    notes: hasProc ? [] : ['Memory and restarts were not measured, because they require Linux.'],
   }
 }
 

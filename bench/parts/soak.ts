@@ -1,6 +1,6 @@
 /**
- * Many connections, some of which vanish in the middle of a request. Nobody else may notice: no
- * error, nothing that was acknowledged lost, nothing applied twice.
+ * Runs many connections and aborts some of them in the middle of a request. The other requests must
+ * be unaffected: no errors, no lost acknowledged writes, and no writes applied twice.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, call, type HttpResponse, post } from '../http.ts'
@@ -11,21 +11,21 @@ import { value } from '../requests.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
 
 const CONNECTIONS = 64
-/** One request in so many is left by its caller. */
+/** One in this many requests is aborted. */
 const VANISH_ONE_IN = 20
-/** A write that nobody waits for is done by then, or never. */
+/** An aborted write is either applied within this time or not at all. */
 const SETTLE_MS = 8000
 const PAGE = 5000
 
 interface Seen {
   answered: number
-  /** Status and text of what should not have been, and how often. */
+  /** The number of unexpected responses, keyed by status and body. */
   readonly wrong: Map<string, number>
   vanished: number
   cut: number
-  /** Keys of puts that were acknowledged. */
+  /** The keys of acknowledged puts. */
   readonly acknowledged: Set<string>
-  /** Keys of puts whose caller vanished: may be there, once. */
+  /** The keys of puts with an unknown outcome. Each may have been applied at most once. */
   readonly unknown: Set<string>
   /** Acknowledged values that a linearizable get did not return. */
   readonly stale: string[]
@@ -56,13 +56,17 @@ export async function soak({ soakSeconds }: Options, say: (text: string) => void
     const failures = [
       ...[...seen.wrong].map(([what, times]) => `soak: ${times} × ${what}`),
       ...(lost.length > 0
-        ? [`soak: ${lost.length} acknowledged puts are lost, first: ${lost.slice(0, 5).join(' ')}`]
+        ? [
+            `soak: ${lost.length} acknowledged puts were lost, starting with: ${lost.slice(0, 5).join(' ')}`,
+          ]
         : []),
       ...(twice.length > 0
-        ? [`soak: ${twice.length} puts were applied twice, first: ${twice.slice(0, 5).join(' ')}`]
+        ? [
+            `soak: ${twice.length} puts were applied twice, starting with: ${twice.slice(0, 5).join(' ')}`,
+          ]
         : []),
       ...(seen.stale.length > 0
-        ? [`soak: ${seen.stale.length} stale reads, first: ${seen.stale[0]}`]
+        ? [`soak: ${seen.stale.length} stale reads, starting with: ${seen.stale[0]}`]
         : []),
     ]
     const wrong = [...seen.wrong.values()].reduce((sum, n) => sum + n, 0)
@@ -81,22 +85,22 @@ export async function soak({ soakSeconds }: Options, say: (text: string) => void
       memoryMiB: memory,
     }
     const rows = [
-      ['answered', count(seen.answered)],
-      ['callers that vanished', count(seen.vanished)],
-      ['answers other than 200', count(wrong)],
-      ['connections cut by the server', count(seen.cut)],
-      ['puts acknowledged', count(seen.acknowledged.size)],
-      ['  of them lost', count(lost.length)],
-      ['puts left by their callers', count(seen.unknown.size)],
-      ['  of them done', count(unknownDone)],
+      ['successful responses', count(seen.answered)],
+      ['aborted requests', count(seen.vanished)],
+      ['error responses', count(wrong)],
+      ['connections closed by the server', count(seen.cut)],
+      ['acknowledged puts', count(seen.acknowledged.size)],
+      ['  lost', count(lost.length)],
+      ['puts with an unknown outcome', count(seen.unknown.size)],
+      ['  applied', count(unknownDone)],
       ['puts applied twice', count(twice.length)],
       ['gets that missed an acknowledged put', count(seen.stale.length)],
       ['resident MiB, before → after', memory.map((mib) => mib.toFixed(0)).join(' → ')],
     ]
-    const title = `Soak: ${CONNECTIONS} connections for ${soakSeconds} s, one request in ${VANISH_ONE_IN} left by its caller`
+    const title = `Soak: ${CONNECTIONS} connections for ${soakSeconds} s, aborting one request in ${VANISH_ONE_IN}`
     return {
       name: 'soak',
-      tables: [{ title, head: ['what', 'how many'], rows }],
+      tables: [{ title, head: ['metric', 'count'], rows }],
       verdicts: [],
       data,
       failures,
@@ -106,7 +110,10 @@ export async function soak({ soakSeconds }: Options, say: (text: string) => void
   }
 }
 
-/** Every put has a key of its own, so its version says how often it was applied. */
+/**
+ * Runs one client. Every put uses a new key, so the key's version shows how many times it was
+ * applied.
+ */
 async function client(port: number, id: number, end: number, seen: Seen): Promise<void> {
   let connection = await Connection.open(port)
   for (let i = 0; performance.now() < end; i++) {
@@ -147,7 +154,7 @@ async function client(port: number, id: number, end: number, seen: Seen): Promis
   connection.close()
 }
 
-/** Sends a request, or a part of it, and lets go. True if all of it was sent. */
+/** Sends all or part of a request and ignores the response. Returns true if all of it was sent. */
 function vanish(connection: Connection, request: Buffer): boolean {
   const whole = Math.random() < 0.7
   connection

@@ -1,6 +1,6 @@
 /**
- * What a client that reads nothing costs: the process's memory while events for it go by, and
- * whether others wait for it.
+ * Measures the cost of a client that stops reading its watch events: how much memory the server
+ * uses, and whether other clients are delayed.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, post } from '../http.ts'
@@ -12,7 +12,7 @@ import { findEtcd, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { until, Watcher } from '../watcher.ts'
 
-/** Each put is an event to each watch of the stalled client: 1 GB of them in all. */
+/** Each put produces an event on each of the stalled client's watches, for 1 GB in total. */
 const WATCHES = 10
 const VALUE_BYTES = 100_000
 const PUTS = 1000
@@ -26,17 +26,15 @@ interface Stall {
   readonly target: string
   readonly puts: number
   /**
-   * Resident MiB: before, and at most while the same puts go to a client that reads (one watch),
-   * and to one that does not.
+   * Resident MiB at the start, at the peak with a client that reads (one watch), and at the peak
+   * with a stalled client. Both runs make the same puts.
    */
   readonly before: number
   readonly reading: number
   readonly stalled: number
-  /** Milliseconds from the last put's answer until a client that reads has heard of all. */
+  /** Milliseconds from the last put's response until a reading client has received all events. */
   readonly lag: number
-  /**
-   * Seconds until the stalled client, once it reads again, has had everything; NaN: it was cut off.
-   */
+  /** Seconds for the stalled client to catch up once it resumes, or NaN if it was disconnected. */
   readonly caughtUp: number
 }
 
@@ -66,9 +64,9 @@ export async function stall({ long }: Options, say: (text: string) => void): Pro
     }
   }
   const ours = found.find(({ target }) => target === 'quorate')
-  // etcd may do as it likes; of ours nothing may be missing.
+  // etcd is allowed to disconnect the client, but Quorate must deliver every event.
   if (ours !== undefined && Number.isNaN(ours.caughtUp))
-    failures.push('stall: the stalled client did not get all it missed')
+    failures.push('stall: the stalled client did not receive all events after resuming')
   return {
     name: 'stall',
     tables: [table(found, etcd?.version ?? null, watches)],
@@ -94,7 +92,10 @@ interface Wave {
   readonly caughtUp: number
 }
 
-/** Puts one key again and again, to one client with many watches of it and to another with one. */
+/**
+ * Writes one key repeatedly, while one client has `watches` watches on it and another client has
+ * one.
+ */
 async function wave(
   target: Target,
   port: number,
@@ -108,7 +109,7 @@ async function wave(
   await until(
     () => many.created === watches && other.created === 1,
     PATIENCE_MS,
-    'not all watches were created',
+    'timed out creating the watches',
   )
   if (stalls) many.pause()
   let most = 0
@@ -122,23 +123,24 @@ async function wave(
     const connection = await Connection.open(port)
     while (left-- > 0) {
       const { status } = await connection.send(put)
-      if (status !== 200) throw new Error(`a put was answered ${status}`)
+      if (status !== 200) throw new Error(`put returned ${status}`)
       answered = performance.now()
     }
     connection.close()
   }
   try {
     await Promise.all(Array.from({ length: WRITERS }, write))
-    await until(() => other.events >= puts, PATIENCE_MS, 'who reads was not told')
+    await until(() => other.events >= puts, PATIENCE_MS, 'timed out waiting for the reading client')
     const lag = Math.max(0, other.lastAt - answered)
     const began = performance.now()
     many.resume()
     await until(
       () => many.events >= puts * watches || many.closed,
       PATIENCE_MS,
-      'the events did not come',
+      'timed out waiting for events',
     )
-    if (many.events > puts * watches || other.events > puts) throw new Error('an event came twice')
+    if (many.events > puts * watches || other.events > puts)
+      throw new Error('received a duplicate event')
     const caughtUp = many.events === puts * watches ? (many.lastAt - began) / 1000 : Number.NaN
     return { most, lag, caughtUp }
   } finally {
@@ -150,21 +152,21 @@ async function wave(
 
 function table(found: readonly Stall[], version: string | null, watches: number): Table {
   return {
-    title: `A client that reads nothing, etcd ${version ?? 'not run'}`,
+    title: `A stalled watch client, etcd ${version ?? 'not run'}`,
     head: [
       'target',
-      'MiB at first',
-      'at most, all read',
-      'at most, one stalled',
-      'others hear late, ms',
-      'caught up, s',
+      'initial MiB',
+      'peak, reading',
+      'peak, stalled',
+      "other client's lag (ms)",
+      'catch-up (s)',
     ],
     rows: found.map(({ target, before, reading, stalled, lag, caughtUp }) => [
       target,
       ...[before, reading, stalled, lag, caughtUp].map(number),
     ]),
     notes: [
-      `1 GB of events: ${found[0]?.puts ?? 0} puts of 100 kB to ${watches} ${watches === 1 ? 'watch' : 'watches'} of the stalled client, before it reads on. All processes of a target.`,
+      `1 GB of events: ${found[0]?.puts ?? 0} puts of 100 kB to ${watches} ${watches === 1 ? 'watch' : 'watches'} before the stalled client resumes. Memory is summed over all of a target's processes.`,
     ],
   }
 }
@@ -174,7 +176,7 @@ function verdicts(found: readonly Stall[]): Verdict[] {
   const value = ours === undefined ? Number.NaN : ours.stalled - ours.reading
   return [
     {
-      what: 'MiB more for a client that reads nothing of 1 GB',
+      what: 'extra MiB for a client that ignores 1 GB of events',
       value,
       wanted: MOST_MIB,
       atLeast: false,

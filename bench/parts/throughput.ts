@@ -1,6 +1,6 @@
 /**
- * Puts and gets a second, of Quorate as a ratio to a bare Durable Object and to etcd, measured in
- * turns.
+ * Measures put and get throughput relative to a bare Durable Object and to etcd. The targets run in
+ * alternating rounds.
  */
 import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
@@ -16,7 +16,7 @@ import { findEtcd, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { startTrivial } from '../targets/trivial.ts'
 
-/** Enough that a put seldom meets the put before; all are there before anything is measured. */
+/** Enough keys that consecutive puts rarely hit the same one. All are loaded before measuring. */
 const KEYS = 10_000
 const RAMP_SECONDS = 0.25
 const FILL_CONNECTIONS = 64
@@ -37,7 +37,7 @@ const SERIALIZABLE: Operation = {
   work: (port) => gets(port, KEYS, true),
 }
 
-/** One operation at one number of connections on one target, round by round. */
+/** The samples from each round for one operation, connection count and target. */
 interface Cell {
   readonly operation: string
   readonly connections: number
@@ -45,7 +45,7 @@ interface Cell {
   readonly rates: number[]
   readonly p50: number[]
   readonly p99: number[]
-  /** Microseconds of processor time an answer, of all the target's processes. */
+  /** CPU time per response across all of the target's processes, in microseconds. */
   readonly cpu: number[]
 }
 
@@ -73,17 +73,17 @@ export async function throughput(options: Options, say: (text: string) => void):
   ]
   try {
     for (const target of targets) {
-      say(`filling ${target.name}: ${KEYS} keys`)
+      say(`loading ${KEYS} keys into ${target.name}`)
       const work = (port: number) => putsOfEach(port, KEYS)
-      // On one port, so that each key is sent once.
+      // Use one port, so that each key is sent once.
       const filled = await runLoad({
         ports: target.ports.slice(0, 1),
         connections: FILL_CONNECTIONS,
         count: KEYS,
         work,
       })
-      note(failures, `${target.name}, filling`, filled)
-      // Until what is called often has been compiled.
+      note(failures, `${target.name}, loading`, filled)
+      // Warm up the JIT compiler.
       for (const { work: warm } of operations) {
         await runLoad({
           ports: target.ports,
@@ -121,9 +121,9 @@ async function startQuorate(): Promise<Target> {
   return cluster
 }
 
-/** What the load generator asks for at most, of a server that does nothing. */
+/** Measures the load generator's maximum rate against a server that does nothing. */
 async function loadCeiling({ connections, seconds }: Options, say: (text: string) => void) {
-  say('the load generator by itself')
+  say('measuring the load generator')
   const trivial = await startTrivial()
   const rates = new Map<number, number>()
   for (const n of connections) {
@@ -139,7 +139,7 @@ async function loadCeiling({ connections, seconds }: Options, say: (text: string
   await trivial.stop()
   const table: Table = {
     title: 'The load generator against a server that does nothing',
-    head: ['connections', 'answers/s'],
+    head: ['connections', 'responses/s'],
     rows: [...rates].map(([n, rate]) => [String(n), number(rate)]),
   }
   return { rates, table }
@@ -172,7 +172,7 @@ async function measure(
   for (let round = 0; round < rounds; round++) {
     say(`round ${round + 1} of ${rounds}`)
     disk.push(fsyncMs())
-    // Forth and back: whoever follows whom is not always the same.
+    // Reverse the order every other round to cancel out ordering effects.
     for (const { run: which, cell } of round % 2 === 0 ? cells : [...cells].reverse()) {
       const { ports } = which.target
       const before = cpuSeconds(which.target.pids())
@@ -200,7 +200,7 @@ function note(
   { errors, errorMessages: complaints }: LoadResult,
 ): void {
   if (errors > 0)
-    failures.push(`${where}: ${errors} wrong answers, first: ${complaints.join(' | ')}`)
+    failures.push(`${where}: ${errors} bad responses, starting with: ${complaints.join(' | ')}`)
 }
 
 function find(
@@ -255,10 +255,10 @@ function tables(
         if (cell && spread(cell.rates).max > (ceiling.get(n) ?? 0) / 2) close = true
     }
   }
-  const rounded = `${rounds} rounds of ${seconds} s; median of the rounds' ratios (lowest–highest)`
+  const rounded = `${rounds} rounds of ${seconds} s; median, with the range in parentheses`
   return [
     {
-      title: `Answers a second, as a ratio (${rounded})`,
+      title: `Relative throughput (${rounded})`,
       head: [
         'operation, connections',
         '÷ bare object',
@@ -275,20 +275,22 @@ function tables(
       rows,
       notes: [
         etcd === null
-          ? 'etcd: not run; ETCD=path says where one is.'
-          : `etcd: ${etcd}, three members, its leader asked.`,
+          ? 'etcd: not run. Set ETCD=path to include it.'
+          : `etcd: ${etcd}, three members, with requests sent to the leader.`,
         `One fsync of a growing file in ${tmpdir()} took ${spreadText(spread(disk))} ms.`,
         ...(close
-          ? ['A target came within half of what the load generator can do: its figures are low.']
+          ? [
+              "A target exceeded half of the load generator's maximum rate, so its results are too low.",
+            ]
           : []),
       ],
     },
     {
-      title: 'Processor time an answer, µs, all processes of each',
+      title: "CPU µs per response, across all of a target's processes",
       head: ['operation, connections', 'quorate', 'bare object', 'empty call', 'etcd'],
       rows: costs,
       notes: [
-        'An empty call is read, waits for another one and is answered: what workerd takes for HTTP alone.',
+        "An empty call reads the request, waits for another one and responds. It measures workerd's HTTP overhead.",
       ],
     },
   ]

@@ -1,7 +1,4 @@
-/**
- * Events a second that watchers are told, and how late the last of them hears, as a ratio to
- * etcd's.
- */
+/** Measures watch event throughput and delivery latency, relative to etcd. */
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, call, post } from '../http.ts'
@@ -14,7 +11,9 @@ import { findEtcd, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { until, Watcher } from '../watcher.ts'
 
-/** Watchers of one key, each on a socket of its own, and how often that is put. */
+/**
+ * The number of watchers of one key, each on its own socket, and the number of puts to that key.
+ */
 const CROWDS = [
   { watchers: 1, puts: 2000 },
   { watchers: 100, puts: 1000 },
@@ -22,36 +21,41 @@ const CROWDS = [
 ] as const
 const WRITERS = 16
 /**
- * One watcher of a range whose keys are put so many in a transaction: so what is measured is the
- * watch, not the puts.
+ * The number of keys per transaction in the range case. Batching the puts makes the watch the
+ * bottleneck.
  */
 const BATCH = 100
 const BATCHES = 400
 const BATCH_WRITERS = 4
-/** Many keys, each watched once; one of them changes at a time. */
+/**
+ * The number of keys in the sparse case, in which each key has one watch and one key changes at a
+ * time.
+ */
 const KEYS = 10_000
 const SOCKETS = 100
 const CHANGES = 200
 const PATIENCE_MS = 60_000
 const VALUE = btoa('x'.repeat(100))
-/** The checkout that `--before` names. */
+/** The target name of the checkout passed to `--before`. */
 const BEFORE = 'before'
 
 interface Cell {
   readonly what: string
   readonly target: string
-  /** Events a second; of changes one by one, not measured. */
+  /** Events per second. Not measured in the sparse case. */
   readonly rates: number[]
-  /** Microseconds of processor time an event, of all the target's processes, puts included. */
+  /**
+   * CPU time per event across all of the target's processes, including the puts, in microseconds.
+   */
   readonly cpu: number[]
   /**
-   * Milliseconds from the last put's answer until the last watcher has heard of it; of changes one
-   * by one, the worst of a round.
+   * Milliseconds from the last put's response until the last watcher receives its event. In the
+   * sparse case, this is the worst lag of the round.
    */
   readonly lags: number[]
   /**
-   * Of changes one by one: milliseconds from sending the put until it is heard of, and until it is
-   * answered; the medians.
+   * In the sparse case, the median milliseconds from sending a put to its event (`medians`) and to
+   * its response (`puts`).
    */
   readonly medians: number[]
   readonly puts: number[]
@@ -65,26 +69,26 @@ interface Case {
 }
 
 function cases(): Case[] {
-  /** By target: the revision before the latest batches. */
+  /** Each target's revision before the latest batches were written. */
   const before = new Map<Target, number>()
   return [
     ...CROWDS.map(({ watchers, puts }) => ({
-      what: `${watchers} of one key`,
+      what: `${watchers} on one key`,
       measure: (target: Target, cell: Cell) =>
         crowded(target, `crowd${watchers}`, watchers, puts, cell),
     })),
     {
-      what: `1 of a range, ${BATCH} keys a txn`,
+      what: `1 on a range, ${BATCH} keys per txn`,
       measure: async (target, cell) => {
         before.set(target, await revisionOf(target))
         await batched(target, cell)
       },
     },
     {
-      what: '1 of the same range, from the past',
+      what: '1 on a range, replaying history',
       measure: (target, cell) => past(target, before.get(target) ?? 0, cell),
     },
-    { what: `${KEYS} keys, one changes`, measure: scattered },
+    { what: `${KEYS} keys, one change at a time`, measure: scattered },
   ]
 }
 
@@ -151,12 +155,12 @@ function verdicts(whats: readonly string[], cells: readonly Cell[]): Verdict[] {
     const [ours, theirs] = [find(cells, what, 'quorate'), find(cells, what, 'etcd')]
     if (ours?.medians.length === 0) {
       const value = ratios(ours.rates, theirs?.rates ?? []).median
-      return { what: `events a second, ${what}, to etcd's`, value, wanted: 1, atLeast: true }
+      return { what: `event rate ÷ etcd, watches: ${what}`, value, wanted: 1, atLeast: true }
     }
     const value = spread(
       (ours?.medians ?? []).map((ms, i) => ms / (ours?.puts[i] ?? Number.NaN)),
     ).median
-    return { what: `put to event, to put to answer, ${what}`, value, wanted: 1.1, atLeast: false }
+    return { what: `event latency ÷ put latency, ${what}`, value, wanted: 1.1, atLeast: false }
   })
 }
 
@@ -172,7 +176,7 @@ async function crowded(
   await until(
     () => watchers.every(({ created }) => created === 1),
     PATIENCE_MS,
-    'not all watches were created',
+    'timed out creating the watches',
   )
   const body = post(port, '/v3/kv/put', JSON.stringify({ key: btoa(key), value: VALUE }))
   const used = cpuSeconds(target.pids())
@@ -183,7 +187,7 @@ async function crowded(
     const connection = await Connection.open(port)
     while (left-- > 0) {
       const { status } = await connection.send(body)
-      if (status !== 200) throw new Error(`a put was answered ${status}`)
+      if (status !== 200) throw new Error(`put returned ${status}`)
       lastPut = performance.now()
     }
     connection.close()
@@ -192,10 +196,10 @@ async function crowded(
   await until(
     () => watchers.every(({ events }) => events >= puts),
     PATIENCE_MS,
-    'not all events came',
+    'timed out waiting for events',
   )
   const end = Math.max(...watchers.map(({ lastAt }) => lastAt))
-  if (watchers.some(({ events }) => events !== puts)) throw new Error('an event came twice')
+  if (watchers.some(({ events }) => events !== puts)) throw new Error('received a duplicate event')
   cell.rates.push((count * puts * 1000) / (end - began))
   cell.cpu.push(((cpuSeconds(target.pids()) - used) / (count * puts)) * 1e6)
   cell.lags.push(Math.max(0, end - lastPut))
@@ -213,11 +217,11 @@ async function revisionOf(target: Target): Promise<number> {
 
 const RANGE = { range_end: btoa('batch0') }
 
-/** Every key of a range is put again and again, all of them in each transaction. */
+/** Watches a range while transactions repeatedly overwrite all of its keys. */
 async function batched(target: Target, cell: Cell): Promise<void> {
   const port = target.ports[0] ?? 0
   const watcher = new Watcher(port, ['batch/'], RANGE)
-  await until(() => watcher.created === 1, PATIENCE_MS, 'the watch was not created')
+  await until(() => watcher.created === 1, PATIENCE_MS, 'timed out creating the watch')
   const success = Array.from({ length: BATCH }, (_, i) => ({
     requestPut: { key: btoa(`batch/${i}`), value: VALUE },
   }))
@@ -227,7 +231,7 @@ async function batched(target: Target, cell: Cell): Promise<void> {
     const connection = await Connection.open(port)
     while (left-- > 0) {
       const { status } = await connection.send(body)
-      if (status !== 200) throw new Error(`a transaction was answered ${status}`)
+      if (status !== 200) throw new Error(`txn returned ${status}`)
     }
     connection.close()
   }
@@ -237,22 +241,22 @@ async function batched(target: Target, cell: Cell): Promise<void> {
   })
 }
 
-/** What `batched` has put is heard once more, by a watch that begins before it. */
+/** Replays the events of `measureBatches` with a watch that starts at an earlier revision. */
 async function past(target: Target, revision: number, cell: Cell): Promise<void> {
   const from = { ...RANGE, start_revision: revision + 1 }
   await heard(target, cell, async () => new Watcher(target.ports[0] ?? 0, ['batch/'], from))
 }
 
-/** Measures from the beginning of `work` until its watcher has heard of all batches. */
+/** Measures from the start of `work` until its watcher has received all batches. */
 async function heard(target: Target, cell: Cell, work: () => Promise<Watcher>): Promise<void> {
   const events = BATCH * BATCHES
   const used = cpuSeconds(target.pids())
   const began = performance.now()
   const watcher = await work()
-  await until(() => watcher.events >= events, PATIENCE_MS, 'not all events came')
+  await until(() => watcher.events >= events, PATIENCE_MS, 'timed out waiting for events')
   cell.rates.push((events * 1000) / (watcher.lastAt - began))
   cell.cpu.push(((cpuSeconds(target.pids()) - used) / events) * 1e6)
-  if (watcher.events !== events) throw new Error('an event came twice')
+  if (watcher.events !== events) throw new Error('received a duplicate event')
   watcher.close()
   await sleep(200)
 }
@@ -266,7 +270,7 @@ async function scattered(target: Target, cell: Cell): Promise<void> {
   await until(
     () => watchers.every(({ created }) => created === each),
     PATIENCE_MS,
-    'not all watches were created',
+    'timed out creating the watches',
   )
   const connection = await Connection.open(port)
   const lags: number[] = []
@@ -283,10 +287,10 @@ async function scattered(target: Target, cell: Cell): Promise<void> {
       JSON.stringify({ key: btoa(`scattered${at}`), value: VALUE }),
     )
     const { status } = await connection.send(put)
-    if (status !== 200) throw new Error(`a put was answered ${status}`)
+    if (status !== 200) throw new Error(`put returned ${status}`)
     const answered = performance.now()
     while (watcher.events === before) {
-      if (performance.now() - began > PATIENCE_MS) throw new Error('an event did not come')
+      if (performance.now() - began > PATIENCE_MS) throw new Error('timed out waiting for an event')
       await new Promise((resolve) => setImmediate(resolve))
     }
     times.push(watcher.lastAt - began)
@@ -295,7 +299,7 @@ async function scattered(target: Target, cell: Cell): Promise<void> {
   }
   connection.close()
   if (watchers.reduce((sum, { events }) => sum + events, 0) !== CHANGES)
-    throw new Error('somebody heard what it does not watch')
+    throw new Error('received an event for an unwatched key')
   cell.medians.push(quantile(times.sort(ascending), 0.5))
   cell.puts.push(quantile(puts.sort(ascending), 0.5))
   cell.lags.push(Math.max(...lags))
@@ -310,11 +314,11 @@ function ratesTable(
 ): Table {
   const middle = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
   return {
-    title: 'Events of watches over WebSocket, puts included',
+    title: 'Watch events over WebSocket, including the puts',
     head: [
       'watches',
       'events/s',
-      'µs of processor',
+      'CPU µs',
       ...others.flatMap((name) => [`${name} µs`, `rate ÷ ${name}`]),
     ],
     rows: whats.slice(0, -1).map((what) => {
@@ -330,7 +334,7 @@ function ratesTable(
       ]
     }),
     notes: [
-      `${WRITERS} connections put the one key; ${BATCH_WRITERS} the range, ${BATCH} keys in a transaction.`,
+      `${WRITERS} connections write the single key. ${BATCH_WRITERS} write the range, ${BATCH} keys per transaction.`,
     ],
   }
 }
@@ -342,8 +346,8 @@ function lagsTable(
 ): Table {
   const middle = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
   return {
-    title: `How soon watchers hear, etcd ${version ?? 'not run'}`,
-    head: ['watches', 'last hears, ms', 'etcd', 'put to event, ms', 'etcd', 'put, ms', 'etcd'],
+    title: `Watch latency, etcd ${version ?? 'not run'}`,
+    head: ['watches', 'lag (ms)', 'etcd', 'put to event (ms)', 'etcd', 'put (ms)', 'etcd'],
     rows: whats
       .filter((what) => (find(cells, what, 'quorate')?.lags.length ?? 0) > 0)
       .map((what) => {
@@ -359,8 +363,8 @@ function lagsTable(
         ]
       }),
     notes: [
-      'Of one key: the last watcher hears so long after the last put is answered.',
-      `One key at a time: the worst of ${CHANGES} changes; the medians from sending the put until it is heard of, and until it is answered.`,
+      "For one key, lag is the time from the last put's response to the last watcher's event.",
+      `For one change at a time, lag is the worst of ${CHANGES} changes, and the other columns are medians.`,
     ],
   }
 }

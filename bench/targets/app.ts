@@ -1,4 +1,4 @@
-/** A cluster and an app's Worker that calls it, in one workerd. */
+/** A cluster and an application Worker that calls it, both in one workerd. */
 import { fileURLToPath } from 'node:url'
 import { Miniflare } from 'miniflare'
 import { workerWithMembers } from '../../test/harness/miniflare.ts'
@@ -6,7 +6,7 @@ import { onExit } from '../cleanup.ts'
 import { descendants } from '../processes.ts'
 
 export interface App {
-  /** Where the cluster itself answers by HTTP. */
+  /** The cluster's HTTP URL. */
   readonly url: string
   readonly pids: readonly number[]
   fetch(query: Readonly<Record<string, string | number>>): Promise<void>
@@ -20,7 +20,7 @@ export async function startApp(): Promise<App> {
   const before = new Set(descendants(process.pid, 'workerd'))
   const miniflare = new Miniflare({
     telemetry: { enabled: false },
-    // What members tell of themselves.
+    // Discard the members' logs.
     handleStructuredLogs: () => {},
     workers: [
       workerWithMembers('quorate', './src/worker/index.ts', MEMBERS),
