@@ -19,9 +19,9 @@ import { soak } from './parts/soak.ts'
 import { stall } from './parts/stall.ts'
 import { throughput } from './parts/throughput.ts'
 import { watch } from './parts/watch.ts'
-import { type Found, formatTable, formatVerdicts, reached } from './report.ts'
+import { type BenchmarkResult, formatTable, formatVerdicts, meetsTarget } from './report.ts'
 
-type Benchmark = (options: Options, log: (text: string) => void) => Promise<Found>
+type Benchmark = (options: Options, log: (text: string) => void) => Promise<BenchmarkResult>
 
 function selectBenchmarks({ parts }: Options): Benchmark[] {
   return [
@@ -53,7 +53,7 @@ async function bench(options: Options): Promise<boolean> {
     )
   const print = (text: string) =>
     (options.json ? process.stderr : process.stdout).write(`${text}\n`)
-  const results: Found[] = []
+  const results: BenchmarkResult[] = []
   const failures: string[] = []
   for (const part of selectBenchmarks(options)) {
     if (isShuttingDown()) return false
@@ -83,7 +83,7 @@ async function bench(options: Options): Promise<boolean> {
       node: process.version,
       data: tmpdir(),
     }
-    const targets = verdicts.map((verdict) => ({ ...verdict, reached: reached(verdict) }))
+    const targets = verdicts.map((verdict) => ({ ...verdict, reached: meetsTarget(verdict) }))
     const parts = Object.fromEntries(results.map(({ name, data }) => [name, data]))
     process.stdout.write(
       `${JSON.stringify({ machine, seconds: (Date.now() - startedAt) / 1000, targets, failures, parts }, null, 2)}\n`,

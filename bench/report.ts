@@ -17,7 +17,7 @@ export interface Verdict {
 }
 
 /** The result of one benchmark, in both human-readable and machine-readable form. */
-export interface Found {
+export interface BenchmarkResult {
   readonly name: string
   readonly tables: readonly Table[]
   readonly verdicts: readonly Verdict[]
@@ -47,7 +47,7 @@ export function formatTable({ title, head, rows, notes = [] }: Table): string {
     .join('\n')
 }
 
-export function reached({ value, wanted, atLeast }: Verdict): boolean {
+export function meetsTarget({ value, wanted, atLeast }: Verdict): boolean {
   return atLeast ? value >= wanted : value <= wanted
 }
 
@@ -59,7 +59,7 @@ export function formatVerdicts(verdicts: readonly Verdict[]): string {
       verdict.what,
       `${verdict.atLeast ? '≥' : '≤'} ${verdict.wanted}`,
       number(verdict.value),
-      Number.isNaN(verdict.value) ? 'not run' : reached(verdict) ? 'met' : 'missed',
+      Number.isNaN(verdict.value) ? 'not run' : meetsTarget(verdict) ? 'met' : 'missed',
     ]),
   })
 }

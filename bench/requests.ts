@@ -50,8 +50,8 @@ function putsOf(port: number, keys: readonly number[]): Workload {
 /** Returns gets of random keys, all of which must exist. */
 export function gets(port: number, keys: number, serializable: boolean): Workload {
   const requests = Array.from({ length: Math.min(POOL, keys) }, () => {
-    const ask = { key: key(randomInt(keys)), ...(serializable ? { serializable } : {}) }
-    return post(port, '/v3/kv/range', JSON.stringify(ask))
+    const request = { key: key(randomInt(keys)), ...(serializable ? { serializable } : {}) }
+    return post(port, '/v3/kv/range', JSON.stringify(request))
   })
   return { requests, check: expect('"count":"1"', '"value":"') }
 }

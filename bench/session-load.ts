@@ -37,33 +37,33 @@ export async function runSession(load: SessionLoad): Promise<SessionResult> {
   const [method, requests] =
     operation === 'put' ? [RPCS.Put.id, putRequests(keys)] : [RPCS.Range.id, getRequests(keys)]
   const latencies: number[] = []
-  const complaints: string[] = []
-  const begin = performance.now() + rampSeconds * 1000
-  const end = begin + seconds * 1000
+  const errorMessages: string[] = []
+  const measureFrom = performance.now() + rampSeconds * 1000
+  const end = measureFrom + seconds * 1000
   let next = 0
-  let answered = 0
+  let completed = 0
   let measured = 0
   const loop = async (): Promise<void> => {
     for (;;) {
       const sent = performance.now()
-      if (sent >= end || complaints.length > 0) return
+      if (sent >= end || errorMessages.length > 0) return
       const request = requests[next++ % requests.length]
       // Send an idempotency key with every write, as a real client must to survive a disconnect.
       const options = operation === 'put' ? { requestId: randomBytes(16) } : {}
-      const { code, text, messages: said } = await client.call(method, request, options)
+      const { code, text, messages: responses } = await client.call(method, request, options)
       const now = performance.now()
-      if (code !== 0 || (said[0]?.length ?? 0) < 10) complaints.push(`${code} ${text}`)
-      answered++
-      if (now < begin || now >= end) continue
+      if (code !== 0 || (responses[0]?.length ?? 0) < 10) errorMessages.push(`${code} ${text}`)
+      completed++
+      if (now < measureFrom || now >= end) continue
       measured++
-      if (sent >= begin) latencies.push(now - sent)
+      if (sent >= measureFrom) latencies.push(now - sent)
     }
   }
   await Promise.all(Array.from({ length: outstanding }, loop))
   client.cut()
   const sorted = Float64Array.from(latencies).sort()
   const [p50, p99] = [quantile(sorted, 0.5), quantile(sorted, 0.99)]
-  return { rate: measured / seconds, completed: answered, p50, p99, errorMessages: complaints }
+  return { rate: measured / seconds, completed, p50, p99, errorMessages }
 }
 
 function putRequests(keys: number): Uint8Array[] {

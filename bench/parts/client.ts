@@ -5,7 +5,7 @@
  */
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number } from '../report.ts'
+import { type BenchmarkResult, number } from '../report.ts'
 import { ratios, spread } from '../stats.ts'
 import { startApp } from '../targets/app.ts'
 
@@ -42,7 +42,10 @@ function transportsFor(
   return outstanding === 1 ? transports.filter((transport) => transport !== 'json') : []
 }
 
-export async function client(options: Options, log: (text: string) => void): Promise<Found> {
+export async function client(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const app = await startApp()
   const cells: Cell[] = (['get', 'put', 'event'] as const).flatMap((operation) =>
     ([1, 64] as const).flatMap((outstanding) =>

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { call } from '../http.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, spreadText } from '../report.ts'
+import { type BenchmarkResult, number, spreadText } from '../report.ts'
 import { key, value } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
@@ -37,7 +37,7 @@ interface TargetSamples {
 export async function deletion(
   { rounds, before, sizes: [, keys] }: Options,
   log: (text: string) => void,
-): Promise<Found> {
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const results: TargetSamples[] = []
   const add = (target: Target, port: TargetSamples['port']): void => {

@@ -11,7 +11,7 @@ import { readDistances } from '../../packages/server/src/cluster/rtt.ts'
 import { temporaryDir } from '../cleanup.ts'
 import { Connection, call, post } from '../http.ts'
 import type { Options } from '../options.ts'
-import { type Found, number, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, type Table, type Verdict } from '../report.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 import { type Etcd, findEtcd, startEtcd } from '../targets/etcd.ts'
@@ -129,7 +129,10 @@ const KINDS: readonly Kind[] = [
   },
 ]
 
-export async function distance(options: Options, log: (text: string) => void): Promise<Found> {
+export async function distance(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const cells: Cell[] = []
   for (const regions of CLUSTERS) {

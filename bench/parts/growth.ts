@@ -11,7 +11,7 @@ import { temporaryDir } from '../cleanup.ts'
 import { call } from '../http.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds, residentMiB } from '../processes.ts'
-import { type Found, number, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, type Table, type Verdict } from '../report.ts'
 import { key, value } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
@@ -142,7 +142,7 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
 export async function growth(
   { sizes: [, keys], before }: Options,
   log: (text: string) => void,
-): Promise<Found> {
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const measured: StepResult[] = []
   const failures: string[] = []

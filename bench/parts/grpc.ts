@@ -5,7 +5,7 @@
 import { build } from '../../test/etcd/build.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, spreadText, type Table } from '../report.ts'
+import { type BenchmarkResult, number, spreadText, type Table } from '../report.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 import { findEtcd, run, startEtcd, toolOf } from '../targets/etcd.ts'
@@ -39,7 +39,10 @@ interface Cell {
   readonly port: number[]
 }
 
-export async function grpc(options: Options, log: (text: string) => void): Promise<Found> {
+export async function grpc(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const benchmark = build('benchmark', 'go.etcd.io/etcd/v3/tools/benchmark')
   const quorate = await startCluster({ name: 'quorate', members: 3 })

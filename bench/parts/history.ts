@@ -6,7 +6,7 @@ import { call, post } from '../http.ts'
 import { expect, type Load, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, type Table, type Verdict } from '../report.ts'
 import { puts, value } from '../requests.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 import { findEtcd, startEtcd } from '../targets/etcd.ts'
@@ -33,7 +33,10 @@ interface Cost {
 
 const key = (name: string): string => btoa(name)
 
-export async function history(options: Options, log: (text: string) => void): Promise<Found> {
+export async function history(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const revisions = options.long ? 1_000_000 : 60_000
   const versions = revisions / 10
   const etcd = findEtcd()

@@ -12,7 +12,7 @@ import { call, get, post, sendOnce } from '../http.ts'
 import { expect, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, spreadText, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { quantile, ratios, type Spread, spread } from '../stats.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
 import { findEtcd, startEtcd } from '../targets/etcd.ts'
@@ -46,7 +46,10 @@ interface Rows {
   readonly members: readonly number[]
 }
 
-export async function keepalive(options: Options, log: (text: string) => void): Promise<Found> {
+export async function keepalive(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const failures: string[] = []
   const cluster = await startCluster({ name: 'quorate', members: 3 })

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, call, post } from '../http.ts'
 import type { Options } from '../options.ts'
-import { type Found, number, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, type Table, type Verdict } from '../report.ts'
 import { spread } from '../stats.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
 import { until } from '../watcher.ts'
@@ -123,7 +123,10 @@ class Client {
   }
 }
 
-export async function reconnect({ rounds }: Options, log: (text: string) => void): Promise<Found> {
+export async function reconnect(
+  { rounds }: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const failures: string[] = []
   const restarts: Restart[] = []
   for (let round = 0; round < rounds; round++) {

@@ -8,7 +8,7 @@ import { build } from '../../test/etcd/build.ts'
 import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, spreadText } from '../report.ts'
+import { type BenchmarkResult, number, spreadText } from '../report.ts'
 import { gets, putsOfEach } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
@@ -23,7 +23,10 @@ const ROUTES = ['workerd alone', 'JSON through the proxy', 'gRPC'] as const
 type Route = (typeof ROUTES)[number]
 type Operation = 'put' | 'get'
 
-export async function routes(options: Options, log: (text: string) => void): Promise<Found> {
+export async function routes(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const roots = [null, ...(options.before === null ? [] : [resolve(options.before)])]
   const rows: string[][] = []
   const data: object[] = []

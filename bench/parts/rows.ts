@@ -8,7 +8,7 @@ import { REQUEST_WINDOW_ENTRIES } from '../../src/limits.ts'
 import { call, get, sendOnce } from '../http.ts'
 import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
-import { count, type Found, number, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, count, number, type Table, type Verdict } from '../report.ts'
 import { puts } from '../requests.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
 import type { Counted } from '../targets/counted.ts'
@@ -38,7 +38,10 @@ interface Counts {
   readonly overIncarnation: readonly Rows[]
 }
 
-export async function rows(options: Options, log: (text: string) => void): Promise<Found> {
+export async function rows(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const failures: string[] = []
   const counts: Counts[] = []
   for (const connections of CONNECTIONS) {

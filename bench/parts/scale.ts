@@ -12,7 +12,7 @@ import { temporaryDir } from '../cleanup.ts'
 import { Connection, call, get, post, sendOnce } from '../http.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds, residentMiB } from '../processes.ts'
-import { count, type Found, number, type Table } from '../report.ts'
+import { type BenchmarkResult, count, number, type Table } from '../report.ts'
 import { gets, key } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
@@ -145,7 +145,10 @@ function steps(keys: number, dir: string): Step[] {
   ]
 }
 
-export async function scale({ keys }: Options, log: (text: string) => void): Promise<Found> {
+export async function scale(
+  { keys }: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const dir = temporaryDir('scale')
   const failures: string[] = []
   const measured: StepResult[] = []

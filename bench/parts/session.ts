@@ -5,7 +5,7 @@
 import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, spreadText, type Table } from '../report.ts'
+import { type BenchmarkResult, number, spreadText, type Table } from '../report.ts'
 import { gets, puts, putsOfEach } from '../requests.ts'
 import { OPERATIONS, type Operation, runSession, type SessionResult } from '../session-load.ts'
 import { ratios, spread } from '../stats.ts'
@@ -16,14 +16,14 @@ import type { Target } from '../targets/target.ts'
 const KEYS = 10_000
 const OUTSTANDING = 64
 const RAMP_SECONDS = 0.25
-const WARM_SECONDS = 2
+const WARMUP_SECONDS = 2
 
-const WAYS = ['session', 'HTTP', 'etcd'] as const
-type Way = (typeof WAYS)[number]
+const TRANSPORTS = ['session', 'HTTP', 'etcd'] as const
+type Transport = (typeof TRANSPORTS)[number]
 
 interface Cell {
   readonly operation: Operation
-  readonly way: Way
+  readonly way: Transport
   readonly rates: number[]
   readonly p50: number[]
   readonly p99: number[]
@@ -31,23 +31,29 @@ interface Cell {
   readonly cpu: number[]
 }
 
-export async function session(options: Options, say: (text: string) => void): Promise<Found> {
+export async function session(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const failures: string[] = []
   const quorate = await startCluster({ name: 'quorate', members: 3 })
   await awaitLeader(quorate)
-  const other: Target | null = etcd === null ? null : await startEtcd(etcd.binary)
-  const targets: Partial<Record<Way, Target>> = { session: quorate, HTTP: quorate }
-  if (other !== null) targets.etcd = other
+  const etcdTarget: Target | null = etcd === null ? null : await startEtcd(etcd.binary)
+  const targets: Partial<Record<Transport, Target>> = { session: quorate, HTTP: quorate }
+  if (etcdTarget !== null) targets.etcd = etcdTarget
   const cells: Cell[] = OPERATIONS.flatMap((operation) =>
-    WAYS.filter((way) => targets[way] !== undefined).map((way) => {
-      return { operation, way, rates: [], p50: [], p99: [], cpu: [] }
+    TRANSPORTS.filter((transport) => targets[transport] !== undefined).map((transport) => {
+      return { operation, way: transport, rates: [], p50: [], p99: [], cpu: [] }
     }),
   )
-  const measure = ({ operation, way }: Cell, seconds: number): Promise<SessionResult> => {
-    const { ports } = targets[way] as Target
+  const measure = (
+    { operation, way: transport }: Cell,
+    seconds: number,
+  ): Promise<SessionResult> => {
+    const { ports } = targets[transport] as Target
     const load = { operation, keys: KEYS, outstanding: OUTSTANDING, seconds }
-    if (way === 'session')
+    if (transport === 'session')
       return runSession({ ...load, port: ports[0] ?? 0, rampSeconds: RAMP_SECONDS })
     const work = (port: number) =>
       operation === 'put' ? puts(port, KEYS) : gets(port, KEYS, false)
@@ -55,7 +61,7 @@ export async function session(options: Options, say: (text: string) => void): Pr
   }
   try {
     for (const target of new Set(Object.values(targets))) {
-      say(`session: loading ${KEYS} keys into ${target.name}`)
+      log(`session: loading ${KEYS} keys into ${target.name}`)
       const work = (port: number) => putsOfEach(port, KEYS)
       await runLoad({
         ports: target.ports.slice(0, 1),
@@ -64,9 +70,9 @@ export async function session(options: Options, say: (text: string) => void): Pr
         work,
       })
     }
-    for (const cell of cells) await measure(cell, WARM_SECONDS)
+    for (const cell of cells) await measure(cell, WARMUP_SECONDS)
     for (let round = 0; round < options.rounds; round++) {
-      say(`session: round ${round + 1} of ${options.rounds}`)
+      log(`session: round ${round + 1} of ${options.rounds}`)
       for (const cell of round % 2 === 0 ? cells : [...cells].reverse()) {
         const pids = targets[cell.way]?.pids() ?? []
         const before = cpuSeconds(pids)
@@ -86,7 +92,7 @@ export async function session(options: Options, say: (text: string) => void): Pr
       }
     }
   } finally {
-    await other?.stop()
+    await etcdTarget?.stop()
     await quorate.stop()
   }
   return {
@@ -106,27 +112,36 @@ export async function session(options: Options, say: (text: string) => void): Pr
   }
 }
 
-function find(cells: readonly Cell[], operation: Operation, way: Way): Cell | undefined {
-  return cells.find((cell) => cell.operation === operation && cell.way === way)
+function find(
+  cells: readonly Cell[],
+  operation: Operation,
+  transport: Transport,
+): Cell | undefined {
+  return cells.find((cell) => cell.operation === operation && cell.way === transport)
 }
 
-function versus(cells: readonly Cell[], operation: Operation, way: Way, other: Way) {
+function versus(
+  cells: readonly Cell[],
+  operation: Operation,
+  transport: Transport,
+  other: Transport,
+) {
   return ratios(
-    find(cells, operation, way)?.rates ?? [],
+    find(cells, operation, transport)?.rates ?? [],
     find(cells, operation, other)?.rates ?? [],
   )
 }
 
 function table(cells: readonly Cell[], options: Options, version: string | null): Table {
-  const rounded = `${options.rounds} rounds of ${options.seconds} s`
+  const roundsText = `${options.rounds} rounds of ${options.seconds} s`
   return {
-    title: `${OUTSTANDING} calls in flight, over one session or one connection each (${rounded})`,
+    title: `${OUTSTANDING} calls in flight, over one session or one connection each (${roundsText})`,
     head: ['', 'transport', 'calls/s', 'CPU µs', 'p50 ms', 'p99 ms', 'session ÷ this'],
-    rows: cells.map(({ operation, way, rates, p50, p99, cpu }) => [
+    rows: cells.map(({ operation, way: transport, rates, p50, p99, cpu }) => [
       operation,
-      way,
+      transport,
       ...[rates, cpu, p50, p99].map((values) => number(spread(values).median)),
-      way === 'session' ? '' : spreadText(versus(cells, operation, 'session', way)),
+      transport === 'session' ? '' : spreadText(versus(cells, operation, 'session', transport)),
     ]),
     notes: [version === null ? 'etcd: not run. Set ETCD=path to include it.' : `etcd: ${version}.`],
   }

@@ -4,7 +4,7 @@ import { Connection, call, type HttpResponse, post, sendOnce } from '../http.ts'
 import { runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { hasProc, residentMiB } from '../processes.ts'
-import { type Found, number, spreadText, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { gets, key, keyBytes, puts, value } from '../requests.ts'
 import { quantile, ratios, spread } from '../stats.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
@@ -21,10 +21,10 @@ const END = ZERO.toString('base64')
  * write-ahead logs, regardless of how many keys were loaded.
  */
 const PUTS_AFTER = 5000
-const RESTART_PATIENCE_MS = 60_000
+const RESTART_TIMEOUT_MS = 60_000
 
 /** A cluster of one size, with its measurements from each round. */
-interface Sized {
+interface SizedCluster {
   readonly cluster: Cluster
   readonly keys: number
   readonly figures: Map<string, number[]>
@@ -32,19 +32,19 @@ interface Sized {
 
 interface Pair {
   readonly members: number
-  readonly few: Sized
-  readonly many: Sized
+  readonly small: SizedCluster
+  readonly large: SizedCluster
 }
 
 /** A metric shown in the table. */
-interface Figure {
+interface Metric {
   readonly name: string
   readonly part: 'memory' | 'size'
   /** True if the metric has a performance target. */
   readonly target: boolean
 }
 
-const FIGURES: readonly Figure[] = [
+const METRICS: readonly Metric[] = [
   { name: 'resident MiB after a restart and reads', part: 'memory', target: true },
   { name: 'resident MiB after loading', part: 'memory', target: false },
   { name: 'first serializable get after a restart, ms', part: 'memory', target: false },
@@ -63,29 +63,32 @@ const FIGURES: readonly Figure[] = [
   ),
 ]
 
-export async function size(options: Options, say: (text: string) => void): Promise<Found> {
+export async function size(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const failures: string[] = []
   const data: unknown[] = []
   const tables: Table[] = []
   const verdicts: Verdict[] = []
   for (const members of MEMBERS) {
-    const pair = await start(members, options, say)
+    const pair = await start(members, options, log)
     try {
       for (let round = 0; round < options.rounds; round++) {
-        say(`size: ${membersText(members)}, round ${round + 1} of ${options.rounds}`)
-        for (const sized of round % 2 === 0 ? [pair.few, pair.many] : [pair.many, pair.few]) {
+        log(`size: ${membersText(members)}, round ${round + 1} of ${options.rounds}`)
+        for (const sized of round % 2 === 0 ? [pair.small, pair.large] : [pair.large, pair.small]) {
           if (options.parts.has('size') || options.parts.has('memory'))
-            await reads(sized, options.seconds, failures)
+            await measureReads(sized, options.seconds, failures)
           if (options.parts.has('memory') && hasProc) await restart(sized)
         }
       }
       tables.push(table(pair, options))
       verdicts.push(...verdictsOf(pair, options))
-      for (const { keys, figures } of [pair.few, pair.many])
+      for (const { keys, figures } of [pair.small, pair.large])
         data.push({ members, keys, figures: Object.fromEntries(figures) })
     } finally {
-      await pair.few.cluster.stop()
-      await pair.many.cluster.stop()
+      await pair.small.cluster.stop()
+      await pair.large.cluster.stop()
     }
   }
   return { name: 'size', tables, verdicts, data, failures }
@@ -94,18 +97,18 @@ export async function size(options: Options, say: (text: string) => void): Promi
 async function start(
   members: number,
   { sizes }: Options,
-  say: (text: string) => void,
+  log: (text: string) => void,
 ): Promise<Pair> {
-  const [few, many] = await Promise.all(
-    sizes.map(async (keys): Promise<Sized> => {
+  const [small, large] = await Promise.all(
+    sizes.map(async (keys): Promise<SizedCluster> => {
       const cluster = await startCluster({ name: `size-${members}-${keys}`, members })
       await awaitLeader(cluster)
       return { cluster, keys, figures: new Map() }
     }),
   )
-  if (!few || !many) throw new Error('expected two sizes')
-  for (const { cluster, keys, figures } of [few, many]) {
-    say(`size: ${membersText(members)}, loading ${keys} keys`)
+  if (!small || !large) throw new Error('expected two sizes')
+  for (const { cluster, keys, figures } of [small, large]) {
+    log(`size: ${membersText(members)}, loading ${keys} keys`)
     await fill(cluster, keys)
     await checkFilled(cluster, keys)
     await runLoad({
@@ -116,7 +119,7 @@ async function start(
     })
     add(figures, 'resident MiB after loading', residentMiB(cluster.pids()))
   }
-  return { members, few, many }
+  return { members, small, large }
 }
 
 function add(figures: Map<string, number[]>, name: string, figure: number): void {
@@ -135,7 +138,7 @@ export async function fill({ ports }: Target, keys: number): Promise<void> {
       const success = Array.from({ length: to - from }, (_, i) => ({
         requestPut: { key: key(from + i), value: value() },
       }))
-      ok(
+      requireOk(
         await connection.send(post(port, '/v3/kv/txn', JSON.stringify({ success }))),
         '"succeeded":true',
       )
@@ -152,14 +155,14 @@ async function checkFilled({ port }: Cluster, keys: number): Promise<void> {
   if (Number(count) !== keys + 1) throw new Error(`expected ${keys + 1} keys, found ${count}`)
 }
 
-function ok({ status, body }: HttpResponse, needle: string): string {
+function requireOk({ status, body }: HttpResponse, needle: string): string {
   const text = body.toString('latin1')
   if (status !== 200 || !text.includes(needle)) throw new Error(`${status} ${text.slice(0, 300)}`)
   return text
 }
 
-async function reads(
-  { cluster, keys, figures }: Sized,
+async function measureReads(
+  { cluster, keys, figures }: SizedCluster,
   seconds: number,
   failures: string[],
 ): Promise<void> {
@@ -167,7 +170,7 @@ async function reads(
   const connection = await Connection.open(port)
   const timed = async (
     name: string,
-    make: () => Buffer,
+    nextRequest: () => Buffer,
     check: (response: HttpResponse) => string | null,
   ) => {
     const times: number[] = []
@@ -175,7 +178,7 @@ async function reads(
       const end = performance.now() + seconds * 1000;
       performance.now() < end || times.length < 20;
     ) {
-      const request = make()
+      const request = nextRequest()
       const sent = performance.now()
       const response = await connection.send(request)
       times.push(performance.now() - sent)
@@ -190,10 +193,10 @@ async function reads(
     for (const serializable of [false, true]) {
       const { requests, check } = gets(port, keys, serializable)
       let i = 0
-      const make = () => requests[i++ % requests.length] ?? Buffer.alloc(0)
-      await timed(`get, ${serializable ? 'serializable' : 'linearizable'}`, make, check)
+      const nextRequest = () => requests[i++ % requests.length] ?? Buffer.alloc(0)
+      await timed(`get, ${serializable ? 'serializable' : 'linearizable'}`, nextRequest, check)
     }
-    const full = ({ status, body }: HttpResponse): string | null =>
+    const checkFullPage = ({ status, body }: HttpResponse): string | null =>
       status === 200 && occurrences(body, '"value":"') === PAGE
         ? null
         : `${status}, ${body.length} bytes, ${body.toString('latin1', 0, 200)}`
@@ -201,12 +204,12 @@ async function reads(
       'page of 1,000 keys',
       () => {
         const from = Math.floor(Math.random() * (keys - PAGE))
-        const ask = { key: key(from), range_end: key(from + PAGE), limit: String(PAGE) }
-        return post(port, '/v3/kv/range', JSON.stringify(ask))
+        const request = { key: key(from), range_end: key(from + PAGE), limit: String(PAGE) }
+        return post(port, '/v3/kv/range', JSON.stringify(request))
       },
-      full,
+      checkFullPage,
     )
-    await timed('page of a full scan', ...walk(port, keys, full))
+    await timed('page of a full scan', ...walk(port, keys, checkFullPage))
   } finally {
     connection.close()
   }
@@ -216,29 +219,33 @@ async function reads(
  * Pages through all keys at the revision of the first page, as Kubernetes does, and then starts
  * over.
  */
-function walk(port: number, keys: number, full: (response: HttpResponse) => string | null) {
+function walk(
+  port: number,
+  keys: number,
+  checkFullPage: (response: HttpResponse) => string | null,
+) {
   const pages = Math.floor(keys / PAGE)
   let page = 0
   let revision = '0'
-  const make = (): Buffer => {
+  const nextRequest = (): Buffer => {
     // Start just after the last key of the previous page, as clients do.
     const from =
       page === 0 ? key(0) : Buffer.concat([keyBytes(page * PAGE - 1), ZERO]).toString('base64')
-    const ask = {
+    const request = {
       key: from,
       range_end: btoa('key0'),
       limit: String(PAGE),
       ...(page === 0 ? {} : { revision }),
     }
-    return post(port, '/v3/kv/range', JSON.stringify(ask))
+    return post(port, '/v3/kv/range', JSON.stringify(request))
   }
   const check = (response: HttpResponse): string | null => {
     if (page === 0)
       revision = /"revision":"(\d+)"/.exec(response.body.toString('latin1', 0, 300))?.[1] ?? '0'
     page = (page + 1) % pages
-    return full(response)
+    return checkFullPage(response)
   }
-  return [make, check] as const
+  return [nextRequest, check] as const
 }
 
 function occurrences(body: Buffer, needle: string): number {
@@ -250,26 +257,26 @@ function occurrences(body: Buffer, needle: string): number {
 /**
  * Kills the members with SIGKILL and measures the time to the first successful get of each kind.
  */
-async function restart({ cluster, keys, figures }: Sized): Promise<void> {
+async function restart({ cluster, keys, figures }: SizedCluster): Promise<void> {
   for (const serializable of [true, false]) {
     await sleep(1500) // A runtime that exits sooner than this is restarted with a delay.
     const killed = performance.now()
     cluster.killMembers()
     const [request] = gets(cluster.port, keys, serializable).requests
     if (request === undefined) return
-    await answered(cluster.port, request, killed)
+    await waitForResponse(cluster.port, request, killed)
     add(
       figures,
       `first ${serializable ? 'serializable' : 'linearizable'} get after a restart, ms`,
       performance.now() - killed,
     )
   }
-  await reads({ cluster, keys, figures: new Map() }, 0.25, [])
+  await measureReads({ cluster, keys, figures: new Map() }, 0.25, [])
   add(figures, 'resident MiB after a restart and reads', residentMiB(cluster.pids()))
 }
 
-async function answered(port: number, request: Buffer, since: number): Promise<void> {
-  while (performance.now() - since < RESTART_PATIENCE_MS) {
+async function waitForResponse(port: number, request: Buffer, since: number): Promise<void> {
+  while (performance.now() - since < RESTART_TIMEOUT_MS) {
     try {
       const { status } = await sendOnce(port, request)
       if (status === 200) return
@@ -278,13 +285,13 @@ async function answered(port: number, request: Buffer, since: number): Promise<v
     }
     await sleep(2)
   }
-  throw new Error(`no response within ${RESTART_PATIENCE_MS / 1000} s of a restart`)
+  throw new Error(`no response within ${RESTART_TIMEOUT_MS / 1000} s of a restart`)
 }
 
-function table({ members, few, many }: Pair, { parts }: Options): Table {
-  const head = ['metric', `${number(few.keys)} keys`, `${number(many.keys)} keys`, 'ratio']
-  const rows = FIGURES.filter(({ part }) => parts.has(part)).map(({ name }) => {
-    const [a, b] = [few.figures.get(name) ?? [], many.figures.get(name) ?? []]
+function table({ members, small, large }: Pair, { parts }: Options): Table {
+  const head = ['metric', `${number(small.keys)} keys`, `${number(large.keys)} keys`, 'ratio']
+  const rows = METRICS.filter(({ part }) => parts.has(part)).map(({ name }) => {
+    const [a, b] = [small.figures.get(name) ?? [], large.figures.get(name) ?? []]
     return [name, number(spread(a).median), number(spread(b).median), spreadText(ratios(b, a))]
   })
   return {
@@ -295,10 +302,10 @@ function table({ members, few, many }: Pair, { parts }: Options): Table {
   }
 }
 
-function verdictsOf({ members, few, many }: Pair, { parts }: Options): Verdict[] {
-  return FIGURES.filter(({ part, target }) => target && parts.has(part)).map(({ name }) => ({
-    what: `${name}: ${number(many.keys)} keys ÷ ${number(few.keys)}, ${membersText(members)}`,
-    value: ratios(many.figures.get(name) ?? [], few.figures.get(name) ?? []).median,
+function verdictsOf({ members, small, large }: Pair, { parts }: Options): Verdict[] {
+  return METRICS.filter(({ part, target }) => target && parts.has(part)).map(({ name }) => ({
+    what: `${name}: ${number(large.keys)} keys ÷ ${number(small.keys)}, ${membersText(members)}`,
+    value: ratios(large.figures.get(name) ?? [], small.figures.get(name) ?? []).median,
     wanted: 1.25,
     atLeast: false,
   }))

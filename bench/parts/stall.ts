@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, post } from '../http.ts'
 import type { Options } from '../options.ts'
 import { residentMiB } from '../processes.ts'
-import { type Found, number, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, type Table, type Verdict } from '../report.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 import { findEtcd, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
@@ -17,9 +17,9 @@ const WATCHES = 10
 const VALUE_BYTES = 100_000
 const PUTS = 1000
 const WRITERS = 8
-const PATIENCE_MS = 120_000
-const LOOK_MS = 20
-const MOST_MIB = 100
+const TIMEOUT_MS = 120_000
+const MEMORY_SAMPLE_MS = 20
+const MAX_EXTRA_MIB = 100
 const VALUE = Buffer.alloc(VALUE_BYTES, 'x').toString('base64')
 
 interface Stall {
@@ -38,10 +38,13 @@ interface Stall {
   readonly caughtUp: number
 }
 
-export async function stall({ long }: Options, say: (text: string) => void): Promise<Found> {
+export async function stall(
+  { long }: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const failures: string[] = []
-  const found: Stall[] = []
+  const results: Stall[] = []
   const puts = long ? PUTS * WATCHES : PUTS
   const watches = long ? 1 : WATCHES
   const starts = [
@@ -54,24 +57,24 @@ export async function stall({ long }: Options, say: (text: string) => void): Pro
   ]
   for (const start of starts) {
     const target: Target = await start()
-    say(`stall: ${puts} puts of 100 kB to ${watches} watches, ${target.name}`)
+    log(`stall: ${puts} puts of 100 kB to ${watches} watches, ${target.name}`)
     try {
-      found.push(await measure(target, puts, watches))
+      results.push(await measure(target, puts, watches))
     } catch (error) {
       failures.push(`stall, ${target.name}: ${error instanceof Error ? error.message : error}`)
     } finally {
       await target.stop()
     }
   }
-  const ours = found.find(({ target }) => target === 'quorate')
+  const ours = results.find(({ target }) => target === 'quorate')
   // etcd is allowed to disconnect the client, but Quorate must deliver every event.
   if (ours !== undefined && Number.isNaN(ours.caughtUp))
     failures.push('stall: the stalled client did not receive all events after resuming')
   return {
     name: 'stall',
-    tables: [table(found, etcd?.version ?? null, watches)],
-    verdicts: verdicts(found),
-    data: found,
+    tables: [table(results, etcd?.version ?? null, watches)],
+    verdicts: verdicts(results),
+    data: results,
     failures,
   }
 }
@@ -79,15 +82,15 @@ export async function stall({ long }: Options, say: (text: string) => void): Pro
 async function measure(target: Target, puts: number, watches: number): Promise<Stall> {
   const port = target.ports[0] ?? 0
   const before = residentMiB(target.pids())
-  const reading = await wave(target, port, 'read', puts, 1, false)
+  const reading = await runPhase(target, port, 'read', puts, 1, false)
   await sleep(2000)
-  const stalled = await wave(target, port, 'stalled', puts, watches, true)
-  const { most, lag, caughtUp } = stalled
-  return { target: target.name, puts, before, reading: reading.most, stalled: most, lag, caughtUp }
+  const stalled = await runPhase(target, port, 'stalled', puts, watches, true)
+  const { peak, lag, caughtUp } = stalled
+  return { target: target.name, puts, before, reading: reading.peak, stalled: peak, lag, caughtUp }
 }
 
-interface Wave {
-  readonly most: number
+interface PhaseResult {
+  readonly peak: number
   readonly lag: number
   readonly caughtUp: number
 }
@@ -96,61 +99,61 @@ interface Wave {
  * Writes one key repeatedly, while one client has `watches` watches on it and another client has
  * one.
  */
-async function wave(
+async function runPhase(
   target: Target,
   port: number,
   key: string,
   puts: number,
   watches: number,
   stalls: boolean,
-): Promise<Wave> {
+): Promise<PhaseResult> {
   const many = new Watcher(port, new Array<string>(watches).fill(key))
   const other = new Watcher(port, [key])
   await until(
     () => many.created === watches && other.created === 1,
-    PATIENCE_MS,
+    TIMEOUT_MS,
     'timed out creating the watches',
   )
   if (stalls) many.pause()
-  let most = 0
-  const look = setInterval(() => {
-    most = Math.max(most, residentMiB(target.pids()))
-  }, LOOK_MS)
+  let peak = 0
+  const sampler = setInterval(() => {
+    peak = Math.max(peak, residentMiB(target.pids()))
+  }, MEMORY_SAMPLE_MS)
   const put = post(port, '/v3/kv/put', JSON.stringify({ key: btoa(key), value: VALUE }))
-  let left = puts
-  let answered = 0
+  let remaining = puts
+  let lastResponseAt = 0
   const write = async (): Promise<void> => {
     const connection = await Connection.open(port)
-    while (left-- > 0) {
+    while (remaining-- > 0) {
       const { status } = await connection.send(put)
       if (status !== 200) throw new Error(`put returned ${status}`)
-      answered = performance.now()
+      lastResponseAt = performance.now()
     }
     connection.close()
   }
   try {
     await Promise.all(Array.from({ length: WRITERS }, write))
-    await until(() => other.events >= puts, PATIENCE_MS, 'timed out waiting for the reading client')
-    const lag = Math.max(0, other.lastAt - answered)
-    const began = performance.now()
+    await until(() => other.events >= puts, TIMEOUT_MS, 'timed out waiting for the reading client')
+    const lag = Math.max(0, other.lastAt - lastResponseAt)
+    const startedAt = performance.now()
     many.resume()
     await until(
       () => many.events >= puts * watches || many.closed,
-      PATIENCE_MS,
+      TIMEOUT_MS,
       'timed out waiting for events',
     )
     if (many.events > puts * watches || other.events > puts)
       throw new Error('received a duplicate event')
-    const caughtUp = many.events === puts * watches ? (many.lastAt - began) / 1000 : Number.NaN
-    return { most, lag, caughtUp }
+    const caughtUp = many.events === puts * watches ? (many.lastAt - startedAt) / 1000 : Number.NaN
+    return { peak, lag, caughtUp }
   } finally {
-    clearInterval(look)
+    clearInterval(sampler)
     many.close()
     other.close()
   }
 }
 
-function table(found: readonly Stall[], version: string | null, watches: number): Table {
+function table(results: readonly Stall[], version: string | null, watches: number): Table {
   return {
     title: `A stalled watch client, etcd ${version ?? 'not run'}`,
     head: [
@@ -161,24 +164,24 @@ function table(found: readonly Stall[], version: string | null, watches: number)
       "other client's lag (ms)",
       'catch-up (s)',
     ],
-    rows: found.map(({ target, before, reading, stalled, lag, caughtUp }) => [
+    rows: results.map(({ target, before, reading, stalled, lag, caughtUp }) => [
       target,
       ...[before, reading, stalled, lag, caughtUp].map(number),
     ]),
     notes: [
-      `1 GB of events: ${found[0]?.puts ?? 0} puts of 100 kB to ${watches} ${watches === 1 ? 'watch' : 'watches'} before the stalled client resumes. Memory is summed over all of a target's processes.`,
+      `1 GB of events: ${results[0]?.puts ?? 0} puts of 100 kB to ${watches} ${watches === 1 ? 'watch' : 'watches'} before the stalled client resumes. Memory is summed over all of a target's processes.`,
     ],
   }
 }
 
-function verdicts(found: readonly Stall[]): Verdict[] {
-  const ours = found.find(({ target }) => target === 'quorate')
+function verdicts(results: readonly Stall[]): Verdict[] {
+  const ours = results.find(({ target }) => target === 'quorate')
   const value = ours === undefined ? Number.NaN : ours.stalled - ours.reading
   return [
     {
       what: 'extra MiB for a client that ignores 1 GB of events',
       value,
-      wanted: MOST_MIB,
+      wanted: MAX_EXTRA_MIB,
       atLeast: false,
     },
   ]

@@ -8,7 +8,7 @@ import { fsyncMs } from '../disk.ts'
 import { type LoadResult, runLoad, type Workload } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, spreadText, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { gets, puts, putsOfEach } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
@@ -20,7 +20,7 @@ import { startTrivial } from '../targets/trivial.ts'
 const KEYS = 10_000
 const RAMP_SECONDS = 0.25
 const FILL_CONNECTIONS = 64
-const WARM_SECONDS = 2
+const WARMUP_SECONDS = 2
 
 interface Operation {
   readonly name: string
@@ -49,12 +49,15 @@ interface Cell {
   readonly cpu: number[]
 }
 
-export async function throughput(options: Options, say: (text: string) => void): Promise<Found> {
+export async function throughput(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const operations = [
     ...(options.parts.has('puts') ? [PUT] : []),
     ...(options.parts.has('gets') ? [LINEARIZABLE, SERIALIZABLE] : []),
   ]
-  const ceiling = await loadCeiling(options, say)
+  const ceiling = await loadCeiling(options, log)
   const etcd = findEtcd()
   const failures: string[] = []
   const targets: Target[] = [
@@ -73,7 +76,7 @@ export async function throughput(options: Options, say: (text: string) => void):
   ]
   try {
     for (const target of targets) {
-      say(`loading ${KEYS} keys into ${target.name}`)
+      log(`loading ${KEYS} keys into ${target.name}`)
       const work = (port: number) => putsOfEach(port, KEYS)
       // Use one port, so that each key is sent once.
       const filled = await runLoad({
@@ -82,19 +85,19 @@ export async function throughput(options: Options, say: (text: string) => void):
         count: KEYS,
         work,
       })
-      note(failures, `${target.name}, loading`, filled)
+      recordFailures(failures, `${target.name}, loading`, filled)
       // Warm up the JIT compiler.
       for (const { work: warm } of operations) {
         await runLoad({
           ports: target.ports,
           connections: FILL_CONNECTIONS,
-          seconds: WARM_SECONDS,
+          seconds: WARMUP_SECONDS,
           work: warm,
         })
       }
     }
     const disk: number[] = []
-    const cells = await measure(targets, operations, options, say, failures, disk)
+    const cells = await measure(targets, operations, options, log, failures, disk)
     return {
       name: 'throughput',
       tables: [
@@ -122,8 +125,8 @@ async function startQuorate(): Promise<Target> {
 }
 
 /** Measures the load generator's maximum rate against a server that does nothing. */
-async function loadCeiling({ connections, seconds }: Options, say: (text: string) => void) {
-  say('measuring the load generator')
+async function loadCeiling({ connections, seconds }: Options, log: (text: string) => void) {
+  log('measuring the load generator')
   const trivial = await startTrivial()
   const rates = new Map<number, number>()
   for (const n of connections) {
@@ -149,7 +152,7 @@ async function measure(
   targets: readonly Target[],
   operations: readonly Operation[],
   { connections, rounds, seconds }: Options,
-  say: (text: string) => void,
+  log: (text: string) => void,
   failures: string[],
   disk: number[],
 ): Promise<Cell[]> {
@@ -170,37 +173,41 @@ async function measure(
     ),
   )
   for (let round = 0; round < rounds; round++) {
-    say(`round ${round + 1} of ${rounds}`)
+    log(`round ${round + 1} of ${rounds}`)
     disk.push(fsyncMs())
     // Reverse the order every other round to cancel out ordering effects.
-    for (const { run: which, cell } of round % 2 === 0 ? cells : [...cells].reverse()) {
-      const { ports } = which.target
-      const before = cpuSeconds(which.target.pids())
+    for (const { run: job, cell } of round % 2 === 0 ? cells : [...cells].reverse()) {
+      const { ports } = job.target
+      const before = cpuSeconds(job.target.pids())
       const load = {
         ports,
         connections: cell.connections,
         seconds,
         rampSeconds: RAMP_SECONDS,
-        work: which.operation.work,
+        work: job.operation.work,
       }
       const measured = await runLoad(load)
-      cell.cpu.push(((cpuSeconds(which.target.pids()) - before) / measured.completed) * 1e6)
+      cell.cpu.push(((cpuSeconds(job.target.pids()) - before) / measured.completed) * 1e6)
       cell.rates.push(measured.rate)
       cell.p50.push(measured.p50)
       cell.p99.push(measured.p99)
-      note(failures, `${cell.target}, ${cell.operation}, ${cell.connections} connections`, measured)
+      recordFailures(
+        failures,
+        `${cell.target}, ${cell.operation}, ${cell.connections} connections`,
+        measured,
+      )
     }
   }
   return cells.map(({ cell }) => cell)
 }
 
-function note(
+function recordFailures(
   failures: string[],
-  where: string,
+  label: string,
   { errors, errorMessages: complaints }: LoadResult,
 ): void {
   if (errors > 0)
-    failures.push(`${where}: ${errors} bad responses, starting with: ${complaints.join(' | ')}`)
+    failures.push(`${label}: ${errors} bad responses, starting with: ${complaints.join(' | ')}`)
 }
 
 function find(
@@ -225,7 +232,7 @@ function tables(
 ): Table[] {
   const rows: string[][] = []
   const costs: string[][] = []
-  let close = false
+  let nearCeiling = false
   for (const { name } of operations) {
     for (const n of connections) {
       const [ours, bare, empty, theirs] = ['quorate', 'bare object', 'empty call', 'etcd'].map(
@@ -252,13 +259,13 @@ function tables(
         ),
       ])
       for (const cell of [ours, bare, empty, theirs])
-        if (cell && spread(cell.rates).max > (ceiling.get(n) ?? 0) / 2) close = true
+        if (cell && spread(cell.rates).max > (ceiling.get(n) ?? 0) / 2) nearCeiling = true
     }
   }
-  const rounded = `${rounds} rounds of ${seconds} s; median, with the range in parentheses`
+  const roundsText = `${rounds} rounds of ${seconds} s; median, with the range in parentheses`
   return [
     {
-      title: `Relative throughput (${rounded})`,
+      title: `Relative throughput (${roundsText})`,
       head: [
         'operation, connections',
         '÷ bare object',
@@ -278,7 +285,7 @@ function tables(
           ? 'etcd: not run. Set ETCD=path to include it.'
           : `etcd: ${etcd}, three members, with requests sent to the leader.`,
         `One fsync of a growing file in ${tmpdir()} took ${spreadText(spread(disk))} ms.`,
-        ...(close
+        ...(nearCeiling
           ? [
               "A target exceeded half of the load generator's maximum rate, so its results are too low.",
             ]

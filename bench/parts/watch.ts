@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, call, post } from '../http.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type Found, number, spreadText, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { quantile, ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
 import { findEtcd, startEtcd } from '../targets/etcd.ts'
@@ -14,7 +14,7 @@ import { until, Watcher } from '../watcher.ts'
 /**
  * The number of watchers of one key, each on its own socket, and the number of puts to that key.
  */
-const CROWDS = [
+const FAN_OUTS = [
   { watchers: 1, puts: 2000 },
   { watchers: 100, puts: 1000 },
   { watchers: 1000, puts: 200 },
@@ -34,7 +34,7 @@ const BATCH_WRITERS = 4
 const KEYS = 10_000
 const SOCKETS = 100
 const CHANGES = 200
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 const VALUE = btoa('x'.repeat(100))
 /** The target name of the checkout passed to `--before`. */
 const BEFORE = 'before'
@@ -72,27 +72,30 @@ function cases(): Case[] {
   /** Each target's revision before the latest batches were written. */
   const before = new Map<Target, number>()
   return [
-    ...CROWDS.map(({ watchers, puts }) => ({
+    ...FAN_OUTS.map(({ watchers, puts }) => ({
       what: `${watchers} on one key`,
       measure: (target: Target, cell: Cell) =>
-        crowded(target, `crowd${watchers}`, watchers, puts, cell),
+        measureFanOut(target, `crowd${watchers}`, watchers, puts, cell),
     })),
     {
       what: `1 on a range, ${BATCH} keys per txn`,
       measure: async (target, cell) => {
         before.set(target, await revisionOf(target))
-        await batched(target, cell)
+        await measureBatches(target, cell)
       },
     },
     {
       what: '1 on a range, replaying history',
-      measure: (target, cell) => past(target, before.get(target) ?? 0, cell),
+      measure: (target, cell) => measureReplay(target, before.get(target) ?? 0, cell),
     },
-    { what: `${KEYS} keys, one change at a time`, measure: scattered },
+    { what: `${KEYS} keys, one change at a time`, measure: measureSparse },
   ]
 }
 
-export async function watch(options: Options, say: (text: string) => void): Promise<Found> {
+export async function watch(
+  options: Options,
+  log: (text: string) => void,
+): Promise<BenchmarkResult> {
   const etcd = findEtcd()
   const failures: string[] = []
   const targets: Target[] = []
@@ -113,7 +116,7 @@ export async function watch(options: Options, say: (text: string) => void): Prom
     for (let round = 0; round < options.rounds; round++) {
       for (const { what, measure } of all) {
         for (const target of targets) {
-          say(`round ${round + 1}, ${what}, ${target.name}`)
+          log(`round ${round + 1}, ${what}, ${target.name}`)
           let cell = find(cells, what, target.name)
           if (cell === undefined) {
             cell = {
@@ -140,18 +143,18 @@ export async function watch(options: Options, say: (text: string) => void): Prom
   } finally {
     for (const target of targets.reverse()) await target.stop()
   }
-  const whats = all.map(({ what }) => what)
+  const labels = all.map(({ what }) => what)
   const names = targets.map(({ name }) => name).filter((name) => name !== 'quorate')
-  const tables = [ratesTable(whats, names, cells), lagsTable(whats, cells, etcd?.version ?? null)]
-  return { name: 'watch', tables, verdicts: verdicts(whats, cells), data: cells, failures }
+  const tables = [ratesTable(labels, names, cells), lagsTable(labels, cells, etcd?.version ?? null)]
+  return { name: 'watch', tables, verdicts: verdicts(labels, cells), data: cells, failures }
 }
 
 function find(cells: readonly Cell[], what: string, target: string): Cell | undefined {
   return cells.find((cell) => cell.what === what && cell.target === target)
 }
 
-function verdicts(whats: readonly string[], cells: readonly Cell[]): Verdict[] {
-  return whats.map((what) => {
+function verdicts(labels: readonly string[], cells: readonly Cell[]): Verdict[] {
+  return labels.map((what) => {
     const [ours, theirs] = [find(cells, what, 'quorate'), find(cells, what, 'etcd')]
     if (ours?.medians.length === 0) {
       const value = ratios(ours.rates, theirs?.rates ?? []).median
@@ -164,7 +167,7 @@ function verdicts(whats: readonly string[], cells: readonly Cell[]): Verdict[] {
   })
 }
 
-async function crowded(
+async function measureFanOut(
   target: Target,
   key: string,
   count: number,
@@ -175,17 +178,17 @@ async function crowded(
   const watchers = Array.from({ length: count }, () => new Watcher(port, [key]))
   await until(
     () => watchers.every(({ created }) => created === 1),
-    PATIENCE_MS,
+    TIMEOUT_MS,
     'timed out creating the watches',
   )
   const body = post(port, '/v3/kv/put', JSON.stringify({ key: btoa(key), value: VALUE }))
-  const used = cpuSeconds(target.pids())
-  let left = puts
+  const cpuBefore = cpuSeconds(target.pids())
+  let remaining = puts
   let lastPut = 0
-  const began = performance.now()
+  const startedAt = performance.now()
   const writer = async (): Promise<void> => {
     const connection = await Connection.open(port)
-    while (left-- > 0) {
+    while (remaining-- > 0) {
       const { status } = await connection.send(body)
       if (status !== 200) throw new Error(`put returned ${status}`)
       lastPut = performance.now()
@@ -195,13 +198,13 @@ async function crowded(
   await Promise.all(Array.from({ length: WRITERS }, writer))
   await until(
     () => watchers.every(({ events }) => events >= puts),
-    PATIENCE_MS,
+    TIMEOUT_MS,
     'timed out waiting for events',
   )
   const end = Math.max(...watchers.map(({ lastAt }) => lastAt))
   if (watchers.some(({ events }) => events !== puts)) throw new Error('received a duplicate event')
-  cell.rates.push((count * puts * 1000) / (end - began))
-  cell.cpu.push(((cpuSeconds(target.pids()) - used) / (count * puts)) * 1e6)
+  cell.rates.push((count * puts * 1000) / (end - startedAt))
+  cell.cpu.push(((cpuSeconds(target.pids()) - cpuBefore) / (count * puts)) * 1e6)
   cell.lags.push(Math.max(0, end - lastPut))
   for (const watcher of watchers) watcher.close()
   await sleep(200)
@@ -218,58 +221,66 @@ async function revisionOf(target: Target): Promise<number> {
 const RANGE = { range_end: btoa('batch0') }
 
 /** Watches a range while transactions repeatedly overwrite all of its keys. */
-async function batched(target: Target, cell: Cell): Promise<void> {
+async function measureBatches(target: Target, cell: Cell): Promise<void> {
   const port = target.ports[0] ?? 0
   const watcher = new Watcher(port, ['batch/'], RANGE)
-  await until(() => watcher.created === 1, PATIENCE_MS, 'timed out creating the watch')
+  await until(() => watcher.created === 1, TIMEOUT_MS, 'timed out creating the watch')
   const success = Array.from({ length: BATCH }, (_, i) => ({
     requestPut: { key: btoa(`batch/${i}`), value: VALUE },
   }))
   const body = post(port, '/v3/kv/txn', JSON.stringify({ success }))
-  let left = BATCHES
+  let remaining = BATCHES
   const writer = async (): Promise<void> => {
     const connection = await Connection.open(port)
-    while (left-- > 0) {
+    while (remaining-- > 0) {
       const { status } = await connection.send(body)
       if (status !== 200) throw new Error(`txn returned ${status}`)
     }
     connection.close()
   }
-  await heard(target, cell, async () => {
+  await measureDelivery(target, cell, async () => {
     await Promise.all(Array.from({ length: BATCH_WRITERS }, writer))
     return watcher
   })
 }
 
 /** Replays the events of `measureBatches` with a watch that starts at an earlier revision. */
-async function past(target: Target, revision: number, cell: Cell): Promise<void> {
+async function measureReplay(target: Target, revision: number, cell: Cell): Promise<void> {
   const from = { ...RANGE, start_revision: revision + 1 }
-  await heard(target, cell, async () => new Watcher(target.ports[0] ?? 0, ['batch/'], from))
+  await measureDelivery(
+    target,
+    cell,
+    async () => new Watcher(target.ports[0] ?? 0, ['batch/'], from),
+  )
 }
 
 /** Measures from the start of `work` until its watcher has received all batches. */
-async function heard(target: Target, cell: Cell, work: () => Promise<Watcher>): Promise<void> {
+async function measureDelivery(
+  target: Target,
+  cell: Cell,
+  work: () => Promise<Watcher>,
+): Promise<void> {
   const events = BATCH * BATCHES
-  const used = cpuSeconds(target.pids())
-  const began = performance.now()
+  const cpuBefore = cpuSeconds(target.pids())
+  const startedAt = performance.now()
   const watcher = await work()
-  await until(() => watcher.events >= events, PATIENCE_MS, 'timed out waiting for events')
-  cell.rates.push((events * 1000) / (watcher.lastAt - began))
-  cell.cpu.push(((cpuSeconds(target.pids()) - used) / events) * 1e6)
+  await until(() => watcher.events >= events, TIMEOUT_MS, 'timed out waiting for events')
+  cell.rates.push((events * 1000) / (watcher.lastAt - startedAt))
+  cell.cpu.push(((cpuSeconds(target.pids()) - cpuBefore) / events) * 1e6)
   if (watcher.events !== events) throw new Error('received a duplicate event')
   watcher.close()
   await sleep(200)
 }
 
-async function scattered(target: Target, cell: Cell): Promise<void> {
+async function measureSparse(target: Target, cell: Cell): Promise<void> {
   const port = target.ports[0] ?? 0
-  const each = KEYS / SOCKETS
+  const keysPerSocket = KEYS / SOCKETS
   const keysOf = (socket: number) =>
-    Array.from({ length: each }, (_, i) => `scattered${socket * each + i}`)
+    Array.from({ length: keysPerSocket }, (_, i) => `scattered${socket * keysPerSocket + i}`)
   const watchers = Array.from({ length: SOCKETS }, (_, i) => new Watcher(port, keysOf(i)))
   await until(
-    () => watchers.every(({ created }) => created === each),
-    PATIENCE_MS,
+    () => watchers.every(({ created }) => created === keysPerSocket),
+    TIMEOUT_MS,
     'timed out creating the watches',
   )
   const connection = await Connection.open(port)
@@ -278,9 +289,9 @@ async function scattered(target: Target, cell: Cell): Promise<void> {
   const puts: number[] = []
   for (let i = 0; i < CHANGES; i++) {
     const at = (i * 7919) % KEYS
-    const watcher = watchers[Math.floor(at / each)] as Watcher
+    const watcher = watchers[Math.floor(at / keysPerSocket)] as Watcher
     const before = watcher.events
-    const began = performance.now()
+    const startedAt = performance.now()
     const put = post(
       port,
       '/v3/kv/put',
@@ -288,14 +299,15 @@ async function scattered(target: Target, cell: Cell): Promise<void> {
     )
     const { status } = await connection.send(put)
     if (status !== 200) throw new Error(`put returned ${status}`)
-    const answered = performance.now()
+    const respondedAt = performance.now()
     while (watcher.events === before) {
-      if (performance.now() - began > PATIENCE_MS) throw new Error('timed out waiting for an event')
+      if (performance.now() - startedAt > TIMEOUT_MS)
+        throw new Error('timed out waiting for an event')
       await new Promise((resolve) => setImmediate(resolve))
     }
-    times.push(watcher.lastAt - began)
-    puts.push(answered - began)
-    lags.push(Math.max(0, watcher.lastAt - answered))
+    times.push(watcher.lastAt - startedAt)
+    puts.push(respondedAt - startedAt)
+    lags.push(Math.max(0, watcher.lastAt - respondedAt))
   }
   connection.close()
   if (watchers.reduce((sum, { events }) => sum + events, 0) !== CHANGES)
@@ -308,11 +320,11 @@ async function scattered(target: Target, cell: Cell): Promise<void> {
 }
 
 function ratesTable(
-  whats: readonly string[],
+  labels: readonly string[],
   others: readonly string[],
   cells: readonly Cell[],
 ): Table {
-  const middle = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
+  const medianText = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
   return {
     title: 'Watch events over WebSocket, including the puts',
     head: [
@@ -321,15 +333,18 @@ function ratesTable(
       'CPU µs',
       ...others.flatMap((name) => [`${name} µs`, `rate ÷ ${name}`]),
     ],
-    rows: whats.slice(0, -1).map((what) => {
+    rows: labels.slice(0, -1).map((what) => {
       const ours = find(cells, what, 'quorate')
       return [
         what,
-        middle(ours?.rates),
-        middle(ours?.cpu),
+        medianText(ours?.rates),
+        medianText(ours?.cpu),
         ...others.flatMap((name) => {
           const theirs = find(cells, what, name)
-          return [middle(theirs?.cpu), spreadText(ratios(ours?.rates ?? [], theirs?.rates ?? []))]
+          return [
+            medianText(theirs?.cpu),
+            spreadText(ratios(ours?.rates ?? [], theirs?.rates ?? [])),
+          ]
         }),
       ]
     }),
@@ -340,26 +355,26 @@ function ratesTable(
 }
 
 function lagsTable(
-  whats: readonly string[],
+  labels: readonly string[],
   cells: readonly Cell[],
   version: string | null,
 ): Table {
-  const middle = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
+  const medianText = (values: readonly number[] | undefined) => number(spread(values ?? []).median)
   return {
     title: `Watch latency, etcd ${version ?? 'not run'}`,
     head: ['watches', 'lag (ms)', 'etcd', 'put to event (ms)', 'etcd', 'put (ms)', 'etcd'],
-    rows: whats
+    rows: labels
       .filter((what) => (find(cells, what, 'quorate')?.lags.length ?? 0) > 0)
       .map((what) => {
         const [ours, theirs] = [find(cells, what, 'quorate'), find(cells, what, 'etcd')]
         return [
           what,
-          middle(ours?.lags),
-          middle(theirs?.lags),
-          middle(ours?.medians),
-          middle(theirs?.medians),
-          middle(ours?.puts),
-          middle(theirs?.puts),
+          medianText(ours?.lags),
+          medianText(theirs?.lags),
+          medianText(ours?.medians),
+          medianText(theirs?.medians),
+          medianText(ours?.puts),
+          medianText(theirs?.puts),
         ]
       }),
     notes: [

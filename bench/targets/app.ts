@@ -36,9 +36,9 @@ export async function startApp(): Promise<App> {
     url,
     pids: descendants(process.pid, 'workerd').filter((pid) => !before.has(pid)),
     async fetch(query) {
-      const asked = new URLSearchParams({ url })
-      for (const [name, value] of Object.entries(query)) asked.set(name, String(value))
-      const response = await app.fetch(`http://app/?${asked}`)
+      const params = new URLSearchParams({ url })
+      for (const [name, value] of Object.entries(query)) params.set(name, String(value))
+      const response = await app.fetch(`http://app/?${params}`)
       if (!response.ok) throw new Error(await response.text())
       await response.text()
     },
