@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { type StartedProcess, temporaryDir } from '../../harness/processes.ts'
 import { call, machines, membersOf, ready } from './machine.ts'
 
-test.concurrent('one that is left of two begins anew by itself, also where auth is on', async ({
+test.concurrent('the survivor of two members recovers as a single-member cluster, even with auth enabled', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -16,12 +16,12 @@ test.concurrent('one that is left of two begins anew by itself, also where auth 
   for (const { child } of both) child.kill('SIGKILL')
   await Promise.all(both.map(({ exited }) => exited))
   await ready(m2.run('--force-new-cluster'))
-  // A token is a write.
+  // Issuing a token is a write, so this requires a quorum.
   const root = { name: 'root', password: 'pw' }
   expect(await call(m2.url, '/v3/auth/authenticate', root)).toHaveProperty('token')
 })
 
-test.concurrent('a flag that is forgotten takes nothing from members that came after it', async ({
+test.concurrent('a leftover --force-new-cluster does not remove members that were added later', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -58,7 +58,7 @@ test.concurrent('--force-new-cluster works on a member that was added later', as
   expect(await membersOf(m2.url)).toHaveLength(1)
 })
 
-test.concurrent('--force-new-cluster is used up on a cluster of one and on an empty directory', async ({
+test.concurrent('--force-new-cluster also counts as applied on a single-member cluster and on an empty directory', async ({
   onTestFinished,
 }) => {
   const [m1, m2] = await machines(temporaryDir(onTestFinished), 'm1', 'm2')

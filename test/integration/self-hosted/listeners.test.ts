@@ -12,26 +12,28 @@ import { b64 } from '../../harness/encoding.ts'
 import { root, temporaryDir, waitFor } from '../../harness/processes.ts'
 import { type Machine, machines, membersOf, put, ready } from './machine.ts'
 
-test.concurrent('a start that failed for a taken port leaves the next one free to say another', async ({
+test.concurrent('after a start fails because a port is in use, the next start can use another port', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const [m1, taken] = await machines(dir, 'm1', 'taken')
-  const by = createServer().listen(Number(new URL(taken.peerURL).port), '127.0.0.1')
-  await once(by, 'listening')
-  onTestFinished(() => void by.close())
+  const [m1, occupied] = await machines(dir, 'm1', 'taken')
+  const blocker = createServer().listen(Number(new URL(occupied.peerURL).port), '127.0.0.1')
+  await once(blocker, 'listening')
+  onTestFinished(() => void blocker.close())
   const at = (url: string) => [
     ...['--initial-cluster', `m1=${url}`, '--initial-advertise-peer-urls', url],
     ...['--listen-peer-urls', url],
   ]
-  const refused = m1.run(...at(taken.peerURL))
+  const refused = m1.run(...at(occupied.peerURL))
   expect(await refused.exited, refused.output()).toBe(1)
-  await ready(m1.run(...at(m1.peerURL), '--listen-client-http-urls', taken.url))
-  for (const url of [m1.url, taken.url])
+  await ready(m1.run(...at(m1.peerURL), '--listen-client-http-urls', occupied.url))
+  for (const url of [m1.url, occupied.url])
     expect((await membersOf(url))[0]?.peerURLs).toEqual([m1.peerURL])
 })
 
-test.concurrent('nobody says himself from where he calls', async ({ onTestFinished }) => {
+test.concurrent('a client cannot spoof its address in the audit log', async ({
+  onTestFinished,
+}) => {
   const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
   const member = m1.runWith({ QUORATE_OPEN: 'true' }, '--initial-cluster', `m1=${m1.peerURL}`)
   await ready(member)
@@ -44,7 +46,7 @@ test.concurrent('nobody says himself from where he calls', async ({ onTestFinish
   expect(member.output()).not.toContain('192.0.2.66')
 })
 
-test.concurrent("who has to show a certificate to clients' ports has to for metrics; paths may be relative", async ({
+test.concurrent('--client-cert-auth also applies to the metrics port, and file paths may be relative', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -58,7 +60,7 @@ test.concurrent("who has to show a certificate to clients' ports has to for metr
   const [certFile, keyFile] = [fileOf('cert', cert), fileOf('key', key)]
   const [machine, other] = await machines(dir, 'm1', 'm2')
   const peerURL = machine.peerURL.replace('http:', 'https:')
-  // Clients are served in clear here, and metrics are not all the same.
+  // The client port uses plain HTTP here, but the metrics port still requires a certificate.
   const metrics = other.url.replace('http:', 'https:')
   const started = machine.run(
     ...['--initial-cluster', `m1=${peerURL}`, '--initial-advertise-peer-urls', peerURL],
@@ -81,7 +83,7 @@ test.concurrent("who has to show a certificate to clients' ports has to for metr
   expect(await waitFor(isLogged, 60_000)).toBe(true)
 })
 
-test.concurrent('clients, peers and metrics are served by Unix sockets, also after a death', async ({
+test.concurrent('serves clients, peers and metrics on Unix sockets, also after a crash', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -109,7 +111,7 @@ test.concurrent('clients, peers and metrics are served by Unix sockets, also aft
 
   second.child.kill('SIGKILL')
   await second.exited
-  // Neither the socket of who lives is taken away, nor a file.
+  // A start must not replace a running member's socket or a regular file.
   writeFileSync(join(dir, 'notes'), 'mine')
   for (const taken of ['m1.sock', 'notes']) {
     const refused = run(m2, taken)
@@ -122,17 +124,17 @@ test.concurrent('clients, peers and metrics are served by Unix sockets, also aft
     expect(await ask(socket, '/v3/kv/range', { key: b64('a') })).toContain(b64('by socket'))
 })
 
-test.concurrent('an address that is named with TLS and without speaks both', async ({
+test.concurrent('an address that is listed with and without TLS accepts both', async ({
   onTestFinished,
 }) => {
   const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
   const secure = m1.url.replace('http:', 'https:')
   await ready(m1.run('--listen-client-urls', `${m1.url},${secure}`, '--auto-tls'))
-  await put(m1.url, 'a', 'in clear')
+  await put(m1.url, 'a', 'plain HTTP')
   const ca = readFileSync(join(m1.dir, 'tls/cert.pem'))
   const asked = request(`${secure}/v3/kv/range`, { method: 'POST', ca, agent: false })
   const [response] = await once(asked.end(JSON.stringify({ key: b64('a') })), 'response')
-  expect(await text(response)).toContain(b64('in clear'))
+  expect(await text(response)).toContain(b64('plain HTTP'))
 })
 
 test.concurrent('a single member starts with common flags, limits requests, and reports its memory', async ({

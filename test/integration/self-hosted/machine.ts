@@ -1,4 +1,4 @@
-/** Runs `quorate etcd`, as a machine does that has one member. */
+/** Test helpers that run `quorate etcd` as self-hosted machines with one member each. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,18 +11,18 @@ export interface Machine {
   readonly url: string
   readonly peerURL: string
   readonly dir: string
-  /** Starts it, or starts it again. */
+  /** Starts or restarts the member. */
   run(...flags: string[]): StartedProcess
-  /** Starts it with more environment variables. */
+  /** Starts the member with additional environment variables. */
   runWith(env: Readonly<Record<string, string>>, ...flags: string[]): StartedProcess
-  /** Starts it on an empty disk of so many megabytes, which is gone with it. */
+  /** Starts the member on an empty tmpfs of the given size, which is discarded when it exits. */
   runOnDisk(megabytes: number, ...flags: string[]): StartedProcess
 }
 
 const MAIN = [...SERVER, 'member']
 const READY = 'ready to serve client requests'
 
-/** Machines on free ports, with their data below `dir`. */
+/** Returns machines with free ports and data directories under `dir`. */
 export async function machines<const Names extends readonly string[]>(
   dir: string,
   ...names: Names
@@ -54,15 +54,18 @@ export async function machines<const Names extends readonly string[]>(
   }) as { [I in keyof Names]: Machine }
 }
 
-/** Whether `runOnDisk` can be had here: not every kernel lets everybody mount what only he sees. */
+/**
+ * Reports whether `runOnDisk` works here. Some kernels do not let unprivileged users mount a file
+ * system in a private namespace.
+ */
 export const hasDisks = (): boolean =>
   spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/tmp']).status === 0
 
-/** Waits until all serve. */
+/** Waits until all of the members serve client requests. */
 export async function ready(...started: readonly StartedProcess[]): Promise<void> {
   for (const { child, output } of started) {
     await waitFor(() => output().includes(READY) || child.exitCode !== null, 90_000)
-    if (!output().includes(READY)) throw new Error(`it does not serve:\n${output()}`)
+    if (!output().includes(READY)) throw new Error(`the member did not become ready:\n${output()}`)
   }
 }
 
@@ -92,7 +95,10 @@ export async function get(url: string, key: string): Promise<string | undefined>
   return kvs?.[0] && unb64(kvs[0].value)
 }
 
-/** Linearizable: that one machine is ready does not say that another has heard of it yet. */
+/**
+ * Lists the members. The read is linearizable, because one member may be ready before another has
+ * applied its update.
+ */
 export const membersOf = async (url: string) =>
   (await call<{ members: Listed[] }>(url, '/v3/cluster/member/list', { linearizable: true }))
     .members

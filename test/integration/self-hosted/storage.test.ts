@@ -115,7 +115,7 @@ test.concurrent('a kill does not count as damage; losing files while workerd res
   await expectExit(third, 'missing or empty')
 })
 
-test.concurrent('a full disk is said to be full', async ({ onTestFinished, skip }) => {
+test.concurrent('a full disk is reported as SQLITE_FULL', async ({ onTestFinished, skip }) => {
   skip(!hasDisks(), 'this kernel does not let unprivileged users mount a tmpfs (unshare -rm)')
   const dir = temporaryDir(onTestFinished)
   const [m1] = await machines(dir, 'm1')
@@ -130,7 +130,7 @@ test.concurrent('a full disk is said to be full', async ({ onTestFinished, skip 
   expect(await waitFor(() => member.output().includes('SQLITE_FULL'), 60_000)).toBe(true)
 })
 
-test.concurrent('a full disk of logs ends no member', async ({ onTestFinished }) => {
+test.concurrent('a member keeps running when its log disk is full', async ({ onTestFinished }) => {
   const [m1] = await machines(temporaryDir(onTestFinished), 'm1')
   expect(fs.statSync('/dev/full').isCharacterDevice()).toBe(true)
   await ready(m1.run('--log-outputs', '/dev/full,stderr'))

@@ -1,5 +1,5 @@
 /**
- * Who gets in at `npm start`, and who else on the machine reads what it keeps: on the real thing.
+ * Access control of `npm start`, and the file permissions of its data directory, on a real server.
  */
 import { execFileSync } from 'node:child_process'
 import { chmodSync, mkdirSync, readdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -14,7 +14,7 @@ import {
   waitForUrl,
 } from '../../harness/processes.ts'
 
-const PASSWORD = 'of the owner'
+const PASSWORD = 'the root password'
 const KEY = '{"key":"YQ=="}'
 const cleanUps: (() => Promise<void>)[] = []
 const aDir = (): string => temporaryDir((cleanUp) => cleanUps.push(cleanUp))
@@ -36,7 +36,10 @@ interface Asked {
   readonly body?: string
 }
 
-/** Without fetch, which says who it is. 101 where it is upgraded. */
+/**
+ * Sends a request without `fetch`, which adds its own headers. The status is 101 if the connection
+ * is upgraded.
+ */
 function ask(
   url: string,
   { method = 'POST', headers = {}, body = '' }: Asked,
@@ -81,7 +84,7 @@ describe('with a password', () => {
     run = one.run
   })
 
-  it('nobody’s first call makes an open cluster', async () => {
+  it('an unauthenticated first request does not create an open cluster', async () => {
     expect(await ask(`${url}/v3/kv/put`, { body: KEY })).toMatchObject({
       status: 400,
       text: expect.stringMatching(/user name is empty/),
@@ -93,7 +96,7 @@ describe('with a password', () => {
       ['GET', '/metrics'],
       ['GET', '/health'],
     ] as const) {
-      // As a proxy passes it on, or not.
+      // Send it directly, and as a proxy would forward it.
       for (const headers of [
         {},
         { 'x-forwarded-for': '203.0.113.5', 'cf-connecting-ip': '203.0.113.5' },
@@ -103,7 +106,7 @@ describe('with a password', () => {
     expect(
       (await ask(`${url}/v3/auth/authenticate`, { body: '{"name":"root","password":"x"}' })).text,
     ).toMatch(/has not been created/)
-    // What it says to do first, with the password that is asked for.
+    // Run the banner's example commands, with the password that they would prompt for.
     const banner = run.output().replaceAll(/\\\n +/g, '')
     const calls = [...banner.matchAll(/^ {2}npx quorate (.*)$/gm)].map(([, args = '']) =>
       args.split(' ').map((arg) => (arg === 'root' ? `root:${PASSWORD}` : arg)),
@@ -120,11 +123,11 @@ describe('with a password', () => {
     ).toBe(200)
   })
 
-  it('nobody gets a socket who has not been let in', async () => {
+  it('opens a WebSocket only for an authenticated client', async () => {
     const port = new URL(url).port
     const tries: [Record<string, string>, number][] = [
       [{}, 400],
-      // An empty Authorization is none to workerd.
+      // workerd treats an empty Authorization header as absent.
       [{ 'grpc-metadata-token': '' }, 401],
       [{ authorization: 'nonsense' }, 401],
       [{ authorization: 'abcdefghijklmnop.1' }, 401],
@@ -134,7 +137,7 @@ describe('with a password', () => {
       [{ 'sec-websocket-protocol': `Bearer, ${token}` }, 101],
       [{ cookie: 'token=abcdefghijklmnop.1' }, 401],
       [{ cookie: `token=${token}`, origin: `http://127.0.0.1:${port}` }, 101],
-      // A browser shows it for any page.
+      // A browser sends the cookie no matter which page opens the socket.
       [{ cookie: `token=${token}`, origin: 'http://localhost:5173' }, 400],
       [{ cookie: `token=${token}`, origin: 'https://evil.example' }, 403],
     ]
@@ -147,13 +150,13 @@ describe('with a password', () => {
   })
 })
 
-describe('without one', () => {
+describe('without a password', () => {
   let url = ''
   beforeAll(async () => {
     url = (await started(aDir())).url
   })
 
-  it('calls that are passed on, and hosts that are none, are refused at the common port and at a member’s', async () => {
+  it("rejects proxied requests and invalid hosts on the main port and on a member's port", async () => {
     const member = `http://127.0.0.1:${Number(new URL(url).port) + 2}`
     const tries: [Record<string, string>, number][] = [
       [{}, 200],
@@ -177,7 +180,7 @@ describe('without one', () => {
     }
   })
 
-  it('a socket is for who shows no token, or one that is good, also where auth comes on', async () => {
+  it('once auth is enabled, a WebSocket opens with a valid token or none, but not with an invalid one', async () => {
     const call = async (path: string, body: object): Promise<void> =>
       expect((await ask(`${url}/v3/auth/${path}`, { body: JSON.stringify(body) })).status).toBe(
         200,
@@ -198,7 +201,7 @@ describe('without one', () => {
   })
 })
 
-/** Of all in a directory, what others may. */
+/** Returns the paths in `dir`, including `dir` itself, that other users can access. */
 function others(dir: string): string[] {
   const found: string[] = []
   for (const entry of readdirSync(dir, { withFileTypes: true, recursive: true })) {
@@ -208,7 +211,7 @@ function others(dir: string): string[] {
   return (statSync(dir).mode & 0o077) === 0 ? found : [dir, ...found]
 }
 
-it('what it keeps is for its user alone, also in a directory that was open to others', async () => {
+it('restricts the data directory to its owner, even if other users had access before', async () => {
   const dir = aDir()
   const fresh = join(dir, 'fresh')
   const one = await started(fresh)

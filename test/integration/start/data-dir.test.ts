@@ -19,21 +19,20 @@ import {
 } from '../../harness/processes.ts'
 import { ENTRY, post, startStub, test } from './fixtures.ts'
 
-describe.concurrent('one data directory, one cluster', () => {
-  test('a second start on the same directory is refused', async ({ dir }) => {
+describe.concurrent('data directory', () => {
+  test('rejects a second start on the same directory', async ({ dir }) => {
     await waitForUrl(startStub(dir))
     const second = startStub(dir)
     expect(await second.exited).not.toBe(0)
     expect(second.output()).toContain(`${dir} is in use`)
   })
 
-  test('a workerd left behind keeps the directory until it is gone', async ({
+  test('an orphaned workerd keeps the directory locked until it exits', async ({
     dir,
     onTestFinished,
   }) => {
     const bin = temporaryDir(onTestFinished)
-    // Where the kernel can be asked to end workerd with its guard, none is left behind: take that
-    // away.
+    // With setpriv, the kernel kills workerd when its guard dies. Disable it to get an orphan.
     writeFileSync(join(bin, 'setpriv'), '#!/bin/sh\nexit 1\n', { mode: 0o755 })
     const env = { PATH: `${bin}:${process.env.PATH}` }
     await waitForUrl(start(['--port', '0', '--data-dir', dir, ...ENTRY], { direct: true, env }))
@@ -56,7 +55,7 @@ describe.concurrent('one data directory, one cluster', () => {
     await waitForUrl(startStub(dir))
   })
 
-  test('where the kernel can be asked, none is left behind', async ({ dir }) => {
+  test('with setpriv, workerd is never orphaned', async ({ dir }) => {
     const { status } = spawnSync('setpriv', ['--pdeathsig', 'KILL', 'true'])
     expect(status, 'this test needs setpriv: install util-linux 2.33 or later').toBe(0)
     await waitForUrl(startStub(dir))
@@ -67,7 +66,7 @@ describe.concurrent('one data directory, one cluster', () => {
     expect(await waitFor(() => processesIn(dir).length === 0, 60_000)).toBe(true)
   })
 
-  test('data of another version is refused', async ({ dir }) => {
+  test('rejects data from another version', async ({ dir }) => {
     writeFileSync(
       join(dir, 'quorate.json'),
       '{"format":99,"founders":[{"name":"m1","region":"weur"}]}',
@@ -77,22 +76,20 @@ describe.concurrent('one data directory, one cluster', () => {
     expect(started.output()).toContain('belongs to another version of Quorate: its format is 99')
   })
 
-  test('a directory full of other files is refused', async ({ dir }) => {
+  test('rejects a directory with unrelated files', async ({ dir }) => {
     mkdirSync(join(dir, 'photos'))
     const started = startStub(dir)
     expect(await started.exited).not.toBe(0)
     expect(started.output()).toContain('is not empty and is not a Quorate data directory')
   })
 
-  test('one in which there is another is none the worse for it', async ({ dir }) => {
+  test('accepts a directory that contains another data directory', async ({ dir }) => {
     const inner = startStub(join(dir, 'apart'))
     await waitForUrl(inner)
     await waitForUrl(startStub(dir))
   })
 
-  test('a disk of its own may be the data directory, with what its file system has there', async ({
-    dir,
-  }) => {
+  test('accepts the root of a dedicated disk, which contains lost+found', async ({ dir }) => {
     writeFileSync(join(dir, 'lock'), '')
     mkdirSync(join(dir, 'lost+found'))
     closeSync(await lockDir(dir, 'test'))
@@ -100,7 +97,7 @@ describe.concurrent('one data directory, one cluster', () => {
     await expect(lockDir(dir, 'test')).rejects.toThrow('not empty')
   })
 
-  test('a cluster stays as it was founded', async ({ dir }) => {
+  test('a cluster keeps the members that it was bootstrapped with', async ({ dir }) => {
     const first = startStub(dir, '--members', '1', '--regions', 'oc')
     await waitForUrl(first)
     kill(first.child.pid, 'SIGTERM')
@@ -114,18 +111,18 @@ describe.concurrent('one data directory, one cluster', () => {
   })
 })
 
-describe.concurrent('a start that fails founds nothing', () => {
+describe.concurrent('a failed start does not bootstrap a cluster', () => {
   test.for([
-    ['distances that are nowhere', ['--rtt', 'nowhere.json']],
-    ['distances of nobody', ['--rtt', 'world:nowhere']],
-    ['a main module that is nowhere', ['--entry', 'nowhere.ts']],
+    ['a missing --rtt file', ['--rtt', 'nowhere.json']],
+    ['an unknown --rtt location', ['--rtt', 'world:nowhere']],
+    ['a missing main module', ['--entry', 'nowhere.ts']],
     ['a main module without members', ['--entry', 'packages/server/src/cluster/log-filter.ts']],
-    ['a leader that is none', ['--leaders', 'm1,M 1']],
+    ['an invalid name in --leaders', ['--leaders', 'm1,M 1']],
   ] as const)('%s', async ([, flags], { dir }) => {
     await expectNothingFounded(dir, flags)
   })
 
-  test('a port that is taken', async ({ dir, onTestFinished }) => {
+  test('a port that is in use', async ({ dir, onTestFinished }) => {
     const [port] = await freePorts(MAX_MEMBERS + 2)
     const server = createServer().listen(port + 3, '127.0.0.1')
     onTestFinished(() => void server.close())
@@ -140,7 +137,7 @@ describe.concurrent('a start that fails founds nothing', () => {
     expect(started.output().match(/^ {2}m\d +oc/gm)).toHaveLength(5)
   }
 
-  test('but one that fails later leaves what was founded', async ({ dir }) => {
+  test('and does not damage an existing cluster', async ({ dir }) => {
     const first = startStub(dir, '--members', '1')
     expect(await post(await waitForUrl(first), { key: 'k', value: 'v' })).toMatchObject({
       status: 200,
@@ -167,7 +164,7 @@ test.concurrent.for([
   '/dev/null',
   'package.json/x',
 ])(
-  'a data directory that can not be made, %s, is refused at once',
+  'fails immediately if the data directory %s cannot be created',
   async (path, { onTestFinished }) => {
     const started = startStub(path)
     onTestFinished(() => void started.child.kill('SIGKILL'))

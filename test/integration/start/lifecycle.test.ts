@@ -23,7 +23,7 @@ async function startByNpm(dir: string) {
   return start(['--port', `${port}`, '--data-dir', dir, ...ENTRY])
 }
 
-describe.concurrent('nothing is left running after', () => {
+describe.concurrent('no process is left running after', () => {
   test.for([
     ['SIGINT to npm', 'npm', 'SIGINT'],
     ['SIGTERM to npm', 'npm', 'SIGTERM'],
@@ -41,7 +41,7 @@ describe.concurrent('nothing is left running after', () => {
     expect(await waitFor(() => processesIn(dir).length === 0, 60_000), list(dir)).toBe(true)
   })
 
-  /** Whether a start has reached each of its phases, in order. */
+  /** For each phase of a start, in order, a check that reports whether it has been reached. */
   const PHASES: Readonly<Record<string, (dir: string) => boolean>> = {
     'has been spawned': () => true,
     'has opened the lock': (dir) => existsSync(join(dir, 'lock')),
@@ -64,9 +64,9 @@ describe.concurrent('nothing is left running after', () => {
   )
 })
 
-describe.concurrent('kept alive', () => {
+describe.concurrent('automatic restart', () => {
   test.for(['workerd', 'guard'] as const)(
-    'SIGKILL of %s: serving again on the same port, with the same data',
+    'after SIGKILL of %s, serves the same data on the same port',
     async (victim, { dir }) => {
       const url = await waitForUrl(startStub(dir))
       for (let round = 0; round < 5; round++) {
@@ -76,10 +76,10 @@ describe.concurrent('kept alive', () => {
         })
         const was = findPid(dir, 'workerd')
         kill(findPid(dir, victim), 'SIGKILL')
-        // In this order: an answer that came before there was another one may be the old one's.
+        // Check the PID first. Otherwise the response may come from the old process.
         const isBack = async () =>
           findPid(dir, 'workerd') !== was && (await post(url, { key: `k${round}` })) !== undefined
-        // There may be none just now.
+        // `findPid` throws while no workerd is running.
         expect(await waitFor(() => isBack().catch(() => false), 60_000)).toBe(true)
         for (let i = 0; i <= round; i++)
           expect(await post(url, { key: `k${i}` })).toEqual({
@@ -91,8 +91,8 @@ describe.concurrent('kept alive', () => {
   )
 })
 
-describe.concurrent('where files can not be written, as on a full disk,', () => {
-  test('members that run go on, and one that died is started again', async ({ dir }) => {
+describe.concurrent('when files cannot be written, as on a full disk,', () => {
+  test('running members continue, and a killed member is restarted', async ({ dir }) => {
     const started = startStub(dir, '--separate')
     await waitForUrl(started)
     mkdirSync(join(dir, 'members.json.new'))
@@ -102,7 +102,7 @@ describe.concurrent('where files can not be written, as on a full disk,', () => 
     expect(existsSync(join(dir, 'members.json'))).toBe(false)
   })
 
-  test('a start says so, and no more', async ({ dir }) => {
+  test('a start fails with a one-line error and no stack trace', async ({ dir }) => {
     writeFileSync(join(dir, 'run'), '')
     writeFileSync(
       join(dir, 'quorate.json'),
@@ -115,7 +115,7 @@ describe.concurrent('where files can not be written, as on a full disk,', () => 
   })
 })
 
-test.concurrent('--help says what can be said', async () => {
+test.concurrent('--help lists the options', async () => {
   const started = start(['--help'])
   expect(await started.exited).toBe(0)
   for (const word of ['--port', '--data-dir', '--members', '--regions', 'DATA_DIR'])

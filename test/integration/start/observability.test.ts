@@ -25,7 +25,10 @@ function linesOf(started: StartedProcess): Line[] {
     .map((line) => JSON.parse(line) as Line)
 }
 
-/** Callers sit beside m2, and no two members are near each other. */
+/**
+ * Writes an RTT file in which clients are next to m2 and all members are far apart. Returns its
+ * path.
+ */
 function far(dir: string): string {
   const path = join(dir, 'rtt.json')
   const regions = ['wnam', 'weur', 'apac', 'enam', 'eeur']
@@ -65,7 +68,7 @@ async function call(
   }
 }
 
-test.concurrent('an answer says which part took the time, under a name that the members’ lines have too', async ({
+test.concurrent("a response has a timing breakdown, and a trace ID that also appears in the members' logs", async ({
   expect,
   onTestFinished,
 }) => {
@@ -79,8 +82,8 @@ test.concurrent('an answer says which part took the time, under a name that the 
   const metrics = await Promise.all(members.map((member) => metricsOf(url, member)))
   const follower =
     members[metrics.findLastIndex((m) => sampleValue(m, 'etcd_server_is_leader') === 0)]
-  // To the leader and back, and of five members the leader's own round between them: slow enough to
-  // be told of.
+  // With five members, this takes a round trip to the leader plus the leader's own replication
+  // round, which is slow enough to be logged.
   const put = await call(url, `/members/${follower}/v3/kv/put`, { key: KEY, value: KEY })
   expect(put.status).toBe(200)
   expect(put.timing.commit).toBeGreaterThanOrEqual(2 * FAR_MS - 50)
@@ -141,7 +144,7 @@ test.concurrent('an answer says which part took the time, under a name that the 
   )
 })
 
-test.concurrent('metrics of each member are of the format, say what was done, and what the edge has answered', async ({
+test.concurrent("each member's metrics are valid and count its work and the edge's responses", async ({
   onTestFinished,
 }) => {
   const started = start(['--port', '0', '--data-dir', temporaryDir(onTestFinished)], {
@@ -165,8 +168,8 @@ test.concurrent('metrics of each member are of the format, say what was done, an
   await waitFor(async () => (await sum('etcd_mvcc_put_total', {})) === 15, 60_000)
   expect(await sum('etcd_mvcc_put_total', {})).toBe(15)
   expect(await sum('quorate_rows_written_total', {})).toBeGreaterThan(15)
-  // Whoever did not ask for more hears nothing of the everyday. That this machine has stalled is
-  // not of the everyday, and is rightly told.
+  // Without --verbose, routine events are not logged. Warnings about a stalled test machine are
+  // legitimate, so ignore them.
   const isStall = ({ level, event }: Line) =>
     level === 'warn' && (event === 'slow call' || event === 'slow apply')
   expect(linesOf(started).filter((line) => !isStall(line))).toEqual([])

@@ -1,4 +1,7 @@
-/** docs/openapi.json says what a cluster answers: to its own examples, and to whatever fits it. */
+/**
+ * Checks that a cluster's responses match docs/openapi.json, both for the documented examples and
+ * for generated requests.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Ajv2020 } from 'ajv/dist/2020.js'
@@ -16,7 +19,10 @@ interface Documented {
 const text = readFileSync(join(root, 'docs/openapi.json'), 'utf8')
 const document = JSON.parse(text) as Documented
 
-/** What does not fit the schema of this name, which has no field but those it lists; '': all fits. */
+/**
+ * Validates a value against the named schema, with unknown fields disallowed. Returns the errors,
+ * or '' if the value is valid.
+ */
 let misfits: (name: string, value: unknown) => string
 
 beforeAll(() => {
@@ -33,7 +39,7 @@ beforeAll(() => {
   }
 })
 
-/** Any JSON for a message, mostly as the document has it. */
+/** Generates JSON for a message. Most of the values are valid. */
 function anyMessage(name: MessageName, depth = 0): fc.Arbitrary<object> {
   const fields = message(name).fields.filter((field) => depth < 2 || field.messageName === null)
   const values = Object.fromEntries(
@@ -64,7 +70,7 @@ function anyValue({ kind, enumNames, messageName }: Field, depth: number): fc.Ar
 
 const CALLS = new Map<string, Rpc>(Object.values(RPCS).map((rpc) => [rpc.paths[0], rpc]))
 
-/** What answers no one, or never ends, or takes away what the others need. */
+/** Calls to skip: they stream, block, or change state that the other calls depend on. */
 const LEFT_OUT = [
   ...[...CALLS].filter(([, rpc]) => rpc.responseStream || rpc.blocking).map(([path]) => path),
   '/v3/auth/enable',
@@ -77,7 +83,7 @@ async function cluster(): Promise<string> {
 }
 
 describe('docs/openapi.json', () => {
-  it('is served, and fits what is answered to its examples, and to anything else', async () => {
+  it('is served, and matches the responses to its examples and to random requests', async () => {
     const url = await cluster()
     expect(await (await fetch(`${url}/openapi.json`)).json()).toEqual(document)
     const recorded = await record(url)
