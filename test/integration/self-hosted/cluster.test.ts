@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
 import { start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
-import { call, get, type Listed, machines, membersOf, put, ready } from './machine.ts'
+import { call, get, type ListedMember, machines, membersOf, put, ready } from './machine.ts'
 
 test.concurrent('three machines with a shared secret form a cluster, survive a crash, and add and remove a member', async ({
   onTestFinished,
@@ -55,10 +55,11 @@ test.concurrent('three machines with a shared secret form a cluster, survive a c
   expect(await get(m1.url, 'a')).toBe('without m1')
 
   // As in etcd, adding a member fails until m1 has been connected for five seconds.
-  let member: Listed | undefined
+  let member: ListedMember | undefined
   const add = async () => {
     const request = { peerURLs: [m4.peerURL] }
-    member = (await call<{ member: Listed }>(m1.url, '/v3/cluster/member/add', request)).member
+    member = (await call<{ member: ListedMember }>(m1.url, '/v3/cluster/member/add', request))
+      .member
     return true
   }
   expect(await waitFor(() => add().catch(() => false), 60_000)).toBe(true)

@@ -20,13 +20,13 @@ test.concurrent('after a start fails because a port is in use, the next start ca
   const blocker = createServer().listen(Number(new URL(occupied.peerURL).port), '127.0.0.1')
   await once(blocker, 'listening')
   onTestFinished(() => void blocker.close())
-  const at = (url: string) => [
+  const peerFlags = (url: string) => [
     ...['--initial-cluster', `m1=${url}`, '--initial-advertise-peer-urls', url],
     ...['--listen-peer-urls', url],
   ]
-  const refused = m1.run(...at(occupied.peerURL))
-  expect(await refused.exited, refused.output()).toBe(1)
-  await ready(m1.run(...at(m1.peerURL), '--listen-client-http-urls', occupied.url))
+  const failed = m1.run(...peerFlags(occupied.peerURL))
+  expect(await failed.exited, failed.output()).toBe(1)
+  await ready(m1.run(...peerFlags(m1.peerURL), '--listen-client-http-urls', occupied.url))
   for (const url of [m1.url, occupied.url])
     expect((await membersOf(url))[0]?.peerURLs).toEqual([m1.peerURL])
 })
@@ -38,9 +38,9 @@ test.concurrent('a client cannot spoof its address in the audit log', async ({
   const member = m1.runWith({ QUORATE_OPEN: 'true' }, '--initial-cluster', `m1=${m1.peerURL}`)
   await ready(member)
   const headers = { host: 'db.example', 'cf-connecting-ip': '192.0.2.66' }
-  const asked = plainRequest(`${m1.url}/v3/auth/user/add`, { method: 'POST', headers })
-  asked.end('{"name":"ann","password":"pw"}')
-  const [response] = (await once(asked, 'response')) as [IncomingMessage]
+  const outgoing = plainRequest(`${m1.url}/v3/auth/user/add`, { method: 'POST', headers })
+  outgoing.end('{"name":"ann","password":"pw"}')
+  const [response] = (await once(outgoing, 'response')) as [IncomingMessage]
   expect(response.resume().statusCode).toBe(200)
   expect(await waitFor(() => member.output().includes('"audit"'), 60_000)).toBe(true)
   expect(member.output()).not.toContain('192.0.2.66')
@@ -53,11 +53,11 @@ test.concurrent('--client-cert-auth also applies to the metrics port, and file p
   const authority = issue([['commonName', 'tests']], 1, [basicConstraints(true)])
   const ann = issue([['commonName', 'ann']], 1, [], authority.issuer)
   const { cert, key } = selfSigned(1)
-  const fileOf = (name: string, content: string) => {
+  const writeFile = (name: string, content: string) => {
     writeFileSync(join(dir, name), content)
     return relative(root, join(dir, name))
   }
-  const [certFile, keyFile] = [fileOf('cert', cert), fileOf('key', key)]
+  const [certFile, keyFile] = [writeFile('cert', cert), writeFile('key', key)]
   const [machine, other] = await machines(dir, 'm1', 'm2')
   const peerURL = machine.peerURL.replace('http:', 'https:')
   // The client port uses plain HTTP here, but the metrics port still requires a certificate.
@@ -66,12 +66,12 @@ test.concurrent('--client-cert-auth also applies to the metrics port, and file p
     ...['--initial-cluster', `m1=${peerURL}`, '--initial-advertise-peer-urls', peerURL],
     ...['--listen-peer-urls', peerURL, '--peer-cert-file', certFile, '--peer-key-file', keyFile],
     ...['--listen-metrics-urls', metrics, '--cert-file', certFile, '--key-file', keyFile],
-    ...['--client-cert-auth', '--trusted-ca-file', fileOf('ca', authority.cert)],
+    ...['--client-cert-auth', '--trusted-ca-file', writeFile('ca', authority.cert)],
   )
   await ready(started)
-  const statusFor = (by: object) =>
+  const statusFor = (credentials: object) =>
     new Promise<number | undefined>((resolve, reject) => {
-      request(`${metrics}/health`, { ca: cert, agent: false, ...by }, (response) =>
+      request(`${metrics}/health`, { ca: cert, agent: false, ...credentials }, (response) =>
         resolve(response.resume().statusCode),
       )
         .on('error', reject)
@@ -89,39 +89,39 @@ test.concurrent('serves clients, peers and metrics on Unix sockets, also after a
   const dir = temporaryDir(onTestFinished)
   const [m1, m2] = await machines(dir, 'm1', 'm2')
   const run = ({ name, run }: Machine, client = `${name}.sock`) => {
-    const [own, peer] = [`unix://${dir}/${client}`, `unix://${dir}/${name}.peer`]
+    const [clientURL, peerURL] = [`unix://${dir}/${client}`, `unix://${dir}/${name}.peer`]
     return run(
       ...['--initial-cluster', `m1=unix://${dir}/m1.peer,m2=unix://${dir}/m2.peer`],
-      ...['--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer],
-      ...['--listen-client-urls', own, '--advertise-client-urls', own],
+      ...['--listen-peer-urls', peerURL, '--initial-advertise-peer-urls', peerURL],
+      ...['--listen-client-urls', clientURL, '--advertise-client-urls', clientURL],
       ...['--listen-metrics-urls', `unix://${relative(root, dir)}/${name}.metrics`],
     )
   }
-  const ask = async (socket: string, path: string, body?: object) => {
+  const send = async (socket: string, path: string, body?: object) => {
     const method = body ? 'POST' : 'GET'
-    const asked = plainRequest({ socketPath: join(dir, socket), path, method, agent: false })
-    const [response] = await once(asked.end(JSON.stringify(body)), 'response')
+    const outgoing = plainRequest({ socketPath: join(dir, socket), path, method, agent: false })
+    const [response] = await once(outgoing.end(JSON.stringify(body)), 'response')
     return text(response)
   }
   const [first, second] = [run(m1), run(m2)]
   await ready(first, second)
-  await ask('m1.sock', '/v3/kv/put', { key: b64('a'), value: b64('by socket') })
-  expect(await ask('m2.metrics', '/health')).toContain('"health":"true"')
+  await send('m1.sock', '/v3/kv/put', { key: b64('a'), value: b64('by socket') })
+  expect(await send('m2.metrics', '/health')).toContain('"health":"true"')
   expect(statSync(join(dir, 'm1.peer')).mode & 0o077).toBe(0)
 
   second.child.kill('SIGKILL')
   await second.exited
   // A start must not replace a running member's socket or a regular file.
   writeFileSync(join(dir, 'notes'), 'mine')
-  for (const taken of ['m1.sock', 'notes']) {
-    const refused = run(m2, taken)
-    expect(await refused.exited).toBe(1)
-    expect(refused.output()).toContain('EADDRINUSE')
+  for (const existing of ['m1.sock', 'notes']) {
+    const failed = run(m2, existing)
+    expect(await failed.exited).toBe(1)
+    expect(failed.output()).toContain('EADDRINUSE')
   }
   expect(readFileSync(join(dir, 'notes'), 'utf8')).toBe('mine')
   await ready(run(m2))
   for (const socket of ['m1.sock', 'm2.sock'])
-    expect(await ask(socket, '/v3/kv/range', { key: b64('a') })).toContain(b64('by socket'))
+    expect(await send(socket, '/v3/kv/range', { key: b64('a') })).toContain(b64('by socket'))
 })
 
 test.concurrent('an address that is listed with and without TLS accepts both', async ({
@@ -132,8 +132,8 @@ test.concurrent('an address that is listed with and without TLS accepts both', a
   await ready(m1.run('--listen-client-urls', `${m1.url},${secure}`, '--auto-tls'))
   await put(m1.url, 'a', 'plain HTTP')
   const ca = readFileSync(join(m1.dir, 'tls/cert.pem'))
-  const asked = request(`${secure}/v3/kv/range`, { method: 'POST', ca, agent: false })
-  const [response] = await once(asked.end(JSON.stringify({ key: b64('a') })), 'response')
+  const outgoing = request(`${secure}/v3/kv/range`, { method: 'POST', ca, agent: false })
+  const [response] = await once(outgoing.end(JSON.stringify({ key: b64('a') })), 'response')
   expect(await text(response)).toContain(b64('plain HTTP'))
 })
 

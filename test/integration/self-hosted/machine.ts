@@ -28,27 +28,27 @@ export async function machines<const Names extends readonly string[]>(
   ...names: Names
 ): Promise<{ [I in keyof Names]: Machine }> {
   const ports = await freePorts(2 * names.length)
-  const made = names.map((name, i) => {
+  const locations = names.map((name, i) => {
     const [url, peerURL] = [ports[2 * i], ports[2 * i + 1]].map(
       (port) => `http://127.0.0.1:${port}`,
     ) as [string, string]
     return { name, url, peerURL, dir: join(dir, name) }
   })
-  const cluster = made.map(({ name, peerURL }) => `${name}=${peerURL}`).join()
-  return made.map((machine): Machine => {
+  const cluster = locations.map(({ name, peerURL }) => `${name}=${peerURL}`).join()
+  return locations.map((machine): Machine => {
     const { name, url, peerURL, dir } = machine
-    const own = ['--name', name, '--data-dir', dir, '--initial-cluster', cluster]
+    const identity = ['--name', name, '--data-dir', dir, '--initial-cluster', cluster]
     const clients = ['--listen-client-urls', url, '--advertise-client-urls', url]
     const peers = ['--listen-peer-urls', peerURL, '--initial-advertise-peer-urls', peerURL]
-    const all = [...own, ...clients, ...peers]
+    const baseFlags = [...identity, ...clients, ...peers]
     return {
       ...machine,
-      run: (...flags) => launch('node', [...MAIN, ...all, ...flags]),
-      runWith: (env, ...flags) => launch('node', [...MAIN, ...all, ...flags], env),
+      run: (...flags) => launch('node', [...MAIN, ...baseFlags, ...flags]),
+      runWith: (env, ...flags) => launch('node', [...MAIN, ...baseFlags, ...flags], env),
       runOnDisk: (megabytes, ...flags) => {
         mkdirSync(dir, { recursive: true })
         const script = `mount -t tmpfs -o size=${megabytes}m none "$0" && exec node "$@"`
-        return launch('unshare', ['-rm', 'sh', '-c', script, dir, ...MAIN, ...all, ...flags])
+        return launch('unshare', ['-rm', 'sh', '-c', script, dir, ...MAIN, ...baseFlags, ...flags])
       },
     }
   }) as { [I in keyof Names]: Machine }
@@ -58,7 +58,7 @@ export async function machines<const Names extends readonly string[]>(
  * Reports whether `runOnDisk` works here. Some kernels do not let unprivileged users mount a file
  * system in a private namespace.
  */
-export const hasDisks = (): boolean =>
+export const canMountTmpfs = (): boolean =>
   spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'none', '/tmp']).status === 0
 
 /** Waits until all of the members serve client requests. */
@@ -69,7 +69,7 @@ export async function ready(...started: readonly StartedProcess[]): Promise<void
   }
 }
 
-export interface Listed {
+export interface ListedMember {
   readonly ID: string
   readonly name?: string
   readonly clientURLs?: readonly string[]
@@ -100,5 +100,5 @@ export async function get(url: string, key: string): Promise<string | undefined>
  * applied its update.
  */
 export const membersOf = async (url: string) =>
-  (await call<{ members: Listed[] }>(url, '/v3/cluster/member/list', { linearizable: true }))
+  (await call<{ members: ListedMember[] }>(url, '/v3/cluster/member/list', { linearizable: true }))
     .members

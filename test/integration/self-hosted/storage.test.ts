@@ -12,7 +12,7 @@ import {
   temporaryDir,
   waitFor,
 } from '../../harness/processes.ts'
-import { hasDisks, type Machine, machines, put, ready } from './machine.ts'
+import { canMountTmpfs, type Machine, machines, put, ready } from './machine.ts'
 
 function databaseOf({ dir }: Machine): string {
   const [name = ''] = fs.globSync('member/*/[0-9a-f]*.sqlite', { cwd: dir })
@@ -116,7 +116,7 @@ test.concurrent('a kill does not count as damage; losing files while workerd res
 })
 
 test.concurrent('a full disk is reported as SQLITE_FULL', async ({ onTestFinished, skip }) => {
-  skip(!hasDisks(), 'this kernel does not let unprivileged users mount a tmpfs (unshare -rm)')
+  skip(!canMountTmpfs(), 'this kernel does not let unprivileged users mount a tmpfs (unshare -rm)')
   const dir = temporaryDir(onTestFinished)
   const [m1] = await machines(dir, 'm1')
   const member = m1.runOnDisk(6)

@@ -17,12 +17,12 @@ import {
 const PASSWORD = 'the root password'
 const KEY = '{"key":"YQ=="}'
 const cleanUps: (() => Promise<void>)[] = []
-const aDir = (): string => temporaryDir((cleanUp) => cleanUps.push(cleanUp))
+const newDir = (): string => temporaryDir((cleanUp) => cleanUps.push(cleanUp))
 afterAll(async () => {
   for (const cleanUp of cleanUps) await cleanUp()
 })
 
-async function started(
+async function startOn(
   dir: string,
   env: Record<string, string> = {},
 ): Promise<{ readonly url: string; readonly run: StartedProcess }> {
@@ -30,7 +30,7 @@ async function started(
   return { url: await waitForUrl(run), run }
 }
 
-interface Asked {
+interface RequestOptions {
   readonly method?: string
   readonly headers?: Record<string, string>
   readonly body?: string
@@ -40,9 +40,9 @@ interface Asked {
  * Sends a request without `fetch`, which adds its own headers. The status is 101 if the connection
  * is upgraded.
  */
-function ask(
+function send(
   url: string,
-  { method = 'POST', headers = {}, body = '' }: Asked,
+  { method = 'POST', headers = {}, body = '' }: RequestOptions,
 ): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
     const call = request(url, { method, headers }, (response) => {
@@ -60,7 +60,7 @@ function ask(
 }
 
 async function login(url: string, password: string): Promise<string> {
-  const { text } = await ask(`${url}/v3/auth/authenticate`, {
+  const { text } = await send(`${url}/v3/auth/authenticate`, {
     body: JSON.stringify({ name: 'root', password }),
   })
   return String((JSON.parse(text) as { token?: string }).token)
@@ -79,13 +79,13 @@ describe('with a password', () => {
   let token = ''
   let run: StartedProcess
   beforeAll(async () => {
-    const one = await started(aDir(), { QUORATE_ROOT_PASSWORD: PASSWORD })
-    url = one.url
-    run = one.run
+    const first = await startOn(newDir(), { QUORATE_ROOT_PASSWORD: PASSWORD })
+    url = first.url
+    run = first.run
   })
 
   it('an unauthenticated first request does not create an open cluster', async () => {
-    expect(await ask(`${url}/v3/kv/put`, { body: KEY })).toMatchObject({
+    expect(await send(`${url}/v3/kv/put`, { body: KEY })).toMatchObject({
       status: 400,
       text: expect.stringMatching(/user name is empty/),
     })
@@ -101,10 +101,10 @@ describe('with a password', () => {
         {},
         { 'x-forwarded-for': '203.0.113.5', 'cf-connecting-ip': '203.0.113.5' },
       ] as Record<string, string>[])
-        expect([path, (await ask(url + path, { method, headers })).status]).toEqual([path, 401])
+        expect([path, (await send(url + path, { method, headers })).status]).toEqual([path, 401])
     }
     expect(
-      (await ask(`${url}/v3/auth/authenticate`, { body: '{"name":"root","password":"x"}' })).text,
+      (await send(`${url}/v3/auth/authenticate`, { body: '{"name":"root","password":"x"}' })).text,
     ).toMatch(/has not been created/)
     // Run the banner's example commands, with the password that they would prompt for.
     const banner = run.output().replaceAll(/\\\n +/g, '')
@@ -113,19 +113,19 @@ describe('with a password', () => {
     )
     const quorate = join(root, 'packages/cli/bin/quorate.js')
     const env = { ...process.env, QUORATE_COMMAND_TIMEOUT: '60s' }
-    const said = calls.map((args) =>
+    const outputs = calls.map((args) =>
       execFileSync('node', [quorate, ...args], { env, encoding: 'utf8' }),
     )
-    expect(said).toEqual([expect.stringContaining('default, ready'), 'OK\n'])
+    expect(outputs).toEqual([expect.stringContaining('default, ready'), 'OK\n'])
     token = await login(url, PASSWORD)
     expect(
-      (await ask(`${url}/v3/kv/put`, { headers: { authorization: token }, body: KEY })).status,
+      (await send(`${url}/v3/kv/put`, { headers: { authorization: token }, body: KEY })).status,
     ).toBe(200)
   })
 
   it('opens a WebSocket only for an authenticated client', async () => {
     const port = new URL(url).port
-    const tries: [Record<string, string>, number][] = [
+    const cases: [Record<string, string>, number][] = [
       [{}, 400],
       // workerd treats an empty Authorization header as absent.
       [{ 'grpc-metadata-token': '' }, 401],
@@ -142,9 +142,12 @@ describe('with a password', () => {
       [{ cookie: `token=${token}`, origin: 'https://evil.example' }, 403],
     ]
     for (const path of STREAMS) {
-      for (const [headers, status] of tries) {
-        const got = await ask(url + path, { method: 'GET', headers: { ...UPGRADE, ...headers } })
-        expect([path, headers, got.status]).toEqual([path, headers, status])
+      for (const [headers, status] of cases) {
+        const response = await send(url + path, {
+          method: 'GET',
+          headers: { ...UPGRADE, ...headers },
+        })
+        expect([path, headers, response.status]).toEqual([path, headers, status])
       }
     }
   })
@@ -153,12 +156,12 @@ describe('with a password', () => {
 describe('without a password', () => {
   let url = ''
   beforeAll(async () => {
-    url = (await started(aDir())).url
+    url = (await startOn(newDir())).url
   })
 
   it("rejects proxied requests and invalid hosts on the main port and on a member's port", async () => {
     const member = `http://127.0.0.1:${Number(new URL(url).port) + 2}`
-    const tries: [Record<string, string>, number][] = [
+    const cases: [Record<string, string>, number][] = [
       [{}, 200],
       [{ host: 'localhost' }, 200],
       [{ host: 'evil.example' }, 403],
@@ -170,11 +173,11 @@ describe('without a password', () => {
       [{ host: 'localhost, evil.example' }, 400],
     ]
     for (const base of [url, member]) {
-      for (const [headers, status] of tries) {
+      for (const [headers, status] of cases) {
         expect([
           base,
           headers,
-          (await ask(`${base}/version`, { method: 'GET', headers })).status,
+          (await send(`${base}/version`, { method: 'GET', headers })).status,
         ]).toEqual([base, headers, status])
       }
     }
@@ -182,11 +185,11 @@ describe('without a password', () => {
 
   it('once auth is enabled, a WebSocket opens with a valid token or none, but not with an invalid one', async () => {
     const call = async (path: string, body: object): Promise<void> =>
-      expect((await ask(`${url}/v3/auth/${path}`, { body: JSON.stringify(body) })).status).toBe(
+      expect((await send(`${url}/v3/auth/${path}`, { body: JSON.stringify(body) })).status).toBe(
         200,
       ) as undefined
     const upgrade = async (path: string, headers: Record<string, string>): Promise<number> =>
-      (await ask(url + path, { method: 'GET', headers: { ...UPGRADE, ...headers } })).status
+      (await send(url + path, { method: 'GET', headers: { ...UPGRADE, ...headers } })).status
     for (const path of STREAMS) expect(await upgrade(path, { authorization: 'nonsense' })).toBe(101)
     await call('user/add', { name: 'root', password: 'opensesame' })
     await call('user/grant', { user: 'root', role: 'root' })
@@ -202,7 +205,7 @@ describe('without a password', () => {
 })
 
 /** Returns the paths in `dir`, including `dir` itself, that other users can access. */
-function others(dir: string): string[] {
+function exposedPaths(dir: string): string[] {
   const found: string[] = []
   for (const entry of readdirSync(dir, { withFileTypes: true, recursive: true })) {
     const path = join(entry.parentPath, entry.name)
@@ -212,16 +215,16 @@ function others(dir: string): string[] {
 }
 
 it('restricts the data directory to its owner, even if other users had access before', async () => {
-  const dir = aDir()
+  const dir = newDir()
   const fresh = join(dir, 'fresh')
-  const one = await started(fresh)
-  await ask(`${one.url}/v3/kv/put`, { body: KEY })
-  await ask(`${one.url}/backup`, { method: 'POST' })
+  const first = await startOn(fresh)
+  await send(`${first.url}/v3/kv/put`, { body: KEY })
+  await send(`${first.url}/backup`, { method: 'POST' })
   expect(readdirSync(join(fresh, 'backups'))).not.toEqual([])
-  expect(others(fresh)).toEqual([])
-  expect(one.run.output()).not.toContain('accessible to other users')
-  one.run.child.kill('SIGTERM')
-  await one.run.exited
+  expect(exposedPaths(fresh)).toEqual([])
+  expect(first.run.output()).not.toContain('accessible to other users')
+  first.run.child.kill('SIGTERM')
+  await first.run.exited
 
   const elsewhere = join(dir, 'elsewhere')
   writeFileSync(elsewhere, 'x')
@@ -232,9 +235,9 @@ it('restricts the data directory to its owner, even if other users had access be
   chmodSync(join(fresh, 'backups', 'old', 'a.db'), 0o644)
   symlinkSync(elsewhere, join(fresh, 'backups', 'link'))
   chmodSync(fresh, 0o755)
-  const two = await started(fresh)
-  expect(others(fresh)).toEqual([])
-  expect(two.run.output()).toContain('It is now restricted to its owner')
+  const second = await startOn(fresh)
+  expect(exposedPaths(fresh)).toEqual([])
+  expect(second.run.output()).toContain('It is now restricted to its owner')
   expect(statSync(elsewhere).mode & 0o777).toBe(0o644)
-  expect((await ask(`${two.url}/v3/kv/range`, { body: KEY })).text).toContain('"count":"1"')
+  expect((await send(`${second.url}/v3/kv/range`, { body: KEY })).text).toContain('"count":"1"')
 })

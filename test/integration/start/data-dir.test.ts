@@ -119,7 +119,7 @@ describe.concurrent('a failed start does not bootstrap a cluster', () => {
     ['a main module without members', ['--entry', 'packages/server/src/cluster/log-filter.ts']],
     ['an invalid name in --leaders', ['--leaders', 'm1,M 1']],
   ] as const)('%s', async ([, flags], { dir }) => {
-    await expectNothingFounded(dir, flags)
+    await expectNoBootstrap(dir, flags)
   })
 
   test('a port that is in use', async ({ dir, onTestFinished }) => {
@@ -127,10 +127,10 @@ describe.concurrent('a failed start does not bootstrap a cluster', () => {
     const server = createServer().listen(port + 3, '127.0.0.1')
     onTestFinished(() => void server.close())
     await once(server, 'listening')
-    await expectNothingFounded(dir, ['--port', `${port}`])
+    await expectNoBootstrap(dir, ['--port', `${port}`])
   })
 
-  async function expectNothingFounded(dir: string, flags: readonly string[]): Promise<void> {
+  async function expectNoBootstrap(dir: string, flags: readonly string[]): Promise<void> {
     expect(await startStub(dir, ...flags).exited).not.toBe(0)
     const started = startStub(dir, '--members', '5', '--regions', 'oc,oc,oc,oc,oc')
     await waitForUrl(started)
@@ -148,8 +148,8 @@ describe.concurrent('a failed start does not bootstrap a cluster', () => {
       const failed = startStub(dir, '--entry', entry)
       expect(await failed.exited).not.toBe(0)
     }
-    const again = startStub(dir)
-    expect(await post(await waitForUrl(again), { key: 'k' })).toEqual({
+    const restarted = startStub(dir)
+    expect(await post(await waitForUrl(restarted), { key: 'k' })).toEqual({
       status: 200,
       body: [{ value: 'v', version: 1 }],
     })

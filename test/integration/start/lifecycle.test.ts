@@ -32,13 +32,15 @@ describe.concurrent('no process is left running after', () => {
     ['SIGTERM to node', 'starter', 'SIGTERM'],
     ['SIGHUP to node', 'starter', 'SIGHUP'],
     ['SIGKILL of node', 'starter', 'SIGKILL'],
-  ] as const)('%s', async ([, who, signal], { dir }) => {
-    const started = who === 'npm' ? await startByNpm(dir) : startStub(dir)
+  ] as const)('%s', async ([, target, signal], { dir }) => {
+    const started = target === 'npm' ? await startByNpm(dir) : startStub(dir)
     await waitForUrl(started)
     // The starter, the guard and workerd, and possibly npm.
-    expect(processesIn(dir).length).toBeGreaterThanOrEqual(who === 'npm' ? 4 : 3)
-    kill(who === 'npm' ? started.child.pid : findPid(dir, who), signal)
-    expect(await waitFor(() => processesIn(dir).length === 0, 60_000), list(dir)).toBe(true)
+    expect(processesIn(dir).length).toBeGreaterThanOrEqual(target === 'npm' ? 4 : 3)
+    kill(target === 'npm' ? started.child.pid : findPid(dir, target), signal)
+    expect(await waitFor(() => processesIn(dir).length === 0, 60_000), describeProcesses(dir)).toBe(
+      true,
+    )
   })
 
   /** For each phase of a start, in order, a check that reports whether it has been reached. */
@@ -57,9 +59,12 @@ describe.concurrent('no process is left running after', () => {
       const started = startStub(dir)
       expect(await waitFor(() => isReached(dir), 60_000), started.output()).toBe(true)
       kill(started.child.pid, 'SIGKILL')
-      expect(await waitFor(() => processesIn(dir).length === 0, 60_000), list(dir)).toBe(true)
-      const again = startStub(dir)
-      await waitForUrl(again)
+      expect(
+        await waitFor(() => processesIn(dir).length === 0, 60_000),
+        describeProcesses(dir),
+      ).toBe(true)
+      const restarted = startStub(dir)
+      await waitForUrl(restarted)
     },
   )
 })
@@ -74,11 +79,12 @@ describe.concurrent('automatic restart', () => {
           status: 200,
           body: {},
         })
-        const was = findPid(dir, 'workerd')
+        const oldPid = findPid(dir, 'workerd')
         kill(findPid(dir, victim), 'SIGKILL')
         // Check the PID first. Otherwise the response may come from the old process.
         const isBack = async () =>
-          findPid(dir, 'workerd') !== was && (await post(url, { key: `k${round}` })) !== undefined
+          findPid(dir, 'workerd') !== oldPid &&
+          (await post(url, { key: `k${round}` })) !== undefined
         // `findPid` throws while no workerd is running.
         expect(await waitFor(() => isBack().catch(() => false), 60_000)).toBe(true)
         for (let i = 0; i <= round; i++)
@@ -122,7 +128,7 @@ test.concurrent('--help lists the options', async () => {
     expect(started.output()).toContain(word)
 })
 
-function list(dir: string): string {
+function describeProcesses(dir: string): string {
   return processesIn(dir)
     .map(({ pid, args }) => `${pid} ${args.join(' ')}`)
     .join('\n')

@@ -15,9 +15,9 @@ type Line = Record<string, unknown>
 
 const KEY = b64('k')
 const FAR_MS = 600
-const GIVEN = '4bf92f3577b34da6a3ce929d0e0e4736'
+const TRACE_ID = '4bf92f3577b34da6a3ce929d0e0e4736'
 
-function linesOf(started: StartedProcess): Line[] {
+function logLines(started: StartedProcess): Line[] {
   return started
     .output()
     .split('\n')
@@ -29,7 +29,7 @@ function linesOf(started: StartedProcess): Line[] {
  * Writes an RTT file in which clients are next to m2 and all members are far apart. Returns its
  * path.
  */
-function far(dir: string): string {
+function writeRttFile(dir: string): string {
   const path = join(dir, 'rtt.json')
   const regions = ['wnam', 'weur', 'apac', 'enam', 'eeur']
   const rtt = Object.fromEntries(
@@ -73,7 +73,7 @@ test.concurrent("a response has a timing breakdown, and a trace ID that also app
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', far(dir)]
+  const args = ['--port', '0', '--data-dir', join(dir, 'data'), '--rtt', writeRttFile(dir)]
   const started = start([...args, '--verbose', '--members', '5'], { direct: true })
   const url = await waitForUrl(started)
   await call(url, '/v3/kv/put', { key: KEY, value: KEY })
@@ -88,10 +88,10 @@ test.concurrent("a response has a timing breakdown, and a trace ID that also app
   expect(put.status).toBe(200)
   expect(put.timing.commit).toBeGreaterThanOrEqual(2 * FAR_MS - 50)
   expect(put.timing.member).toBeGreaterThanOrEqual(put.timing.commit ?? Number.NaN)
-  const parent = { traceparent: `00-${GIVEN}-00f067aa0ba902b7-01` }
+  const parent = { traceparent: `00-${TRACE_ID}-00f067aa0ba902b7-01` }
   const get = await call(url, `/members/${follower}/v3/kv/range`, { key: KEY }, parent)
   expect(get.timing.readindex).toBeGreaterThanOrEqual(2 * FAR_MS - 50)
-  expect(get.trace).toBe(GIVEN)
+  expect(get.trace).toBe(TRACE_ID)
   const localMs = async () => {
     const { timing } = await call(url, '/v3/kv/range', { key: KEY, serializable: true })
     expect(timing).not.toHaveProperty('readindex')
@@ -100,7 +100,7 @@ test.concurrent("a response has a timing breakdown, and a trace ID that also app
   // A stall can delay one attempt. A read that involves another member is slow in all of them.
   await expect.poll(localMs).toBeLessThan(FAR_MS / 2)
   const slow = () =>
-    linesOf(started).find(({ event, member }) => event === 'slow call' && member === follower)
+    logLines(started).find(({ event, member }) => event === 'slow call' && member === follower)
   expect(await waitFor(() => slow() !== undefined, 60_000)).toBe(true)
   const name = { trace: put.trace, request: put.trace }
   expect(slow()).toMatchObject({
@@ -112,10 +112,10 @@ test.concurrent("a response has a timing breakdown, and a trace ID that also app
   })
 
   await call(url, '/v3/auth/user/add', { name: 'ann', password: 'opensesame' })
-  const isAudited = () => linesOf(started).some(({ change }) => change === 'user_add')
+  const isAudited = () => logLines(started).some(({ change }) => change === 'user_add')
   expect(await waitFor(isAudited, 60_000)).toBe(true)
   expect(started.output()).not.toContain('opensesame')
-  const lines = linesOf(started)
+  const lines = logLines(started)
   const audit = lines.find(({ change }) => change === 'user_add')
   expect(audit).toMatchObject({
     level: 'info',
@@ -131,13 +131,13 @@ test.concurrent("a response has a timing breakdown, and a trace ID that also app
       event: expect.any(String),
       cluster: 'default',
     })
-    const stands = {
+    const raftFields = {
       member: expect.stringMatching(/^m[1-5]$/),
       term: expect.any(Number),
       index: expect.any(Number),
     }
     if (line.event !== 'audit' && line.event !== 'member bootstrapped')
-      expect(line).toMatchObject(stands)
+      expect(line).toMatchObject(raftFields)
   }
   expect(lines.map(({ event }) => event)).toEqual(
     expect.arrayContaining(['member bootstrapped', 'wake', 'leader', 'audit']),
@@ -154,10 +154,10 @@ test.concurrent("each member's metrics are valid and count its work and the edge
   for (let i = 0; i < 5; i++) await call(url, '/v3/kv/put', { key: KEY, value: KEY })
   expect((await call(url, '/v3/kv/put', {})).status).toBe(400)
   const sum = async (name: string, labels: Record<string, string>): Promise<number> => {
-    let all = 0
+    let total = 0
     for (const member of ['m1', 'm2', 'm3'])
-      all += sampleValue(await metricsOf(url, member), name, labels) ?? 0
-    return all
+      total += sampleValue(await metricsOf(url, member), name, labels) ?? 0
+    return total
   }
   expect(await sum('quorate_edge_requests_total', { path: '/v3/kv/put', status: '200' })).toBe(5)
   expect(await sum('quorate_edge_requests_total', { path: '/v3/kv/put', status: '400' })).toBe(1)
@@ -172,5 +172,5 @@ test.concurrent("each member's metrics are valid and count its work and the edge
   // legitimate, so ignore them.
   const isStall = ({ level, event }: Line) =>
     level === 'warn' && (event === 'slow call' || event === 'slow apply')
-  expect(linesOf(started).filter((line) => !isStall(line))).toEqual([])
+  expect(logLines(started).filter((line) => !isStall(line))).toEqual([])
 })

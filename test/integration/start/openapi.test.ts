@@ -13,17 +13,17 @@ import { type Field, Kind, type MessageName, message } from '../../../src/proto/
 import fc from '../../harness/fast-check.ts'
 import { root, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 
-interface Documented {
+interface OpenApiDocument {
   readonly components: { readonly schemas: Readonly<Record<string, object>> }
 }
 const text = readFileSync(join(root, 'docs/openapi.json'), 'utf8')
-const document = JSON.parse(text) as Documented
+const document = JSON.parse(text) as OpenApiDocument
 
 /**
  * Validates a value against the named schema, with unknown fields disallowed. Returns the errors,
  * or '' if the value is valid.
  */
-let misfits: (name: string, value: unknown) => string
+let schemaErrors: (name: string, value: unknown) => string
 
 beforeAll(() => {
   const ajv = new Ajv2020({ strict: false, formats: { int64: true, uint64: true } })
@@ -32,7 +32,7 @@ beforeAll(() => {
     { additionalProperties: false, ...schema },
   ])
   ajv.addSchema({ $id: 'doc', components: { schemas: Object.fromEntries(schemas) } })
-  misfits = (name, value) => {
+  schemaErrors = (name, value) => {
     const validate = ajv.getSchema(`doc#/components/schemas/${name}`)
     if (validate === undefined) throw new Error(`the document has no schema ${name}`)
     return validate(value) ? '' : ajv.errorsText(validate.errors)
@@ -44,8 +44,8 @@ function anyMessage(name: MessageName, depth = 0): fc.Arbitrary<object> {
   const fields = message(name).fields.filter((field) => depth < 2 || field.messageName === null)
   const values = Object.fromEntries(
     fields.map((field) => {
-      const one = anyValue(field, depth)
-      return [field.name, field.repeated ? fc.array(one, { maxLength: 3 }) : one]
+      const value = anyValue(field, depth)
+      return [field.name, field.repeated ? fc.array(value, { maxLength: 3 }) : value]
     }),
   )
   return fc.record(values, { requiredKeys: [] })
@@ -71,38 +71,38 @@ function anyValue({ kind, enumNames, messageName }: Field, depth: number): fc.Ar
 const CALLS = new Map<string, Rpc>(Object.values(RPCS).map((rpc) => [rpc.paths[0], rpc]))
 
 /** Calls to skip: they stream, block, or change state that the other calls depend on. */
-const LEFT_OUT = [
+const SKIPPED = [
   ...[...CALLS].filter(([, rpc]) => rpc.responseStream || rpc.blocking).map(([path]) => path),
   '/v3/auth/enable',
   ...['add', 'remove', 'promote', 'update'].map((verb) => `/v3/cluster/member/${verb}`),
 ]
 
-async function cluster(): Promise<string> {
+async function startCluster(): Promise<string> {
   const dir = temporaryDir(onTestFinished)
   return waitForUrl(start(['--port', '0', '--data-dir', dir, '--no-front'], { direct: true }))
 }
 
 describe('docs/openapi.json', () => {
   it('is served, and matches the responses to its examples and to random requests', async () => {
-    const url = await cluster()
+    const url = await startCluster()
     expect(await (await fetch(`${url}/openapi.json`)).json()).toEqual(document)
     const recorded = await record(url)
     for (const [path, { response }] of Object.entries(recorded)) {
       const { response: name = '', responseStream } = CALLS.get(path) ?? {}
-      const answer = responseStream ? (response as { result: unknown }).result : response
-      expect([path, misfits(name, answer)]).toEqual([path, ''])
+      const payload = responseStream ? (response as { result: unknown }).result : response
+      expect([path, schemaErrors(name, payload)]).toEqual([path, ''])
     }
     expect(Object.keys(recorded)).toEqual(Object.keys(EXAMPLES))
 
-    const calls = [...CALLS].filter(([path]) => !LEFT_OUT.includes(path))
+    const calls = [...CALLS].filter(([path]) => !SKIPPED.includes(path))
     const seen = new Set<number>()
     for (const [path, { request, response: name }] of calls) {
       await fc.assert(
         fc.asyncProperty(anyMessage(request), async (body) => {
           const response = await fetch(url + path, { method: 'POST', body: JSON.stringify(body) })
           seen.add(response.status)
-          const said = misfits(response.ok ? name : 'Error', await response.json())
-          expect([path, response.status, said]).toEqual([path, response.status, ''])
+          const errors = schemaErrors(response.ok ? name : 'Error', await response.json())
+          expect([path, response.status, errors]).toEqual([path, response.status, ''])
         }),
         { numRuns: 10 },
       )
