@@ -1,4 +1,4 @@
-/** A WebSocket that watches: it counts events and looks at nothing else. */
+/** A WebSocket watch client that counts events without parsing them. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { RawSocket } from './websocket.ts'
 
@@ -6,8 +6,8 @@ const EVENT = Buffer.from('"mod_revision"')
 const CREATED = Buffer.from('"created":true')
 
 /**
- * Guards one connection: how many watches have been created, how many events have come, and when
- * the last did.
+ * One watch connection. Tracks the watches created, the events received and the time of the last
+ * event.
  */
 export class Watcher {
   created = 0
@@ -18,7 +18,7 @@ export class Watcher {
   closed = false
   readonly #socket: RawSocket
 
-  /** About to ask for a watch of each key; `more` is what else each request says. */
+  /** Connects and creates a watch for each key. `extra` is merged into each create request. */
   constructor(port: number, keys: readonly string[], more: object = {}) {
     this.#socket = new RawSocket(port, '/v3/watch', {
       open: () =>
@@ -54,7 +54,7 @@ export class Watcher {
   }
 }
 
-/** Waits until something holds; throws what it is otherwise. */
+/** Polls until `condition` is true. Throws an error with `message` after `ms` milliseconds. */
 export async function until(
   condition: () => boolean,
   ms: number,

@@ -1,6 +1,6 @@
 /**
- * A WebSocket of the bench, cheap enough not to be what is measured: whole text messages in and
- * out, nothing else.
+ * A minimal WebSocket client, cheap enough not to distort the measurements. It supports only
+ * unfragmented text messages.
  */
 import { connect, type Socket } from 'node:net'
 
@@ -8,20 +8,20 @@ const HEAD_END = Buffer.from('\r\n\r\n')
 
 export interface RawSocketEvents {
   /**
-   * The upgrade is answered: not before may anything be sent, since etcd refuses who can't wait.
+   * Called when the upgrade completes. Do not send before then, because etcd rejects early data.
    */
   open?(): void
   message(text: Buffer): void
-  /** It is closed, or could not be opened. */
+  /** Called when the connection closes or fails to open. */
   close?(): void
 }
 
-/** Guards one connection: the upgrade, then its messages. */
+/** One WebSocket connection, including its upgrade handshake. */
 export class RawSocket {
   readonly #socket: Socket
   readonly #events: RawSocketEvents
   #chunks: Buffer[] = []
-  /** Bytes in the pieces, and how many the next message takes. */
+  /** The number of bytes in `#chunks`, and the number that the next message needs. */
   #waiting = 0
   #needed = 0
   #rest: Buffer = Buffer.alloc(0)
@@ -40,12 +40,12 @@ export class RawSocket {
     )
   }
 
-  /** Sends each text as a message, all with one write. */
+  /** Sends each text as a separate message, in a single write. */
   send(...texts: readonly string[]): void {
     this.#socket.write(Buffer.concat(texts.map(frame)))
   }
 
-  /** Reads nothing more until `resume`. */
+  /** Stops reading until `resume` is called. */
   pause(): void {
     this.#socket.pause()
   }
@@ -61,7 +61,7 @@ export class RawSocket {
   #data(bytes: Buffer): void {
     this.#chunks.push(bytes)
     this.#waiting += bytes.length
-    // Large messages come in many pieces: put together once.
+    // A large message arrives in many chunks. Concatenate them only once.
     if (this.#waiting < this.#needed) return
     this.#rest = this.#chunks.length === 1 ? bytes : Buffer.concat(this.#chunks)
     this.#needed = 0
@@ -104,13 +104,13 @@ export class RawSocket {
     }
     const text = bytes.subarray(begin, end)
     this.#rest = bytes.subarray(end)
-    // A close frame, or a ping, is no text.
+    // Ignore control frames such as close and ping.
     if (((bytes[0] ?? 0) & 15) <= 1) this.#events.message(text)
     return true
   }
 }
 
-/** One text message of up to 64 KiB, masked with zeros. */
+/** Encodes a text frame of up to 64 KiB with an all-zero mask. */
 function frame(text: string): Buffer {
   const payload = Buffer.from(text)
   const length =

@@ -1,7 +1,7 @@
 /**
- * What Quorate is held against: one Durable Object that keeps keys for many callers, written as
- * plainly and as fast as the platform lets it. One object fetch per request, no batching, one row a
- * put; no replication, no history, no revision that lasts.
+ * The baseline for Quorate: the simplest and fastest key-value store that one Durable Object can
+ * provide. It makes one object fetch per request and writes one row per put. It has no batching,
+ * replication, history or persistent revision.
  */
 import { DurableObject } from 'cloudflare:workers'
 
@@ -16,7 +16,7 @@ interface Ask {
 
 const HEADERS = { 'content-type': 'application/json' }
 
-/** Under the name of Quorate's class, so that the same `npm start` runs it. */
+/** Uses the name of Quorate's class, so that `npm start` can run it unchanged. */
 export class QuorateMember extends DurableObject<Env> {
   readonly #sql: SqlStorage
   #revision = 0
@@ -50,7 +50,7 @@ export class QuorateMember extends DurableObject<Env> {
     )
   }
 
-  /** As many bytes as etcd's. */
+  /** Returns a response header of the same size as etcd's. */
   #header(): Record<string, string> {
     const revision = String(this.#revision)
     return {

@@ -1,7 +1,7 @@
 /**
- * An app's Worker that calls a cluster in each way there is: `/?way=binding&operation=get&count=1000
- * &outstanding=64` answers when all calls are answered. Its clock stands still between two answers,
- * so whoever asks takes the time.
+ * An application Worker that calls a cluster over any transport. A request such as
+ * `/?way=binding&operation=get&count=1000&outstanding=64` returns once all calls have completed. A
+ * Worker's clock advances only on I/O, so the caller must measure the time.
  */
 import { env } from 'cloudflare:workers'
 import { type Binding, type Client, connect } from '../../packages/client/src/index.ts'
@@ -15,7 +15,7 @@ type Call = (key: string) => Promise<unknown>
 const bindings = env as unknown as Bindings
 const clients = new Map<string, Client>()
 
-/** By the ways of the client. */
+/** A client factory for each transport. */
 const ways: Readonly<Record<string, (url: string) => Client>> = {
   url: (url) => connect({ url }),
   binding: () => connect(bindings.QUORATE),
@@ -24,12 +24,12 @@ const ways: Readonly<Record<string, (url: string) => Client>> = {
 
 function clientOf(way: string, url: string): Client {
   const client = clients.get(way) ?? ways[way]?.(url)
-  if (client === undefined) throw new Error(`no way is ${way}`)
+  if (client === undefined) throw new Error(`unknown transport ${way}`)
   clients.set(way, client)
   return client
 }
 
-/** A plain call of the JSON API. */
+/** Returns a call that uses the JSON API directly. */
 function jsonCall(url: string, operation: string): Call {
   return async (key) => {
     const get = operation === 'get'
@@ -45,7 +45,7 @@ function jsonCall(url: string, operation: string): Call {
 async function clientCall(client: Client, operation: string): Promise<Call> {
   if (operation === 'get') return async (key) => client.get(key)
   if (operation === 'put') return (key) => client.put(key, 'value')
-  // A put, until a watch has told of it.
+  // Put a key and wait for its watch event.
   const { revision } = await client.put('event', '')
   const watch = client.watch('event', { startRevision: revision + 1n })[Symbol.asyncIterator]()
   return async () => {

@@ -1,6 +1,6 @@
 /**
- * `npm start`, as a person would, on any free port with data of its own: Quorate, or another Worker
- * in its place.
+ * A cluster started with `npm start` on a free port, with its own data directory. It runs Quorate
+ * or a substitute Worker.
  */
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -14,24 +14,24 @@ import type { Target } from './target.ts'
 
 export interface Cluster extends Target {
   readonly port: number
-  /** Where its data and the runtime's configuration lie. */
+  /** The directory that holds the data and the runtime's configuration. */
   readonly dir: string
-  /** What it said on its way, the last lines. */
+  /** Returns the last lines of the process's output. */
   output(): string
-  /** SIGKILL for all members at once. Whoever started them starts them again. */
+  /** Kills all members with SIGKILL. The parent process restarts them. */
   killMembers(): void
 }
 
 export interface ClusterOptions {
   readonly name: string
   readonly members: number
-  /** The Worker's main module; Quorate's own if absent. */
+  /** The Worker's main module. Defaults to Quorate's. */
   readonly entry?: string
-  /** Root of the checkout whose `npm start` it is; this one if absent. */
+  /** The root of the checkout to run. Defaults to this one. */
   readonly root?: string
-  /** Each member in a process of its own, and no server before it. */
+  /** Runs each member in its own process, without the proxy in front. */
   readonly separate?: boolean
-  /** More of the options of `npm start`. */
+  /** Additional arguments for `npm start`. */
   readonly args?: readonly string[]
 }
 
@@ -63,7 +63,8 @@ export async function startCluster({
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
   const child = spawn('sh', ['-c', `${scripts.start} "$@"`, 'sh', ...args], {
     cwd: root,
-    // As under npm: it watches its parent, so that nothing is left should the bench be killed.
+    // With npm_lifecycle_event set, the server exits when its parent does, so it cannot outlive a
+    // killed benchmark.
     env: {
       ...process.env,
       PATH: `${dirname(process.execPath)}:${process.env.PATH}`,
@@ -94,7 +95,7 @@ export async function startCluster({
     ports: [port],
     port,
     dir: `${dir.path}/data`,
-    // The starter has the ports: HTTP comes through it.
+    // Include the Node process, because HTTP requests pass through its proxy.
     pids: () => [...runtimes(), child.pid ?? -1],
     output: () => text,
     killMembers: () => {
@@ -111,10 +112,10 @@ async function addressed(child: ReturnType<typeof spawn>, output: () => string):
     if (port !== undefined) return Number(port)
     await sleep(20)
   }
-  throw new Error(`npm start did not come to serve; it said:\n${output()}`)
+  throw new Error(`npm start did not start listening. Output:\n${output()}`)
 }
 
-/** Waits until a put is taken: the cluster is made and has a leader. */
+/** Waits until a put succeeds, which means the cluster is bootstrapped and has a leader. */
 export async function awaitLeader(cluster: Cluster): Promise<void> {
   const deadline = Date.now() + START_MS
   for (;;) {
@@ -124,7 +125,7 @@ export async function awaitLeader(cluster: Cluster): Promise<void> {
     } catch (error) {
       if (Date.now() > deadline) {
         throw new Error(
-          `${cluster.name} takes no put: ${error instanceof Error ? error.message : error}\n${cluster.output()}`,
+          `timed out waiting for ${cluster.name} to accept a put: ${error instanceof Error ? error.message : error}\n${cluster.output()}`,
         )
       }
       await sleep(100)

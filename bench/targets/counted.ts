@@ -1,7 +1,7 @@
-/** What a member of the counting Worker says of its rows. */
+/** One member's row counts, as reported by counting.worker.ts. */
 export interface Counted {
   readonly member: string
-  /** Since this life of the object began; another life, another number. */
+  /** A random ID that changes when the object restarts. The counts cover only this incarnation. */
   readonly incarnation: string
   readonly read: number
   readonly written: number

@@ -1,6 +1,6 @@
 /**
- * Quorate, with a way to ask each member how many rows it has read and written. Only the bench runs
- * this.
+ * Quorate with an extra endpoint that reports the rows each member has read and written. Only the
+ * benchmarks use it.
  */
 import { QuorateMember as Member, type MemberEnv } from '../../src/durable/index.ts'
 import app from '../../src/worker/index.ts'

@@ -1,12 +1,12 @@
 /**
- * What a call that waits for a member costs in workerd by HTTP when nothing is done for it: its
- * body is read, it sleeps on a timer of its own until another request wakes it together with all
- * that wait, and it is answered with as many headers and bytes as a get. No edge that asks for many
- * callers at once can be below this.
+ * Measures workerd's overhead for an HTTP call that waits for a member but does no work. The Worker
+ * reads the body, waits on its own timer until another request wakes all waiters, and returns a
+ * response with the same headers and size as a get's. This is a lower bound for any edge that
+ * batches calls.
  */
 import { DurableObject } from 'cloudflare:workers'
 
-/** Never called; `npm start` wants a class of this name. */
+/** Never called, but `npm start` requires a class with this name. */
 export class QuorateMember extends DurableObject {}
 
 const RESPONSE = new TextEncoder().encode(

@@ -1,4 +1,4 @@
-/** A three-member etcd on loopback, from a binary of the caller's. */
+/** Runs a three-member etcd on loopback, using the binary that the user provides. */
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
 import { existsSync, statSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -15,11 +15,12 @@ import type { Target } from './target.ts'
 const START_MS = 30_000
 const MEMBERS = 3
 
-/** A command, until it has ended well; rejects with what it said otherwise. */
+/** Runs a command to completion. Rejects with its output if it fails. */
 export const run = promisify(execFile)
 
 /**
- * Path of the binary that ETCD names (it, or its directory), and its version; null without ETCD.
+ * Returns the path and version of the etcd binary, or null if ETCD is not set. ETCD may name the
+ * binary or its directory.
  */
 export function findEtcd(): { readonly binary: string; readonly version: string } | null {
   const path = process.env.ETCD
@@ -28,27 +29,27 @@ export function findEtcd(): { readonly binary: string; readonly version: string 
   const version = /etcd Version: (\S+)/.exec(
     spawnSync(binary, ['--version'], { encoding: 'utf8' }).stdout ?? '',
   )?.[1]
-  if (version === undefined) throw new Error(`ETCD=${path}: no etcd runs there`)
+  if (version === undefined) throw new Error(`ETCD=${path}: no working etcd binary found`)
   return { binary, version }
 }
 
-/** etcdctl or etcdutl, which lies beside the server. */
+/** Returns the path of etcdctl or etcdutl, which must be in the same directory as etcd. */
 export function toolOf(binary: string, name: 'etcdctl' | 'etcdutl'): string {
   return join(dirname(binary), name)
 }
 
 export interface Etcd extends Target {
-  /** Where clients reach each member. */
+  /** Each member's client port. */
   readonly clients: readonly number[]
-  /** Stands between the members; null: nothing does. */
+  /** The proxies between the members, or null if they connect directly. */
   readonly far: LatencyProxies | null
 }
 
 export interface EtcdOptions {
-  /** The file from which every member begins; absent: they begin with nothing. */
+  /** A snapshot file to restore on every member. By default, the members start empty. */
   readonly snapshot?: string
   readonly members?: number
-  /** The members may be taken apart. */
+  /** Connects the members through proxies that can add latency. */
   readonly far?: boolean
 }
 
@@ -96,7 +97,7 @@ export async function startEtcd(
   await ready(clients, () => output)
   return {
     name: 'etcd',
-    // The leader's alone: a follower would forward each call, so this is etcd at its best.
+    // Use only the leader. A follower would forward every call, so this is etcd's best case.
     ports: [await leaderOf(clients)],
     clients,
     far,
@@ -105,7 +106,7 @@ export async function startEtcd(
   }
 }
 
-/** Runs a command that is killed when this process is gone, however it went. */
+/** Runs a command that is killed when this process exits, even by SIGKILL. */
 function guarded(command: readonly string[]): {
   readonly child: ChildProcess
   readonly gone: Promise<void>
@@ -130,7 +131,9 @@ async function ready(ports: readonly number[], output: () => string): Promise<vo
         break
       } catch (error) {
         if (Date.now() > deadline)
-          throw new Error(`etcd takes no put: ${error}\n${output().slice(-2000)}`)
+          throw new Error(
+            `timed out waiting for etcd to accept a put: ${error}\n${output().slice(-2000)}`,
+          )
         await sleep(100)
       }
     }

@@ -1,9 +1,9 @@
-/** Something that answers etcd's JSON and is measured. */
+/** A system under test. It must serve etcd's JSON API. */
 export interface Target {
   readonly name: string
-  /** Connections are spread over these. */
+  /** The ports that connections are spread over. */
   readonly ports: readonly number[]
-  /** Processes that do its work, as they are now. */
+  /** Returns the current PIDs of the target's processes. */
   pids(): number[]
   stop(): Promise<void>
 }

@@ -1,6 +1,6 @@
 /**
- * A server that answers without reading, to know how much the load generator can ask for. Run as a
- * process of its own.
+ * A server that responds without parsing requests, used to measure the load generator's maximum
+ * rate. It runs in its own process.
  */
 import { spawn } from 'node:child_process'
 import { createServer } from 'node:net'
@@ -15,7 +15,10 @@ const RESPONSE = Buffer.from(
   `HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`,
 )
 
-/** One request is out a connection, and each fits a segment: so many pieces, so many requests. */
+/**
+ * Responds once per chunk. Each connection has one request in flight and a request fits in one TCP
+ * segment, so every chunk is one request.
+ */
 function serve(): void {
   const server = createServer((socket) => {
     socket.setNoDelay(true)

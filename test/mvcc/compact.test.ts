@@ -28,11 +28,11 @@ const rows = (replica: Replica) =>
 const bytes = (replica: Replica) =>
   Number([...replica.sql.query('SELECT sum(length(versions)) FROM history')][0]?.[0])
 
-// A loaded machine is slow, not wrong.
+// Allow extra time on a busy machine.
 vi.setConfig({ testTimeout: 60_000 })
 
 describe('physical compaction', () => {
-  it('merges the lists of what survives, and cleans them as it dies', () => {
+  it('merges the rows of surviving versions, and shrinks them as those versions are removed', () => {
     const replica = new Replica(10)
     const n = 6000
     const key = (i: number) => `key/${String(i).padStart(6, '0')}`
@@ -47,7 +47,7 @@ describe('physical compaction', () => {
     expect(rows(replica)).toBeLessThan(20)
     expect(bytes(replica)).toBeLessThan(unmerged * 2)
     const merged = bytes(replica)
-    // Everything but a tenth dies, in several rounds.
+    // Delete nine tenths of the keys over several rounds.
     for (let round = 1; round < 10; round++) {
       applyMany(
         replica,
@@ -65,7 +65,7 @@ describe('physical compaction', () => {
     expect(rows(replica)).toBeLessThan(40)
   })
 
-  it('hashes the same before, while and after', () => {
+  it('leaves the hash unchanged while it runs and afterward', () => {
     const replica = new Replica(5)
     applyMany(
       replica,
@@ -89,14 +89,14 @@ describe('physical compaction', () => {
     expect(
       [0, at, at + 100].map((revision) => finish(replica.store.hashKV(revision), 1e6)),
     ).toEqual(want)
-    // And one that began before it all.
+    // The same holds for a job that started before the compaction.
     expect(finish(job, 1e6)).toEqual(want[0])
   })
 
-  it('ends, though an earlier life has removed some of what a revision wrote', () => {
+  it('terminates if an earlier incarnation removed only part of a revision', () => {
     const replica = new Replica(10)
     const keys = Array.from({ length: 30 }, (_, i) => `${i}`)
-    const large = 'v'.repeat(5000) // so that no row takes in the next
+    const large = 'v'.repeat(5000) // Large enough that adjacent rows are not merged.
     for (const key of keys) {
       const puts = ['a', 'b', 'c'].map((name) => put(`${name}${key}`, large))
       replica.apply(txn([], puts))
@@ -118,14 +118,14 @@ describe('physical compaction', () => {
     let queries = 0
     const { query } = replica.sql
     replica.sql.query = (...asked) => {
-      if (++queries > 10_000) throw new Error('it does not end')
+      if (++queries > 10_000) throw new Error('compaction did not terminate')
       return query.apply(replica.sql, asked)
     }
     while (!slice(4));
     expect(versions(replica)).toBe(3 * keys.length)
   })
 
-  it('waits for a pin, until the pin expires', () => {
+  it('waits for a pin until it expires', () => {
     const replica = new Replica()
     applyMany(replica, [put('a', '1'), put('a', '2'), put('a', '3'), put('a', '4'), compaction(4)])
     replica.store.pin(2 as never, NOW + 5)
@@ -141,7 +141,7 @@ describe('physical compaction', () => {
     expect([versions(replica), replica.store.physicalDone(4)]).toEqual([2, true])
   })
 
-  it('does not wait for a pin that was set before the clock went back', () => {
+  it('ignores a pin that was set before the clock went backward', () => {
     const replica = new Replica()
     applyMany(replica, [put('a', '1'), put('a', '2'), put('a', '3'), put('a', '4'), compaction(4)])
     replica.store.pin(2 as never, NOW + MAX_HOLD_MS + 1)
@@ -149,7 +149,7 @@ describe('physical compaction', () => {
     expect([versions(replica), replica.store.physicalDone(4)]).toEqual([2, true])
   })
 
-  it('is done at once where there is nothing to do', () => {
+  it('finishes immediately if there is nothing to do', () => {
     const replica = new Replica()
     expect(replica.store.compactSlice(1, NOW)).toBe(true)
     replica.apply(compaction(0))
@@ -157,13 +157,13 @@ describe('physical compaction', () => {
     expect(replica.store.physicalDone(0)).toBe(true)
   })
 
-  it('ends, where the last version of a row went in the pass before', () => {
+  it("terminates if the previous pass removed a row's last version", () => {
     const replica = new Replica()
     const large = 'x'.repeat(15_000)
     const rows = [
       [txn([], [put('a', large), put('b', '1')])],
       [put('c', large), compaction(3)],
-      // The row in which b is replaced goes on behind the compacted revision.
+      // The row that overwrites b extends past the compacted revision.
       [put('b', '2'), put('c', large), compaction(4)],
       [put('d', '1'), compaction(6)],
     ]
@@ -177,7 +177,7 @@ describe('physical compaction', () => {
     expect(versions(replica)).toBe(4)
   })
 
-  it('loses no version behind a row that took in what was left of an older revision', () => {
+  it('keeps the versions that follow a row into which an older revision was merged', () => {
     const replica = new Replica()
     const write = (...sizes: readonly (readonly [string, number])[]) => {
       const ops = sizes.map(([key, size]) => put(key, 'v'.repeat(size)))
@@ -191,15 +191,15 @@ describe('physical compaction', () => {
     }
     write(['a', 14_000], ['b', 1])
     write(['c', 5000])
-    // Two rows: the first ends with d, the other has e.
+    // This writes two rows. The first ends with d, and the second holds e.
     write(['d', 17_000], ['e', 17_000])
-    overwrite('d') // c goes into the row that had d
-    overwrite('c') // which has log entries alone now
-    overwrite('a') // and takes in b
+    overwrite('d') // c is merged into the row that held d.
+    overwrite('c') // That row now holds only log entries.
+    overwrite('a') // b is merged into it.
     expect(finish(replica.store.read(range('e'))).kvs[0]?.value).toHaveLength(17_000)
   })
 
-  it('of one key with very many versions goes in slices like any other', () => {
+  it('works in bounded slices on a key with many versions', () => {
     const replica = new Replica(10)
     applyMany(
       replica,
@@ -217,12 +217,12 @@ describe('physical compaction', () => {
   })
 })
 
-it('removes no live version for one beyond the changes that it counts in a revision', () => {
-  // Nobody waits for 2^24 changes: such a place comes with a snapshot.
+it('keeps live versions when a removed version has a sub-revision of 2^24', () => {
+  // Making 2^24 changes would take too long, so import the version in a snapshot.
   const writer = new RecordWriter()
   const add = (key: string, rev: number, sub: number, created = rev, version = 1) => {
     const [at, createRev] = [revision(rev), revision(created)]
-    // Too large to lie in the key's row.
+    // Too large to be stored inline in the key's row.
     const [k, value] = [Buffer.from(key), Buffer.from(`${rev}`.repeat(1000))]
     writer.add({ key: k, rev: at, sub, createRev, version, lease: NO_LEASE, value }, NO_LINKS)
   }
@@ -262,7 +262,7 @@ it('removes no live version for one beyond the changes that it counts in a revis
   ])
 })
 
-it('does not hold the large values that it removes', () => {
+it('does not keep removed large values in memory', () => {
   const replica = new Replica()
   for (let i = 0; i < 40; i++) {
     replica.apply({ ...put('k', ''), value: new Uint8Array(2 ** 20) })

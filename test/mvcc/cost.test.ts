@@ -10,7 +10,7 @@ function entriesOf(requests: readonly WriteRequest[]) {
   return requests.map((request) => ({ request, id: 'ab'.repeat(16) as never }))
 }
 
-/** Rows written by applying these in batches of `size`. */
+/** Returns the rows written by applying the requests in batches of `size`. */
 function rowsWritten(replica: Replica, requests: readonly WriteRequest[], size: number): number {
   const before = replica.sql.rowsWritten
   replica.applyAll(entriesOf(requests), size)
@@ -29,40 +29,40 @@ function statements(replica: Replica, fn: () => unknown): number {
   return replica.sql.statementsRun - before
 }
 
-/** The row that says which format the tables have. */
+/** The row that records the storage format. */
 const FORMAT_ROW = 1
 const puts = (n: number, keys: number, more = {}) =>
   Array.from({ length: n }, (_, i) => put(`k/${i % keys}`, `${i}`, more))
 
-// A loaded machine is slow, not wrong.
+// Allow extra time on a busy machine.
 vi.setConfig({ testTimeout: 60_000 })
 
 describe('rows written', () => {
-  it('puts cost none until many are written together: a row a key, and few rows of history', () => {
+  it('puts write nothing until a flush, which writes one row per key and a few history rows', () => {
     const replica = new Replica()
     expect(rowsWritten(replica, puts(100, 10), 1)).toBe(0)
     replica.sql.transaction(() => replica.store.flush())
     expect(replica.sql.rowsWritten).toBe(FORMAT_ROW + 10 + 1)
-    // 100,000 bytes at the most in a row of history.
+    // A history row holds at most 100,000 bytes.
     expect(rowsWritten(new Replica(), puts(20_480, 1000), 64) / 20_480).toBeLessThan(0.6)
   })
 
-  it('what leases hold is durable at once; only a change of lease costs a row', () => {
+  it("a put is flushed immediately only if it changes the key's lease", () => {
     const replica = new Replica()
     replica.apply(grant(5n))
     const leased = { lease: 5n as LeaseId }
     expect(rowsWritten(replica, [put('k', '1', leased)], 1)).toBe(3)
     expect(rowsWritten(replica, [put('k', '2', leased)], 1)).toBe(0)
-    // The key's row and one of history, for both puts, and the lease's row for the key.
+    // The key's row, one history row for both puts, and the row that links the key to the lease.
     expect(rowsWritten(replica, [put('k', '2')], 1)).toBe(3)
   })
 
-  it('a grant costs its row and that of its entry', () => {
-    // An index, which this count does not see, is billed as one more.
+  it('a grant writes one row for the lease and one for its entry', () => {
+    // An index would be billed as one more row, which this count does not include.
     expect(rowsWritten(new Replica(), [del('k'), txn([], []), grant(7n)], 3)).toBe(2)
   })
 
-  it('a put costs under one over its life, compaction counted, however few come at a time', () => {
+  it('a put costs less than one row in total, including compaction, at any batch size', () => {
     for (const size of [1, 64]) {
       const replica = new Replica(100)
       const before = replica.sql.rowsWritten
@@ -79,7 +79,7 @@ describe('rows written', () => {
     }
   })
 
-  it('batches without a revision do not pile up', () => {
+  it('batches that create no revision do not accumulate', () => {
     const replica = new Replica(50)
     replica.applyAll(
       Array.from({ length: 2000 }, () => ({ request: null, id: null })),
@@ -92,27 +92,27 @@ describe('rows written', () => {
   })
 })
 
-describe('work', () => {
-  it('HashKV does not go through the keys that are deleted', () => {
+describe('statements run and rows read', () => {
+  it('HashKV does not scan deleted keys', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(2000, 2000)), 64)
     replica.apply(put('z', 'left'))
     replica.apply(del('k/', 'k0'))
-    // The tombstones stay until the next compaction.
+    // The tombstones remain until the next compaction.
     replica.apply(compaction(replica.store.revision))
     replica.compactAll()
     expect(rowsRead(replica, () => finish(replica.store.hashKV(0), 512))).toBeLessThan(100)
   })
 
-  it('a put asks at most one question, and writes nothing yet', () => {
+  it('a put runs at most one query and defers its write', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(10, 10)), 10)
     expect(statements(replica, () => replica.applyAll(entriesOf([put('new', '1')]), 1))).toBe(1)
-    // What was written lately is known without asking.
+    // Recently written keys are cached.
     expect(statements(replica, () => replica.applyAll(entriesOf(puts(10, 10)), 10))).toBe(0)
   })
 
-  it('the answer to a put without prev_kv reads nothing', () => {
+  it('the response to a put without prev_kv reads nothing', () => {
     const replica = new Replica()
     const outcome = replica.apply(put('a', '1'))
     expect(statements(replica, () => finish(replica.store.response(put('a', '1'), outcome)))).toBe(
@@ -120,7 +120,7 @@ describe('work', () => {
     )
   })
 
-  it('opening reads the same few rows, however much there is', () => {
+  it('opening the store reads a constant number of rows', () => {
     const counts = [10, 3000].map((n) => {
       const replica = new Replica()
       replica.applyAll(entriesOf(puts(n, n)), 7)
@@ -131,7 +131,7 @@ describe('work', () => {
     expect(counts[1]).toBeLessThan(8)
   })
 
-  it('how many keys there are is known, not counted, in every life and to who got a snapshot', () => {
+  it('counting all keys reads no rows, even after a restart or a snapshot import', () => {
     const replica = new Replica()
     const all = range('\0', '\0', { countOnly: true })
     const known = (of: Replica, count: number) => {
@@ -163,7 +163,7 @@ describe('work', () => {
     known(other, left)
   })
 
-  it('a range of latest values costs by its keys, not by their old versions', () => {
+  it('a range at the latest revision does not read old versions', () => {
     const once = new Replica()
     once.applyAll(entriesOf(puts(50, 50)), 50)
     const often = new Replica()
@@ -181,7 +181,7 @@ describe('work', () => {
     expect(rowsRead(often, () => finish(often.store.read(key)))).toBeLessThanOrEqual(2)
   })
 
-  it('readers that want the same count at once make it once', () => {
+  it('concurrent counts of the same range share one scan', () => {
     const filled = () => {
       const replica = new Replica()
       replica.applyAll(entriesOf(puts(5000, 5000)), 500)
@@ -199,7 +199,7 @@ describe('work', () => {
     expect(statements(second, all(many))).toBe(one)
   })
 
-  it('a range at an old revision costs by its keys, not by what came later', () => {
+  it('the cost of a historical range depends on its keys, not on later writes', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(50, 50)), 50)
     const old = range('k/', 'l', { revision: replica.store.revision })
@@ -210,7 +210,7 @@ describe('work', () => {
     expect(kvs.every((kv) => kv.version === 1)).toBe(true)
   })
 
-  it('what lies together in the history is read once for a range at an old revision', () => {
+  it('a historical range reads each history row once', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(2000, 1000)), 500)
     const old = range('k/', 'l', { revision: 1001 })
@@ -219,7 +219,7 @@ describe('work', () => {
     expect(rowsRead(replica, () => finish(replica.store.read(some)))).toBeLessThan(1000 + 100)
   })
 
-  it('a transaction asks once for all the keys that it puts', () => {
+  it('a transaction looks up all the keys it puts in one query', () => {
     const replica = new Replica()
     const all = txn(
       [],
@@ -228,7 +228,7 @@ describe('work', () => {
     expect(statements(replica, () => replica.applyAll(entriesOf([all]), 1))).toBe(1)
   })
 
-  it('keys deleted long ago cost a range little once they are compacted, and nothing but their tombstones before', () => {
+  it('a range no longer reads deleted keys once they are compacted', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(2000, 2000)), 500)
     replica.apply(del('k/', 'l'))
@@ -239,7 +239,7 @@ describe('work', () => {
     expect(rowsRead(replica, () => finish(replica.store.read(range('k/', 'l'))))).toBeLessThan(5)
   })
 
-  it('the first key behind very many that a state does not see costs few statements', () => {
+  it('a range skips many invisible keys in a few statements', () => {
     const replica = new Replica()
     const few = { ...range('k/', 'l'), limit: 1 }
     const first = (more = {}) => {
@@ -249,13 +249,13 @@ describe('work', () => {
     replica.apply(put('k/z', '1'))
     const before = replica.store.revision
     replica.applyAll(entriesOf(puts(20_000, 20_000)), 500)
-    // The other keys are younger than the state.
+    // The other keys were created after this revision.
     expect(
       statements(replica, () => expect(first({ revision: before })).toEqual(['k/z'])),
     ).toBeLessThan(50)
     const full = replica.store.revision
     replica.apply(del('k/', 'k/z'))
-    // They are deleted by the very revision that is read.
+    // The other keys were deleted in the revision being read.
     expect(statements(replica, () => expect(first()).toEqual(['k/z']))).toBeLessThan(50)
     replica.apply(put('k/zz', '1'))
     const last = { sortOrder: SortOrder.Descend, sortTarget: SortTarget.Key }
@@ -268,7 +268,7 @@ describe('work', () => {
     expect(first({ revision: full })).toEqual(['k/0'])
   })
 
-  it('a deletion goes past what is deleted already, and a lease gives up its keys, page by page', () => {
+  it('a lease revocation deletes keys in pages, and a later delete skips them', () => {
     const replica = new Replica()
     replica.apply(grant(5n))
     replica.applyAll(entriesOf(puts(20_000, 20_000, { lease: 5n as LeaseId })), 500)
@@ -282,7 +282,7 @@ describe('work', () => {
     expect(statements(replica, deletion)).toBeLessThan(50)
   })
 
-  it('a compare of very many keys asks for a page of them at a time', () => {
+  it('a compare over many keys reads them in pages', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(5000, 5000)), 500)
     replica.sql.transaction(() => replica.store.flush())
@@ -297,14 +297,14 @@ describe('work', () => {
     expect(statements(replica, compare)).toBeLessThan(20)
   })
 
-  it('history of one revision does not read the rest', () => {
+  it('reading one revision of history does not read the others', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(5000, 100)), 10)
     const from = replica.store.revision as Revision
     expect(rowsRead(replica, () => finish(replica.store.history(from)))).toBeLessThan(20)
   })
 
-  it('the applied index and the data are one commit: a batch that is lost is lost whole', () => {
+  it('the applied index and the data commit atomically, so a failed batch loses both', () => {
     const replica = new Replica()
     replica.applyAll(entriesOf(puts(10, 10)), 10)
     replica.sql.transaction(() => replica.store.flush())

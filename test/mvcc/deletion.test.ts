@@ -1,4 +1,4 @@
-/** Many keys that one range deletes are read and written a page at a time. */
+/** Tests the bulk path of a range delete, which reads and writes keys one page at a time. */
 
 import { expect, it } from 'vitest'
 import { BULK_DELETE_KEYS } from '../../src/mvcc/model/limits.ts'
@@ -11,7 +11,7 @@ import { del, grant, put, txn } from './requests.ts'
 
 const LEASE = 7n as LeaseId
 
-/** What the tables say, wherever a row of the history ends. */
+/** Returns the contents of the tables, ignoring how the history is split into rows. */
 function tables({ sql, store }: Replica) {
   sql.transaction(() => store.flush())
   const history = [...sql.query('SELECT versions FROM history ORDER BY id')]
@@ -22,7 +22,7 @@ function tables({ sql, store }: Replica) {
   }
 }
 
-it('leave the same in the tables as when they are deleted one by one', () => {
+it('a bulk delete leaves the same tables as deleting the keys one by one', () => {
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.uint8Array({ minLength: 1, maxLength: 12 }).map(latin1Text), {
@@ -30,7 +30,7 @@ it('leave the same in the tables as when they are deleted one by one', () => {
         maxLength: BULK_DELETE_KEYS + 200,
         size: 'max',
       }),
-      // SQLite's values have a largest size, so a page with a long key takes another way.
+      // SQLite limits the size of a value, so a page with a long key takes a different code path.
       fc.constantFrom(null, 'long'.repeat(1500)),
       fc.constantFrom(null, LEASE),
       (short, long, lease) => {

@@ -5,7 +5,7 @@ import { NodeSql } from '../harness/node-sql.ts'
 it.each([
   [2, 'an older version (store format 2): take a snapshot with that version'],
   [4, 'a newer version (store format 4): run that version'],
-])('data of format %i is refused, with the way out, and left as it is', (format, said) => {
+])('rejects data in format %i with recovery advice, and leaves it unchanged', (format, said) => {
   const sql = new NodeSql()
   openStore(sql)
   sql.run("UPDATE mvcc_meta SET data = ? WHERE name = 'format'", new Uint8Array([8, format]))

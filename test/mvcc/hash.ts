@@ -1,6 +1,6 @@
 /**
- * HashKV without the store's own code: protobufjs' encoding of etcd's message, and a CRC bit by
- * bit.
+ * An independent implementation of HashKV that shares no code with the store. It encodes etcd's
+ * message with protobufjs and computes the CRC bit by bit.
  */
 import Long from 'long'
 import protobuf from 'protobufjs'
@@ -21,7 +21,7 @@ export function crc32c(parts: Uint8Array[]): number {
   return ~c >>> 0
 }
 
-/** Of versions in revision order. */
+/** Returns the hash of `versions`, which must be in revision order. */
 export function hashOf(versions: readonly ModelVersion[]): number {
   const parts: Uint8Array[] = [Buffer.from('key')]
   for (const v of versions) {

@@ -1,5 +1,6 @@
-// Asks a real etcd for HashKV of some histories: node test/mvcc/golden/record.ts ETCD_BINARY >
-// test/mvcc/golden/hashes.ndjson
+// Records a real etcd's HashKV results for a set of histories. Usage:
+//
+// node test/mvcc/golden/record.ts ETCD_BINARY > test/mvcc/golden/hashes.ndjson
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,7 +11,7 @@ import fc from '../../harness/fast-check.ts'
 import { anyWrite, compaction, del, grant, LEASES, put, txn } from '../requests.ts'
 
 const [binary] = process.argv.slice(2)
-if (binary === undefined) throw new Error('record.ts ETCD_BINARY')
+if (binary === undefined) throw new Error('usage: record.ts ETCD_BINARY')
 const CLIENT = 'http://127.0.0.1:32479'
 
 async function call(path: string, body: unknown): Promise<Record<string, unknown>> {
@@ -39,7 +40,7 @@ async function start(dir: string): Promise<ChildProcess> {
     } catch {}
     await new Promise((done) => setTimeout(done, 100))
   }
-  throw new Error('etcd does not start')
+  throw new Error('etcd did not start')
 }
 
 async function stop(child: ChildProcess): Promise<void> {
@@ -101,15 +102,15 @@ function bodyOf(r: WriteRequest | RequestOp): [string, Record<string, unknown>] 
     case 'leaseRevoke':
       return ['lease/revoke', { ID: r.id.toString() }]
     case 'auth':
-      throw new Error('recorded apart')
+      throw new Error('auth requests are recorded separately')
     case 'empty':
       return ['', {}]
   }
 }
 
 /**
- * Whether a key may be deleted and put again in one revision: etcd 3.7 loses it in a compaction of
- * that revision.
+ * Reports whether a request might delete a key and put it again in the same revision. etcd 3.7
+ * loses such a key when it compacts that revision.
  */
 function deletesThenPuts(r: WriteRequest): boolean {
   return r.kind === 'txn' &&
@@ -123,7 +124,7 @@ function deletesThenPuts(r: WriteRequest): boolean {
 
 const put1 = (key: string) => put(key, '1')
 const fixed: WriteRequest[][] = [
-  // A tombstone of the compacted revision, an older one, and everything deleted.
+  // A tombstone at the compacted revision, an older tombstone, and a delete of all keys.
   [
     put1('a'),
     put1('b'),
@@ -135,7 +136,7 @@ const fixed: WriteRequest[][] = [
     del('\0', '\0'),
     compaction(8),
   ],
-  // Put and deleted in one revision.
+  // A key that is put and deleted in the same revision.
   [
     put1('a'),
     txn([], [txn([], [put1('k')]), txn([], [del('k')]), put1('b')]),
@@ -174,8 +175,7 @@ for (const [n, list] of [...fixed, ...drawn].entries()) {
       compact: Number(hash.compact_revision ?? 0),
     })
   }
-  // After a restart etcd has forgotten the hashes it keeps of compactions, and computes all of
-  // them.
+  // Restart etcd to clear its cache of compaction hashes, so that it recomputes every hash.
   await stop(child)
   child = await start(dir)
   const last = await call('maintenance/hashkv', {})
