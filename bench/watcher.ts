@@ -19,13 +19,13 @@ export class Watcher {
   readonly #socket: RawSocket
 
   /** Connects and creates a watch for each key. `extra` is merged into each create request. */
-  constructor(port: number, keys: readonly string[], more: object = {}) {
+  constructor(port: number, keys: readonly string[], extra: object = {}) {
     this.#socket = new RawSocket(port, '/v3/watch', {
       open: () =>
         this.#socket.send(
-          ...keys.map((key) => JSON.stringify({ create_request: { key: btoa(key), ...more } })),
+          ...keys.map((key) => JSON.stringify({ create_request: { key: btoa(key), ...extra } })),
         ),
-      message: (text) => this.#message(text),
+      message: (text) => this.#onMessage(text),
       close: () => {
         this.closed = true
       },
@@ -44,7 +44,7 @@ export class Watcher {
     this.#socket.close()
   }
 
-  #message(text: Buffer): void {
+  #onMessage(text: Buffer): void {
     const before = this.events
     this.bytes += text.length
     for (let at = text.indexOf(EVENT); at >= 0; at = text.indexOf(EVENT, at + EVENT.length))
@@ -55,12 +55,8 @@ export class Watcher {
 }
 
 /** Polls until `condition` is true. Throws an error with `message` after `ms` milliseconds. */
-export async function until(
-  condition: () => boolean,
-  ms: number,
-  otherwise: string,
-): Promise<void> {
+export async function until(condition: () => boolean, ms: number, message: string): Promise<void> {
   for (const end = performance.now() + ms; !condition(); await sleep(5)) {
-    if (performance.now() > end) throw new Error(otherwise)
+    if (performance.now() > end) throw new Error(message)
   }
 }

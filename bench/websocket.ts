@@ -22,7 +22,7 @@ export class RawSocket {
   readonly #events: RawSocketEvents
   #chunks: Buffer[] = []
   /** The number of bytes in `#chunks`, and the number that the next message needs. */
-  #waiting = 0
+  #buffered = 0
   #needed = 0
   #rest: Buffer = Buffer.alloc(0)
   #upgraded = false
@@ -31,7 +31,7 @@ export class RawSocket {
     this.#events = events
     this.#socket = connect({ port, host: '127.0.0.1' })
     this.#socket.setNoDelay(true)
-    this.#socket.on('data', (bytes) => this.#data(bytes))
+    this.#socket.on('data', (bytes) => this.#onData(bytes))
     this.#socket.on('error', () => {})
     this.#socket.once('close', () => events.close?.())
     this.#socket.write(
@@ -58,19 +58,19 @@ export class RawSocket {
     this.#socket.destroy()
   }
 
-  #data(bytes: Buffer): void {
+  #onData(bytes: Buffer): void {
     this.#chunks.push(bytes)
-    this.#waiting += bytes.length
+    this.#buffered += bytes.length
     // A large message arrives in many chunks. Concatenate them only once.
-    if (this.#waiting < this.#needed) return
+    if (this.#buffered < this.#needed) return
     this.#rest = this.#chunks.length === 1 ? bytes : Buffer.concat(this.#chunks)
     this.#needed = 0
-    this.#messages()
+    this.#parseMessages()
     this.#chunks = this.#rest.length === 0 ? [] : [this.#rest]
-    this.#waiting = this.#rest.length
+    this.#buffered = this.#rest.length
   }
 
-  #messages(): void {
+  #parseMessages(): void {
     if (!this.#upgraded) {
       const end = this.#rest.indexOf(HEAD_END)
       if (end < 0) return
@@ -82,17 +82,17 @@ export class RawSocket {
       this.#rest = this.#rest.subarray(end + HEAD_END.length)
       this.#events.open?.()
     }
-    while (this.#message()) {}
+    while (this.#parseMessage()) {}
   }
 
-  #message(): boolean {
+  #parseMessage(): boolean {
     const bytes = this.#rest
     if (bytes.length < 2) return false
     const short = bytes[1] ?? 0
-    const begin = short < 126 ? 2 : short === 126 ? 4 : 10
-    if (bytes.length < begin) return false
+    const payloadStart = short < 126 ? 2 : short === 126 ? 4 : 10
+    if (bytes.length < payloadStart) return false
     const end =
-      begin +
+      payloadStart +
       (short < 126
         ? short
         : short === 126
@@ -102,7 +102,7 @@ export class RawSocket {
       this.#needed = end
       return false
     }
-    const text = bytes.subarray(begin, end)
+    const text = bytes.subarray(payloadStart, end)
     this.#rest = bytes.subarray(end)
     // Ignore control frames such as close and ping.
     if (((bytes[0] ?? 0) & 15) <= 1) this.#events.message(text)

@@ -224,11 +224,11 @@ async function startEtcdWithLatency(
   regions: readonly string[],
   ms: OneWay,
 ): Promise<Target> {
-  const etcd: Etcd = await startEtcd(binary, { members: regions.length, far: true })
+  const etcd: Etcd = await startEtcd(binary, { members: regions.length, withLatency: true })
   const ids = await Promise.all(etcd.clients.map(idOf))
   await moveLeaderToFirst(etcd.clients)
   const indexes = new Map(ids.map((id, i) => [BigInt(id).toString(16), i]))
-  etcd.far?.setLatency((from, to) => ms(indexes.get(from) ?? to, to))
+  etcd.proxies?.setLatency((from, to) => ms(indexes.get(from) ?? to, to))
   return { ...etcd, ports: etcd.clients }
 }
 

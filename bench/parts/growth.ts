@@ -15,7 +15,7 @@ import { type BenchmarkResult, number, type Table, type Verdict } from '../repor
 import { key, value } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
-import { findEtcd, run, startEtcd, toolOf } from '../targets/etcd.ts'
+import { etcdToolPath, findEtcd, run, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { fill } from './size.ts'
 
@@ -87,7 +87,7 @@ function steps(keys: number, dir: string, etcd: string | null): Step[] {
       maxRatio: 2,
       run: (target) =>
         target.name === 'etcd'
-          ? run(toolOf(etcd ?? '', 'etcdctl'), [
+          ? run(etcdToolPath(etcd ?? '', 'etcdctl'), [
               `--endpoints=${urlOf(target)}`,
               ...['snapshot', 'save', file(target)],
             ])

@@ -8,7 +8,7 @@ import { cpuSeconds } from '../processes.ts'
 import { type BenchmarkResult, number, spreadText, type Table } from '../report.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
-import { findEtcd, run, startEtcd, toolOf } from '../targets/etcd.ts'
+import { etcdToolPath, findEtcd, run, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 
 const CLIENTS = 64
@@ -73,7 +73,9 @@ export async function grpc(
         log(`etcdctl check perf: ${name} (takes one minute)`)
         const args = ['--endpoints', `127.0.0.1:${ports[0]}`, 'check', 'perf']
         // etcdctl exits with status 1 if the server is too slow.
-        const { stdout } = await run(toolOf(etcd.binary, 'etcdctl'), args).catch((error) => error)
+        const { stdout } = await run(etcdToolPath(etcd.binary, 'etcdctl'), args).catch(
+          (error) => error,
+        )
         const lines = String(stdout).match(/^(PASS|FAIL|\w+ too).*$/gm) ?? []
         perfResults.push(`etcdctl check perf, ${name}: ${lines.join('; ')}`)
       }

@@ -11,7 +11,7 @@ import type { Options } from '../options.ts'
 import { type BenchmarkResult, count, number, type Table, type Verdict } from '../report.ts'
 import { puts } from '../requests.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
-import type { Counted } from '../targets/counted.ts'
+import type { RowCounts } from '../targets/counted.ts'
 
 const CONNECTIONS = [1, 64]
 /** Each key is written this many times, so that compaction has old versions to remove. */
@@ -92,7 +92,7 @@ async function measure(connections: number, n: number, failures: string[]): Prom
 }
 
 /** Waits until the row counts stop changing, and returns them. */
-async function waitForStableCounts(cluster: Cluster): Promise<Counted[]> {
+async function waitForStableCounts(cluster: Cluster): Promise<RowCounts[]> {
   let last = await fetchCounts(cluster)
   let since = Date.now()
   const deadline = since + QUIET_TIMEOUT_MS
@@ -106,10 +106,10 @@ async function waitForStableCounts(cluster: Cluster): Promise<Counted[]> {
   return last
 }
 
-async function fetchCounts(cluster: Cluster): Promise<Counted[]> {
+async function fetchCounts(cluster: Cluster): Promise<RowCounts[]> {
   const { status, body } = await sendOnce(cluster.port, get(cluster.port, '/bench/rows'))
   if (status !== 200) throw new Error(`/bench/rows returned ${status}: ${body}`)
-  return JSON.parse(body.toString()) as Counted[]
+  return JSON.parse(body.toString()) as RowCounts[]
 }
 
 async function findLeader(cluster: Cluster): Promise<string> {
@@ -126,8 +126,8 @@ async function findLeader(cluster: Cluster): Promise<string> {
 }
 
 function difference(
-  from: readonly Counted[],
-  to: readonly Counted[],
+  from: readonly RowCounts[],
+  to: readonly RowCounts[],
   puts: number,
   leader: string,
 ): Rows[] {

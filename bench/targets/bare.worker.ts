@@ -9,7 +9,7 @@ interface Env {
   readonly MEMBERS: DurableObjectNamespace
 }
 
-interface Ask {
+interface RequestBody {
   readonly key: string
   readonly value?: string
 }
@@ -30,7 +30,7 @@ export class QuorateMember extends DurableObject<Env> {
   }
 
   override async fetch(request: Request): Promise<Response> {
-    const { key, value } = JSON.parse(await request.text()) as Ask
+    const { key, value } = JSON.parse(await request.text()) as RequestBody
     if (value !== undefined) {
       this.#sql.exec('INSERT OR REPLACE INTO kv VALUES (?, ?)', key, value)
       this.#revision++

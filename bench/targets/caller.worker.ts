@@ -16,16 +16,16 @@ const bindings = env as unknown as Bindings
 const clients = new Map<string, Client>()
 
 /** A client factory for each transport. */
-const ways: Readonly<Record<string, (url: string) => Client>> = {
+const clientFactories: Readonly<Record<string, (url: string) => Client>> = {
   url: (url) => connect({ url }),
   binding: () => connect(bindings.QUORATE),
   embedded: () => connect(createQuorate(bindings).binding),
 }
 
-function clientOf(way: string, url: string): Client {
-  const client = clients.get(way) ?? ways[way]?.(url)
-  if (client === undefined) throw new Error(`unknown transport ${way}`)
-  clients.set(way, client)
+function getClient(transport: string, url: string): Client {
+  const client = clients.get(transport) ?? clientFactories[transport]?.(url)
+  if (client === undefined) throw new Error(`unknown transport ${transport}`)
+  clients.set(transport, client)
   return client
 }
 
@@ -57,15 +57,17 @@ async function clientCall(client: Client, operation: string): Promise<Call> {
 export default {
   async fetch(request) {
     const query = new URL(request.url).searchParams
-    const of = (name: string) => query.get(name) ?? ''
-    const [way, url, operation] = [of('way'), of('url'), of('operation')]
+    const param = (name: string) => query.get(name) ?? ''
+    const [transport, url, operation] = [param('way'), param('url'), param('operation')]
     const call =
-      way === 'json' ? jsonCall(url, operation) : await clientCall(clientOf(way, url), operation)
-    let left = Number(of('count'))
-    const one = async (): Promise<void> => {
-      while (left > 0) await call(`key/${left-- % 1000}`)
+      transport === 'json'
+        ? jsonCall(url, operation)
+        : await clientCall(getClient(transport, url), operation)
+    let remaining = Number(param('count'))
+    const loop = async (): Promise<void> => {
+      while (remaining > 0) await call(`key/${remaining-- % 1000}`)
     }
-    await Promise.all(Array.from({ length: Number(of('outstanding')) }, one))
+    await Promise.all(Array.from({ length: Number(param('outstanding')) }, loop))
     return new Response('done')
   },
 } satisfies ExportedHandler

@@ -35,7 +35,7 @@ export interface ClusterOptions {
   readonly args?: readonly string[]
 }
 
-const HERE = fileURLToPath(new URL('../..', import.meta.url))
+const REPO_ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const START_MS = 60_000
 const LINES = 50
 
@@ -43,9 +43,9 @@ export async function startCluster({
   name,
   members,
   entry,
-  root = HERE,
+  root = REPO_ROOT,
   separate = false,
-  args: more = [],
+  args: extraArgs = [],
 }: ClusterOptions): Promise<Cluster> {
   const dir = temporaryDir(name)
   const args = [
@@ -55,7 +55,7 @@ export async function startCluster({
     `${dir.path}/data`,
     '--members',
     String(members),
-    ...more,
+    ...extraArgs,
   ]
   if (separate) args.push('--separate', '--no-front')
   if (entry !== undefined) args.push('--entry', entry)
@@ -76,10 +76,10 @@ export async function startCluster({
     },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
-  const gone = new Promise<void>((resolve) => child.once('close', () => resolve()))
+  const exited = new Promise<void>((resolve) => child.once('close', () => resolve()))
   const stop = onExit(async () => {
     child.kill('SIGTERM')
-    await gone
+    await exited
     await dir.remove()
   })
   let text = ''
@@ -88,7 +88,7 @@ export async function startCluster({
       text = (text + chunk).split('\n').slice(-LINES).join('\n')
     })
   }
-  const port = await addressed(child, () => text)
+  const port = await waitForPort(child, () => text)
   const runtimes = () => descendants(child.pid ?? -1, 'workerd')
   return {
     name,
@@ -105,7 +105,7 @@ export async function startCluster({
   }
 }
 
-async function addressed(child: ReturnType<typeof spawn>, output: () => string): Promise<number> {
+async function waitForPort(child: ReturnType<typeof spawn>, output: () => string): Promise<number> {
   const deadline = Date.now() + START_MS
   while (Date.now() < deadline && child.exitCode === null) {
     const port = /on http:\/\/127\.0\.0\.1:(\d+)/.exec(output())?.[1]

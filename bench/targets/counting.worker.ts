@@ -4,7 +4,7 @@
  */
 import { QuorateMember as Member, type MemberEnv } from '../../src/durable/index.ts'
 import app from '../../src/worker/index.ts'
-import type { Counted } from './counted.ts'
+import type { RowCounts } from './counted.ts'
 
 interface Env extends MemberEnv {
   readonly QUORATE_MEMBERS: string
@@ -26,11 +26,11 @@ export class QuorateMember extends Member {
   }
 }
 
-async function counted(env: Env): Promise<Counted[]> {
+async function collectRowCounts(env: Env): Promise<RowCounts[]> {
   return Promise.all(
     env.QUORATE_MEMBERS.split(',').map(async (member) => {
       const object = env.MEMBERS.get(env.MEMBERS.idFromName(`default/${member}`))
-      const rows = (await (await object.fetch(ORIGIN)).json()) as Omit<Counted, 'member'>
+      const rows = (await (await object.fetch(ORIGIN)).json()) as Omit<RowCounts, 'member'>
       return { member, ...rows }
     }),
   )
@@ -39,7 +39,7 @@ async function counted(env: Env): Promise<Counted[]> {
 export default {
   ...app,
   async fetch(request: Request, env: Env, ctx: ExecutionContext): Promise<Response> {
-    if (new URL(request.url).pathname === PATH) return Response.json(await counted(env))
+    if (new URL(request.url).pathname === PATH) return Response.json(await collectRowCounts(env))
     return (
       (app as ExportedHandler<Env>).fetch?.(request as never, env, ctx) ??
       new Response(null, { status: 500 })

@@ -36,21 +36,21 @@ const HEADERS = new Headers({
   'content-type': 'application/json',
   'grpc-metadata-content-type': 'application/grpc',
 })
-const LONGEST_WAIT_MS = 1000
+const MAX_WAIT_MS = 1000
 
-let waiting: (() => void)[] = []
+let waiters: (() => void)[] = []
 
 function wakeAll(): void {
-  const all = waiting
-  waiting = []
-  for (const wake of all) wake()
+  const woken = waiters
+  waiters = []
+  for (const wake of woken) wake()
 }
 
 export default {
   async fetch(request, _env, ctx) {
     await request.arrayBuffer()
     const { promise, resolve } = Promise.withResolvers<void>()
-    if (waiting.push(resolve) === 1)
+    if (waiters.push(resolve) === 1)
       ctx.waitUntil(
         new Promise<void>((done) =>
           setTimeout(() => {
@@ -59,7 +59,7 @@ export default {
           }, 1),
         ),
       )
-    const timer = setTimeout(resolve, LONGEST_WAIT_MS)
+    const timer = setTimeout(resolve, MAX_WAIT_MS)
     await promise
     clearTimeout(timer)
     return new Response(RESPONSE, { headers: HEADERS })

@@ -34,7 +34,7 @@ export function findEtcd(): { readonly binary: string; readonly version: string 
 }
 
 /** Returns the path of etcdctl or etcdutl, which must be in the same directory as etcd. */
-export function toolOf(binary: string, name: 'etcdctl' | 'etcdutl'): string {
+export function etcdToolPath(binary: string, name: 'etcdctl' | 'etcdutl'): string {
   return join(dirname(binary), name)
 }
 
@@ -42,7 +42,7 @@ export interface Etcd extends Target {
   /** Each member's client port. */
   readonly clients: readonly number[]
   /** The proxies between the members, or null if they connect directly. */
-  readonly far: LatencyProxies | null
+  readonly proxies: LatencyProxies | null
 }
 
 export interface EtcdOptions {
@@ -50,25 +50,25 @@ export interface EtcdOptions {
   readonly snapshot?: string
   readonly members?: number
   /** Connects the members through proxies that can add latency. */
-  readonly far?: boolean
+  readonly withLatency?: boolean
 }
 
 export async function startEtcd(
   binary: string,
-  { snapshot, members = MEMBERS, far: apart = false }: EtcdOptions = {},
+  { snapshot, members = MEMBERS, withLatency = false }: EtcdOptions = {},
 ): Promise<Etcd> {
   const dir = temporaryDir('etcd')
   const ports = await freePorts(members * 2)
   const clients = ports.slice(0, members)
   const peers = ports.slice(members)
-  const far = apart ? await startLatencyProxies(peers) : null
+  const proxies = withLatency ? await startLatencyProxies(peers) : null
   const url = (port: number | undefined) => `http://127.0.0.1:${port}`
-  const advertised = (far?.ports ?? peers).map(url)
+  const advertised = (proxies?.ports ?? peers).map(url)
   const cluster = advertised.map((peer, i) => `e${i}=${peer}`).join(',')
   if (snapshot !== undefined) {
     await Promise.all(
       advertised.map((peer, i) =>
-        run(toolOf(binary, 'etcdutl'), [
+        run(etcdToolPath(binary, 'etcdutl'), [
           ...['snapshot', 'restore', snapshot, '--name', `e${i}`, '--initial-cluster', cluster],
           ...['--data-dir', join(dir.path, `e${i}`), '--initial-advertise-peer-urls', peer],
         ]),
@@ -76,7 +76,7 @@ export async function startEtcd(
     )
   }
   const children = advertised.map((peer, i) =>
-    guarded([
+    spawnGuarded([
       ...[binary, '--name', `e${i}`, '--data-dir', join(dir.path, `e${i}`)],
       ...['--log-level', 'error', '--initial-cluster', cluster],
       ...['--listen-client-urls', url(clients[i]), '--advertise-client-urls', url(clients[i])],
@@ -90,26 +90,26 @@ export async function startEtcd(
   }
   const stop = onExit(async () => {
     for (const { child } of children) child.stdin?.end()
-    await Promise.all(children.map(({ gone }) => gone))
-    await far?.stop()
+    await Promise.all(children.map(({ exited }) => exited))
+    await proxies?.stop()
     await dir.remove()
   })
-  await ready(clients, () => output)
+  await waitUntilReady(clients, () => output)
   return {
     name: 'etcd',
     // Use only the leader. A follower would forward every call, so this is etcd's best case.
-    ports: [await leaderOf(clients)],
+    ports: [await findLeaderPort(clients)],
     clients,
-    far,
+    proxies,
     pids: () => children.flatMap(({ child }) => descendants(child.pid ?? -1, 'etcd')),
     stop,
   }
 }
 
 /** Runs a command that is killed when this process exits, even by SIGKILL. */
-function guarded(command: readonly string[]): {
+function spawnGuarded(command: readonly string[]): {
   readonly child: ChildProcess
-  readonly gone: Promise<void>
+  readonly exited: Promise<void>
 } {
   const guard = fileURLToPath(
     new URL('../../packages/server/src/runtime/guard.sh', import.meta.url),
@@ -119,10 +119,10 @@ function guarded(command: readonly string[]): {
     detached: true,
   })
   child.stdin?.on('error', () => {})
-  return { child, gone: new Promise((resolve) => child.once('close', () => resolve())) }
+  return { child, exited: new Promise((resolve) => child.once('close', () => resolve())) }
 }
 
-async function ready(ports: readonly number[], output: () => string): Promise<void> {
+async function waitUntilReady(ports: readonly number[], output: () => string): Promise<void> {
   const deadline = Date.now() + START_MS
   for (const port of ports) {
     for (;;) {
@@ -140,7 +140,7 @@ async function ready(ports: readonly number[], output: () => string): Promise<vo
   }
 }
 
-async function leaderOf(ports: readonly number[]): Promise<number> {
+async function findLeaderPort(ports: readonly number[]): Promise<number> {
   for (const port of ports) {
     const status = await call<{ header: { member_id: string }; leader: string }>(
       port,

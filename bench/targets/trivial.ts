@@ -40,10 +40,10 @@ export async function startTrivial(): Promise<Target> {
       stdio: ['pipe', 'pipe', 'inherit'],
     },
   )
-  const gone = new Promise<void>((resolve) => child.once('close', () => resolve()))
+  const exited = new Promise<void>((resolve) => child.once('close', () => resolve()))
   const stop = onExit(async () => {
     child.stdin.end()
-    await gone
+    await exited
   })
   const port = await new Promise<number>((resolve, reject) => {
     createInterface({ input: child.stdout }).once('line', (line) => resolve(Number(line)))

@@ -117,9 +117,9 @@ describe('physical compaction', () => {
     replica.crash()
     let queries = 0
     const { query } = replica.sql
-    replica.sql.query = (...asked) => {
+    replica.sql.query = (...args) => {
       if (++queries > 10_000) throw new Error('compaction did not terminate')
-      return query.apply(replica.sql, asked)
+      return query.apply(replica.sql, args)
     }
     while (!slice(4));
     expect(versions(replica)).toBe(3 * keys.length)
@@ -206,14 +206,14 @@ describe('physical compaction', () => {
       Array.from({ length: 5000 }, (_, i) => put('hot', `${i}`)),
     )
     replica.apply(compaction(replica.store.revision))
-    let most = 0
+    let peak = 0
     for (let done = false; !done; ) {
       const before = replica.sql.rowsRead
       done = replica.sql.transaction(() => replica.store.compactSlice(200, NOW))
-      most = Math.max(most, replica.sql.rowsRead - before)
+      peak = Math.max(peak, replica.sql.rowsRead - before)
     }
     expect(versions(replica)).toBe(1)
-    expect(most).toBeLessThan(1000)
+    expect(peak).toBeLessThan(1000)
   })
 })
 
@@ -270,12 +270,12 @@ it('does not keep removed large values in memory', () => {
   }
   replica.apply(compaction(replica.store.revision))
   const before = liveBufferMiB()
-  let most = 0
+  let peak = 0
   const run = replica.sql.run.bind(replica.sql)
   replica.sql.run = (text, ...bindings) => {
-    most = Math.max(most, liveBufferMiB())
+    peak = Math.max(peak, liveBufferMiB())
     run(text, ...bindings)
   }
   replica.compactAll()
-  expect(most - before).toBeLessThan(16)
+  expect(peak - before).toBeLessThan(16)
 })

@@ -134,21 +134,23 @@ describe('statements run and rows read', () => {
   it('counting all keys reads no rows, even after a restart or a snapshot import', () => {
     const replica = new Replica()
     const all = range('\0', '\0', { countOnly: true })
-    const known = (of: Replica, count: number) => {
-      of.sql.transaction(() => of.store.flush())
-      expect(rowsRead(of, () => expect(finish(of.store.read(all)).count).toBe(count))).toBe(0)
+    const expectStoredCount = (target: Replica, count: number) => {
+      target.sql.transaction(() => target.store.flush())
+      expect(rowsRead(target, () => expect(finish(target.store.read(all)).count).toBe(count))).toBe(
+        0,
+      )
     }
     replica.applyAll(entriesOf(puts(3000, 3000)), 100)
-    known(replica, 3000)
+    expectStoredCount(replica, 3000)
     replica.crash()
-    known(replica, 3000)
+    expectStoredCount(replica, 3000)
     replica.applyAll(entriesOf([del('k/1'), del('k/2', 'k/3'), txn([], [put('new', '1')])]), 1)
-    const left = finish(replica.store.read(range('k/', 'l', { countOnly: true }))).count + 1
-    known(replica, left)
+    const remaining = finish(replica.store.read(range('k/', 'l', { countOnly: true }))).count + 1
+    expectStoredCount(replica, remaining)
     replica.apply(compaction(replica.store.revision))
     replica.compactAll()
     replica.crash()
-    known(replica, left)
+    expectStoredCount(replica, remaining)
     const other = new Replica()
     other.sql.transaction(() => {
       const sent = replica.store.beginExport(null, NOW + 1)
@@ -160,7 +162,7 @@ describe('statements run and rows read', () => {
         at = next
       }
     })
-    known(other, left)
+    expectStoredCount(other, remaining)
   })
 
   it('a range at the latest revision does not read old versions', () => {
@@ -168,13 +170,13 @@ describe('statements run and rows read', () => {
     once.applyAll(entriesOf(puts(50, 50)), 50)
     const often = new Replica()
     often.applyAll(entriesOf(puts(10_000, 50)), 500)
-    for (const ask of [
+    for (const request of [
       range('k/', 'l'),
       range('k/', 'l', { keysOnly: true }),
       range('k/', 'l', { limit: 10 }),
     ]) {
-      const few = rowsRead(once, () => finish(once.store.read(ask)))
-      const many = rowsRead(often, () => finish(often.store.read(ask)))
+      const few = rowsRead(once, () => finish(once.store.read(request)))
+      const many = rowsRead(often, () => finish(often.store.read(request)))
       expect([few < 110, many < 12 * 50 + 64]).toEqual([true, true])
     }
     const key = range('k/7')
@@ -189,8 +191,9 @@ describe('statements run and rows read', () => {
     }
     const count = (replica: Replica) => replica.store.read(range('k/', 'l', { countOnly: true }))
     const all = (jobs: ReturnType<typeof count>[]) => () => {
-      let left = jobs
-      while (left.length > 0) left = left.filter((job) => job.step(100, 1000)?.count !== 5000)
+      let remaining = jobs
+      while (remaining.length > 0)
+        remaining = remaining.filter((job) => job.step(100, 1000)?.count !== 5000)
     }
     const [first, second] = [filled(), filled()]
     const one = statements(first, all([count(first)]))
@@ -215,8 +218,10 @@ describe('statements run and rows read', () => {
     replica.applyAll(entriesOf(puts(2000, 1000)), 500)
     const old = range('k/', 'l', { revision: 1001 })
     expect(finish(replica.store.read(old)).kvs.length).toBe(1000)
-    const some = range('k/', 'l', { revision: 1002 })
-    expect(rowsRead(replica, () => finish(replica.store.read(some)))).toBeLessThan(1000 + 100)
+    const nextRevision = range('k/', 'l', { revision: 1002 })
+    expect(rowsRead(replica, () => finish(replica.store.read(nextRevision)))).toBeLessThan(
+      1000 + 100,
+    )
   })
 
   it('a transaction looks up all the keys it puts in one query', () => {
@@ -317,7 +322,7 @@ describe('statements run and rows read', () => {
         throw new Error('power')
       }),
     ).toThrow('power')
-    const again = openStore(replica.sql)
-    expect([again.revision, again.appliedIndex]).toEqual([revision, appliedIndex])
+    const reopened = openStore(replica.sql)
+    expect([reopened.revision, reopened.appliedIndex]).toEqual([revision, appliedIndex])
   })
 })

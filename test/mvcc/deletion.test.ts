@@ -45,12 +45,12 @@ it('a bulk delete leaves the same tables as deleting the keys one by one', () =>
           if (lease !== null) replica.apply(put(second, 'held', { lease }))
           replica.apply(del(first))
         }
-        const singly = keys
+        const singleDeletes = keys
           .slice(1)
           .sort()
           .map((key) => del(key))
         expect(atOnce.apply(del('\0', '\0')).ops).toEqual([{ sub: 0, changed: keys.length - 1 }])
-        oneByOne.apply(txn([], singly))
+        oneByOne.apply(txn([], singleDeletes))
         expect(tables(atOnce)).toEqual(tables(oneByOne))
       },
     ),

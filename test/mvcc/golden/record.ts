@@ -32,8 +32,10 @@ async function start(dir: string): Promise<ChildProcess> {
     '--listen-peer-urls',
     peer,
   ]
-  const more = ['--initial-advertise-peer-urls', peer, '--initial-cluster', `default=${peer}`]
-  const child = spawn(binary as string, ['--data-dir', dir, ...urls, ...more], { stdio: 'ignore' })
+  const peerArgs = ['--initial-advertise-peer-urls', peer, '--initial-cluster', `default=${peer}`]
+  const child = spawn(binary as string, ['--data-dir', dir, ...urls, ...peerArgs], {
+    stdio: 'ignore',
+  })
   for (let n = 0; n < 100; n++) {
     try {
       if ((await fetch(`${CLIENT}/health`)).ok) return child
@@ -146,19 +148,19 @@ const fixed: WriteRequest[][] = [
   ],
 ]
 
-const drawn = fc
+const generated = fc
   .sample(fc.array(anyWrite, { minLength: 60, maxLength: 60 }), { seed: 20261121, numRuns: 6 })
   .map((list) => list.filter((r) => !deletesThenPuts(r)))
 
 const histories = []
-for (const [n, list] of [...fixed, ...drawn].entries()) {
+for (const [n, list] of [...fixed, ...generated].entries()) {
   const dir = mkdtempSync(join(tmpdir(), 'etcd-'))
   let child = await start(dir)
   const steps: unknown[] = []
   const requests =
     n < fixed.length ? list : [...LEASES.slice(0, 2).map((id) => grant(id, 9000)), ...list]
-  for (const drawnRequest of requests) {
-    let request = drawnRequest
+  for (const original of requests) {
+    let request = original
     if (request.kind === 'leaseGrant') request = { ...request, ttl: 9000 }
     if (request.kind === 'compaction' && n >= fixed.length)
       request = compaction(Math.max(1, Math.floor((request.revision / 100) * steps.length * 0.4)))
