@@ -11,7 +11,7 @@ import type { Options } from '../options.ts'
 import { type BenchmarkResult, count, number, type Table, type Verdict } from '../report.ts'
 import { puts } from '../requests.ts'
 import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
-import type { RowCounts } from '../targets/counted.ts'
+import type { RowCounts } from '../targets/row-counts.ts'
 
 const CONNECTIONS = [1, 64]
 /** Each key is written this many times, so that compaction has old versions to remove. */

@@ -4,7 +4,7 @@
  */
 import { QuorateMember as Member, type MemberEnv } from '../../src/durable/index.ts'
 import app from '../../src/worker/index.ts'
-import type { RowCounts } from './counted.ts'
+import type { RowCounts } from './row-counts.ts'
 
 interface Env extends MemberEnv {
   readonly QUORATE_MEMBERS: string
