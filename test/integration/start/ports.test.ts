@@ -24,20 +24,23 @@ describe.concurrent('ports', () => {
   test.for([
     ['the cluster', 0],
     ['member m2', 3],
-  ] as const)('a taken port of %s is named', async ([whose, offset], { dir, onTestFinished }) => {
-    const [base] = await freePorts(MAX_MEMBERS + 2)
-    const server = createServer().listen(base + offset, '127.0.0.1')
-    onTestFinished(() => void server.close())
-    await once(server, 'listening')
-    const started = startStub(dir, '--port', `${base}`)
-    expect(await started.exited).not.toBe(0)
-    expect(started.output()).toContain(
-      `port ${base + offset} on 127.0.0.1 is in use (needed for ${whose})`,
-    )
-  })
+  ] as const)(
+    'the error names the port of %s if it is in use',
+    async ([whose, offset], { dir, onTestFinished }) => {
+      const [base] = await freePorts(MAX_MEMBERS + 2)
+      const server = createServer().listen(base + offset, '127.0.0.1')
+      onTestFinished(() => void server.close())
+      await once(server, 'listening')
+      const started = startStub(dir, '--port', `${base}`)
+      expect(await started.exited).not.toBe(0)
+      expect(started.output()).toContain(
+        `port ${base + offset} on 127.0.0.1 is in use (needed for ${whose})`,
+      )
+    },
+  )
 
   test.for([1, 3, 5])(
-    '%d members have a port each, and there are spare ones',
+    'each of %d members has its own port, and spare ports are open',
     async (members, { dir }) => {
       const started = startStub(dir, '--members', `${members}`)
       const common = Number(new URL(await waitForUrl(started)).port)
@@ -59,7 +62,7 @@ describe.concurrent('ports', () => {
     }
   })
 
-  test('a caller can not forge request.cf', async ({ dir }) => {
+  test('a client cannot forge request.cf', async ({ dir }) => {
     const url = await waitForUrl(startStub(dir))
     const forged = {
       'MF-CF-Blob': '{"country":"XX"}',
@@ -70,7 +73,7 @@ describe.concurrent('ports', () => {
       const { cf } = (await (await fetch(`${base}/health`, { headers: forged })).json()) as {
         cf: object | null
       }
-      // What workerd itself knows of a connection: the kernel has told it.
+      // workerd itself adds these fields, which it gets from the kernel.
       const own = /^client(Ip|Pid|Uid)$/
       expect(Object.keys(cf ?? {}).filter((name) => !own.test(name))).toEqual([])
     }

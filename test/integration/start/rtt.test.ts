@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import { start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
 
-test('a cluster that is far away is felt so: the nearest member answers its own, a write goes round', async () => {
+test('with emulated latency, the nearest member serves a serializable read, and a write goes to the leader', async () => {
   const dir = temporaryDir(onTestFinished)
   const rtt = join(dir, 'rtt.json')
   const distances = { wnam: { weur: 100, apac: 160 }, weur: { apac: 200 } }
@@ -41,7 +41,7 @@ test('a cluster that is far away is felt so: the nearest member answers its own,
     socket.onopen = resolve
   })
   socket.send(JSON.stringify({ create_request: { key, start_revision: '1' } }))
-  // A member that is behind tells of the two writes in two messages.
+  // A lagging member sends the two writes in separate messages.
   await waitFor(() => told.join('').includes('"mod_revision":"3"'), 60_000)
   expect(told.join('')).toContain('"mod_revision":"3"')
   socket.close()

@@ -1,4 +1,4 @@
-/** `npx wrangler dev`, which reads wrangler.toml as a deployment does, and .dev.vars beside it. */
+/** `npx wrangler dev`, which reads wrangler.toml like a real deployment, and also .dev.vars. */
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -38,7 +38,7 @@ afterAll(async () => {
   await waitFor(() => child.exitCode !== null || child.signalCode !== null, 30_000)
 })
 
-test('wrangler dev makes a cluster without a word of an error, whether there is a network or not', async () => {
+test('wrangler dev creates a cluster without printing an error, with or without a network', async () => {
   const metrics = await (await fetch(`${url}/metrics`)).text()
   expect(metrics).toContain('quorate_member_region')
   // A new member would look up its location in the background. No event follows a lookup that
@@ -57,8 +57,8 @@ test('the deployed Worker redirects a browser from / to the dashboard', async ()
 
 const HOST = `Host: page.example:${port}`
 /**
- * What a page of such a name can have its browser send: any header but those that are the browser's
- * own (Host, Origin, Sec-Fetch-…, Accept-Encoding).
+ * The headers that a browser sends for a page on that host. The page can add any header except
+ * those that the browser controls (Host, Origin, Sec-Fetch-…, Accept-Encoding).
  */
 const BROWSER = [HOST, 'User-Agent: Mozilla/5.0', 'Accept-Encoding: gzip, deflate']
 
@@ -92,16 +92,15 @@ describe('DNS rebinding', () => {
     ],
     ['/metrics', ['Accept-Language:']],
     ['/clusters', ['Accept-Language:']],
-  ])('GET %s with %j is refused', async (path, headers) => {
+  ])('rejects GET %s with %j', async (path, headers) => {
     const response = await sent(`GET ${path}`, [...BROWSER, MINE(path), ...headers])
     expect(response).toMatch(/^HTTP\/1\.1 403 /)
     expect(response).not.toContain('secret')
   })
 
-  // Some browsers let a page say that it is another program: what it takes is still what browsers
-  // take.
+  // Some browsers let a page set User-Agent, but Accept-Encoding still gives the browser away.
   test.each([
-    ['no agent', ['Accept-Encoding: gzip, deflate', 'User-Agent:']],
+    ['no user agent', ['Accept-Encoding: gzip, deflate', 'User-Agent:']],
     ['curl', ['Accept-Encoding: gzip, deflate', 'User-Agent: curl/8.5.0', 'Accept-Language:']],
     [
       'python',
@@ -116,9 +115,9 @@ describe('DNS rebinding', () => {
         'Accept-Language: *',
       ],
     ],
-    ['a part', ['Accept-Encoding: identity', 'User-Agent: curl/8.5.0', 'Range: bytes=0-']],
+    ['a range request', ['Accept-Encoding: identity', 'User-Agent: curl/8.5.0', 'Range: bytes=0-']],
   ])(
-    'who says that he is %s is sent to where the page is another’s, and its browser lets it nowhere there',
+    'a page that poses as %s is redirected to another origin, where it is rejected',
     async (_, headers) => {
       const response = await sent('GET /snapshot', [HOST, ...headers, MINE('/snapshot')])
       expect(response).toMatch(/^HTTP\/1\.1 307 /)
@@ -150,7 +149,7 @@ describe('DNS rebinding', () => {
     ],
     ['Go', ['User-Agent: Go-http-client/1.1', 'Accept-Encoding: gzip']],
     ['Python’s urllib', ['User-Agent: Python-urllib/3.12', 'Accept-Encoding: identity']],
-  ])('%s is let in at once', async (_, headers) => {
+  ])('serves %s without a redirect', async (_, headers) => {
     for (const path of ['/snapshot', '/metrics', '/clusters', '/version']) {
       expect(await sent(`GET ${path}`, [`Host: localhost:${port}`, ...headers])).toMatch(
         /^HTTP\/1\.1 200 /,
@@ -164,7 +163,7 @@ describe('DNS rebinding', () => {
       'Python’s requests',
       { 'user-agent': 'python-requests/2.32.3', accept: '*/*', 'accept-encoding': 'gzip, deflate' },
     ],
-  ])('%s follows, as it does anywhere, and is let in', async (_, headers) => {
+  ])('%s follows the redirect by default and is served', async (_, headers) => {
     for (const [path, host] of [
       ['/snapshot', 'localhost'],
       ['/metrics', '127.0.0.1'],

@@ -1,8 +1,8 @@
 /**
- * The Worker as it is, but for one member that dies now and then in the middle of whatever it is
- * doing: at a call of a port, chosen at random, before or after the port has done it. Within a
- * transaction it throws every other time instead, as a mistake of ours would. It says so, for the
- * test to count.
+ * The real Worker, except that one member occasionally aborts in the middle of its work: just
+ * before or after a randomly chosen call to its `Ports`. Inside a transaction, half of the faults
+ * are thrown errors instead, as a bug would cause. Each fault is logged, so that the test can count
+ * them.
  */
 
 import { QuorateMember as Member } from '../../../src/durable/index.ts'
@@ -13,7 +13,7 @@ import { Prng } from '../../harness/prng.ts'
 let calm = false
 let prng: Prng | undefined
 
-/** `/seed?N` starts the faults, and `/calm` ends them. All other paths are the Worker's. */
+/** `/seed?N` starts the faults, and `/calm` stops them. All other paths go to the Worker. */
 export default {
   fetch(request, env, ctx) {
     const { pathname, search } = new URL(request.url)
@@ -25,7 +25,9 @@ export default {
 } satisfies ExportedHandler<Env>
 
 const VICTIM = 'default/m1'
-/** A life is left alone for so long, then dies within so many calls of its ports. */
+/**
+ * Each incarnation runs undisturbed for `QUIET_MS`, then fails within `CALLS` calls to its ports.
+ */
 const QUIET_MS = 150
 const CALLS = 400
 
@@ -41,8 +43,8 @@ export class QuorateMember extends Member {
       if (calm || Date.now() - born < QUIET_MS || --left !== 0) return
       const throws = writing && random.chance(0.5)
       console.log(JSON.stringify({ event: throws ? 'throwing' : 'aborting', where }))
-      if (throws) throw new Error('the test says so')
-      this.ctx.abort('the test says so')
+      if (throws) throw new Error('injected fault')
+      this.ctx.abort('injected fault')
     }
     const around =
       <A extends unknown[], R>(where: string, call: (...args: A) => R) =>

@@ -1,4 +1,4 @@
-/** The Worker as it is, and `POST /scheduled`, which is what Cloudflare's clock does. */
+/** The real Worker, plus `POST /scheduled`, which simulates a Cron Trigger. */
 import worker, { type Env } from '../../../src/worker/index.ts'
 
 export { QuorateMember } from '../../../src/worker/index.ts'

@@ -3,11 +3,14 @@ import { rounds } from '../../harness/seed.ts'
 import { ask, inParallel, newAgent } from './clients.ts'
 import { startServer, WAIT_MS } from './server.ts'
 
-/** How often the object aborts or throws. The clients send requests until then. */
+/**
+ * The number of times that the object aborts or throws. The clients keep sending requests until
+ * then.
+ */
 const FAULTS = rounds(8, 600)
 const CLIENTS = 64
 
-test(`${CLIENTS} clients, some of which vanish, and an object that dies or throws: no 500, nothing lost, nothing done twice`, {
+test(`with ${CLIENTS} clients, disconnects, and an object that aborts or throws, no request gets a 500 and no write is lost or applied twice`, {
   timeout: rounds(120_000, 1_200_000),
 }, async () => {
   const { url } = await startServer(
@@ -42,7 +45,7 @@ test(`${CLIENTS} clients, some of which vanish, and an object that dies or throw
         else if (response.status === 200) keys.acknowledged.push(key)
         else keys.unknown.push(key)
       } catch {
-        count(vanish ? 'vanished' : 'cut')
+        count(vanish ? 'disconnected' : 'connection error')
         keys.unknown.push(key)
       }
     },
@@ -58,16 +61,20 @@ test(`${CLIENTS} clients, some of which vanish, and an object that dies or throw
     () => keys.acknowledged.length === 0 && keys.unknown.length === 0,
     async () => {
       const key = keys.acknowledged.pop()
-      if (key !== undefined && (await versions(key)) !== 1) wrong.push(`acknowledged ${key}`)
+      if (key !== undefined && (await versions(key)) !== 1)
+        wrong.push(`lost or applied twice: ${key}`)
       const unknown = keys.unknown.pop()
-      if (unknown !== undefined && (await versions(unknown)) > 1) wrong.push(`twice ${unknown}`)
+      if (unknown !== undefined && (await versions(unknown)) > 1)
+        wrong.push(`applied twice: ${unknown}`)
     },
   )
   console.log(`batcher: ${JSON.stringify(Object.fromEntries(statuses))}`)
   expect(wrong).toEqual([])
-  expect(statuses.get('vanished')).toBeGreaterThan(0)
+  expect(statuses.get('disconnected')).toBeGreaterThan(0)
   expect(
-    [...statuses.keys()].filter((status) => !['200', '503', 'poison', 'vanished'].includes(status)),
+    [...statuses.keys()].filter(
+      (status) => !['200', '503', 'poison', 'disconnected'].includes(status),
+    ),
   ).toEqual([])
   expect(statuses.get('503') ?? 0).toBeLessThan((statuses.get('200') ?? 0) / 100)
 })

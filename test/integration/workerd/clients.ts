@@ -1,4 +1,4 @@
-/** Clients that keep asking, and some that vanish in the middle. */
+/** HTTP clients for load tests. They can also disconnect in the middle of a request. */
 import { Agent, type IncomingMessage, request } from 'node:http'
 
 export interface Answered {
@@ -7,13 +7,13 @@ export interface Answered {
 }
 
 export interface Manner {
-  /** Cut the connection off after so many milliseconds. */
+  /** Resets the connection after this many milliseconds. */
   readonly vanishAfter?: number
   readonly timeout?: number
   readonly headers?: Record<string, string>
 }
 
-/** One POST on a kept connection; rejects where no answer came. */
+/** Sends a POST on a keep-alive connection. Rejects if no response arrives. */
 export function ask(
   agent: Agent,
   url: string,
@@ -42,10 +42,10 @@ export function ask(
       read,
     )
     sent.on('error', reject)
-    sent.on('close', () => reject(new Error('cut off')))
-    sent.on('timeout', () => sent.destroy(new Error(`no answer within ${timeout} ms`)))
+    sent.on('close', () => reject(new Error('connection closed')))
+    sent.on('timeout', () => sent.destroy(new Error(`no response within ${timeout} ms`)))
     if (vanishAfter !== undefined) {
-      // workerd acts on a reset, not on a polite goodbye.
+      // workerd reacts to a TCP reset, but not to a graceful close.
       sent.on('socket', (socket) => {
         vanish = setTimeout(() => socket.resetAndDestroy(), vanishAfter)
       })
@@ -58,7 +58,7 @@ export function newAgent(connections: number): Agent {
   return new Agent({ keepAlive: true, maxSockets: connections })
 }
 
-/** Runs `count` of `work` at a time until `enough()`. */
+/** Runs `work` in `count` concurrent loops until `isDone` returns true. */
 export async function inParallel(
   count: number,
   enough: () => boolean,

@@ -60,7 +60,7 @@ async function watching(opening: Promise<RawWatch>): Promise<RawWatch> {
 
 const heard = (watch: RawWatch): string[] => Object.values(eventsOf(watch.received())).flat()
 
-test('three clusters in parallel: each with its own keys, watches, leases and locks; deleted and made again under load; there after a crash; all asleep in the end', async () => {
+test('three clusters keep separate keys, watches, leases and locks, can be deleted and recreated under load, survive a crash, and then sleep', async () => {
   const dir = temporaryDir(onTestFinished)
   const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const at = (name: string): string => `${url}/clusters/${name}`
@@ -91,7 +91,7 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
     }
   }
 
-  // One lock of the same name and lease in each: nobody waits for another cluster's.
+  // Every cluster uses the same lock name and lease ID. The locks must not block each other.
   for (const name of NAMES) {
     await ask(`${at(name)}/v3/lease/grant`, 'POST', { ID: 7, TTL: 600 })
     const kept = (await ask(`${at(name)}/v3/lease/keepalive`, 'POST', { ID: 7 })).body as {
@@ -103,7 +103,7 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
     ).toBe(200)
   }
 
-  // b goes and comes again, while a and c are written to.
+  // Delete and recreate b while a and c receive writes.
   const others = Promise.all(['a', 'c'].map(write))
   expect((await ask(at('b'), 'DELETE')).body).toEqual({ name: 'b', state: 'deleted' })
   for (const watch of [watches[1], posted[1]] as RawWatch[]) {
@@ -112,7 +112,7 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
         () => watch.received().some((text) => text.includes('\\"b\\" was deleted')),
         WAIT_MS,
       ),
-      'told why',
+      'the watch reports the deletion',
     ).toBe(true)
   }
   expect((await ask(`${at('b')}/v3/kv/range`, 'POST', { key: b64('k') })).status).toBe(404)
@@ -129,7 +129,7 @@ test('three clusters in parallel: each with its own keys, watches, leases and lo
   await others
   for (const name of ['a', 'c']) expect(await count(at(name))).toBe(PUTS)
 
-  // Everything at once, memory and all, is gone.
+  // Kill workerd, so that all clusters lose their in-memory state at once.
   const victim = findPid(dir, 'workerd')
   kill(victim, 'SIGKILL')
   const pids = () => processesIn(dir).map(({ pid }) => pid)

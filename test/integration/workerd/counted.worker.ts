@@ -1,4 +1,7 @@
-/** The Worker as it is, and how many WebSockets of clients each member holds: `GET /sockets`. */
+/**
+ * The real Worker, plus `GET /sockets`, which returns the number of client WebSockets that the
+ * members hold.
+ */
 import { QuorateMember as Member } from '../../../src/durable/index.ts'
 import worker, { type Env } from '../../../src/worker/index.ts'
 

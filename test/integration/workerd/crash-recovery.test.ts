@@ -25,7 +25,7 @@ describe.concurrent('no acknowledged write is lost or applied twice', {
       kill(victim, 'SIGKILL')
       expect(
         await waitFor(() => ![victim, undefined].includes(workerdOf(dir)), WAIT_MS),
-        'started again',
+        'workerd restarts',
       ).toBe(true)
     }
     await workload.progress(WRITERS + 1, 'after the last kill')
@@ -60,7 +60,7 @@ describe.concurrent('no acknowledged write is lost or applied twice', {
   })
 })
 
-/** Every member shows the same, and it is what the writers were told. */
+/** Checks that all members have the same data, and that it matches the writers' responses. */
 async function checkAll(url: string, workload: Workload): Promise<void> {
   const common = Number(new URL(url).port)
   const members = Array.from({ length: MEMBERS }, (_, i) => `http://127.0.0.1:${common + 2 + i}`)

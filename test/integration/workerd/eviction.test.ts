@@ -10,7 +10,7 @@ import { type OnFinished, WAIT_MS } from './server.ts'
 const EVICTIONS = rounds(12, 100)
 const WATCHES = 3
 
-/** One member, and how to put it out of memory. Its sockets stay open. */
+/** Starts one member and returns a function that evicts it. Its WebSockets stay open. */
 async function start(
   onTestFinished: OnFinished,
 ): Promise<{ readonly url: string; readonly evict: () => Promise<void> }> {
@@ -31,7 +31,7 @@ async function start(
   return { url, evict }
 }
 
-test.concurrent(`a member that loses its memory ${EVICTIONS} times while events flow: no watch misses one or sees one twice`, {
+test.concurrent(`no watch misses or repeats an event when its member is evicted ${EVICTIONS} times`, {
   timeout: rounds(120_000, 1_200_000),
 }, async ({ onTestFinished }) => {
   const { url, evict } = await start(onTestFinished)
@@ -58,14 +58,14 @@ test.concurrent(`a member that loses its memory ${EVICTIONS} times while events 
   const revisions: string[][] = Array.from({ length: WATCHES }, () => [])
   const write = async (n: number): Promise<void> => {
     const revision = await put(`k${n}`)
-    if (revision === undefined) throw new Error('a put without an outcome')
-    // Watch i sees keys from ki on.
+    if (revision === undefined) throw new Error('the put was not acknowledged')
+    // Watch i covers the keys from k<i> onward.
     for (let i = 0; i <= n; i++) revisions[i]?.push(`${revision} k${n}`)
   }
   for (let evicted = 0; evicted < EVICTIONS; evicted++) {
     for (let n = 0; n < 10; n++) await Promise.all([write(n % WATCHES), write((n + 1) % WATCHES)])
     await evict()
-    // Woken by a request of a client, by a put, or by both at once.
+    // Wake the member with a watch request, a put, or both at once.
     const one = streams[evicted % streams.length]
     const progress = () => one?.received().filter((text) => text.includes('"-1"')).length ?? 0
     const before = progress()
@@ -78,7 +78,8 @@ test.concurrent(`a member that loses its memory ${EVICTIONS} times while events 
     WAIT_MS,
   )
   expect(end).toBe(true)
-  // Events come by other sockets than the answers to their puts. What stays out is named below.
+  // Events and put responses arrive on different sockets, so wait for the last event. The
+  // assertions below list any missing events.
   const hasLast = (stream: RawWatch): boolean => {
     const events = eventsOf(stream.received())
     return revisions.every((wanted, i) => events[i]?.includes(wanted.at(-1) ?? ''))
@@ -90,18 +91,18 @@ test.concurrent(`a member that loses its memory ${EVICTIONS} times while events 
     const events = eventsOf(stream.received())
     for (let i = 0; i < WATCHES; i++) {
       const seen = events[i] ?? []
-      expect(new Set(seen).size, 'nothing twice').toBe(seen.length)
+      expect(new Set(seen).size, 'no duplicate events').toBe(seen.length)
       expect(
         [...seen].sort((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10)),
-        'in order',
+        'events in order',
       ).toEqual(seen)
       const missed = revisions[i]?.filter((event) => !seen.includes(event))
-      expect(missed, 'nothing missed').toEqual([])
+      expect(missed, 'no missing events').toEqual([])
     }
   }
 })
 
-test.concurrent('a lease ends though its member has lost its memory, and then sets an alarm for something else', async ({
+test.concurrent('a lease expires even if its member is evicted and then sets an alarm for another purpose', async ({
   onTestFinished,
 }) => {
   const { url, evict } = await start(onTestFinished)

@@ -1,6 +1,6 @@
 /**
- * The Worker as it is, with members that can be put out of memory: `POST /quiet` stops the timers
- * of one life of `default/m1`, which alone keep it there.
+ * The real Worker, with members that can be evicted. `POST /quiet` stops the timers of the current
+ * incarnation of `default/m1`. Only those timers keep it in memory.
  */
 import { QuorateMember as Member } from '../../../src/durable/index.ts'
 import type { Clock, Ports, Timer } from '../../../src/ports.ts'

@@ -92,7 +92,8 @@ async function expectLogged(
 
 describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
   test('sleeps and is evicted with watches open; then any member responds', async (context) => {
-    // Only for the default cluster does the port keep sessions open. The other tests would wake it.
+    // The gRPC proxy keeps sessions open only for the default cluster. This test needs its own
+    // server, because the other tests would wake that cluster.
     const own = await startServer(context.onTestFinished, '--verbose')
     const { url } = own
     await call(url, 'kv/put', { key: b64('a'), value: b64('1') })

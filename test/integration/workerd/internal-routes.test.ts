@@ -1,6 +1,6 @@
 /**
- * No path, host name or header lets an outside client reach the routes that members keep for the
- * edge and for each other, or assume an identity.
+ * No path, host name or header lets an outside client assume an identity or reach the internal
+ * routes that members serve to the edge and to each other.
  */
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { Api } from '../../harness/api.ts'
@@ -42,7 +42,7 @@ beforeAll(async () => {
 const send = (bytes: string) => exchange(port, bytes)
 
 const PATHS: readonly Case[] = [
-  // The paths by which members' objects are called.
+  // The internal paths of the members' Durable Objects.
   [posted('/default/m1'), '404'],
   [posted('/default%2fm1'), '404'],
   [posted('/default%252fm1'), '404'],
@@ -110,7 +110,7 @@ const HOSTS: readonly Case[] = [
     [hosted(upgraded('/default/m1'), host), '403'],
     [hosted(posted('/v3/kv/put'), host), '403'],
     [posted(`//${host}/default/m1`), '307'],
-    // An absolute target: the host it names is not asked, the header is.
+    // With an absolute request target, the Host header counts and the target's host is ignored.
     [posted(`http://${host}/default/m1`), '404'],
     [upgraded(`http://${host}/default/m1`), '404'],
     [hosted(posted(`http://127.0.0.1:1/v3/kv/put`), host), '403'],
@@ -122,7 +122,7 @@ const HOSTS: readonly Case[] = [
     '0.0.0.0',
     '[::ffff:127.0.0.1]',
   ].map((host): Case => [hosted(posted('/v3/kv/put'), host), '403']),
-  // What is no host at all, or two.
+  // Invalid, duplicate and missing hosts.
   ...['localhost, evil.example', 'evil.example:80#@localhost', 'a b'].map(
     (host): Case => [hosted(posted('/v3/kv/put'), host), '400'],
   ),
