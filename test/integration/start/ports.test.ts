@@ -26,7 +26,7 @@ describe.concurrent('ports', () => {
     ['member m2', 3],
   ] as const)(
     'the error names the port of %s if it is in use',
-    async ([whose, offset], { dir, onTestFinished }) => {
+    async ([purpose, offset], { dir, onTestFinished }) => {
       const [base] = await freePorts(MAX_MEMBERS + 2)
       const server = createServer().listen(base + offset, '127.0.0.1')
       onTestFinished(() => void server.close())
@@ -34,7 +34,7 @@ describe.concurrent('ports', () => {
       const started = startStub(dir, '--port', `${base}`)
       expect(await started.exited).not.toBe(0)
       expect(started.output()).toContain(
-        `port ${base + offset} on 127.0.0.1 is in use (needed for ${whose})`,
+        `port ${base + offset} on 127.0.0.1 is in use (needed for ${purpose})`,
       )
     },
   )
@@ -43,9 +43,9 @@ describe.concurrent('ports', () => {
     'each of %d members has its own port, and spare ports are open',
     async (members, { dir }) => {
       const started = startStub(dir, '--members', `${members}`)
-      const common = Number(new URL(await waitForUrl(started)).port)
+      const mainPort = Number(new URL(await waitForUrl(started)).port)
       for (let i = 0; i < 9; i++) {
-        const response = await fetch(`http://127.0.0.1:${common + 2 + i}/health`)
+        const response = await fetch(`http://127.0.0.1:${mainPort + 2 + i}/health`)
         expect(await response.json()).toMatchObject({ path: `/members/m${i + 1}/health` })
       }
       expect(started.output().match(/^ {2}m\d /gm)).toHaveLength(members)
@@ -74,8 +74,8 @@ describe.concurrent('ports', () => {
         cf: object | null
       }
       // workerd itself adds these fields, which it gets from the kernel.
-      const own = /^client(Ip|Pid|Uid)$/
-      expect(Object.keys(cf ?? {}).filter((name) => !own.test(name))).toEqual([])
+      const builtIn = /^client(Ip|Pid|Uid)$/
+      expect(Object.keys(cf ?? {}).filter((name) => !builtIn.test(name))).toEqual([])
     }
   })
 })

@@ -17,11 +17,11 @@ test('with emulated latency, the nearest member serves a serializable read, and 
     path: string,
     body: unknown,
   ): Promise<{ ms: number; json: Record<string, unknown> }> => {
-    const begin = performance.now()
+    const startedAt = performance.now()
     const response = await fetch(`${url}${path}`, { method: 'POST', body: JSON.stringify(body) })
     const json = (await response.json()) as Record<string, unknown>
     expect(response.status).toBe(200)
-    return { ms: performance.now() - begin, json }
+    return { ms: performance.now() - startedAt, json }
   }
   const key = b64('far')
   await call('/v3/kv/put', { key, value: key })
@@ -35,14 +35,14 @@ test('with emulated latency, the nearest member serves a serializable read, and 
   expect(member(json)).toBe(member(status))
 
   const socket = new WebSocket(`${url.replace('http', 'ws')}/v3/watch`)
-  const told: string[] = []
-  socket.onmessage = ({ data }) => told.push(data as string)
+  const messages: string[] = []
+  socket.onmessage = ({ data }) => messages.push(data as string)
   await new Promise((resolve) => {
     socket.onopen = resolve
   })
   socket.send(JSON.stringify({ create_request: { key, start_revision: '1' } }))
   // A lagging member sends the two writes in separate messages.
-  await waitFor(() => told.join('').includes('"mod_revision":"3"'), 60_000)
-  expect(told.join('')).toContain('"mod_revision":"3"')
+  await waitFor(() => messages.join('').includes('"mod_revision":"3"'), 60_000)
+  expect(messages.join('')).toContain('"mod_revision":"3"')
   socket.close()
 })

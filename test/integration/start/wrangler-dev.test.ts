@@ -62,7 +62,7 @@ const HOST = `Host: page.example:${port}`
  */
 const BROWSER = [HOST, 'User-Agent: Mozilla/5.0', 'Accept-Encoding: gzip, deflate']
 
-function sent(line: string, headers: readonly string[]): Promise<string> {
+function sendRaw(line: string, headers: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     let text = ''
     const socket = connect(port, '127.0.0.1', () =>
@@ -74,7 +74,7 @@ function sent(line: string, headers: readonly string[]): Promise<string> {
   })
 }
 
-const MINE = (path: string): string => `MF-Original-URL: http://localhost:${port}${path}`
+const spoofedUrl = (path: string): string => `MF-Original-URL: http://localhost:${port}${path}`
 
 // A page whose host name resolves to this machine must not be able to read anything, even if it
 // makes `wrangler dev` see a loopback name.
@@ -93,7 +93,7 @@ describe('DNS rebinding', () => {
     ['/metrics', ['Accept-Language:']],
     ['/clusters', ['Accept-Language:']],
   ])('rejects GET %s with %j', async (path, headers) => {
-    const response = await sent(`GET ${path}`, [...BROWSER, MINE(path), ...headers])
+    const response = await sendRaw(`GET ${path}`, [...BROWSER, spoofedUrl(path), ...headers])
     expect(response).toMatch(/^HTTP\/1\.1 403 /)
     expect(response).not.toContain('secret')
   })
@@ -119,25 +119,27 @@ describe('DNS rebinding', () => {
   ])(
     'a page that poses as %s is redirected to another origin, where it is rejected',
     async (_, headers) => {
-      const response = await sent('GET /snapshot', [HOST, ...headers, MINE('/snapshot')])
+      const response = await sendRaw('GET /snapshot', [HOST, ...headers, spoofedUrl('/snapshot')])
       expect(response).toMatch(/^HTTP\/1\.1 307 /)
       expect(response).not.toContain('secret')
       const location =
         /^location: http:\/\/localhost:\d+(\/snapshot\?quorate-here=[0-9a-f]{32})\r$/im.exec(
           response,
         )?.[1] ?? ''
-      const there = [
+      const crossOrigin = [
         `Host: localhost:${port}`,
         ...headers,
         `Origin: http://page.example:${port}`,
-        MINE('/snapshot'),
+        spoofedUrl('/snapshot'),
       ]
-      const asks = [
+      const preflight = [
         'Access-Control-Request-Method: GET',
         'Access-Control-Request-Headers: mf-original-url',
       ]
-      expect(await sent(`OPTIONS ${location}`, [...there, ...asks])).toMatch(/^HTTP\/1\.1 403 /)
-      expect(await sent(`GET ${location}`, there)).toMatch(/^HTTP\/1\.1 403 /)
+      expect(await sendRaw(`OPTIONS ${location}`, [...crossOrigin, ...preflight])).toMatch(
+        /^HTTP\/1\.1 403 /,
+      )
+      expect(await sendRaw(`GET ${location}`, crossOrigin)).toMatch(/^HTTP\/1\.1 403 /)
     },
   )
 
@@ -151,7 +153,7 @@ describe('DNS rebinding', () => {
     ['Python’s urllib', ['User-Agent: Python-urllib/3.12', 'Accept-Encoding: identity']],
   ])('serves %s without a redirect', async (_, headers) => {
     for (const path of ['/snapshot', '/metrics', '/clusters', '/version']) {
-      expect(await sent(`GET ${path}`, [`Host: localhost:${port}`, ...headers])).toMatch(
+      expect(await sendRaw(`GET ${path}`, [`Host: localhost:${port}`, ...headers])).toMatch(
         /^HTTP\/1\.1 200 /,
       )
     }

@@ -10,7 +10,7 @@ import type { Ports } from '../../../src/ports.ts'
 import worker, { type Env } from '../../../src/worker/index.ts'
 import { Prng } from '../../harness/prng.ts'
 
-let calm = false
+let faultsStopped = false
 let prng: Prng | undefined
 
 /** `/seed?N` starts the faults, and `/calm` stops them. All other paths go to the Worker. */
@@ -18,7 +18,7 @@ export default {
   fetch(request, env, ctx) {
     const { pathname, search } = new URL(request.url)
     if (pathname === '/seed') prng = new Prng(BigInt(search.slice(1)), 'aborts')
-    else if (pathname === '/calm') calm = true
+    else if (pathname === '/calm') faultsStopped = true
     else return worker.fetch(request, env, ctx)
     return new Response()
   },
@@ -36,43 +36,43 @@ export class QuorateMember extends Member {
     const ports = super.ports(object)
     const random = prng
     if (object !== VICTIM || random === undefined) return ports
-    const born = Date.now()
-    let left = Math.ceil(random.float() * CALLS)
+    const startedAt = Date.now()
+    let callsLeft = Math.ceil(random.float() * CALLS)
     let writing = false
-    const die = (where: string): void => {
-      if (calm || Date.now() - born < QUIET_MS || --left !== 0) return
+    const maybeFail = (where: string): void => {
+      if (faultsStopped || Date.now() - startedAt < QUIET_MS || --callsLeft !== 0) return
       const throws = writing && random.chance(0.5)
       console.log(JSON.stringify({ event: throws ? 'throwing' : 'aborting', where }))
       if (throws) throw new Error('injected fault')
       this.ctx.abort('injected fault')
     }
-    const around =
+    const withFaults =
       <A extends unknown[], R>(where: string, call: (...args: A) => R) =>
       (...args: A): R => {
-        die(`before ${where}`)
+        maybeFail(`before ${where}`)
         const result = call(...args)
-        die(`after ${where}`)
+        maybeFail(`after ${where}`)
         return result
       }
     const { sql, transport, clock, alarm } = ports
     return {
       ...ports,
       sql: {
-        query: around('query', (text, ...bindings) => sql.query(text, ...bindings)),
-        run: around('run', (text, ...bindings) => sql.run(text, ...bindings)),
+        query: withFaults('query', (text, ...bindings) => sql.query(text, ...bindings)),
+        run: withFaults('run', (text, ...bindings) => sql.run(text, ...bindings)),
         transaction: (fn) => {
-          die('before transaction')
+          maybeFail('before transaction')
           const result = sql.transaction(() => {
             writing = true
             try {
               const inner = fn()
-              die('before commit')
+              maybeFail('before commit')
               return inner
             } finally {
               writing = false
             }
           })
-          die('after commit')
+          maybeFail('after commit')
           return result
         },
         get size() {
@@ -81,11 +81,11 @@ export class QuorateMember extends Member {
         rows: sql.rows,
       },
       transport: {
-        request: around('request', (...args) => transport.request(...args)),
-        stream: around('stream', (to, events) => {
+        request: withFaults('request', (...args) => transport.request(...args)),
+        stream: withFaults('stream', (to, events) => {
           const stream = transport.stream(to, events)
           return {
-            send: around('send', (body) => stream.send(body)),
+            send: withFaults('send', (body) => stream.send(body)),
             get buffered() {
               return stream.buffered
             },
@@ -95,12 +95,12 @@ export class QuorateMember extends Member {
       },
       clock: {
         now: () => clock.now(),
-        setTimer: around('setTimer', (ms, fn) => clock.setTimer(ms, fn)),
+        setTimer: withFaults('setTimer', (ms, fn) => clock.setTimer(ms, fn)),
         clearTimer: (timer) => clock.clearTimer(timer),
       },
       alarm: {
         get: () => alarm.get(),
-        set: around('alarm', (at) => alarm.set(at)),
+        set: withFaults('alarm', (at) => alarm.set(at)),
         clear: () => alarm.clear(),
       },
     }

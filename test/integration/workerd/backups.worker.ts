@@ -9,9 +9,13 @@ export default {
     if (url.pathname !== '/scheduled') return worker.fetch(request, env, ctx)
     const scheduledTime = Number(url.searchParams.get('time'))
     const clusters = url.searchParams.get('clusters')
-    const given = clusters === null ? env : { ...env, QUORATE_BACKUP_CLUSTERS: clusters }
+    const scheduledEnv = clusters === null ? env : { ...env, QUORATE_BACKUP_CLUSTERS: clusters }
     try {
-      await worker.scheduled({ scheduledTime, cron: '0 3 * * *', noRetry: () => {} }, given, ctx)
+      await worker.scheduled(
+        { scheduledTime, cron: '0 3 * * *', noRetry: () => {} },
+        scheduledEnv,
+        ctx,
+      )
       return new Response('done')
     } catch (e) {
       return new Response(String(e), { status: 500 })

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { rounds } from '../../harness/seed.ts'
-import { ask, inParallel, newAgent } from './clients.ts'
+import { inParallel, newAgent, postJson } from './clients.ts'
 import { startServer, WAIT_MS } from './server.ts'
 
 /**
@@ -29,47 +29,47 @@ test(`with ${CLIENTS} clients, disconnects, and an object that aborts or throws,
   await inParallel(
     CLIENTS,
     () => faults >= FAULTS,
-    async (worker, turn) => {
-      const key = `${worker}/${turn}`
-      const vanish = Math.random() < 0.05
-      const trouble =
-        worker !== 0 || turn % 5 !== 4 ? undefined : turn % 10 === 4 ? 'abort' : 'poison'
+    async (worker, iteration) => {
+      const key = `${worker}/${iteration}`
+      const disconnect = Math.random() < 0.05
+      const fault =
+        worker !== 0 || iteration % 5 !== 4 ? undefined : iteration % 10 === 4 ? 'abort' : 'poison'
       try {
-        const body = trouble ? { [trouble]: true } : { key, value: 'x'.repeat(100) }
-        const response = await ask(agent, url, body, {
+        const body = fault ? { [fault]: true } : { key, value: 'x'.repeat(100) }
+        const response = await postJson(agent, url, body, {
           timeout: WAIT_MS,
-          ...(vanish && { vanishAfter: Math.random() * 20 }),
+          ...(disconnect && { resetAfterMs: Math.random() * 20 }),
         })
-        count(trouble === 'poison' ? 'poison' : `${response.status}`)
-        if (trouble) faults++
+        count(fault === 'poison' ? 'poison' : `${response.status}`)
+        if (fault) faults++
         else if (response.status === 200) keys.acknowledged.push(key)
         else keys.unknown.push(key)
       } catch {
-        count(vanish ? 'disconnected' : 'connection error')
+        count(disconnect ? 'disconnected' : 'connection error')
         keys.unknown.push(key)
       }
     },
   )
   const versions = async (key: string): Promise<number> => {
-    const { text } = await ask(agent, url, { key }, { timeout: WAIT_MS })
+    const { text } = await postJson(agent, url, { key }, { timeout: WAIT_MS })
     const [row] = JSON.parse(text) as { version: number }[]
     return row?.version ?? 0
   }
-  const wrong: string[] = []
+  const violations: string[] = []
   await inParallel(
     16,
     () => keys.acknowledged.length === 0 && keys.unknown.length === 0,
     async () => {
       const key = keys.acknowledged.pop()
       if (key !== undefined && (await versions(key)) !== 1)
-        wrong.push(`lost or applied twice: ${key}`)
+        violations.push(`lost or applied twice: ${key}`)
       const unknown = keys.unknown.pop()
       if (unknown !== undefined && (await versions(unknown)) > 1)
-        wrong.push(`applied twice: ${unknown}`)
+        violations.push(`applied twice: ${unknown}`)
     },
   )
   console.log(`batcher: ${JSON.stringify(Object.fromEntries(statuses))}`)
-  expect(wrong).toEqual([])
+  expect(violations).toEqual([])
   expect(statuses.get('disconnected')).toBeGreaterThan(0)
   expect(
     [...statuses.keys()].filter(

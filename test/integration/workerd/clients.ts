@@ -1,56 +1,56 @@
 /** HTTP clients for load tests. They can also disconnect in the middle of a request. */
 import { Agent, type IncomingMessage, request } from 'node:http'
 
-export interface Answered {
+export interface TextResponse {
   readonly status: number
   readonly text: string
 }
 
-export interface Manner {
+export interface PostOptions {
   /** Resets the connection after this many milliseconds. */
-  readonly vanishAfter?: number
+  readonly resetAfterMs?: number
   readonly timeout?: number
   readonly headers?: Record<string, string>
 }
 
 /** Sends a POST on a keep-alive connection. Rejects if no response arrives. */
-export function ask(
+export function postJson(
   agent: Agent,
   url: string,
   body: unknown,
-  { vanishAfter, timeout = 10_000, headers }: Manner = {},
-): Promise<Answered> {
+  { resetAfterMs, timeout = 10_000, headers }: PostOptions = {},
+): Promise<TextResponse> {
   return new Promise((resolve, reject) => {
     const payload = JSON.stringify(body)
-    let vanish: NodeJS.Timeout | undefined
+    let resetTimer: NodeJS.Timeout | undefined
     const read = (response: IncomingMessage) => {
       let text = ''
       response.setEncoding('utf8')
-      response.on('data', (part: string) => {
-        text += part
+      response.on('data', (chunk: string) => {
+        text += chunk
       })
       response.on('end', () => {
-        clearTimeout(vanish)
+        clearTimeout(resetTimer)
         resolve({ status: response.statusCode ?? 0, text })
       })
       response.on('error', reject)
     }
     const length = { 'content-length': Buffer.byteLength(payload) }
-    const sent = request(
+    const outgoing = request(
       url,
       { agent, method: 'POST', timeout, headers: { ...headers, ...length } },
       read,
     )
-    sent.on('error', reject)
-    sent.on('close', () => reject(new Error('connection closed')))
-    sent.on('timeout', () => sent.destroy(new Error(`no response within ${timeout} ms`)))
-    if (vanishAfter !== undefined) {
+    outgoing.on('error', reject)
+    outgoing.on('close', () => reject(new Error('connection closed')))
+    outgoing.on('timeout', () => outgoing.destroy(new Error(`no response within ${timeout} ms`)))
+    if (resetAfterMs !== undefined) {
       // workerd reacts to a TCP reset, but not to a graceful close.
-      sent.on('socket', (socket) => {
-        vanish = setTimeout(() => socket.resetAndDestroy(), vanishAfter)
+      outgoing.on('socket', (socket) => {
+        resetTimer = setTimeout(() => socket.resetAndDestroy(), resetAfterMs)
       })
     }
-    sent.end(payload)
+    outgoing.end(payload)
   })
 }
 
@@ -61,11 +61,11 @@ export function newAgent(connections: number): Agent {
 /** Runs `work` in `count` concurrent loops until `isDone` returns true. */
 export async function inParallel(
   count: number,
-  enough: () => boolean,
-  work: (worker: number, turn: number) => Promise<void>,
+  isDone: () => boolean,
+  work: (worker: number, iteration: number) => Promise<void>,
 ): Promise<void> {
-  const one = async (worker: number) => {
-    for (let turn = 0; !enough(); turn++) await work(worker, turn)
+  const loop = async (worker: number) => {
+    for (let iteration = 0; !isDone(); iteration++) await work(worker, iteration)
   }
-  await Promise.all(Array.from({ length: count }, (_, worker) => one(worker)))
+  await Promise.all(Array.from({ length: count }, (_, worker) => loop(worker)))
 }

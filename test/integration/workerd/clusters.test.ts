@@ -20,18 +20,21 @@ interface Header {
   readonly cluster_id: string
   readonly revision: string
 }
-interface Answered {
+interface JsonResponse {
   readonly status: number
   readonly body: Record<string, unknown> & { readonly header?: Header; readonly message?: string }
 }
 
-async function ask(url: string, method = 'GET', body?: object): Promise<Answered> {
+async function fetchJson(url: string, method = 'GET', body?: object): Promise<JsonResponse> {
   const response = await fetch(url, { method, ...(body ? { body: JSON.stringify(body) } : {}) })
-  return { status: response.status, body: (await response.json()) as Answered['body'] }
+  return { status: response.status, body: (await response.json()) as JsonResponse['body'] }
 }
 
 async function put(url: string, key: string): Promise<Header> {
-  const { status, body } = await ask(`${url}/v3/kv/put`, 'POST', { key: b64(key), value: b64('v') })
+  const { status, body } = await fetchJson(`${url}/v3/kv/put`, 'POST', {
+    key: b64(key),
+    value: b64('v'),
+  })
   if (status !== 200 || body.header === undefined)
     throw new Error(`${status} ${JSON.stringify(body)}`)
   return body.header
@@ -39,17 +42,17 @@ async function put(url: string, key: string): Promise<Header> {
 
 async function count(url: string): Promise<number> {
   const range = { key: b64('k'), range_end: b64('l'), count_only: true }
-  return Number((await ask(`${url}/v3/kv/range`, 'POST', range)).body.count ?? 0)
+  return Number((await fetchJson(`${url}/v3/kv/range`, 'POST', range)).body.count ?? 0)
 }
 
 async function states(url: string): Promise<string[]> {
-  const { clusters } = (await ask(`${url}/clusters`)).body as unknown as {
+  const { clusters } = (await fetchJson(`${url}/clusters`)).body as unknown as {
     clusters: { name: string; state: string }[]
   }
   return clusters.map(({ name, state }) => `${name} ${state}`)
 }
 
-async function watching(opening: Promise<RawWatch>): Promise<RawWatch> {
+async function untilCreated(opening: Promise<RawWatch>): Promise<RawWatch> {
   const watch = await opening
   onTestFinished(() => {
     watch.socket.resetAndDestroy()
@@ -58,55 +61,60 @@ async function watching(opening: Promise<RawWatch>): Promise<RawWatch> {
   return watch
 }
 
-const heard = (watch: RawWatch): string[] => Object.values(eventsOf(watch.received())).flat()
+const receivedEvents = (watch: RawWatch): string[] =>
+  Object.values(eventsOf(watch.received())).flat()
 
 test('three clusters keep separate keys, watches, leases and locks, can be deleted and recreated under load, survive a crash, and then sleep', async () => {
   const dir = temporaryDir(onTestFinished)
   const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
-  const at = (name: string): string => `${url}/clusters/${name}`
-  const made = await Promise.all(
-    NAMES.map((name) => ask(at(name), 'POST', { regions: ['weur', 'eeur', 'apac'] })),
+  const clusterUrl = (name: string): string => `${url}/clusters/${name}`
+  const created = await Promise.all(
+    NAMES.map((name) => fetchJson(clusterUrl(name), 'POST', { regions: ['weur', 'eeur', 'apac'] })),
   )
-  for (const { status, body } of made) expect([status, body.state]).toEqual([200, 'ready'])
+  for (const { status, body } of created) expect([status, body.state]).toEqual([200, 'ready'])
   expect(await states(url)).toEqual(['default ready', 'a ready', 'b ready', 'c ready'])
 
   const request = create('k', { range_end: b64('l') })
-  const watches = await Promise.all(NAMES.map((name) => watching(socketWatch(at(name), request))))
-  const posted = await Promise.all(
-    NAMES.map((name) => watching(postWatch(`${at(name)}/members/m2`, request))),
+  const watches = await Promise.all(
+    NAMES.map((name) => untilCreated(socketWatch(clusterUrl(name), request))),
+  )
+  const postWatches = await Promise.all(
+    NAMES.map((name) => untilCreated(postWatch(`${clusterUrl(name)}/members/m2`, request))),
   )
   const write = async (name: string): Promise<Header[]> => {
     const headers: Header[] = []
-    for (let i = 0; i < PUTS; i++) headers.push(await put(at(name), `k-${name}-${i}`))
+    for (let i = 0; i < PUTS; i++) headers.push(await put(clusterUrl(name), `k-${name}-${i}`))
     return headers
   }
   const headers = await Promise.all(NAMES.map(write))
   expect(new Set(headers.flat().map((h) => h.cluster_id)).size).toBe(3)
   for (const [i, name] of NAMES.entries()) {
     expect(headers[i]?.at(-1)?.revision).toBe(String(PUTS + 1))
-    const wanted = Array.from({ length: PUTS }, (_, n) => `${n + 2} k-${name}-${n}`)
-    for (const watch of [watches[i], posted[i]] as RawWatch[]) {
-      expect(await waitFor(() => heard(watch).length >= PUTS, WAIT_MS)).toBe(true)
-      expect(heard(watch)).toEqual(wanted)
+    const expected = Array.from({ length: PUTS }, (_, n) => `${n + 2} k-${name}-${n}`)
+    for (const watch of [watches[i], postWatches[i]] as RawWatch[]) {
+      expect(await waitFor(() => receivedEvents(watch).length >= PUTS, WAIT_MS)).toBe(true)
+      expect(receivedEvents(watch)).toEqual(expected)
     }
   }
 
   // Every cluster uses the same lock name and lease ID. The locks must not block each other.
   for (const name of NAMES) {
-    await ask(`${at(name)}/v3/lease/grant`, 'POST', { ID: 7, TTL: 600 })
-    const kept = (await ask(`${at(name)}/v3/lease/keepalive`, 'POST', { ID: 7 })).body as {
+    await fetchJson(`${clusterUrl(name)}/v3/lease/grant`, 'POST', { ID: 7, TTL: 600 })
+    const keepAlive = (await fetchJson(`${clusterUrl(name)}/v3/lease/keepalive`, 'POST', { ID: 7 }))
+      .body as {
       result?: { TTL?: string }
     }
-    expect(kept.result?.TTL).toBe('600')
+    expect(keepAlive.result?.TTL).toBe('600')
     expect(
-      (await ask(`${at(name)}/v3/lock/lock`, 'POST', { name: b64('lock'), lease: 7 })).status,
+      (await fetchJson(`${clusterUrl(name)}/v3/lock/lock`, 'POST', { name: b64('lock'), lease: 7 }))
+        .status,
     ).toBe(200)
   }
 
   // Delete and recreate b while a and c receive writes.
-  const others = Promise.all(['a', 'c'].map(write))
-  expect((await ask(at('b'), 'DELETE')).body).toEqual({ name: 'b', state: 'deleted' })
-  for (const watch of [watches[1], posted[1]] as RawWatch[]) {
+  const otherWrites = Promise.all(['a', 'c'].map(write))
+  expect((await fetchJson(clusterUrl('b'), 'DELETE')).body).toEqual({ name: 'b', state: 'deleted' })
+  for (const watch of [watches[1], postWatches[1]] as RawWatch[]) {
     expect(
       await waitFor(
         () => watch.received().some((text) => text.includes('\\"b\\" was deleted')),
@@ -115,19 +123,21 @@ test('three clusters keep separate keys, watches, leases and locks, can be delet
       'the watch reports the deletion',
     ).toBe(true)
   }
-  expect((await ask(`${at('b')}/v3/kv/range`, 'POST', { key: b64('k') })).status).toBe(404)
-  const again = await ask(at('b'), 'POST')
-  expect([again.status, again.body.generation, again.body.id === made[1]?.body.id]).toEqual([
-    200,
-    4,
-    false,
-  ])
-  expect(await count(at('b'))).toBe(0)
-  const second = await watching(socketWatch(at('b'), request))
-  expect((await put(at('b'), 'k')).revision).toBe('2')
-  expect(await waitFor(() => heard(second).length > 0, WAIT_MS)).toBe(true)
-  await others
-  for (const name of ['a', 'c']) expect(await count(at(name))).toBe(PUTS)
+  expect(
+    (await fetchJson(`${clusterUrl('b')}/v3/kv/range`, 'POST', { key: b64('k') })).status,
+  ).toBe(404)
+  const recreated = await fetchJson(clusterUrl('b'), 'POST')
+  expect([
+    recreated.status,
+    recreated.body.generation,
+    recreated.body.id === created[1]?.body.id,
+  ]).toEqual([200, 4, false])
+  expect(await count(clusterUrl('b'))).toBe(0)
+  const second = await untilCreated(socketWatch(clusterUrl('b'), request))
+  expect((await put(clusterUrl('b'), 'k')).revision).toBe('2')
+  expect(await waitFor(() => receivedEvents(second).length > 0, WAIT_MS)).toBe(true)
+  await otherWrites
+  for (const name of ['a', 'c']) expect(await count(clusterUrl(name))).toBe(PUTS)
 
   // Kill workerd, so that all clusters lose their in-memory state at once.
   const victim = findPid(dir, 'workerd')
@@ -139,7 +149,7 @@ test('three clusters keep separate keys, watches, leases and locks, can be delet
     WAIT_MS,
   )
   expect(await states(url)).toEqual(['default ready', 'a ready', 'b ready', 'c ready'])
-  expect(await Promise.all(NAMES.map((name) => count(at(name))))).toEqual([PUTS, 1, PUTS])
+  expect(await Promise.all(NAMES.map((name) => count(clusterUrl(name))))).toEqual([PUTS, 1, PUTS])
 
-  await Promise.all([url, ...NAMES.map(at)].map(untilAsleep))
+  await Promise.all([url, ...NAMES.map(clusterUrl)].map(untilAsleep))
 })

@@ -62,8 +62,8 @@ describe.concurrent('no acknowledged write is lost or applied twice', {
 
 /** Checks that all members have the same data, and that it matches the writers' responses. */
 async function checkAll(url: string, workload: Workload): Promise<void> {
-  const common = Number(new URL(url).port)
-  const members = Array.from({ length: MEMBERS }, (_, i) => `http://127.0.0.1:${common + 2 + i}`)
+  const mainPort = Number(new URL(url).port)
+  const members = Array.from({ length: MEMBERS }, (_, i) => `http://127.0.0.1:${mainPort + 2 + i}`)
   for (const member of [url, ...members]) expect(await workload.check(member)).toEqual([])
   const { hash, revision } = await hashOf(url, '0')
   for (const member of members) expect(await hashOf(member, revision)).toEqual({ hash, revision })

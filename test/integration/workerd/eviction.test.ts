@@ -66,10 +66,10 @@ test.concurrent(`no watch misses or repeats an event when its member is evicted 
     for (let n = 0; n < 10; n++) await Promise.all([write(n % WATCHES), write((n + 1) % WATCHES)])
     await evict()
     // Wake the member with a watch request, a put, or both at once.
-    const one = streams[evicted % streams.length]
-    const progress = () => one?.received().filter((text) => text.includes('"-1"')).length ?? 0
+    const stream = streams[evicted % streams.length]
+    const progress = () => stream?.received().filter((text) => text.includes('"-1"')).length ?? 0
     const before = progress()
-    if (evicted % 3 !== 0) one?.send('{"progress_request":{}}')
+    if (evicted % 3 !== 0) stream?.send('{"progress_request":{}}')
     if (evicted % 3 === 1)
       expect(await waitFor(() => progress() > before, WAIT_MS), 'progress').toBe(true)
   }
@@ -82,7 +82,7 @@ test.concurrent(`no watch misses or repeats an event when its member is evicted 
   // assertions below list any missing events.
   const hasLast = (stream: RawWatch): boolean => {
     const events = eventsOf(stream.received())
-    return revisions.every((wanted, i) => events[i]?.includes(wanted.at(-1) ?? ''))
+    return revisions.every((expected, i) => events[i]?.includes(expected.at(-1) ?? ''))
   }
   await waitFor(() => streams.every(hasLast), WAIT_MS)
   console.log(`evictions: ${EVICTIONS}, events: ${revisions[0]?.length}`)

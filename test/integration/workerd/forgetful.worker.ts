@@ -15,7 +15,7 @@ export class QuorateMember extends Member {
   protected override ports(object: string): Ports {
     const ports = super.ports(object)
     const { clock } = ports
-    const mortal: Clock = {
+    const stoppableClock: Clock = {
       now: () => clock.now(),
       setTimer: (ms, fn) => {
         if (this.#quiet) return 0
@@ -31,7 +31,7 @@ export class QuorateMember extends Member {
         clock.clearTimer(timer)
       },
     }
-    return { ...ports, clock: mortal }
+    return { ...ports, clock: stoppableClock }
   }
 
   override async fetch(request: Request): Promise<Response> {

@@ -84,9 +84,9 @@ async function expectLogged(
   { output }: Server,
   cluster: string,
   event: string,
-  why: string,
+  reason: string,
 ): Promise<void> {
-  const line = new RegExp(`"event":"${event}","cluster":"${cluster}".*"why":"${why}"`)
+  const line = new RegExp(`"event":"${event}","cluster":"${cluster}".*"why":"${reason}"`)
   expect(await waitFor(() => line.test(output()), WAIT_MS), String(line)).toBe(true)
 }
 
@@ -94,8 +94,8 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
   test('sleeps and is evicted with watches open; then any member responds', async (context) => {
     // The gRPC proxy keeps sessions open only for the default cluster. This test needs its own
     // server, because the other tests would wake that cluster.
-    const own = await startServer(context.onTestFinished, '--verbose')
-    const { url } = own
+    const ownServer = await startServer(context.onTestFinished, '--verbose')
+    const { url } = ownServer
     await call(url, 'kv/put', { key: b64('a'), value: b64('1') })
     const watches = await watchAtEachMember(url, 'b', context)
     // A write keeps the members awake for only a second, which may be over before they are polled.
@@ -109,14 +109,14 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
 
     const asleep = await untilAsleep(url)
     expect(stillInMemory(busy, asleep)).toEqual(MEMBERS)
-    await expectLogged(own, 'default', 'sleep', 'the cluster is idle')
+    await expectLogged(ownServer, 'default', 'sleep', 'the cluster is idle')
 
     // Reading the metrics restarts each member, but does not wake it.
     for (const { awake, value } of await untilEvicted(url, asleep))
       expect([awake, value('quorate_peer_requests_total')]).toEqual([false, 0])
 
     await call(`${url}/members/m3`, 'kv/put', { key: b64('b'), value: b64('2') })
-    await expectLogged(own, 'default', 'wake', 'a write')
+    await expectLogged(ownServer, 'default', 'wake', 'a write')
     for (const member of MEMBERS) {
       const range = { key: b64('a'), range_end: b64('c') }
       expect((await call(`${url}/members/${member}`, 'kv/range', range)).kvs).toHaveLength(2)

@@ -169,8 +169,8 @@ test("a member's own port exposes nothing more", async () => {
 
 test("a member's own port serves that member of other clusters too", async () => {
   await api.ok('/clusters/other')
-  const own = Api.at(`http://127.0.0.1:${port + 2}`).cluster('other')
-  await own.ok('/v3/kv/put', { key: b64('b') })
+  const viaMember = Api.at(`http://127.0.0.1:${port + 2}`).cluster('other')
+  await viaMember.ok('/v3/kv/put', { key: b64('b') })
   expect((await api.cluster('other').ok('/v3/kv/range', { key: b64('b') })).count).toBe('1')
 })
 
@@ -194,9 +194,9 @@ describe('with auth enabled', () => {
       certSubjectDNRFC2253: 'CN=root',
     },
   })
-  const who = encodeURIComponent(JSON.stringify({ verified: { user: 'root', revision: 0 } }))
+  const identity = encodeURIComponent(JSON.stringify({ verified: { user: 'root', revision: 0 } }))
   test.each([
-    `Quorate-Who: ${who}`,
+    `Quorate-Who: ${identity}`,
     `quorate-verified: root`,
     `Quorate-Closed: false`,
     `MF-CF-Blob: ${cf}`,
@@ -221,7 +221,7 @@ describe('with auth enabled', () => {
     'Cookie: token=root',
     'Authorization:',
   ])('%s does not authenticate the client', async (header) => {
-    const tried = [
+    const attempts = [
       '/v3/kv/range',
       '/members/m1/v3/kv/put',
       '/v3/auth/user/list',
@@ -231,7 +231,7 @@ describe('with auth enabled', () => {
       expect([path, statuses]).toEqual([path, '400'])
       expect(text).toContain('user name is empty')
     })
-    await Promise.all(tried)
+    await Promise.all(attempts)
   })
 
   test.each([
@@ -247,7 +247,7 @@ describe('with auth enabled', () => {
   })
 
   test('an identity in the URL of a watch is ignored', async () => {
-    const url = `ws://127.0.0.1:${port}/v3/watch?acks&leader&who=${who}`
+    const url = `ws://127.0.0.1:${port}/v3/watch?acks&leader&who=${identity}`
     const socket = new WebSocket(url, ['quorate-who', 'x'])
     socket.addEventListener('open', () =>
       socket.send(JSON.stringify({ create_request: { key: b64('a') } })),

@@ -8,7 +8,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { Reader } from '../../../src/bbolt/index.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { rounds } from '../../harness/seed.ts'
-import { ask, inParallel, newAgent } from './clients.ts'
+import { inParallel, newAgent, postJson } from './clients.ts'
 import { memoryGrowth, startServer, WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
 
@@ -38,7 +38,9 @@ test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers 
       const value = Buffer.alloc(VALUE_BYTES, 'x')
       value.write(`${i}`)
       const put = { key: b64(`large${i}`), value: b64(value) }
-      expect((await ask(agent, `${url}/v3/kv/put`, put, { timeout: WAIT_MS })).status).toBe(200)
+      expect((await postJson(agent, `${url}/v3/kv/put`, put, { timeout: WAIT_MS })).status).toBe(
+        200,
+      )
     },
   )
   const workload = new Workload(url)

@@ -14,7 +14,7 @@ import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { b64, unb64 } from '../../harness/encoding.ts'
 import { waitFor } from '../../harness/processes.ts'
-import { type Answered, ask, newAgent } from './clients.ts'
+import { newAgent, postJson, type TextResponse } from './clients.ts'
 import { WAIT_MS } from './server.ts'
 
 export interface Tally {
@@ -103,7 +103,7 @@ export class Workload {
       success: [{ request_put: { key: b64(key), value: b64(`${turn}`) } }],
       failure: [{ request_range: { key: b64(key) } }],
     }
-    let response: Answered | undefined
+    let response: TextResponse | undefined
     const outcome = await this.#ask(TXN, body, undefined, (got) => {
       response = got
     })
@@ -150,11 +150,11 @@ export class Workload {
     path: string,
     body: unknown,
     headers?: Record<string, string>,
-    read?: (response: Answered) => void,
+    read?: (response: TextResponse) => void,
   ): Promise<'done' | 'unknown' | 'refused'> {
     const { tally } = this
     try {
-      const response = await ask(this.#agent, this.#url + path, body, {
+      const response = await postJson(this.#agent, this.#url + path, body, {
         timeout: 15_000,
         ...(headers ? { headers } : {}),
       })
