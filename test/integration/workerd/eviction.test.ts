@@ -14,7 +14,7 @@ const WATCHES = 3
 async function start(
   onTestFinished: OnFinished,
 ): Promise<{ readonly url: string; readonly evict: () => Promise<void> }> {
-  const entry = './test/integration/workerd/forgetful.worker.ts'
+  const entry = './test/integration/workerd/evictable.worker.ts'
   const miniflare = new Miniflare({
     telemetry: { enabled: false },
     workers: [workerWithMembers('quorate', entry, { QUORATE_MEMBERS: 'm1' })],

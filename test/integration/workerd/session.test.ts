@@ -14,7 +14,7 @@ import {
 import { etcd } from '../../proto/generated/etcd.js'
 import { useServer, WAIT_MS } from './server.ts'
 
-const server = useServer('--entry', 'test/integration/workerd/counted.worker.ts')
+const server = useServer('--entry', 'test/integration/workerd/socket-count.worker.ts')
 let port = 0
 
 beforeAll(async () => {

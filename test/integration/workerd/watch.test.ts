@@ -5,7 +5,12 @@ import { stateOf } from './metrics.ts'
 import { create, eventsOf, type Message, postWatch, type RawWatch, socketWatch } from './raw.ts'
 import { memoryGrowth, useServer, WAIT_MS } from './server.ts'
 
-const server = useServer('--members', '1', '--entry', 'test/integration/workerd/counted.worker.ts')
+const server = useServer(
+  '--members',
+  '1',
+  '--entry',
+  'test/integration/workerd/socket-count.worker.ts',
+)
 let url = ''
 
 beforeAll(async () => {
