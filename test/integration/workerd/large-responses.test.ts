@@ -1,6 +1,6 @@
 /**
- * Long answers through the real door, to clients that take their time: whole, or broken off so that
- * nobody takes them for whole.
+ * Large responses from a real server to slow clients. Each response is either complete or truncated
+ * in a way that the client can detect.
  */
 import { createHash } from 'node:crypto'
 import { connect, type Socket } from 'node:net'
@@ -18,8 +18,8 @@ const KEYS = 45
 const SIZE = 300_000
 const VALUE = Buffer.alloc(SIZE, 'x').toString('base64')
 
-// The port serves ranges of the default cluster through a session, and relays those of named
-// clusters. Tests that need the default cluster and run at the same time need a server each.
+// The gRPC proxy serves ranges of the default cluster through a session, and relays those of named
+// clusters. Concurrent tests that need the default cluster therefore need a server each.
 const mortal = useServer('--entry', 'test/integration/workerd/mortal.worker.ts')
 const regular = useServer()
 const crowded = useServer('--members', '1', ...CLOUDFLARE_BUDGET)
@@ -47,7 +47,7 @@ async function fill(url: string, keys = KEYS, value = VALUE): Promise<void> {
   for (let i = 0; i < keys; i++) await call(url, 'put', { key: keyOf(i), value })
 }
 
-/** Overwrites half, deletes the rest, compacts. */
+/** Overwrites half of the keys, deletes those from k/020 onward, and compacts. */
 async function ruin(url: string): Promise<void> {
   for (let i = 0; i < KEYS; i += 2) await call(url, 'put', { key: keyOf(i), value: '' })
   const { header } = await call(url, 'deleterange', { key: b64('k/02'), range_end: b64('k/z') })
@@ -55,11 +55,14 @@ async function ruin(url: string): Promise<void> {
 }
 
 interface Slow {
-  /** All the bytes of the body, and whether it ended as HTTP says. */
+  /** Reads the rest of the body, and reports whether its HTTP framing was complete. */
   rest(): Promise<{ readonly status: number; readonly body: Buffer; readonly whole: boolean }>
 }
 
-/** Takes the first bytes of an answer, and no more until `rest`. */
+/**
+ * Sends a request and reads the first bytes of the response. Reads no more until `readRest` is
+ * called.
+ */
 async function slowly(method: string, url: string, version: string, body = ''): Promise<Slow> {
   const { hostname, port, pathname } = new URL(url)
   const socket = connect(Number(port), hostname)
@@ -212,7 +215,7 @@ describe.concurrent('after the client has read the first bytes', () => {
     test.each(['1.0', '1.1'] as const)('HTTP/%s: a range is visibly truncated', async (version) => {
       const { status, body, whole } = await slow[version].rest()
       expect(status).toBe(200)
-      // HTTP/1.0 has no sign for it: there the JSON must say it.
+      // HTTP/1.0 cannot signal truncation, so the client has to detect it from the invalid JSON.
       if (version === '1.1') expect(whole).toBe(false)
       expect(() => JSON.parse(body.toString())).toThrow()
       expect(uncaught()).toEqual([])
@@ -228,7 +231,7 @@ describe.concurrent('after the client has read the first bytes', () => {
 /** With one page of 1.9 MB each, these clients exceed their share of the memory budget. */
 const STALLED = rounds(40, 60)
 
-test.concurrent(`${STALLED} clients that read nothing do not block one that reads, and can tell if they were cut off`, {
+test.concurrent(`${STALLED} clients that read nothing do not block one that reads, and can detect truncation`, {
   timeout: rounds(240_000, 600_000),
 }, async () => {
   const { url } = crowded
@@ -252,7 +255,7 @@ test.concurrent(`${STALLED} clients that read nothing do not block one that read
   console.log(`stalled: ${whole.length} complete, ${cut.length} cut, ${refused.length} rejected`)
   expect(whole.length, 'the memory budget was exhausted').toBeLessThan(STALLED)
   for (const { body } of whole) expect(JSON.parse(body.toString()).kvs).toHaveLength(keys)
-  // Where the machine is busy, some have not been looked at when their time is up.
+  // On a busy machine, some requests time out before they are processed.
   for (const { body } of refused) expect(body.toString()).toMatch(/too many requests|timed out/)
   for (const { body } of cut) expect(() => JSON.parse(body.toString())).toThrow()
   expect(uncaught()).toEqual([])

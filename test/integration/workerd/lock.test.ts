@@ -55,7 +55,7 @@ async function giveBack(body: Answered['body']): Promise<void> {
   else await ask('/v3/lock/unlock', { key: body.key })
 }
 
-/** A call on a connection of its own, whose caller leaves when it is told to. */
+/** Sends a call on its own connection and returns the socket, so that the test can disconnect. */
 async function leaver(path: string, body: unknown, version = '1.1'): Promise<Socket> {
   const { hostname, port, host } = new URL(server.url)
   const json = JSON.stringify(body)
@@ -101,7 +101,7 @@ async function afterLongWait(
 }
 
 describe.concurrent.each(WAITS)('%s', (kind, path) => {
-  test('a caller that closes its connection is passed over, however long it waited', async () => {
+  test('skips a caller that closed its connection, however long it had waited', async () => {
     await Promise.all(
       [100, 700, 1900, 2100, 3300].map(async (waitedMs) => {
         const name = `${kind}-${waitedMs}`
@@ -119,12 +119,12 @@ describe.concurrent.each(WAITS)('%s', (kind, path) => {
         await giveBack(first.body)
         const { status, body } = await next
         expect(status).toBe(200)
-        expect(await waiting(name), 'nobody else stands there').toBe(1)
+        expect(await waiting(name), 'no other waiter is queued').toBe(1)
         await giveBack(body)
         expect(await waiting(name)).toBe(0)
       }),
     )
-    expect(server.output()).not.toMatch(/uncaught|mistake/i)
+    expect(server.output()).not.toMatch(/uncaught|"internal error"/i)
   })
 
   test('a caller whose connection is reset leaves the queue before its turn', async () => {
@@ -142,7 +142,7 @@ describe.concurrent.each(WAITS)('%s', (kind, path) => {
     await ask(path, await wants(name))
     const response = await afterLongWait(path, version, await wants(name), 'Grpc-Timeout: 4S\r\n')
     expect(response).toMatch(/^HTTP\/1\.\d 504 [\s\S]*"code":4/)
-    expect(server.output()).not.toMatch(/uncaught|mistake/i)
+    expect(server.output()).not.toMatch(/uncaught|"internal error"/i)
   })
 })
 
@@ -158,6 +158,6 @@ test.concurrent.each(VERSIONS)(
       await ask('/v3/kv/deleterange', { key: b64(`${name}/`), range_end: b64(`${name}0`) })
     })
     expect(response).toMatch(/^HTTP\/1\.\d 500 [\s\S]*mutex: session is expired/)
-    expect(server.output()).not.toMatch(/uncaught|mistake/i)
+    expect(server.output()).not.toMatch(/uncaught|"internal error"/i)
   },
 )

@@ -45,7 +45,7 @@ const METHODS: readonly Case[] = [
   [upgraded('/v3/auth/enable'), '501'],
   [request('GET /v3/watch', ['Connection: Upgrade', 'Upgrade: h2c']), '501'],
   [request('GET /v3/watch', ['Connection: Upgrade', 'Upgrade: peer']), '501'],
-  // The port rejects it; it never reaches workerd.
+  // The gRPC proxy rejects this one, so it never reaches workerd.
   ['CONNECT door.quorate.internal:80 HTTP/1.1\r\nHost: door.quorate.internal:80\r\n\r\n', '400'],
 ]
 

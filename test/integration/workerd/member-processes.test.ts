@@ -38,7 +38,7 @@ interface Status {
   readonly leader?: string
 }
 
-/** The status of a member; null if it does not respond within a second. */
+/** Returns a member's status, or null if it does not respond within a second. */
 async function statusOf(url: string): Promise<Status | null> {
   const response = await post(`${url}/v3/maintenance/status`, {}, 1000)
   return response?.status === 200 ? (response.body as Status) : null
@@ -48,7 +48,7 @@ function leads(status: Status): boolean {
   return status.leader === status.header.member_id
 }
 
-/** Waits for an election that may be under way. */
+/** Returns the leader. Waits if an election is in progress. */
 function leaderOf(dir: string): Promise<MemberProcess> {
   return vi.waitFor(async () => {
     for (const member of membersOf(dir)) {
@@ -59,13 +59,13 @@ function leaderOf(dir: string): Promise<MemberProcess> {
   }, WAIT_MS)
 }
 
-/** Every member shows the same, and it is what the writers were told. */
+/** Checks that all members have the same data, and that it matches the writers' responses. */
 async function checkAll(dir: string, url: string, workload: Workload): Promise<void> {
   expect(await workload.check(url)).toEqual([])
   const { hash, revision } = await hashOf(url, '0')
   for (const member of membersOf(dir)) {
-    // A member that was away tells its status long before it has the revision to hash. It answers
-    // a linearizable read only once it has.
+    // A restarted member reports its status long before it has the revision to hash. A linearizable
+    // read succeeds only once it has caught up.
     const hasAll = async () =>
       (await post(`${member.url}/v3/kv/range`, { key: 'YQ==' }))?.status === 200
     expect(await waitFor(hasAll, WAIT_MS), `${member.name} catches up`).toBe(true)
@@ -73,7 +73,7 @@ async function checkAll(dir: string, url: string, workload: Workload): Promise<v
   }
 }
 
-test.concurrent(`members in processes of their own, killed in turns ${KILLS} times: the others go on, nothing is lost or done twice`, async ({
+test.concurrent(`when member processes are killed in turn ${KILLS} times, the cluster stays available and no write is lost or applied twice`, async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -82,21 +82,21 @@ test.concurrent(`members in processes of their own, killed in turns ${KILLS} tim
   workload.start(WRITERS)
   for (let i = 0; i < KILLS; i++) {
     await workload.progress(Math.ceil((1 + Math.random()) * 5 * WRITERS), `before kill ${i + 1}`)
-    // Every third time the leader, else whoever's turn it is.
+    // Kill the leader every third time, and otherwise rotate through the members.
     const victim = i % 3 === 0 ? await leaderOf(dir) : (membersOf(dir)[i % 3] as MemberProcess)
     kill(victim.pid, 'SIGKILL')
     await workload.progress(WRITERS + 1, `without ${victim.name}`)
     const isBack = () => membersOf(dir).find(({ name }) => name === victim.name)?.pid !== victim.pid
-    expect(await waitFor(isBack, WAIT_MS), `${victim.name} is started again`).toBe(true)
+    expect(await waitFor(isBack, WAIT_MS), `${victim.name} restarts`).toBe(true)
     // It must be up, but need not have caught up, before the next kill.
     expect(await waitFor(async () => (await statusOf(victim.url)) !== null, WAIT_MS)).toBe(true)
   }
   await workload.stop()
-  console.log(`killed apart: ${JSON.stringify(workload.tally)}`)
+  console.log(`member kills: ${JSON.stringify(workload.tally)}`)
   await checkAll(dir, url, workload)
 })
 
-test.concurrent('a leader that stands still is replaced, and follows when it goes on', async ({
+test.concurrent('a paused leader is replaced, and becomes a follower when it resumes', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -108,7 +108,7 @@ test.concurrent('a leader that stands still is replaced, and follows when it goe
   kill(leader.pid, 'SIGSTOP')
   await workload.progress(10 * WRITERS + 1, 'while the leader is stopped')
   kill(leader.pid, 'SIGCONT')
-  // Until it hears from the others it says that it leads.
+  // It reports itself as the leader until it receives a message from a peer.
   const follows = async (): Promise<boolean> => {
     const status = await statusOf(leader.url)
     return status?.leader !== undefined && !leads(status)
@@ -119,7 +119,7 @@ test.concurrent('a leader that stands still is replaced, and follows when it goe
   await checkAll(dir, url, workload)
 })
 
-test.concurrent('without a majority nothing is answered 200, with --no-restart the dead stay dead, and the next start has it all', async ({
+test.concurrent('with --no-restart, killed members stay down, writes fail without a quorum, and the next start recovers the data', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
@@ -132,7 +132,8 @@ test.concurrent('without a majority nothing is answered 200, with --no-restart t
   for (const member of [one, other]) kill(member?.pid, 'SIGKILL')
   expect((await put('Yg==')).status).not.toBe(200)
   expect(membersOf(dir).map(({ pid }) => pid)).toContain(one?.pid)
-  // Refused in the stream, it would be of no use to ask another member, which may know a leader.
+  // The watch must fail with an HTTP status. After an error inside the stream, it would be too late
+  // to fail over to another member, which may have a leader.
   const watch = async (): Promise<number> => {
     const headers = { 'grpc-metadata-hasleader': 'true' }
     const body = '{"create_request":{"key":"YQ=="}}'
@@ -144,7 +145,7 @@ test.concurrent('without a majority nothing is answered 200, with --no-restart t
   first.child.kill('SIGTERM')
   await first.exited
   expect(processesIn(dir)).toEqual([])
-  // The directory remembers how it was made.
+  // The data directory records that the cluster uses --separate.
   const again = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const body = JSON.stringify({ key: 'YQ==' })
   const response = await fetch(`${again}/v3/kv/range`, { method: 'POST', body })
@@ -152,7 +153,7 @@ test.concurrent('without a majority nothing is answered 200, with --no-restart t
   expect(membersOf(dir)).toHaveLength(3)
 })
 
-test.concurrent('a cluster whose members share a process is not split', async ({
+test.concurrent('rejects --separate for a cluster that was created without it', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)

@@ -1,6 +1,6 @@
 /**
- * Members come and go in workerd, under load, over a restart, and to the end: a cluster begun anew
- * from one of them.
+ * Membership changes in workerd: under load, across a restart, and finally a recovery from a single
+ * member.
  */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ import { WAIT_MS } from './server.ts'
 import { hashOf, Workload } from './workload.ts'
 
 const WRITERS = 16
-/** Acknowledged writes that show that the cluster is available. */
+/** The number of acknowledged writes that counts as proof that the cluster is available. */
 const WRITES = 10 * WRITERS
 
 interface Listed {
@@ -32,11 +32,12 @@ interface Listed {
 
 async function list(url: string): Promise<Listed['members']> {
   const response = await post(`${url}/v3/cluster/member/list`, { linearizable: true }, WAIT_MS)
-  if (response?.status !== 200) throw new Error(`no list of members: ${JSON.stringify(response)}`)
+  if (response?.status !== 200)
+    throw new Error(`failed to list the members: ${JSON.stringify(response)}`)
   return (response.body as Listed).members
 }
 
-test('a member is added and answers on its own port, the leader is removed, all is started anew: no acknowledged write is lost', async () => {
+test('no acknowledged write is lost when a member is added, the leader is removed, and the cluster restarts and recovers', async () => {
   const dir = temporaryDir(onTestFinished)
   const begin = () => start(['--port', '0', '--data-dir', dir], { direct: true })
   let started = begin()
@@ -75,7 +76,8 @@ test('a member is added and answers on its own port, the leader is removed, all 
   expect(tablesOf(dir).filter((tables) => tables === 'member: departed')).toHaveLength(1)
   started = begin()
   url = await waitForUrl(started)
-  // Nothing in this process knows yet who is there: the founders lead to them.
+  // The new process does not know the current members yet. It finds them through the initial
+  // members.
   expect((await list(url)).map((m) => m.name)).toContain('m4')
   const left = (await list(url)).map((m) => port(Number(m.name?.slice(1))))
   expect(left).toHaveLength(3)
@@ -83,7 +85,7 @@ test('a member is added and answers on its own port, the leader is removed, all 
   const { hash, revision } = await hashOf(url, '0')
   for (const member of left) expect(await hashOf(member, revision)).toEqual({ hash, revision })
 
-  // As if the other two were lost: the cluster begins anew with the one that was added.
+  // Recover the cluster from the added member, as if the other two were lost.
   expect((await post(`${url}/members/m4/recover`, {}, WAIT_MS))?.status).toBe(400)
   const anew = await post(`${url}/members/m4/recover`, { force: true }, WAIT_MS)
   expect(anew?.status).toBe(200)
@@ -96,7 +98,7 @@ test('a member is added and answers on its own port, the leader is removed, all 
   expect((await list(url)).map((m) => m.name)).toEqual(['m4'])
 })
 
-/** What each object's database holds: its tables, and the rows of `member`. */
+/** Returns, for each object's database, its table names and the row names of its `member` table. */
 function tablesOf(dir: string): string[] {
   const files = (readdirSync(join(dir, 'objects'), { recursive: true }) as string[]).filter((f) =>
     f.endsWith('.sqlite'),

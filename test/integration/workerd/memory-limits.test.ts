@@ -1,6 +1,6 @@
 /**
- * Memory under those who want it all: each bound of src/limits.ts that is named here, pushed at
- * from outside, and how much workerd holds meanwhile.
+ * Hostile clients push against several limits of src/limits.ts, while the tests measure workerd's
+ * memory.
  */
 import { connect, type Socket } from 'node:net'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
@@ -82,9 +82,10 @@ test('bodies that never end stay within the memory budget, and the rest are reje
   expect(
     callers.filter(({ response }) => response !== '' && !response.includes('too many requests')),
   ).toEqual([])
-  // What the kernel and workerd have read of a body before it is taken comes on top.
+  // The margin covers the parts of bodies that the kernel and workerd buffer before the Worker
+  // reads them.
   expect(more).toBeLessThan(MEMORY_BUDGET_BYTES + 184 * MB)
-  // Small calls are answered meanwhile, and large ones again when those are gone.
+  // Small calls still succeed, and large ones succeed again once these clients disconnect.
   expect(await put('meanwhile', 'x')).toBe(200)
   for (const { socket } of callers) socket.resetAndDestroy()
   expect(
@@ -92,7 +93,7 @@ test('bodies that never end stay within the memory budget, and the rest are reje
   ).toBe(true)
 })
 
-test('two hundred of the largest puts at once: each is done or refused, and memory stays', async () => {
+test('each of 200 concurrent large puts succeeds or is rejected, with bounded memory', async () => {
   const value = b64('x'.repeat(1_000_000))
   const requests = [0, 1, 2, 3].map((i) => {
     const body = JSON.stringify({ key: b64(`large${i}`), value })
@@ -110,7 +111,7 @@ test('two hundred of the largest puts at once: each is done or refused, and memo
   expect(await put('after', 'x')).toBe(200)
 })
 
-test('two thousand idle connections and five hundred idle watches cost little, and nobody waits for them', async () => {
+test('2,000 idle connections and 500 idle watches use little memory and block no other client', async () => {
   const more = await memoryGrowth(server, async () => {
     await many(2000)
     const watchers = await many(500)
@@ -135,7 +136,7 @@ const list = (item: string, bytes: number): string =>
 const FULL = MAX_BODY_BYTES - 1000
 test.each<[string, string, string]>([
   ['brackets', '['.repeat(FULL), 'exceeded max depth'],
-  ['objects in objects', '{"a":'.repeat(FULL / 5), 'exceeded max depth'],
+  ['nested objects', '{"a":'.repeat(FULL / 5), 'exceeded max depth'],
   [
     'operations',
     `{"success":${list('{"request_range":{"key":"YQ=="}}', FULL)}}`,
@@ -144,33 +145,30 @@ test.each<[string, string, string]>([
   ['empty operations', `{"success":${list('{}', FULL)}}`, 'too many operations in txn request'],
   ['comparisons', `{"compare":${list('{}', FULL)}}`, 'too many operations in txn request'],
   ['unknown fields', `{${'"x":[1,2,3],'.repeat(FULL / 12)}"key":"YQ=="}`, ''],
-  ['one unknown field of escapes', `{"x":"${'\\u00e4'.repeat(FULL / 6)}"}`, ''],
-  ['white space', ' '.repeat(FULL), ''],
+  ['an unknown field full of escapes', `{"x":"${'\\u00e4'.repeat(FULL / 6)}"}`, ''],
+  ['whitespace', ' '.repeat(FULL), ''],
   ['digits', `{"compare":[{"version":${'9'.repeat(FULL)}}]}`, 'invalid value for int64'],
-  ['a number of many zeros', `{"compare":[{"version":1${'0'.repeat(1000)}e-1000}]}`, ''],
-])(
-  '%s by the megabyte, at thirty connections: rejected, with bounded memory',
-  async (_, body, rejection) => {
-    const callers = await many(30)
-    const request = Buffer.from(head(Buffer.byteLength(body), '/v3/kv/txn') + body)
-    const more = await memoryGrowth(server, async () => {
-      for (const { socket } of callers) socket.write(request)
-      await untilResponded(callers)
-    })
-    for (const { response } of callers) {
-      const fine = rejection !== '' && response.includes(rejection)
-      // Where there are many at once, some are told so.
-      expect(
-        fine || rejection === '' || response.includes('too many requests'),
-        response.slice(0, 300),
-      ).toBe(true)
-      expect(response).not.toContain('internal error')
-    }
-    expect(callers.some(({ response }) => rejection === '' || response.includes(rejection))).toBe(
-      true,
-    )
-    expect(more).toBeLessThan(500 * MB)
-    expect(await put('after', 'x')).toBe(200)
-    expect(MAX_TXN_OPS).toBe(128)
-  },
-)
+  ['a number with many zeros', `{"compare":[{"version":1${'0'.repeat(1000)}e-1000}]}`, ''],
+])('rejects megabytes of %s on 30 connections, with bounded memory', async (_, body, rejection) => {
+  const callers = await many(30)
+  const request = Buffer.from(head(Buffer.byteLength(body), '/v3/kv/txn') + body)
+  const more = await memoryGrowth(server, async () => {
+    for (const { socket } of callers) socket.write(request)
+    await untilResponded(callers)
+  })
+  for (const { response } of callers) {
+    const fine = rejection !== '' && response.includes(rejection)
+    // Under this load, some requests are rejected with "too many requests" instead.
+    expect(
+      fine || rejection === '' || response.includes('too many requests'),
+      response.slice(0, 300),
+    ).toBe(true)
+    expect(response).not.toContain('internal error')
+  }
+  expect(callers.some(({ response }) => rejection === '' || response.includes(rejection))).toBe(
+    true,
+  )
+  expect(more).toBeLessThan(500 * MB)
+  expect(await put('after', 'x')).toBe(200)
+  expect(MAX_TXN_OPS).toBe(128)
+})

@@ -1,7 +1,7 @@
 /**
- * Confirms the sum of test/limits/memory.test.ts in real workerd. The edge and the members of three
- * clusters share one isolate, and hostile clients load them all at once. The measure is the live
- * heap with its array buffers, after garbage collection.
+ * Confirms the memory total of test/limits/memory.test.ts in real workerd. The edge and the members
+ * of three clusters share one isolate, and hostile clients load them all at once. The test measures
+ * the live heap, including array buffers, after garbage collection.
  */
 import { writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -23,7 +23,9 @@ import { WAIT_MS } from './server.ts'
 const MiB = 2 ** 20
 const VALUE = b64('x'.repeat(1_000_000))
 const ALL = { key: b64('k'), range_end: b64('l') }
-/** Together just below the largest response and the largest watched revision. */
+/**
+ * Together, these keys are just below the size limits for a response and for a watched revision.
+ */
 const KEYS = 15
 
 const dir = temporaryDir(afterAll)

@@ -1,4 +1,4 @@
-/** The Worker as it is, with members whose memory a test can take: `POST /die/<member>`. */
+/** The real Worker, plus `POST /die/<member>`, which aborts a member so that it restarts. */
 import { QuorateMember as Member } from '../../../src/durable/index.ts'
 import worker, { type Env } from '../../../src/worker/index.ts'
 
@@ -7,7 +7,7 @@ const DIE = 'http://die.test'
 export class QuorateMember extends Member {
   override async fetch(request: Request): Promise<Response> {
     if (!request.url.startsWith(DIE)) return super.fetch(request)
-    this.ctx.abort('the test says so')
+    this.ctx.abort('injected fault')
     return new Response()
   }
 }

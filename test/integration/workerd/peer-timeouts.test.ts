@@ -15,7 +15,7 @@ interface Course {
   readonly afterStreams: Ended
 }
 
-test('members that hang hold a call only until its time is over: then others are called', async () => {
+test('calls to hung members release their slots when they time out, so that other calls proceed', async () => {
   const { url } = await startServer(
     onTestFinished,
     '--entry',
@@ -25,9 +25,9 @@ test('members that hang hold a call only until its time is over: then others are
   const given = new Array(MAX_CALLS_IN_FLIGHT).fill(TIMED_OUT)
   expect(course.requests.map(({ what }) => what)).toEqual(given)
   expect(course.streams.map(({ what }) => what)).toEqual(given)
-  expect(course.afterRequests.what).toBe('answered')
-  expect(course.afterStreams.what).toBe('answered')
-  // Nobody was called before there was a slot.
+  expect(course.afterRequests.what).toBe('responded')
+  expect(course.afterStreams.what).toBe('responded')
+  // The calls to the healthy member had to wait for a free slot.
   expect(course.afterRequests.ms).toBeGreaterThanOrEqual(500)
   expect(course.afterStreams.ms).toBeGreaterThanOrEqual(500 + STREAM_OPEN_MS)
 })

@@ -1,6 +1,6 @@
 /**
- * An object whose calls to hung ones are counted: `GET /` answers how that went. Names that begin
- * with "hung" take every call and answer none.
+ * An object that calls hung objects through the connection limiter. `GET /` returns the results.
+ * Objects whose names start with "hung" accept every call and never respond.
  */
 import { DurableObject } from 'cloudflare:workers'
 import { ConnectionLimiter } from '../../../src/durable/connection-limiter.ts'
@@ -23,7 +23,7 @@ export class QuorateMember extends DurableObject<Env> {
     return pathname === '/' ? this.#callAll() : Promise.resolve(new Response('here'))
   }
 
-  /** Milliseconds until each came to an end, and what that was. */
+  /** Returns the outcome of each call and the milliseconds until it ended. */
   async #callAll(): Promise<Response> {
     const transport = durableTransport(this.env.MEMBERS, new ConnectionLimiter())
     const began = Date.now()
@@ -31,7 +31,7 @@ export class QuorateMember extends DurableObject<Env> {
     const request = (object: string, timeoutMs: number) =>
       new Promise((resolve) =>
         transport.request(at(object), NOTHING, timeoutMs, (result: TransportResult) =>
-          resolve(since(result.ok ? 'answered' : result.reason)),
+          resolve(since(result.ok ? 'responded' : result.reason)),
         ),
       )
     const stream = (object: string) =>

@@ -6,7 +6,7 @@ import { post, waitFor } from '../../harness/processes.ts'
 import { WAIT_MS } from './server.ts'
 import { hashOf } from './workload.ts'
 
-test('backups into R2: one a change, the oldest go, and a cluster of the newest is the same', async () => {
+test('R2 backups are written only after a change, old ones are deleted, and the newest restores to identical data', async () => {
   const url = await withBucket()
   const put = (key: string) => post(`${url}/v3/kv/put`, { key: b64(key), value: b64('v') }, WAIT_MS)
   expect(await waitFor(async () => (await put('first'))?.status === 200, WAIT_MS)).toBe(true)
@@ -21,7 +21,7 @@ test('backups into R2: one a change, the oldest go, and a cluster of the newest 
   const { backups } = (await (await fetch(`${url}/clusters/default/backups`)).json()) as {
     backups: string[]
   }
-  // In one of five nights nothing was new; three stay.
+  // One of the five nights had no changes, and only three backups are kept.
   expect(backups.map((key) => key.slice(0, 16))).toEqual(
     ['20260102', '20260104', '20260105'].map((day) => `default/${day}`),
   )
@@ -34,7 +34,7 @@ test('backups into R2: one a change, the oldest go, and a cluster of the newest 
     404,
     'quorate: backup default/none.db does not exist',
   ])
-  // A cluster that is not there is no reason to lose the backup of one that is.
+  // A missing cluster must not prevent the backup of an existing one.
   await put('more')
   const failed = await fetch(
     `${url}/scheduled?time=${night + 9 * 86_400_000}&clusters=nowhere,default`,
