@@ -11,7 +11,7 @@ import { post, waitFor } from '../../harness/processes.ts'
 import { SessionClient } from '../../harness/session-client.ts'
 import { createCluster } from '../../harness/shared-deployment.ts'
 import { etcd } from '../../proto/generated/etcd.js'
-import { MEMBERS, type MemberState, statesOf, untilAsleep } from './metrics.ts'
+import { MEMBERS, type MemberState, readMemberStates, untilAsleep } from './metrics.ts'
 import { create, keepAliveSocket, type Message, type RawWatch, socketWatch } from './raw.ts'
 import { type Server, startServer, useServer, WAIT_MS } from './server.ts'
 
@@ -73,7 +73,7 @@ async function untilEvicted(url: string, before: readonly MemberState[]): Promis
   let after: MemberState[] = []
   await waitFor(async () => {
     await sleep(IDLE_MS)
-    after = await statesOf(url)
+    after = await readMemberStates(url)
     return stillInMemory(before, after).length === 0
   }, WAIT_MS)
   expect(stillInMemory(before, after), 'not evicted').toEqual([])
@@ -102,7 +102,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
     let busy: MemberState[] = []
     const areAwake = async (): Promise<boolean> => {
       await call(url, 'kv/put', { key: b64('a'), value: b64('1') })
-      busy = await statesOf(url)
+      busy = await readMemberStates(url)
       return busy.every(({ awake }) => awake)
     }
     expect(await waitFor(areAwake, WAIT_MS), 'awake').toBe(true)
@@ -144,7 +144,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
       const hasExpired = () => watches.every((watch) => eventTypes(watch).length >= expected.length)
       expect(await waitFor(hasExpired, ttl * 1000 + WAIT_MS), 'the lease expires').toBe(true)
       expect(Date.now() - requestedAt).toBeGreaterThan(ttl * 1000 - 200)
-      notEvicted = stillInMemory(before, await statesOf(url))
+      notEvicted = stillInMemory(before, await readMemberStates(url))
       if (notEvicted.length === 0) break
     }
     expect(notEvicted).toEqual([])

@@ -10,13 +10,13 @@ import {
   type Case,
   exchange,
   HOST,
-  hosted,
-  posted,
+  postRequest,
+  readClusterState,
   request,
-  stateOf,
   testCases,
   UPGRADE,
-  upgraded,
+  upgradeRequest,
+  withHost,
 } from './raw-http.ts'
 
 const dir = temporaryDir(afterAll)
@@ -36,47 +36,47 @@ beforeAll(async () => {
   api = Api.at(url)
   port = Number(new URL(url).port)
   await api.ok('/v3/kv/put', { key: b64('a'), value: b64('1') })
-  before = await stateOf(api)
+  before = await readClusterState(api)
 })
 
 const send = (bytes: string) => exchange(port, bytes)
 
 const PATHS: readonly Case[] = [
   // The internal paths of the members' Durable Objects.
-  [posted('/default/m1'), '404'],
-  [posted('/default%2fm1'), '404'],
-  [posted('/default%252fm1'), '404'],
-  [posted('//default/m1'), '307'],
-  [posted('///default//m1'), '307'],
-  [posted('/members/m1/default/m1'), '404'],
-  [posted('/members/m1/'), '404'],
-  [posted('/members/default%2fm1/v3/kv/range'), '404'],
-  [posted('/members/m1%2f..%2fm2/v3/kv/range'), '404'],
-  [posted('/members/..%2f..%2fpeer/v3/kv/range'), '404'],
-  [posted('/members/M1/v3/kv/range'), '404'],
-  [posted('/members/m1%00/v3/kv/range'), '404'],
-  [posted('/members/m1.1234/v3/kv/range'), '404'],
-  [posted('/members/m1/members/m1/v3/kv/range'), '404'],
-  [posted('/clusters/default%2fm1/v3/kv/range'), '404'],
-  [posted('/clusters/..%2fx/v3/kv/range'), '404'],
-  [posted('/clusters/default/clusters/default/v3/kv/range'), '404'],
-  [posted('/clusters/x%2fy'), '400'],
-  [posted(`/clusters/${'a'.repeat(64)}`), '400'],
-  [posted('/%2e%2e/default/m1'), '404'],
-  [posted('/v3/../default/m1'), '307'],
-  [posted('/v3/..%2f..%2fdefault%2fm1'), '404'],
-  [posted('/v3/%2e%2e/%2e%2e/default/m1'), '404'],
-  [posted('/%252e%252e%252fdefault%252fm1'), '404'],
-  [posted('/\\peer.quorate.internal/default/m1'), '404'],
-  [posted('/v3/kv/range/default/m1'), '404'],
-  [posted('/v3/kv/range;/default/m1'), '404'],
-  [posted('/default/m1?watch'), '404'],
-  [upgraded('/default/m1'), '404'],
-  [upgraded('/default/m1?watch&acks'), '404'],
-  [upgraded('/members/m1'), '404'],
-  [upgraded('/members/m1/default/m1'), '404'],
+  [postRequest('/default/m1'), '404'],
+  [postRequest('/default%2fm1'), '404'],
+  [postRequest('/default%252fm1'), '404'],
+  [postRequest('//default/m1'), '307'],
+  [postRequest('///default//m1'), '307'],
+  [postRequest('/members/m1/default/m1'), '404'],
+  [postRequest('/members/m1/'), '404'],
+  [postRequest('/members/default%2fm1/v3/kv/range'), '404'],
+  [postRequest('/members/m1%2f..%2fm2/v3/kv/range'), '404'],
+  [postRequest('/members/..%2f..%2fpeer/v3/kv/range'), '404'],
+  [postRequest('/members/M1/v3/kv/range'), '404'],
+  [postRequest('/members/m1%00/v3/kv/range'), '404'],
+  [postRequest('/members/m1.1234/v3/kv/range'), '404'],
+  [postRequest('/members/m1/members/m1/v3/kv/range'), '404'],
+  [postRequest('/clusters/default%2fm1/v3/kv/range'), '404'],
+  [postRequest('/clusters/..%2fx/v3/kv/range'), '404'],
+  [postRequest('/clusters/default/clusters/default/v3/kv/range'), '404'],
+  [postRequest('/clusters/x%2fy'), '400'],
+  [postRequest(`/clusters/${'a'.repeat(64)}`), '400'],
+  [postRequest('/%2e%2e/default/m1'), '404'],
+  [postRequest('/v3/../default/m1'), '307'],
+  [postRequest('/v3/..%2f..%2fdefault%2fm1'), '404'],
+  [postRequest('/v3/%2e%2e/%2e%2e/default/m1'), '404'],
+  [postRequest('/%252e%252e%252fdefault%252fm1'), '404'],
+  [postRequest('/\\peer.quorate.internal/default/m1'), '404'],
+  [postRequest('/v3/kv/range/default/m1'), '404'],
+  [postRequest('/v3/kv/range;/default/m1'), '404'],
+  [postRequest('/default/m1?watch'), '404'],
+  [upgradeRequest('/default/m1'), '404'],
+  [upgradeRequest('/default/m1?watch&acks'), '404'],
+  [upgradeRequest('/members/m1'), '404'],
+  [upgradeRequest('/members/m1/default/m1'), '404'],
   // Returns the cluster's description and opens no WebSocket.
-  [upgraded('/clusters/default'), '200'],
+  [upgradeRequest('/clusters/default'), '200'],
   // etcd's peer routes.
   ...[
     '/raft',
@@ -106,14 +106,14 @@ const HOSTS: readonly Case[] = [
     'peer.quorate.internal:80',
     'peer.quorate.internal.',
   ].flatMap((host): Case[] => [
-    [hosted(posted('/default/m1'), host), '403'],
-    [hosted(upgraded('/default/m1'), host), '403'],
-    [hosted(posted('/v3/kv/put'), host), '403'],
-    [posted(`//${host}/default/m1`), '307'],
+    [withHost(postRequest('/default/m1'), host), '403'],
+    [withHost(upgradeRequest('/default/m1'), host), '403'],
+    [withHost(postRequest('/v3/kv/put'), host), '403'],
+    [postRequest(`//${host}/default/m1`), '307'],
     // With an absolute request target, the Host header counts and the target's host is ignored.
-    [posted(`http://${host}/default/m1`), '404'],
-    [upgraded(`http://${host}/default/m1`), '404'],
-    [hosted(posted(`http://127.0.0.1:1/v3/kv/put`), host), '403'],
+    [postRequest(`http://${host}/default/m1`), '404'],
+    [upgradeRequest(`http://${host}/default/m1`), '404'],
+    [withHost(postRequest(`http://127.0.0.1:1/v3/kv/put`), host), '403'],
   ]),
   ...[
     'evil.example',
@@ -121,16 +121,16 @@ const HOSTS: readonly Case[] = [
     '127.0.0.1.nip.io',
     '0.0.0.0',
     '[::ffff:127.0.0.1]',
-  ].map((host): Case => [hosted(posted('/v3/kv/put'), host), '403']),
+  ].map((host): Case => [withHost(postRequest('/v3/kv/put'), host), '403']),
   // Invalid, duplicate and missing hosts.
   ...['localhost, evil.example', 'evil.example:80#@localhost', 'a b'].map(
-    (host): Case => [hosted(posted('/v3/kv/put'), host), '400'],
+    (host): Case => [withHost(postRequest('/v3/kv/put'), host), '400'],
   ),
-  [posted('/v3/kv/put', 'Host: evil.example'), '400'],
-  [hosted(posted('/v3/kv/put'), ''), '400'],
-  [posted('/v3/kv/put').replace(`${HOST}\r\n`, ''), '400'],
-  [posted('/v3/kv/put', 'Origin: https://evil.example'), '403'],
-  [posted('/v3/kv/put', 'Origin: null'), '403'],
+  [postRequest('/v3/kv/put', 'Host: evil.example'), '400'],
+  [withHost(postRequest('/v3/kv/put'), ''), '400'],
+  [postRequest('/v3/kv/put').replace(`${HOST}\r\n`, ''), '400'],
+  [postRequest('/v3/kv/put', 'Origin: https://evil.example'), '403'],
+  [postRequest('/v3/kv/put', 'Origin: null'), '403'],
   [request('GET /v3/watch', [...UPGRADE, 'Origin: https://evil.example']), '403'],
   [
     request('OPTIONS /v3/kv/put', [
@@ -145,7 +145,7 @@ describe('no path reaches an internal route', () => testCases(PATHS, send))
 describe('only loopback hosts and origins are served', () => testCases(HOSTS, send))
 
 test('none of these requests changed the cluster', async () => {
-  expect(await stateOf(api)).toEqual(before)
+  expect(await readClusterState(api)).toEqual(before)
 })
 
 test("a member's own port exposes nothing more", async () => {
@@ -164,7 +164,7 @@ test("a member's own port exposes nothing more", async () => {
       expect(allowed, bytes.slice(0, 160)).toContain((await exchange(port + 2, bytes)).statuses)
     }),
   )
-  expect(await stateOf(api)).toEqual(before)
+  expect(await readClusterState(api)).toEqual(before)
 })
 
 test("a member's own port serves that member of other clusters too", async () => {
@@ -227,7 +227,7 @@ describe('with auth enabled', () => {
       '/v3/auth/user/list',
       '/v3/lease/leases',
     ].map(async (path) => {
-      const { statuses, text } = await send(posted(path, header))
+      const { statuses, text } = await send(postRequest(path, header))
       expect([path, statuses]).toEqual([path, '400'])
       expect(text).toContain('user name is empty')
     })
@@ -241,7 +241,7 @@ describe('with auth enabled', () => {
     'Grpc-Metadata-token: root.1',
     'Authorization: Bearer aaaaaaaaaaaaaaaa.3',
   ])('%s is an invalid token', async (header) => {
-    const { statuses, text } = await send(posted('/v3/kv/range', header))
+    const { statuses, text } = await send(postRequest('/v3/kv/range', header))
     expect(statuses).toBe('401')
     expect(text).toContain('invalid auth token')
   })
@@ -262,7 +262,7 @@ describe('with auth enabled', () => {
 
   test('no response or log line contains a secret', async () => {
     const responses = [
-      await send(posted('/v3/auth/authenticate')),
+      await send(postRequest('/v3/auth/authenticate')),
       await send(
         request('POST /v3/auth/authenticate', [], '{"name":"root","password":"a secret guess"}'),
       ),
@@ -274,7 +274,7 @@ describe('with auth enabled', () => {
         ),
       ),
       await send(request('POST /v3/auth/user/get', [`Authorization: ${root}`], '{"name":"root"}')),
-      await send(posted('/v3/kv/range', `Authorization: ${root.slice(0, -1)}`)),
+      await send(postRequest('/v3/kv/range', `Authorization: ${root.slice(0, -1)}`)),
     ]
     for (const { text } of responses)
       for (const secret of ['a secret', root.slice(0, 16), 'pbkdf2'])
@@ -296,8 +296,10 @@ test('QUORATE_OPEN admits other origins and hosts, but not to internal routes', 
   const statuses = async (bytes: string) =>
     (await exchange(Number(new URL(url).port), bytes)).statuses
   await Api.at(url).ok('/v3/kv/put', { key: b64('a') })
-  expect(await statuses(posted('/v3/kv/range', 'Origin: https://app.example'))).toBe('200')
-  expect(await statuses(hosted(posted('/v3/kv/range'), 'kv.example'))).toBe('200')
-  expect(await statuses(hosted(posted('/default/m1'), 'peer.quorate.internal'))).toBe('404')
-  expect(await statuses(hosted(upgraded('/default/m1'), 'peer.quorate.internal'))).toBe('404')
+  expect(await statuses(postRequest('/v3/kv/range', 'Origin: https://app.example'))).toBe('200')
+  expect(await statuses(withHost(postRequest('/v3/kv/range'), 'kv.example'))).toBe('200')
+  expect(await statuses(withHost(postRequest('/default/m1'), 'peer.quorate.internal'))).toBe('404')
+  expect(await statuses(withHost(upgradeRequest('/default/m1'), 'peer.quorate.internal'))).toBe(
+    '404',
+  )
 })

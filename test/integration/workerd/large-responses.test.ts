@@ -11,7 +11,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { post } from '../../harness/processes.ts'
 import { rounds } from '../../harness/seed.ts'
 import { createCluster } from '../../harness/shared-deployment.ts'
-import { MEMBERS, statesOf, untilAsleep } from './metrics.ts'
+import { MEMBERS, readMemberStates, untilAsleep } from './metrics.ts'
 import { CLOUDFLARE_BUDGET, useServer, WAIT_MS } from './server.ts'
 
 const KEYS = 45
@@ -20,7 +20,7 @@ const VALUE = Buffer.alloc(SIZE, 'x').toString('base64')
 
 // The gRPC proxy serves ranges of the default cluster through a session, and relays those of named
 // clusters. Concurrent tests that need the default cluster therefore need a server each.
-const mortal = useServer('--entry', 'test/integration/workerd/mortal.worker.ts')
+const restartable = useServer('--entry', 'test/integration/workerd/mortal.worker.ts')
 const regular = useServer()
 const crowded = useServer('--members', '1', ...CLOUDFLARE_BUDGET)
 const sockets: Socket[] = []
@@ -48,22 +48,31 @@ async function fill(url: string, keys = KEYS, value = VALUE): Promise<void> {
 }
 
 /** Overwrites half of the keys, deletes those from k/020 onward, and compacts. */
-async function ruin(url: string): Promise<void> {
+async function overwriteAndCompact(url: string): Promise<void> {
   for (let i = 0; i < KEYS; i += 2) await call(url, 'put', { key: keyOf(i), value: '' })
   const { header } = await call(url, 'deleterange', { key: b64('k/02'), range_end: b64('k/z') })
   await call(url, 'compaction', { revision: header.revision })
 }
 
-interface Slow {
+interface PausedResponse {
   /** Reads the rest of the body, and reports whether its HTTP framing was complete. */
-  rest(): Promise<{ readonly status: number; readonly body: Buffer; readonly whole: boolean }>
+  readRest(): Promise<{
+    readonly status: number
+    readonly body: Buffer
+    readonly complete: boolean
+  }>
 }
 
 /**
  * Sends a request and reads the first bytes of the response. Reads no more until `readRest` is
  * called.
  */
-async function slowly(method: string, url: string, version: string, body = ''): Promise<Slow> {
+async function sendAndPause(
+  method: string,
+  url: string,
+  version: string,
+  body = '',
+): Promise<PausedResponse> {
   const { hostname, port, pathname } = new URL(url)
   const socket = connect(Number(port), hostname)
   sockets.push(socket)
@@ -81,52 +90,53 @@ async function slowly(method: string, url: string, version: string, body = ''): 
     }),
   )
   return {
-    async rest() {
+    async readRest() {
       socket.on('data', (chunk) => chunks.push(chunk))
       socket.resume()
       await closed
-      return read(Buffer.concat(chunks))
+      return parseResponse(Buffer.concat(chunks))
     },
   }
 }
 
-function read(bytes: Buffer): { status: number; body: Buffer; whole: boolean } {
+function parseResponse(bytes: Buffer): { status: number; body: Buffer; complete: boolean } {
   const end = bytes.indexOf('\r\n\r\n')
   const head = bytes.subarray(0, end).toString()
   const status = Number(/^HTTP\/1\.\d (\d+)/.exec(head)?.[1])
   const raw = bytes.subarray(end + 4)
-  const said = /content-length: (\d+)/i.exec(head)?.[1]
-  if (said !== undefined) return { status, body: raw, whole: raw.length === Number(said) }
-  if (!/transfer-encoding: chunked/i.test(head)) return { status, body: raw, whole: true }
+  const contentLength = /content-length: (\d+)/i.exec(head)?.[1]
+  if (contentLength !== undefined)
+    return { status, body: raw, complete: raw.length === Number(contentLength) }
+  if (!/transfer-encoding: chunked/i.test(head)) return { status, body: raw, complete: true }
   const chunks: Buffer[] = []
-  for (let at = 0; ; ) {
-    const line = raw.indexOf('\r\n', at)
-    if (line < 0) return { status, body: Buffer.concat(chunks), whole: false }
-    const size = Number.parseInt(raw.subarray(at, line).toString(), 16)
-    if (size === 0) return { status, body: Buffer.concat(chunks), whole: true }
+  for (let offset = 0; ; ) {
+    const line = raw.indexOf('\r\n', offset)
+    if (line < 0) return { status, body: Buffer.concat(chunks), complete: false }
+    const size = Number.parseInt(raw.subarray(offset, line).toString(), 16)
+    if (size === 0) return { status, body: Buffer.concat(chunks), complete: true }
     chunks.push(raw.subarray(line + 2, line + 2 + size))
-    at = line + 2 + size + 2
+    offset = line + 2 + size + 2
   }
 }
 
-function range(url: string, version = '1.1'): Promise<Slow> {
-  return slowly('POST', `${url}/v3/kv/range`, version, JSON.stringify(ALL_KEYS))
+function range(url: string, version = '1.1'): Promise<PausedResponse> {
+  return sendAndPause('POST', `${url}/v3/kv/range`, version, JSON.stringify(ALL_KEYS))
 }
 
-function snapshot(url: string): Promise<Slow> {
-  return slowly('GET', `${url}/snapshot`, '1.0')
+function snapshot(url: string): Promise<PausedResponse> {
+  return sendAndPause('GET', `${url}/snapshot`, '1.0')
 }
 
-async function expectWhole(slow: Slow, keys = KEYS, value = VALUE): Promise<void> {
-  const { status, body, whole } = await slow.rest()
-  expect([status, whole]).toEqual([200, true])
+async function expectComplete(slow: PausedResponse, keys = KEYS, value = VALUE): Promise<void> {
+  const { status, body, complete } = await slow.readRest()
+  expect([status, complete]).toEqual([200, true])
   const { kvs, count } = JSON.parse(body.toString()) as { kvs: { value: string }[]; count: string }
   expect([kvs.length, count]).toEqual([keys, String(keys)])
   expect(kvs.every((kv) => kv.value === value)).toBe(true)
 }
 
 function uncaught(): string[] {
-  return [mortal, regular, crowded].flatMap(
+  return [restartable, regular, crowded].flatMap(
     (server) => server.output().match(/Uncaught exception.*/g) ?? [],
   )
 }
@@ -135,7 +145,7 @@ function uncaught(): string[] {
 function untilPinned(url: string): Promise<void> {
   return vi.waitFor(
     async () => {
-      for (const { value } of await statesOf(url))
+      for (const { value } of await readMemberStates(url))
         expect(value('quorate_calls_total{method="hold"}')).toBeGreaterThan(0)
     },
     { timeout: WAIT_MS, interval: 100 },
@@ -144,7 +154,7 @@ function untilPinned(url: string): Promise<void> {
 
 describe.concurrent('after the client has read the first bytes', () => {
   test('a range is complete although every member restarts before and after a compaction', async () => {
-    const { url } = mortal
+    const { url } = restartable
     const restart = async (members: readonly string[]): Promise<void> => {
       for (const member of members) await fetch(`${url}/die/${member}`, { method: 'POST' })
     }
@@ -152,14 +162,14 @@ describe.concurrent('after the client has read the first bytes', () => {
     const slow = await range(url)
     await untilPinned(url)
     await restart(MEMBERS)
-    await ruin(url)
+    await overwriteAndCompact(url)
     await untilPinned(url)
     await restart(MEMBERS.toReversed())
-    await expectWhole(slow)
+    await expectComplete(slow)
   })
 
   describe('the keys are overwritten, deleted and compacted', () => {
-    let slow: Record<'range' | 'txn', Slow>
+    let slow: Record<'range' | 'txn', PausedResponse>
 
     beforeAll(async () => {
       const { url } = regular
@@ -167,18 +177,18 @@ describe.concurrent('after the client has read the first bytes', () => {
       const txn = JSON.stringify({ success: [{ request_range: ALL_KEYS }] })
       slow = {
         range: await range(url),
-        txn: await slowly('POST', `${url}/v3/kv/txn`, '1.0', txn),
+        txn: await sendAndPause('POST', `${url}/v3/kv/txn`, '1.0', txn),
       }
-      await ruin(url)
+      await overwriteAndCompact(url)
       // The members sleep only after they have removed all history that is not pinned.
       await untilAsleep(url)
     })
 
-    test('a range is complete', () => expectWhole(slow.range))
+    test('a range is complete', () => expectComplete(slow.range))
 
     test('a large response that is not paged is complete, with its length', async () => {
-      const { status, body, whole } = await slow.txn.rest()
-      expect([status, whole]).toEqual([200, true])
+      const { status, body, complete } = await slow.txn.readRest()
+      expect([status, complete]).toEqual([200, true])
       expect(JSON.parse(body.toString()).responses[0].response_range.kvs).toHaveLength(KEYS)
     })
   })
@@ -188,17 +198,17 @@ describe.concurrent('after the client has read the first bytes', () => {
     const url = await createCluster(regular.url, 'snapshot')
     await fill(url)
     const slow = await snapshot(url)
-    await ruin(url)
+    await overwriteAndCompact(url)
     await untilAsleep(url)
-    const { status, body, whole } = await slow.rest()
-    expect([status, whole]).toEqual([200, true])
+    const { status, body, complete } = await slow.readRest()
+    expect([status, complete]).toEqual([200, true])
     const sum = createHash('sha256').update(body.subarray(0, -32)).digest()
     expect(body.subarray(-32).equals(sum)).toBe(true)
     expect(body.length).toBeGreaterThan(KEYS * SIZE)
   })
 
   describe('the cluster is deleted', () => {
-    let slow: Record<'1.0' | '1.1' | 'snapshot', Slow>
+    let slow: Record<'1.0' | '1.1' | 'snapshot', PausedResponse>
 
     beforeAll(async () => {
       const url = await createCluster(regular.url, 'deleted')
@@ -213,16 +223,16 @@ describe.concurrent('after the client has read the first bytes', () => {
     })
 
     test.each(['1.0', '1.1'] as const)('HTTP/%s: a range is visibly truncated', async (version) => {
-      const { status, body, whole } = await slow[version].rest()
+      const { status, body, complete } = await slow[version].readRest()
       expect(status).toBe(200)
       // HTTP/1.0 cannot signal truncation, so the client has to detect it from the invalid JSON.
-      if (version === '1.1') expect(whole).toBe(false)
+      if (version === '1.1') expect(complete).toBe(false)
       expect(() => JSON.parse(body.toString())).toThrow()
       expect(uncaught()).toEqual([])
     })
 
     test('a snapshot ends short of its length', async () => {
-      expect((await slow.snapshot.rest()).whole).toBe(false)
+      expect((await slow.snapshot.readRest()).complete).toBe(false)
       expect(uncaught()).toEqual([])
     })
   })
@@ -239,7 +249,7 @@ test.concurrent(`${STALLED} clients that read nothing do not block one that read
   await fill(url, keys, value)
   const slow = await Promise.all(Array.from({ length: STALLED }, () => range(url)))
   const readAll = (): Promise<void> =>
-    vi.waitFor(async () => expectWhole(await range(url), keys, value), {
+    vi.waitFor(async () => expectComplete(await range(url), keys, value), {
       timeout: WAIT_MS,
       interval: 1000,
     })
@@ -248,15 +258,17 @@ test.concurrent(`${STALLED} clients that read nothing do not block one that read
   // The edge cuts off a stalled response only after this long.
   await sleep(STALLED_MS)
   await readAll()
-  const ends = await Promise.all(slow.map((one) => one.rest()))
-  const refused = ends.filter(({ status }) => status !== 200)
-  const whole = ends.filter((end) => end.status === 200 && end.whole)
-  const cut = ends.filter((end) => end.status === 200 && !end.whole)
-  console.log(`stalled: ${whole.length} complete, ${cut.length} cut, ${refused.length} rejected`)
-  expect(whole.length, 'the memory budget was exhausted').toBeLessThan(STALLED)
-  for (const { body } of whole) expect(JSON.parse(body.toString()).kvs).toHaveLength(keys)
+  const results = await Promise.all(slow.map((paused) => paused.readRest()))
+  const rejected = results.filter(({ status }) => status !== 200)
+  const complete = results.filter((end) => end.status === 200 && end.complete)
+  const truncated = results.filter((end) => end.status === 200 && !end.complete)
+  console.log(
+    `stalled: ${complete.length} complete, ${truncated.length} cut, ${rejected.length} rejected`,
+  )
+  expect(complete.length, 'the memory budget was exhausted').toBeLessThan(STALLED)
+  for (const { body } of complete) expect(JSON.parse(body.toString()).kvs).toHaveLength(keys)
   // On a busy machine, some requests time out before they are processed.
-  for (const { body } of refused) expect(body.toString()).toMatch(/too many requests|timed out/)
-  for (const { body } of cut) expect(() => JSON.parse(body.toString())).toThrow()
+  for (const { body } of rejected) expect(body.toString()).toMatch(/too many requests|timed out/)
+  for (const { body } of truncated) expect(() => JSON.parse(body.toString())).toThrow()
   expect(uncaught()).toEqual([])
 })

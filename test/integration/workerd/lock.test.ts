@@ -11,7 +11,7 @@ vi.setConfig({ maxConcurrency: 20 })
 
 const server = useServer()
 
-interface Answered {
+interface JsonResponse {
   readonly status: number
   readonly body: {
     readonly key: string
@@ -21,17 +21,17 @@ interface Answered {
   }
 }
 
-async function ask(path: string, body: unknown): Promise<Answered> {
+async function call(path: string, body: unknown): Promise<JsonResponse> {
   const response = await fetch(server.url + path, { method: 'POST', body: JSON.stringify(body) })
-  return { status: response.status, body: (await response.json()) as Answered['body'] }
+  return { status: response.status, body: (await response.json()) as JsonResponse['body'] }
 }
 
-async function lease(): Promise<string> {
-  return (await ask('/v3/lease/grant', { TTL: '600' })).body.ID
+async function grantLease(): Promise<string> {
+  return (await call('/v3/lease/grant', { TTL: '600' })).body.ID
 }
 
-async function waiting(name: string): Promise<number> {
-  const { body } = await ask('/v3/kv/range', {
+async function queueLength(name: string): Promise<number> {
+  const { body } = await call('/v3/kv/range', {
     key: b64(`${name}/`),
     range_end: b64(`${name}0`),
     count_only: true,
@@ -44,19 +44,19 @@ const WAITS = [
   ['campaign', '/v3/election/campaign'],
 ] as const
 
-const wants = async (name: string) => ({
+const newRequest = async (name: string) => ({
   name: b64(name),
-  lease: await lease(),
+  lease: await grantLease(),
   value: b64('v'),
 })
 
-async function giveBack(body: Answered['body']): Promise<void> {
-  if (body.leader !== undefined) await ask('/v3/election/resign', { leader: body.leader })
-  else await ask('/v3/lock/unlock', { key: body.key })
+async function release(body: JsonResponse['body']): Promise<void> {
+  if (body.leader !== undefined) await call('/v3/election/resign', { leader: body.leader })
+  else await call('/v3/lock/unlock', { key: body.key })
 }
 
 /** Sends a call on its own connection and returns the socket, so that the test can disconnect. */
-async function leaver(path: string, body: unknown, version = '1.1'): Promise<Socket> {
+async function callOnSocket(path: string, body: unknown, version = '1.1'): Promise<Socket> {
   const { hostname, port, host } = new URL(server.url)
   const json = JSON.stringify(body)
   const socket = connect(Number(port), hostname)
@@ -105,42 +105,47 @@ describe.concurrent.each(WAITS)('%s', (kind, path) => {
     await Promise.all(
       [100, 700, 1900, 2100, 3300].map(async (waitedMs) => {
         const name = `${kind}-${waitedMs}`
-        const first = await ask(path, await wants(name))
-        const leavers = [
-          await leaver(path, await wants(name)),
-          await leaver(path, await wants(name), '1.0'),
+        const first = await call(path, await newRequest(name))
+        const sockets = [
+          await callOnSocket(path, await newRequest(name)),
+          await callOnSocket(path, await newRequest(name), '1.0'),
         ]
-        expect(await waitFor(async () => (await waiting(name)) === 3, WAIT_MS)).toBe(true)
-        const next = ask(path, await wants(name))
-        expect(await waitFor(async () => (await waiting(name)) === 4, WAIT_MS)).toBe(true)
+        expect(await waitFor(async () => (await queueLength(name)) === 3, WAIT_MS)).toBe(true)
+        const next = call(path, await newRequest(name))
+        expect(await waitFor(async () => (await queueLength(name)) === 4, WAIT_MS)).toBe(true)
         await pause(waitedMs)
-        for (const socket of leavers) socket.destroy()
-        expect(await waitFor(async () => (await waiting(name)) === 2, WAIT_MS)).toBe(true)
-        await giveBack(first.body)
+        for (const socket of sockets) socket.destroy()
+        expect(await waitFor(async () => (await queueLength(name)) === 2, WAIT_MS)).toBe(true)
+        await release(first.body)
         const { status, body } = await next
         expect(status).toBe(200)
-        expect(await waiting(name), 'no other waiter is queued').toBe(1)
-        await giveBack(body)
-        expect(await waiting(name)).toBe(0)
+        expect(await queueLength(name), 'no other waiter is queued').toBe(1)
+        await release(body)
+        expect(await queueLength(name)).toBe(0)
       }),
     )
     expect(server.output()).not.toMatch(/uncaught|"internal error"/i)
   })
 
   test('a caller whose connection is reset leaves the queue before its turn', async () => {
-    const first = await ask(path, await wants(kind))
-    const socket = await leaver(path, await wants(kind))
-    expect(await waitFor(async () => (await waiting(kind)) === 2, WAIT_MS)).toBe(true)
+    const first = await call(path, await newRequest(kind))
+    const socket = await callOnSocket(path, await newRequest(kind))
+    expect(await waitFor(async () => (await queueLength(kind)) === 2, WAIT_MS)).toBe(true)
     socket.resetAndDestroy()
-    const hasLeft = async () => (await waiting(kind)) === 1
+    const hasLeft = async () => (await queueLength(kind)) === 1
     expect(await waitFor(hasLeft, WAIT_MS)).toBe(true)
-    await giveBack(first.body)
+    await release(first.body)
   })
 
   test.each(VERSIONS)('HTTP/%s: a wait that times out ends with status 504', async (version) => {
     const name = `${kind} ${version}`
-    await ask(path, await wants(name))
-    const response = await afterLongWait(path, version, await wants(name), 'Grpc-Timeout: 4S\r\n')
+    await call(path, await newRequest(name))
+    const response = await afterLongWait(
+      path,
+      version,
+      await newRequest(name),
+      'Grpc-Timeout: 4S\r\n',
+    )
     expect(response).toMatch(/^HTTP\/1\.\d 504 [\s\S]*"code":4/)
     expect(server.output()).not.toMatch(/uncaught|"internal error"/i)
   })
@@ -150,12 +155,12 @@ test.concurrent.each(VERSIONS)(
   'HTTP/%s: a wait for a lock whose lease is revoked ends with status 500',
   async (version) => {
     const name = `revoked ${version}`
-    await ask('/v3/lock/lock', await wants(name))
-    const request = await wants(name)
+    await call('/v3/lock/lock', await newRequest(name))
+    const request = await newRequest(name)
     const response = await afterLongWait('/v3/lock/lock', version, request, '', async () => {
-      expect(await waitFor(async () => (await waiting(name)) === 2, WAIT_MS)).toBe(true)
-      await ask('/v3/lease/revoke', { ID: request.lease })
-      await ask('/v3/kv/deleterange', { key: b64(`${name}/`), range_end: b64(`${name}0`) })
+      expect(await waitFor(async () => (await queueLength(name)) === 2, WAIT_MS)).toBe(true)
+      await call('/v3/lease/revoke', { ID: request.lease })
+      await call('/v3/kv/deleterange', { key: b64(`${name}/`), range_end: b64(`${name}0`) })
     })
     expect(response).toMatch(/^HTTP\/1\.\d 500 [\s\S]*mutex: session is expired/)
     expect(server.output()).not.toMatch(/uncaught|"internal error"/i)

@@ -7,11 +7,11 @@ import {
   type Case,
   exchange,
   HOST,
-  posted,
+  postRequest,
+  readClusterState,
   request,
-  stateOf,
   testCases,
-  upgraded,
+  upgradeRequest,
 } from './raw-http.ts'
 
 let cluster: SharedCluster
@@ -22,7 +22,7 @@ beforeAll(async () => {
   cluster = await sharedCluster()
   port = Number(new URL(cluster.origin).port)
   await Api.at(cluster.url).ok('/v3/kv/put', { key: b64('a'), value: b64('1') })
-  before = await stateOf(Api.at(cluster.url))
+  before = await readClusterState(Api.at(cluster.url))
 })
 
 /** Selects this file's cluster with a header, so that the request line stays as written. */
@@ -40,9 +40,9 @@ const METHODS: readonly Case[] = [
     (method): Case => [request(`${method} /v3/kv/put`), '501'],
   ),
   [request('GET /v3/kv/put', ['X-HTTP-Method-Override: POST'], '{"key":"YQ=="}'), '501'],
-  [upgraded('/v3/kv/put'), '501'],
-  [upgraded('/v3/lock/lock'), '501'],
-  [upgraded('/v3/auth/enable'), '501'],
+  [upgradeRequest('/v3/kv/put'), '501'],
+  [upgradeRequest('/v3/lock/lock'), '501'],
+  [upgradeRequest('/v3/auth/enable'), '501'],
   [request('GET /v3/watch', ['Connection: Upgrade', 'Upgrade: h2c']), '501'],
   [request('GET /v3/watch', ['Connection: Upgrade', 'Upgrade: peer']), '501'],
   // The gRPC proxy rejects this one, so it never reaches workerd.
@@ -78,10 +78,10 @@ const FRAMES: readonly Case[] = [
     ),
     '431',
   ],
-  [posted(`/v3/${'a'.repeat(100_000)}`), '414'],
-  [posted('/v3/%zz'), '400'],
-  [posted('/v3/%ff'), '400'],
-  [posted('v3/kv/range'), '400'],
+  [postRequest(`/v3/${'a'.repeat(100_000)}`), '414'],
+  [postRequest('/v3/%zz'), '400'],
+  [postRequest('/v3/%ff'), '400'],
+  [postRequest('v3/kv/range'), '400'],
 ]
 
 describe('unsupported methods and upgrades', () => testCases(METHODS, send))
@@ -110,10 +110,10 @@ describe('request smuggling', () => {
   })
 
   test('a request after a complete body is pipelined and gets its own response', async () => {
-    expect((await send(posted('/v3/kv/range') + SMUGGLED)).statuses).toBe('200 404')
+    expect((await send(postRequest('/v3/kv/range') + SMUGGLED)).statuses).toBe('200 404')
   })
 })
 
 test('none of these requests changed the cluster', async () => {
-  expect(await stateOf(Api.at(cluster.url))).toEqual(before)
+  expect(await readClusterState(Api.at(cluster.url))).toEqual(before)
 })

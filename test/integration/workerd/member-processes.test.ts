@@ -26,8 +26,8 @@ interface MemberProcess {
   readonly url: string
 }
 
-const run = (dir: string, ...more: string[]) =>
-  start(['--separate', '--port', '0', '--data-dir', dir, ...more], { direct: true })
+const run = (dir: string, ...flags: string[]) =>
+  start(['--separate', '--port', '0', '--data-dir', dir, ...flags], { direct: true })
 
 function membersOf(dir: string): readonly MemberProcess[] {
   return JSON.parse(readFileSync(join(dir, 'members.json'), 'utf8')) as MemberProcess[]
@@ -44,7 +44,7 @@ async function statusOf(url: string): Promise<Status | null> {
   return response?.status === 200 ? (response.body as Status) : null
 }
 
-function leads(status: Status): boolean {
+function isLeader(status: Status): boolean {
   return status.leader === status.header.member_id
 }
 
@@ -53,7 +53,7 @@ function leaderOf(dir: string): Promise<MemberProcess> {
   return vi.waitFor(async () => {
     for (const member of membersOf(dir)) {
       const status = await statusOf(member.url)
-      if (status !== null && leads(status)) return member
+      if (status !== null && isLeader(status)) return member
     }
     throw new Error('no member is the leader')
   }, WAIT_MS)
@@ -66,9 +66,9 @@ async function checkAll(dir: string, url: string, workload: Workload): Promise<v
   for (const member of membersOf(dir)) {
     // A restarted member reports its status long before it has the revision to hash. A linearizable
     // read succeeds only once it has caught up.
-    const hasAll = async () =>
+    const hasCaughtUp = async () =>
       (await post(`${member.url}/v3/kv/range`, { key: 'YQ==' }))?.status === 200
-    expect(await waitFor(hasAll, WAIT_MS), `${member.name} catches up`).toBe(true)
+    expect(await waitFor(hasCaughtUp, WAIT_MS), `${member.name} catches up`).toBe(true)
     expect(await hashOf(member.url, revision), member.name).toEqual({ hash, revision })
   }
 }
@@ -109,11 +109,11 @@ test.concurrent('a paused leader is replaced, and becomes a follower when it res
   await workload.progress(10 * WRITERS + 1, 'while the leader is stopped')
   kill(leader.pid, 'SIGCONT')
   // It reports itself as the leader until it receives a message from a peer.
-  const follows = async (): Promise<boolean> => {
+  const isFollower = async (): Promise<boolean> => {
     const status = await statusOf(leader.url)
-    return status?.leader !== undefined && !leads(status)
+    return status?.leader !== undefined && !isLeader(status)
   }
-  expect(await waitFor(follows, WAIT_MS), 'follows').toBe(true)
+  expect(await waitFor(isFollower, WAIT_MS), 'follows').toBe(true)
   await workload.stop()
   expect((await leaderOf(dir)).name).not.toBe(leader.name)
   await checkAll(dir, url, workload)
@@ -128,10 +128,10 @@ test.concurrent('with --no-restart, killed members stay down, writes fail withou
   const put = (value: string) =>
     fetch(`${url}/v3/kv/put`, { method: 'POST', body: JSON.stringify({ key: 'YQ==', value }) })
   expect((await put('YQ==')).status).toBe(200)
-  const [one, other] = membersOf(dir)
-  for (const member of [one, other]) kill(member?.pid, 'SIGKILL')
+  const [firstVictim, secondVictim] = membersOf(dir)
+  for (const member of [firstVictim, secondVictim]) kill(member?.pid, 'SIGKILL')
   expect((await put('Yg==')).status).not.toBe(200)
-  expect(membersOf(dir).map(({ pid }) => pid)).toContain(one?.pid)
+  expect(membersOf(dir).map(({ pid }) => pid)).toContain(firstVictim?.pid)
   // The watch must fail with an HTTP status. After an error inside the stream, it would be too late
   // to fail over to another member, which may have a leader.
   const watch = async (): Promise<number> => {
@@ -146,9 +146,9 @@ test.concurrent('with --no-restart, killed members stay down, writes fail withou
   await first.exited
   expect(processesIn(dir)).toEqual([])
   // The data directory records that the cluster uses --separate.
-  const again = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
+  const restartedUrl = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
   const body = JSON.stringify({ key: 'YQ==' })
-  const response = await fetch(`${again}/v3/kv/range`, { method: 'POST', body })
+  const response = await fetch(`${restartedUrl}/v3/kv/range`, { method: 'POST', body })
   expect(((await response.json()) as { kvs?: unknown[] }).kvs).toHaveLength(1)
   expect(membersOf(dir)).toHaveLength(3)
 })

@@ -22,7 +22,7 @@ const WRITERS = 16
 /** The number of acknowledged writes that counts as proof that the cluster is available. */
 const WRITES = 10 * WRITERS
 
-interface Listed {
+interface MemberList {
   readonly members: readonly {
     readonly ID: string
     readonly name?: string
@@ -30,19 +30,19 @@ interface Listed {
   }[]
 }
 
-async function list(url: string): Promise<Listed['members']> {
+async function list(url: string): Promise<MemberList['members']> {
   const response = await post(`${url}/v3/cluster/member/list`, { linearizable: true }, WAIT_MS)
   if (response?.status !== 200)
     throw new Error(`failed to list the members: ${JSON.stringify(response)}`)
-  return (response.body as Listed).members
+  return (response.body as MemberList).members
 }
 
 test('no acknowledged write is lost when a member is added, the leader is removed, and the cluster restarts and recovers', async () => {
   const dir = temporaryDir(onTestFinished)
-  const begin = () => start(['--port', '0', '--data-dir', dir], { direct: true })
-  let started = begin()
+  const startCluster = () => start(['--port', '0', '--data-dir', dir], { direct: true })
+  let started = startCluster()
   let url = await waitForUrl(started)
-  const port = (i: number) => `http://127.0.0.1:${Number(new URL(url).port) + 1 + i}`
+  const memberUrl = (i: number) => `http://127.0.0.1:${Number(new URL(url).port) + 1 + i}`
   const first = new Workload(url)
   first.start(WRITERS)
   await first.progress(WRITES, 'at the start')
@@ -53,42 +53,42 @@ test('no acknowledged write is lost when a member is added, the leader is remove
     WAIT_MS,
   )
   expect(added?.status).toBe(200)
-  const up = async () =>
-    (await list(url)).some((m) => m.name === 'm4' && m.clientURLs?.[0] === port(4))
-  expect(await waitFor(up, WAIT_MS)).toBe(true)
-  expect((await post(`${port(4)}/v3/kv/range`, { key: 'AA==' }, WAIT_MS))?.status).toBe(200)
+  const hasJoined = async () =>
+    (await list(url)).some((m) => m.name === 'm4' && m.clientURLs?.[0] === memberUrl(4))
+  expect(await waitFor(hasJoined, WAIT_MS)).toBe(true)
+  expect((await post(`${memberUrl(4)}/v3/kv/range`, { key: 'AA==' }, WAIT_MS))?.status).toBe(200)
   await first.progress(WRITES, 'after a member is added')
 
   const leader = (await post(`${url}/v3/maintenance/status`, {}, WAIT_MS))?.body as {
     readonly leader: string
   }
-  const gone = (await list(url)).find((m) => m.ID === leader.leader)
+  const removed = (await list(url)).find((m) => m.ID === leader.leader)
   expect(
     (await post(`${url}/v3/cluster/member/remove`, { ID: leader.leader }, WAIT_MS))?.status,
   ).toBe(200)
   await first.progress(WRITES, 'after the leader is removed')
-  expect((await list(url)).map((m) => m.name)).not.toContain(gone?.name)
+  expect((await list(url)).map((m) => m.name)).not.toContain(removed?.name)
   await first.stop()
   expect(await first.check(url)).toEqual([])
 
   kill(findPid(dir, 'starter'), 'SIGTERM')
   await started.exited
   expect(tablesOf(dir).filter((tables) => tables === 'member: departed')).toHaveLength(1)
-  started = begin()
+  started = startCluster()
   url = await waitForUrl(started)
   // The new process does not know the current members yet. It finds them through the initial
   // members.
   expect((await list(url)).map((m) => m.name)).toContain('m4')
-  const left = (await list(url)).map((m) => port(Number(m.name?.slice(1))))
-  expect(left).toHaveLength(3)
-  for (const member of [url, ...left]) expect(await first.check(member)).toEqual([])
+  const remaining = (await list(url)).map((m) => memberUrl(Number(m.name?.slice(1))))
+  expect(remaining).toHaveLength(3)
+  for (const member of [url, ...remaining]) expect(await first.check(member)).toEqual([])
   const { hash, revision } = await hashOf(url, '0')
-  for (const member of left) expect(await hashOf(member, revision)).toEqual({ hash, revision })
+  for (const member of remaining) expect(await hashOf(member, revision)).toEqual({ hash, revision })
 
   // Recover the cluster from the added member, as if the other two were lost.
   expect((await post(`${url}/members/m4/recover`, {}, WAIT_MS))?.status).toBe(400)
-  const anew = await post(`${url}/members/m4/recover`, { force: true }, WAIT_MS)
-  expect(anew?.status).toBe(200)
+  const recovered = await post(`${url}/members/m4/recover`, { force: true }, WAIT_MS)
+  expect(recovered?.status).toBe(200)
   expect((await list(url)).map((m) => m.name)).toEqual(['m4'])
   expect(await first.check(url)).toEqual([])
   const second = new Workload(url)

@@ -45,7 +45,7 @@ function dial(): Promise<Caller> {
   })
 }
 
-async function many(count: number): Promise<Caller[]> {
+async function dialMany(count: number): Promise<Caller[]> {
   const callers: Caller[] = []
   for (let i = 0; i < count; i += 50)
     callers.push(...(await Promise.all(Array.from({ length: Math.min(50, count - i) }, dial))))
@@ -63,8 +63,8 @@ async function untilResponded(callers: readonly Caller[]): Promise<void> {
 test('bodies that never end stay within the memory budget, and the rest are rejected', async () => {
   const bytes = 2 * MB
   const count = Math.ceil((3 * MEMORY_BUDGET_BYTES) / bytes)
-  const callers = await many(count)
-  const more = await memoryGrowth(server, async () => {
+  const callers = await dialMany(count)
+  const growth = await memoryGrowth(server, async () => {
     const request = Buffer.from(`${head(bytes + 1000)}{"key":"${'A'.repeat(bytes)}`)
     for (const { socket } of callers) socket.write(request)
     await waitFor(
@@ -72,10 +72,10 @@ test('bodies that never end stay within the memory budget, and the rest are reje
       WAIT_MS,
     )
   })
-  const refused = callers.filter(({ response }) =>
+  const rejected = callers.filter(({ response }) =>
     response.includes('quorate: too many requests: retry later'),
   )
-  expect(refused.length).toBeGreaterThan(count / 2)
+  expect(rejected.length).toBeGreaterThan(count / 2)
   expect(callers.filter(({ response }) => response === '').length).toBeGreaterThan(
     (0.4 * MEMORY_BUDGET_BYTES) / bytes,
   )
@@ -84,7 +84,7 @@ test('bodies that never end stay within the memory budget, and the rest are reje
   ).toEqual([])
   // The margin covers the parts of bodies that the kernel and workerd buffer before the Worker
   // reads them.
-  expect(more).toBeLessThan(MEMORY_BUDGET_BYTES + 184 * MB)
+  expect(growth).toBeLessThan(MEMORY_BUDGET_BYTES + 184 * MB)
   // Small calls still succeed, and large ones succeed again once these clients disconnect.
   expect(await put('meanwhile', 'x')).toBe(200)
   for (const { socket } of callers) socket.resetAndDestroy()
@@ -99,22 +99,22 @@ test('each of 200 concurrent large puts succeeds or is rejected, with bounded me
     const body = JSON.stringify({ key: b64(`large${i}`), value })
     return Buffer.from(head(body.length) + body)
   })
-  const callers = await many(200)
-  const more = await memoryGrowth(server, async () => {
+  const callers = await dialMany(200)
+  const growth = await memoryGrowth(server, async () => {
     for (const [i, { socket }] of callers.entries()) socket.write(requests[i % 4] as Buffer)
     await untilResponded(callers)
   })
   const statuses = callers.map(({ response }) => Number(response.split(' ')[1]))
   expect(statuses.filter((status) => ![200, 500, 503].includes(status))).toEqual([])
   expect(statuses.filter((status) => status === 200).length).toBeGreaterThan(10)
-  expect(more).toBeLessThan(600 * MB)
+  expect(growth).toBeLessThan(600 * MB)
   expect(await put('after', 'x')).toBe(200)
 })
 
 test('2,000 idle connections and 500 idle watches use little memory and block no other client', async () => {
-  const more = await memoryGrowth(server, async () => {
-    await many(2000)
-    const watchers = await many(500)
+  const growth = await memoryGrowth(server, async () => {
+    await dialMany(2000)
+    const watchers = await dialMany(500)
     const request = `{"create_request":{"key":"${b64('idle')}"}}`
     for (const { socket } of watchers) socket.write(head(request.length, '/v3/watch') + request)
     expect(
@@ -128,39 +128,51 @@ test('2,000 idle connections and 500 idle watches use little memory and block no
       await waitFor(() => watchers.every(({ response }) => response.includes('"events"')), WAIT_MS),
     ).toBe(true)
   })
-  expect(more).toBeLessThan(250 * MB)
+  expect(growth).toBeLessThan(250 * MB)
 })
 
 const list = (item: string, bytes: number): string =>
   `[${`${item},`.repeat(Math.floor(bytes / (item.length + 1)))}${item}]`
-const FULL = MAX_BODY_BYTES - 1000
+const NEAR_LIMIT_BYTES = MAX_BODY_BYTES - 1000
 test.each<[string, string, string]>([
-  ['brackets', '['.repeat(FULL), 'exceeded max depth'],
-  ['nested objects', '{"a":'.repeat(FULL / 5), 'exceeded max depth'],
+  ['brackets', '['.repeat(NEAR_LIMIT_BYTES), 'exceeded max depth'],
+  ['nested objects', '{"a":'.repeat(NEAR_LIMIT_BYTES / 5), 'exceeded max depth'],
   [
     'operations',
-    `{"success":${list('{"request_range":{"key":"YQ=="}}', FULL)}}`,
+    `{"success":${list('{"request_range":{"key":"YQ=="}}', NEAR_LIMIT_BYTES)}}`,
     'too many operations in txn request',
   ],
-  ['empty operations', `{"success":${list('{}', FULL)}}`, 'too many operations in txn request'],
-  ['comparisons', `{"compare":${list('{}', FULL)}}`, 'too many operations in txn request'],
-  ['unknown fields', `{${'"x":[1,2,3],'.repeat(FULL / 12)}"key":"YQ=="}`, ''],
-  ['an unknown field full of escapes', `{"x":"${'\\u00e4'.repeat(FULL / 6)}"}`, ''],
-  ['whitespace', ' '.repeat(FULL), ''],
-  ['digits', `{"compare":[{"version":${'9'.repeat(FULL)}}]}`, 'invalid value for int64'],
+  [
+    'empty operations',
+    `{"success":${list('{}', NEAR_LIMIT_BYTES)}}`,
+    'too many operations in txn request',
+  ],
+  [
+    'comparisons',
+    `{"compare":${list('{}', NEAR_LIMIT_BYTES)}}`,
+    'too many operations in txn request',
+  ],
+  ['unknown fields', `{${'"x":[1,2,3],'.repeat(NEAR_LIMIT_BYTES / 12)}"key":"YQ=="}`, ''],
+  ['an unknown field full of escapes', `{"x":"${'\\u00e4'.repeat(NEAR_LIMIT_BYTES / 6)}"}`, ''],
+  ['whitespace', ' '.repeat(NEAR_LIMIT_BYTES), ''],
+  [
+    'digits',
+    `{"compare":[{"version":${'9'.repeat(NEAR_LIMIT_BYTES)}}]}`,
+    'invalid value for int64',
+  ],
   ['a number with many zeros', `{"compare":[{"version":1${'0'.repeat(1000)}e-1000}]}`, ''],
 ])('rejects megabytes of %s on 30 connections, with bounded memory', async (_, body, rejection) => {
-  const callers = await many(30)
+  const callers = await dialMany(30)
   const request = Buffer.from(head(Buffer.byteLength(body), '/v3/kv/txn') + body)
-  const more = await memoryGrowth(server, async () => {
+  const growth = await memoryGrowth(server, async () => {
     for (const { socket } of callers) socket.write(request)
     await untilResponded(callers)
   })
   for (const { response } of callers) {
-    const fine = rejection !== '' && response.includes(rejection)
+    const isExpected = rejection !== '' && response.includes(rejection)
     // Under this load, some requests are rejected with "too many requests" instead.
     expect(
-      fine || rejection === '' || response.includes('too many requests'),
+      isExpected || rejection === '' || response.includes('too many requests'),
       response.slice(0, 300),
     ).toBe(true)
     expect(response).not.toContain('internal error')
@@ -168,7 +180,7 @@ test.each<[string, string, string]>([
   expect(callers.some(({ response }) => rejection === '' || response.includes(rejection))).toBe(
     true,
   )
-  expect(more).toBeLessThan(500 * MB)
+  expect(growth).toBeLessThan(500 * MB)
   expect(await put('after', 'x')).toBe(200)
   expect(MAX_TXN_OPS).toBe(128)
 })

@@ -13,7 +13,7 @@ export interface MemberState {
   readonly value: (series: string) => number
 }
 
-export async function stateOf(url: string, member: string): Promise<MemberState> {
+export async function readMemberState(url: string, member: string): Promise<MemberState> {
   const text = await (await fetch(`${url}/members/${member}/metrics`)).text()
   const boot = /boot="([0-9a-f]+)"/.exec(text)?.[1]
   if (boot === undefined) throw new Error(`${member} reports no boot ID: ${text}`)
@@ -28,8 +28,8 @@ export async function stateOf(url: string, member: string): Promise<MemberState>
   }
 }
 
-export function statesOf(url: string): Promise<MemberState[]> {
-  return Promise.all(MEMBERS.map((member) => stateOf(url, member)))
+export function readMemberStates(url: string): Promise<MemberState[]> {
+  return Promise.all(MEMBERS.map((member) => readMemberState(url, member)))
 }
 
 /**
@@ -39,7 +39,7 @@ export function statesOf(url: string): Promise<MemberState[]> {
 export function untilAsleep(url: string): Promise<MemberState[]> {
   return vi.waitFor(
     async () => {
-      const states = await statesOf(url)
+      const states = await readMemberStates(url)
       expect(
         states.filter(({ awake }) => awake),
         `awake in ${url}`,

@@ -12,9 +12,9 @@ interface Env {
   readonly MEMBERS: DurableObjectNamespace<QuorateMember>
 }
 
-const NOTHING = new Uint8Array(0)
+const EMPTY = new Uint8Array(0)
 const REQUEST_MS = 500
-const at = (object: string) => ({ object, region: '' })
+const addressOf = (object: string) => ({ object, region: '' })
 
 export class QuorateMember extends DurableObject<Env> {
   override fetch(request: Request): Promise<Response> {
@@ -26,20 +26,20 @@ export class QuorateMember extends DurableObject<Env> {
   /** Returns the outcome of each call and the milliseconds until it ended. */
   async #callAll(): Promise<Response> {
     const transport = durableTransport(this.env.MEMBERS, new ConnectionLimiter())
-    const began = Date.now()
-    const since = (what: string) => ({ what, ms: Date.now() - began })
+    const startedAt = Date.now()
+    const timed = (outcome: string) => ({ outcome, ms: Date.now() - startedAt })
     const request = (object: string, timeoutMs: number) =>
       new Promise((resolve) =>
-        transport.request(at(object), NOTHING, timeoutMs, (result: TransportResult) =>
-          resolve(since(result.ok ? 'responded' : result.reason)),
+        transport.request(addressOf(object), EMPTY, timeoutMs, (result: TransportResult) =>
+          resolve(timed(result.ok ? 'responded' : result.reason)),
         ),
       )
     const stream = (object: string) =>
       new Promise((resolve) =>
-        transport.stream(at(object), {
-          open: () => resolve(since('open')),
+        transport.stream(addressOf(object), {
+          open: () => resolve(timed('open')),
           message: () => {},
-          close: (_, reason) => resolve(since(reason)),
+          close: (_, reason) => resolve(timed(reason)),
         }),
       )
     const hung = Array.from({ length: MAX_CALLS_IN_FLIGHT }, (_, i) => `hung${i}`)

@@ -7,7 +7,7 @@ import { WAIT_MS } from './server.ts'
 import { hashOf } from './workload.ts'
 
 test('R2 backups are written only after a change, old ones are deleted, and the newest restores to identical data', async () => {
-  const url = await withBucket()
+  const url = await startWithBucket()
   const put = (key: string) => post(`${url}/v3/kv/put`, { key: b64(key), value: b64('v') }, WAIT_MS)
   expect(await waitFor(async () => (await put('first'))?.status === 200, WAIT_MS)).toBe(true)
   const night = Date.UTC(2026, 0, 1, 3)
@@ -29,8 +29,10 @@ test('R2 backups are written only after a change, old ones are deleted, and the 
   const restored = await fetch(`${url}/clusters/other/restore?from=${newest}`, { method: 'POST' })
   expect(restored.status).toBe(200)
   expect(await hashOf(`${url}/clusters/other`, '0')).toEqual(await hashOf(url, '0'))
-  const none = await fetch(`${url}/clusters/third/restore?from=default/none.db`, { method: 'POST' })
-  expect([none.status, ((await none.json()) as { message: string }).message]).toEqual([
+  const missing = await fetch(`${url}/clusters/third/restore?from=default/none.db`, {
+    method: 'POST',
+  })
+  expect([missing.status, ((await missing.json()) as { message: string }).message]).toEqual([
     404,
     'quorate: backup default/none.db does not exist',
   ])
@@ -48,7 +50,7 @@ test('R2 backups are written only after a change, old ones are deleted, and the 
 })
 
 /** Starts a Worker with one member and an R2 bucket, and returns its URL. */
-async function withBucket(): Promise<string> {
+async function startWithBucket(): Promise<string> {
   const worker = workerWithMembers(
     'quorate',
     './test/integration/workerd/backups.worker.ts',

@@ -7,18 +7,18 @@ import { b64 } from '../../harness/encoding.ts'
 export const HOST = 'Host: 127.0.0.1:1'
 export const request = (line: string, headers: readonly string[] = [], body = ''): string =>
   `${line} HTTP/1.1\r\n${[HOST, ...headers, ...(body === '' ? [] : [`Content-Length: ${Buffer.byteLength(body)}`])].join('\r\n')}\r\n\r\n${body}`
-export const posted = (target: string, ...headers: string[]): string =>
+export const postRequest = (target: string, ...headers: string[]): string =>
   request(`POST ${target}`, headers, '{"key":"YQ=="}')
-export const hosted = (text: string, host: string): string => text.replace(HOST, `Host: ${host}`)
+export const withHost = (text: string, host: string): string => text.replace(HOST, `Host: ${host}`)
 export const UPGRADE = [
   'Connection: Upgrade',
   'Upgrade: websocket',
   'Sec-WebSocket-Version: 13',
   `Sec-WebSocket-Key: ${b64('0123456789abcdef')}`,
 ]
-export const upgraded = (target: string): string => request(`GET ${target}`, UPGRADE)
+export const upgradeRequest = (target: string): string => request(`GET ${target}`, UPGRADE)
 
-export interface Received {
+export interface RawResponses {
   /** The status of each response, separated by spaces. */
   readonly statuses: string
   readonly text: string
@@ -28,7 +28,7 @@ export interface Received {
  * Sends bytes and returns every response to them. Once the first response starts, a final request
  * asks the server to close the connection. Responses are ordered, so none can be missed.
  */
-export function exchange(port: number, bytes: string): Promise<Received> {
+export function exchange(port: number, bytes: string): Promise<RawResponses> {
   return new Promise((resolve) => {
     let received = ''
     const socket = connect(port, '127.0.0.1', () => socket.write(bytes, 'latin1'))
@@ -50,9 +50,9 @@ export type Case = readonly [bytes: string, statuses: string]
 /** Defines one test per case. All cases are sent at the same time. */
 export function testCases(
   cases: readonly Case[],
-  send: (bytes: string) => Promise<Received>,
+  send: (bytes: string) => Promise<RawResponses>,
 ): void {
-  let received: Received[] = []
+  let received: RawResponses[] = []
   beforeAll(async () => {
     received = await Promise.all(cases.map(([bytes]) => send(bytes)))
   })
@@ -68,7 +68,7 @@ export function testCases(
 }
 
 /** Everything that a request could have changed. The Raft index also changes when a member wakes. */
-export async function stateOf(api: Api): Promise<object> {
+export async function readClusterState(api: Api): Promise<object> {
   // A linearizable read first: a hash does not wait for a follower to catch up.
   await api.ok('/v3/kv/range', { key: b64('a') })
   const { hash, compact_revision } = await api.ok('/v3/maintenance/hashkv')

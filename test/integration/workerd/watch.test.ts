@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import { post, waitFor } from '../../harness/processes.ts'
-import { stateOf } from './metrics.ts'
+import { readMemberState } from './metrics.ts'
 import { create, eventsOf, type Message, postWatch, type RawWatch, socketWatch } from './raw.ts'
 import { memoryGrowth, useServer, WAIT_MS } from './server.ts'
 
@@ -33,7 +33,7 @@ async function untilSendingStops(): Promise<void> {
   let sent = 0
   const hasStopped = async (): Promise<boolean> => {
     const before = sent
-    sent = (await stateOf(url, 'm1')).value('quorate_watch_sent_bytes_total')
+    sent = (await readMemberState(url, 'm1')).value('quorate_watch_sent_bytes_total')
     return sent > 0 && sent === before
   }
   await vi.waitUntil(hasStopped, { timeout: WAIT_MS, interval: 200 })
