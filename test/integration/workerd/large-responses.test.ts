@@ -20,7 +20,7 @@ const VALUE = Buffer.alloc(SIZE, 'x').toString('base64')
 
 // The gRPC proxy serves ranges of the default cluster through a session, and relays those of named
 // clusters. Concurrent tests that need the default cluster therefore need a server each.
-const restartable = useServer('--entry', 'test/integration/workerd/mortal.worker.ts')
+const restartable = useServer('--entry', 'test/integration/workerd/restartable.worker.ts')
 const regular = useServer()
 const crowded = useServer('--members', '1', ...CLOUDFLARE_BUDGET)
 const sockets: Socket[] = []
