@@ -1,6 +1,6 @@
 /**
- * Clients of watches down to the bytes: they see where chunks end, stop reading, and go away as
- * rudely as a test wants.
+ * Byte-level watch clients. They expose chunk boundaries, and let a test stop reading or disconnect
+ * abruptly.
  */
 import { connect, type Socket } from 'node:net'
 import { b64 } from '../../harness/encoding.ts'
@@ -23,7 +23,7 @@ export interface Message {
 export const create = (key: string, more: Record<string, unknown> = {}): string =>
   JSON.stringify({ create_request: { key: b64(key), ...more } })
 
-/** A connection whose first bytes are `head`. */
+/** Opens a connection and writes `head`. */
 function dial(url: string, head: string): Promise<Socket> {
   const { hostname, port } = new URL(url)
   return new Promise((resolve, reject) => {
@@ -36,12 +36,12 @@ function dial(url: string, head: string): Promise<Socket> {
   })
 }
 
-/** A path below what may be the URL of a member. */
+/** Appends `path` to the path of `url`, which may be a member's URL. */
 function pathOf(url: string, path = '/v3/watch'): string {
   return `${new URL(url).pathname.replace(/\/$/, '')}${path}`
 }
 
-/** What a connection has received and not yet been read of. */
+/** The bytes that a connection has received but that have not been parsed yet. */
 class Inbox {
   #bytes = Buffer.alloc(0)
   readonly socket: Socket
@@ -68,10 +68,10 @@ class Inbox {
   }
 }
 
-/** A stream of watches as its client sees it. */
+/** The client side of a watch stream. */
 export interface RawWatch {
   readonly socket: Socket
-  /** What has come so far: HTTP chunks or WebSocket messages, whole ones. */
+  /** Returns the complete HTTP chunks or WebSocket messages received so far. */
   received(): readonly string[]
   send(request: string): void
 }
@@ -93,8 +93,8 @@ function rawWatch(
 }
 
 /**
- * A watch, or what else answers line by line, by POST. `open`: the body does not end; what is sent
- * later is a chunk of it.
+ * Opens a watch, or another line-delimited stream, with a POST. If `open` is true, the request body
+ * stays open and `send` appends a chunk to it.
  */
 export async function postWatch(
   url: string,
@@ -129,12 +129,12 @@ export async function postWatch(
   return rawWatch(socket, next, (text) => socket.write(chunk(text)))
 }
 
-/** A watch by WebSocket. */
+/** Opens a watch stream over a WebSocket. */
 export function socketWatch(url: string, ...requests: string[]): Promise<RawWatch> {
   return socketAt(url, pathOf(url), requests)
 }
 
-/** Keepalives of leases by WebSocket. */
+/** Opens a lease keepalive stream over a WebSocket. */
 export function keepAliveSocket(url: string): Promise<RawWatch> {
   return socketAt(url, pathOf(url, '/v3/lease/keepalive'), [])
 }
@@ -152,7 +152,8 @@ async function socketAt(url: string, path: string, requests: readonly string[]):
   const inbox = new Inbox(socket)
   const upgraded = await waitFor(() => inbox.bytes.includes('\r\n\r\n'), WAIT_MS)
   const status = inbox.take(inbox.bytes.indexOf('\r\n\r\n') + 4).toString('latin1')
-  if (!upgraded || !/^HTTP\/1.1 101 /.test(status)) throw new Error(`no upgrade: ${status}`)
+  if (!upgraded || !/^HTTP\/1.1 101 /.test(status))
+    throw new Error(`WebSocket upgrade failed: ${status}`)
   const next = (): string | null => {
     const { bytes } = inbox
     if (bytes.length < 2) return null
@@ -172,14 +173,14 @@ async function socketAt(url: string, path: string, requests: readonly string[]):
       length[0] = 128 + 126
       length.writeUInt16BE(payload.length, 1)
     }
-    // A mask of zeros masks nothing.
+    // An all-zero mask leaves the payload unchanged.
     socket.write(Buffer.concat([Buffer.of(0x81), length, Buffer.alloc(4), payload]))
   }
   for (const request of requests) send(request)
   return rawWatch(socket, next, send)
 }
 
-/** Revisions and keys of all events so far, in the order they came, per watch. */
+/** Returns the revision and key of each event, in arrival order, grouped by watch ID. */
 export function eventsOf(messages: readonly string[]): Record<string, string[]> {
   const events: Record<string, string[]> = {}
   for (const text of messages) {

@@ -1,4 +1,4 @@
-/** Many concurrent large responses take no more of workerd's memory than a few. */
+/** Many concurrent large responses use no more of workerd's memory than a few. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { STALLED_MS } from '../../../src/base/memory-budget.ts'
@@ -7,7 +7,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { findPid, start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
 import { CLOUDFLARE_BUDGET } from './server.ts'
 
-/** Together just below the largest response that the budget allows. */
+/** Together, these keys are just below the largest response that the budget allows. */
 const KEYS = 16
 const CLIENTS = 16
 const VALUE = b64('x'.repeat(1_000_000))

@@ -1,4 +1,4 @@
-/** The calls of the JSON API by a session: paths and JSON in, JSON out. */
+/** Makes calls of the JSON API over a session: takes a path and JSON, and returns JSON. */
 
 import { httpStatus, streamError } from '../../../src/base/status.ts'
 import { type Code, EtcdError } from '../../../src/errors.ts'
@@ -8,8 +8,8 @@ import { requestFromJSON, writeJSON } from '../../../src/proto/json/protojson.ts
 import type { SessionCallResult, SessionClient } from '../../harness/session-client.ts'
 
 /**
- * The answer in JSON, with the status that it would have by HTTP; of a stream the first message,
- * after which the call is cancelled.
+ * Returns the response as JSON, with the status that it would have over HTTP. For a stream, returns
+ * the first message and cancels the call.
  */
 export async function callByPath(
   session: SessionClient,

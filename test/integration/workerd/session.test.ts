@@ -1,4 +1,7 @@
-/** Sessions with a real cluster in workerd: docs/reference/session-protocol.md, paragraph by paragraph. */
+/**
+ * Tests docs/reference/session-protocol.md, paragraph by paragraph, against a real cluster in
+ * workerd.
+ */
 
 import { randomBytes } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -19,16 +22,16 @@ let port = 0
 
 beforeAll(async () => {
   port = Number(new URL(server.url).port)
-  // The first call makes the cluster.
+  // The first call creates the cluster.
   const first = new SessionClient(port)
   await ok(first.call(RPCS.Put.id, put('first')))
   first.cut()
 })
 
 function session(options: SessionOptions = {}): SessionClient {
-  const made = new SessionClient(port, options)
-  onTestFinished(() => made.cut())
-  return made
+  const client = new SessionClient(port, options)
+  onTestFinished(() => client.cut())
+  return client
 }
 
 const number = (value: unknown) => Number(String(value ?? 0))
@@ -57,7 +60,7 @@ async function read(client: SessionClient, key: string, end = '') {
 }
 
 describe('calls', () => {
-  test('that leave together come back together', async () => {
+  test('that are sent together get their responses together', async () => {
     const client = session()
     await client.opened
     await ok(client.call(RPCS.Put.id, put('together')))
@@ -67,7 +70,7 @@ describe('calls', () => {
     expect(client.messages - before).toBeLessThanOrEqual(2)
   })
 
-  test('a range of megabytes comes in pieces that are one answer', async () => {
+  test('return a multi-megabyte range in chunks that form one response', async () => {
     const client = session()
     const value = randomBytes(700_000)
     for (let i = 0; i < 8; i++) await ok(client.call(RPCS.Put.id, put(`large/${i}`, value)))
@@ -76,7 +79,7 @@ describe('calls', () => {
     for (const kv of kvs) expect(Buffer.compare(kv.value ?? Buffer.of(), value)).toBe(0)
   })
 
-  test('with a deadline are given up at it, and a cancelled one at once', async () => {
+  test('end at their deadline, or immediately if they are canceled', async () => {
     const client = session()
     const future = { minRevision: 1_000_000 }
     const late = client.call(RPCS.Range.id, range('a'), { ...future, timeoutMs: 100 })
@@ -87,7 +90,7 @@ describe('calls', () => {
     expect(await given).toMatchObject({ code: 1 })
   })
 
-  test('at one member are answered by that very member', async () => {
+  test('to a specific member are served by that member', async () => {
     const ids = new Set<string>()
     for (const member of ['m1', 'm2', 'm3']) {
       const client = session({ path: `/members/${member}/v3/session` })
@@ -100,8 +103,8 @@ describe('calls', () => {
   })
 })
 
-describe('a session that is cut', () => {
-  test('doubles no write: what has no answer is sent again under its id, however often', async () => {
+describe('a dropped session', () => {
+  test('applies each write once, however often it is retried under its request ID', async () => {
     const writes = Array.from({ length: 300 }, (_, i) => ({
       key: `cut/${i % 30}`,
       requestId: randomBytes(16) as Uint8Array,
@@ -111,7 +114,7 @@ describe('a session that is cut', () => {
     for (let ms = 2; writes.some((write) => !write.answered); ms = Math.min(ms * 1.5, 2000)) {
       const client = new SessionClient(port)
       await client.opened
-      // The first hears no answer, even if they all come before its timer does.
+      // The first session must receive no responses, even if they all arrive before it is dropped.
       if (cuts === 0) client.pause()
       const calls = writes
         .filter((write) => !write.answered)
@@ -133,7 +136,7 @@ describe('a session that is cut', () => {
     expect(kvs).toHaveLength(30)
   })
 
-  test('the same id with another content is another request', async () => {
+  test('treats the same ID with different content as a different request', async () => {
     const requestId = randomBytes(16)
     const client = session()
     for (const value of ['1', '2', '1', '2'])
@@ -161,7 +164,7 @@ function watching(client: SessionClient, request: Uint8Array): Heard {
 }
 
 describe('streams', () => {
-  test('watches: several in one stream, cancelled one by one; a stream that is cancelled leaves no socket', async () => {
+  test('watches share a stream and are canceled individually, and a canceled stream leaves no socket open', async () => {
     const client = session()
     const heard = watching(client, watchFrom('w/1'))
     const request = watchFrom('w/', { rangeEnd: bytes('w0'), prevKv: true })
@@ -182,7 +185,7 @@ describe('streams', () => {
     expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
-  test('a watch whose reader takes nothing stops at its window; the others hear all', async () => {
+  test('a watch that is never acknowledged stops at its window, while other watches receive every event', async () => {
     const window = 300_000
     const client = session({ window })
     let slowBytes = 0
@@ -206,7 +209,7 @@ describe('streams', () => {
     expect(slowBytes).toBeGreaterThan(2_000_000)
   })
 
-  test('keepalives: a thousand leases on one stream, each answered, and then the end', async () => {
+  test('one keepalive stream renews 1,000 leases and then ends', async () => {
     const client = session()
     const leases = await Promise.all(
       Array.from({ length: 1000 }, async () =>
@@ -229,7 +232,7 @@ describe('streams', () => {
     expect(responses.every(({ TTL }) => number(TTL) === 600)).toBe(true)
   })
 
-  test('a snapshot is the file that HTTP gives, but for what was written between', async () => {
+  test('a snapshot matches the file that is served over HTTP', async () => {
     const messages = (await session().call(RPCS.Snapshot.id)).messages.map((message) =>
       etcd.SnapshotResponse.decode(message),
     )
@@ -242,7 +245,7 @@ describe('streams', () => {
 })
 
 describe('a lock', () => {
-  test('goes to the next when it is given back; who was cancelled, or cut off, gets nothing', async () => {
+  test('passes to the next waiter on unlock, skipping canceled and disconnected waiters', async () => {
     const client = session()
     const leases = await Promise.all(
       Array.from({ length: 4 }, async () =>
@@ -275,13 +278,13 @@ async function sockets(): Promise<number> {
   return (await (await fetch(`${server.url}/sockets`)).json()) as number
 }
 
-describe('who asks', () => {
-  test('a page from elsewhere gets no session', async () => {
+describe('access control', () => {
+  test('rejects a session from a cross-origin page', async () => {
     const { status, body } = await session({ headers: { Origin: 'http://evil.test' } }).opened
     expect([status, JSON.parse(body).code]).toEqual([403, 7])
   })
 
-  test('where strangers are not let in, there is a session for a token alone, and only its rights', async () => {
+  test("if authentication is required, a session needs a token and has only that token's permissions", async () => {
     const dir = temporaryDir(onTestFinished)
     const env = { QUORATE_ROOT_PASSWORD: 'long enough' }
     const closed = await waitForUrl(

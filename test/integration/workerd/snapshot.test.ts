@@ -16,12 +16,12 @@ const VALUES = rounds(1200, 8000)
 const VALUE_BYTES = 150_000
 const WRITERS = 4
 /**
- * Less than the file, and far less than the long one: what is held at any time is a few megabytes,
- * but V8 collects late on a busy machine.
+ * The limit on memory growth. It is at most the file's size, and far below it in the long run. Only
+ * a few megabytes are live at any time, but V8 collects garbage late on a busy machine.
  */
 const MEMORY_BYTES = 180e6
 
-test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers go on, with flat memory, and a new cluster of it: nothing is missing`, {
+test(`streams a ${(VALUES * VALUE_BYTES) / 1e6} MB snapshot with flat memory while ${WRITERS} writers continue, and restores all of it`, {
   timeout: rounds(300_000, 1_800_000),
 }, async () => {
   const startOne = () => startServer(onTestFinished, '--members', '1')
@@ -52,7 +52,7 @@ test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers 
   const growth = await memoryGrowth(source, async () => {
     const response = await fetch(`${url}/clusters/default/snapshot`)
     expect(response.status).toBe(200)
-    // A client that takes its time: what it has not taken is held nowhere.
+    // The client reads slowly. The server must not buffer the unread data.
     const slow = new Transform({
       transform: (chunk, _, done) => {
         setTimeout(() => done(null, chunk), 1)
@@ -67,7 +67,7 @@ test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers 
   const meanwhile = workload.tally.acknowledged - acknowledged
   const { size } = statSync(file)
   console.log(
-    `snapshot: ${size / 1e6} MB, ${meanwhile} puts meanwhile, longest silence ${workload.tally.longestSilence} ms`,
+    `snapshot: ${size / 1e6} MB, ${meanwhile} concurrent puts, longest gap ${workload.tally.longestSilence} ms`,
   )
   await workload.stop()
   expect(size).toBeGreaterThan(VALUES * VALUE_BYTES)
@@ -89,12 +89,12 @@ test(`a snapshot of ${(VALUES * VALUE_BYTES) / 1e6} MB while ${WRITERS} writers 
     revision: String(newest),
     compact_revision: '-1',
   })
-  // What was written since the snapshot is not in it; all that was before is the same.
+  // The copy lacks the writes after the snapshot, so compare the two at the snapshot's revision.
   const [copy, original] = await Promise.all([hashOf(restored, '0'), hashOf(url, String(newest))])
   expect(copy).toEqual(original)
 })
 
-/** Whether the last 32 bytes are the sum of the rest. */
+/** Reports whether the last 32 bytes of the file are the SHA-256 of the rest. */
 async function sumFits(file: string, size: number): Promise<boolean> {
   const hash = createHash('sha256')
   for await (const chunk of createReadStream(file, { end: size - 33 })) hash.update(chunk as Buffer)
@@ -103,7 +103,7 @@ async function sumFits(file: string, size: number): Promise<boolean> {
   return hash.digest().equals(tail)
 }
 
-/** Its keys, and the newest revision. */
+/** Returns the keys in a snapshot file and its latest revision. */
 async function contentOf(
   file: string,
   size: number,

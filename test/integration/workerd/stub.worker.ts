@@ -1,8 +1,12 @@
 /**
- * A stand-in for the Worker's routes and for its members, to test what lies between and around
- * them: one object, one row a put and one a request id, no replication. `POST / {key}` reads,
- * `{key, value}` writes, `{abort: true}` ends the object's life once, `{poison: true}` makes it
- * throw whenever it reads that.
+ * A stub for the Worker's routes and its members, for testing the code between and around them. It
+ * has one object and no replication, and stores one row per key and one per request ID. `POST /`
+ * takes one of these bodies:
+ *
+ * - `{key}` reads.
+ * - `{key, value}` writes.
+ * - `{abort: true}` aborts the object once.
+ * - `{poison: true}` makes the object throw on every attempt.
  */
 import { DurableObject } from 'cloudflare:workers'
 import { quorate } from '../../../src/proto/generated/member.js'
@@ -52,7 +56,7 @@ export class QuorateMember extends DurableObject {
       new TextDecoder().decode(body ?? undefined),
     ) as Ask
     if (poison) throw new Error('poison')
-    if (abort && !retry) this.ctx.abort('asked to')
+    if (abort && !retry) this.ctx.abort('injected fault')
     if (abort) return {}
     if (method === READ) {
       const rows = sql.exec('SELECT value, version FROM kv WHERE key = ?', key).toArray()

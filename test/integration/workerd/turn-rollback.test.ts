@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { startServer } from './server.ts'
 
-test('a turn that throws leaves none of its rows, whichever of its statements it was', async () => {
+test('a turn that throws at any statement rolls back all of its writes', async () => {
   const { url } = await startServer(
     onTestFinished,
     '--entry',
@@ -15,7 +15,7 @@ test('a turn that throws leaves none of its rows, whichever of its statements it
     expect((await fetch(`${url}/turn?throw=${i}`)).status, `thrown at ${i}`).toBe(500)
     expect(await ask('/rows'), `thrown at ${i}`).toEqual(before)
     const { rows } = (await ask('/turn')) as { readonly rows: unknown }
-    expect(rows, `done after ${i}`).not.toEqual(before)
+    expect(rows, `committed after ${i}`).not.toEqual(before)
     expect(await ask('/rows')).toEqual(rows)
   }
 })

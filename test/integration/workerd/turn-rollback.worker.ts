@@ -1,6 +1,6 @@
 /**
- * One object whose turns write several rows, and throw before the statement that the caller names:
- * what the member's turns rely on, without the member.
+ * An object whose turns write several rows and throw before the statement that the caller selects.
+ * It tests the rollback that a member's turns rely on, without a member.
  */
 import { DurableObject } from 'cloudflare:workers'
 import { durableSql } from '../../../src/durable/ports.ts'
@@ -24,12 +24,12 @@ export class QuorateMember extends DurableObject<Env> {
     const thrower = Number(url.searchParams.get('throw') ?? Number.POSITIVE_INFINITY)
     let statements = 0
     const run = (text: string, ...values: number[]): void => {
-      if (statements++ === thrower) throw new Error('the test says so')
+      if (statements++ === thrower) throw new Error('injected fault')
       sql.run(text, ...values)
     }
     const turn = new Turn(sql, {
       finishTurn: () => run('UPDATE t SET v = v + 1 WHERE k = 1'),
-      onFailed: () => this.ctx.abort('a turn has thrown'),
+      onFailed: () => this.ctx.abort('a turn failed'),
       onTransactionDone: () => {},
       onFlushed: () => {},
     })
@@ -37,9 +37,9 @@ export class QuorateMember extends DurableObject<Env> {
       run('INSERT OR IGNORE INTO t VALUES (1, 0)')
       run('INSERT INTO t SELECT coalesce(max(k), 0) + 1, 0 FROM t')
       run('DELETE FROM t WHERE k = (SELECT max(k) FROM t) - 1 AND k > 1')
-      // As many as dirty several pages.
+      // Enough updates to dirty several pages.
       for (let i = 0; i < 5; i++) run('UPDATE t SET v = v + ?', i)
-      // As where a snapshot takes the state's place (mvcc/store/spare-tables.ts).
+      // Swap the tables, as installing a snapshot does (mvcc/store/spare-tables.ts).
       run('ALTER TABLE t RENAME TO exchanged')
       run('ALTER TABLE spare RENAME TO t')
       run('ALTER TABLE exchanged RENAME TO spare')

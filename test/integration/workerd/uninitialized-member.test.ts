@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { startServer } from './server.ts'
 
-test('an object that is no member refuses a stream, and throws nothing', async () => {
+test('an uninitialized object rejects a peer stream without throwing', async () => {
   const { url } = await startServer(
     onTestFinished,
     '--entry',

@@ -1,4 +1,4 @@
-/** Asks an object that is no member for a stream, as its peers do: answers with the status. */
+/** Requests a peer stream from an uninitialized object, and responds with the resulting status. */
 import type { QuorateMember } from '../../../src/durable/index.ts'
 import { PEER_ORIGIN } from '../../../src/durable/transport.ts'
 

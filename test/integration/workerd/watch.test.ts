@@ -20,7 +20,7 @@ beforeAll(async () => {
 
 async function put(key: string, value: string): Promise<string> {
   const response = await post(`${url}/v3/kv/put`, { key: b64(key), value: b64(value) }, WAIT_MS)
-  if (response?.status !== 200) throw new Error(`not put: ${JSON.stringify(response)}`)
+  if (response?.status !== 200) throw new Error(`put failed: ${JSON.stringify(response)}`)
   return (response.body as { header: { revision: string } }).header.revision
 }
 
@@ -58,7 +58,7 @@ async function open(way: keyof typeof WAYS, ...requests: string[]): Promise<RawW
 }
 
 describe.each(NAMES)('%s', (way) => {
-  test('several watches in one stream; every answer is one whole message', async () => {
+  test('carries several watches in one stream, with each response in one complete message', async () => {
     const watch = await open(way, create('a'), create('a', { range_end: b64('c') }))
     const revisions = [
       await put('a', '1'),
@@ -79,7 +79,7 @@ describe.each(NAMES)('%s', (way) => {
     })
   })
 
-  test('a message of megabytes is one message', async () => {
+  test('sends a multi-megabyte response as one message', async () => {
     const watch = await open(way, create('large'))
     await put('large', 'x'.repeat(1_400_000))
     await waitFor(() => watch.received().length >= 2, WAIT_MS)
@@ -87,7 +87,7 @@ describe.each(NAMES)('%s', (way) => {
     expect(Object.values(eventsOf(watch.received()))).toHaveLength(1)
   })
 
-  test('what is no request is the last that is heard; the watch goes on', async () => {
+  test('stops reading requests after an invalid one, but keeps the watch running', async () => {
     const junk = way === 'POST' ? ['xx'] : []
     const watch = await WAYS[way](create('on'), ...junk)
     onTestFinished(() => {
@@ -105,10 +105,10 @@ describe.each(NAMES)('%s', (way) => {
     expect(watch.received()).toHaveLength(3)
   })
 
-  test('a client that is reset leaves nothing behind', async () => {
+  test("releases the member's socket when the client resets the connection", async () => {
     expect(
       await waitFor(async () => (await sockets()) === 0, WAIT_MS),
-      'those of earlier tests are gone',
+      'the sockets of earlier tests are closed',
     ).toBe(true)
     const watch = await open(way, create('gone'))
     expect(await sockets()).toBe(1)
@@ -116,20 +116,19 @@ describe.each(NAMES)('%s', (way) => {
     expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
-  test('a client that goes away politely leaves nothing behind', async () => {
+  test("releases the member's socket when the client closes the connection", async () => {
     expect(
       await waitFor(async () => (await sockets()) === 0, WAIT_MS),
-      'those of earlier tests are gone',
+      'the sockets of earlier tests are closed',
     ).toBe(true)
     const watch = await open(way, create('gone'))
     watch.socket.destroy()
-    // A POST that has all its body hears of it when it is next written to: its kernel says that
-    // nobody is there.
+    // If the POST body is complete, the server detects the disconnect only when a write fails.
     if (way === 'POST') for (let i = 0; i < 3; i++) await put('gone', `${i}`)
     expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
-  test('a client that reads nothing costs no memory; when it reads on, nothing is missing', async () => {
+  test('uses bounded memory while the client does not read, and loses no events when it resumes', async () => {
     const [watches, puts, bytes] = [25, 8, 1_000_000]
     const watch = await open(way, ...Array.from({ length: watches }, () => create('heavy')))
     watch.socket.pause()
@@ -162,7 +161,7 @@ describe.each(NAMES)('%s', (way) => {
 })
 
 test.each(['POST, open body', 'WebSocket'] as const)(
-  '%s: requests are taken as they come: a watch is cancelled, another created',
+  '%s: handles cancel and create requests as they arrive',
   async (way) => {
     const watch = await open(way, create('x'))
     watch.send('{"cancel_request":{"watch_id":"0"}}')
@@ -177,7 +176,7 @@ test.each(['POST, open body', 'WebSocket'] as const)(
   },
 )
 
-test('a request may come in several messages of a WebSocket', async () => {
+test('a request may span several WebSocket messages', async () => {
   const request = create('split')
   const at = request.indexOf('"key"')
   const watch = await socketWatch(url, request.slice(0, at), request.slice(at))
@@ -190,7 +189,7 @@ test('a request may come in several messages of a WebSocket', async () => {
   expect(eventsOf(watch.received())).toEqual({ 0: [`${revision} split`] })
 })
 
-test('keepalives are answered as they come in one long body', async () => {
+test('responds to each keepalive in a streaming body as it arrives', async () => {
   const granted = await post(`${url}/v3/lease/grant`, { TTL: 600 }, WAIT_MS)
   const { ID } = (granted?.body ?? {}) as { ID: string }
   const asked = `{"ID":"${ID}"}`
@@ -211,18 +210,18 @@ test('keepalives are answered as they come in one long body', async () => {
 test.each([
   ['/v3/watch', create('any')],
   ['/v3/lease/keepalive', '{"ID":1}'],
-])('%s answers a WebSocket that sends bytes in place of text', async (path, request) => {
+])('%s accepts binary WebSocket messages', async (path, request) => {
   const socket = new WebSocket(`${url.replace('http', 'ws')}${path}`)
   onTestFinished(() => socket.close())
   const messages: string[] = []
   socket.addEventListener('message', ({ data }) => messages.push(data as string))
   await new Promise((resolve) => socket.addEventListener('open', resolve, { once: true }))
   socket.send(new TextEncoder().encode(request))
-  expect(await waitFor(() => messages.length > 0, WAIT_MS), 'an answer').toBe(true)
+  expect(await waitFor(() => messages.length > 0, WAIT_MS), 'a response').toBe(true)
   expect(JSON.parse(messages[0] ?? '')).toHaveProperty('result')
 })
 
-test("the client's close of a WebSocket is answered", async () => {
+test('completes the close handshake when the client closes a WebSocket', async () => {
   const socket = new WebSocket(`${url.replace('http', 'ws')}/v3/watch`, ['Bearer', 'token'])
   await new Promise((resolve) => socket.addEventListener('open', resolve, { once: true }))
   expect(socket.protocol).toBe('Bearer')
@@ -234,7 +233,7 @@ test("the client's close of a WebSocket is answered", async () => {
   expect({ code, reason, wasClean }).toEqual({ code: 1000, reason: 'enough', wasClean: true })
 })
 
-test('a WebSocket that says what is no request is told why, and closed', async () => {
+test('sends an error and closes a WebSocket whose first request is invalid', async () => {
   const socket = new WebSocket(`${url.replace('http', 'ws')}/v3/watch`)
   const messages: string[] = []
   socket.addEventListener('message', ({ data }) => messages.push(data as string))

@@ -1,14 +1,14 @@
 /**
- * Writers that keep writing whatever happens, remember what they were told, and afterwards hold the
- * cluster to it. Each has keys of its own, so that what may be there is known exactly:
+ * Writers that keep writing through failures, record each outcome, and then check the cluster
+ * against those records. Each writer has its own keys, so the possible states are known exactly:
  *
- * - `new/…`: a new key each time. An acknowledged one is there, and was written once.
- * - `put/…`: one key, put again and again. Its version counts the puts: all acknowledged, some of
- *   the unknown, none twice.
- * - `txn/…`: one key, put only if its version is still the one known. No unknown outcome can hide
- *   in it.
- * - `try/…`: one key, put again and again, each put repeated under one request id until it is
- *   acknowledged: its version is their number.
+ * - `new/…`: a new key for each write. An acknowledged key must exist and have been written once.
+ * - `put/…`: one key, overwritten repeatedly. Its version must count every acknowledged put and may
+ *   count those with an unknown outcome, but none twice.
+ * - `txn/…`: one key, written only if it still has the last known version. The next transaction
+ *   reveals any unknown outcome.
+ * - `try/…`: one key, overwritten repeatedly. Each put is retried under one request ID until it is
+ *   acknowledged, so the version must equal the number of puts.
  */
 import { randomBytes } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -22,13 +22,13 @@ export interface Tally {
   unknown: number
   refused: number
   cut: number
-  /** Longest time without any acknowledged write, in milliseconds. */
+  /** The longest time without an acknowledged write, in milliseconds. */
   longestSilence: number
   statuses: Record<string, number>
 }
 
 interface Expected {
-  /** Acknowledged puts, and those whose fate is unknown. */
+  /** The number of acknowledged puts. `unknown` counts those with an unknown outcome. */
   readonly sure: number
   readonly maybe: number
 }
@@ -36,7 +36,7 @@ interface Expected {
 const PUT = '/v3/kv/put'
 const TXN = '/v3/kv/txn'
 
-/** Guards what the writers were told. */
+/** Runs the writers and records the outcomes of their writes. */
 export class Workload {
   readonly tally: Tally = {
     acknowledged: 0,
@@ -114,11 +114,13 @@ export class Workload {
       this.#expected.set(key, { sure: sure + 1, maybe })
       return
     }
-    // Then an earlier one of unknown outcome was done, at most once each: all of them ask for the
-    // same version, so one in all.
+    // The comparison failed, so an earlier transaction with an unknown outcome was applied. They
+    // all compare against the same version, so exactly one of them can have succeeded.
     const found = Number(responses?.[0]?.response_range?.kvs?.[0]?.version ?? 0)
     if (found !== sure + 1 || maybe === 0)
-      this.#wrong.push(`${key}: version ${found}, known was ${sure} and ${maybe} unknown`)
+      this.#wrong.push(
+        `${key}: version is ${found}, with ${sure} acknowledged and ${maybe} unknown`,
+      )
     this.#expected.set(key, { sure: found, maybe: 0 })
   }
 
@@ -151,7 +153,7 @@ export class Workload {
     body: unknown,
     headers?: Record<string, string>,
     read?: (response: TextResponse) => void,
-  ): Promise<'done' | 'unknown' | 'refused'> {
+  ): Promise<'done' | 'unknown' | 'rejected'> {
     const { tally } = this
     try {
       const response = await postJson(this.#agent, this.#url + path, body, {
@@ -172,31 +174,35 @@ export class Workload {
         this.#wrong.push(`status ${status}: ${response.text.slice(0, 200)}`)
       if (response.text.includes('quorate: too many requests: retry later')) {
         tally.refused++
-        return 'refused'
+        return 'rejected'
       }
       tally.unknown++
       return 'unknown'
     } catch {
       tally.cut++
-      // Where nobody listens nothing was sent; which it was can't be told from here.
+      // A refused connection means that nothing was sent, but this code does not distinguish it
+      // from other errors.
       await sleep(10)
       return 'unknown'
     }
   }
 
-  /** What is wrong with the state that the member at `url` shows; empty if nothing. */
+  /**
+   * Returns the violations in the state of the member at `url`, or an empty array if there are
+   * none.
+   */
   async check(url: string): Promise<string[]> {
     const found = new Map<string, number>()
     for await (const { key, version } of allKeys(url)) found.set(key, version)
     const wrong = [...this.#wrong]
     for (const [key, { sure, maybe }] of this.#expected) {
       const version = found.get(key) ?? 0
-      if (version < sure) wrong.push(`${key}: ${sure} acknowledged, ${version} there`)
+      if (version < sure) wrong.push(`${key}: version is ${version}, with ${sure} acknowledged`)
       if (version > sure + maybe)
-        wrong.push(`${key}: ${sure} acknowledged and ${maybe} unknown, ${version} there`)
+        wrong.push(`${key}: version is ${version}, with ${sure} acknowledged and ${maybe} unknown`)
     }
     for (const key of found.keys())
-      if (!this.#expected.has(key)) wrong.push(`${key}: nobody wrote it`)
+      if (!this.#expected.has(key)) wrong.push(`${key}: exists but was never written`)
     return wrong
   }
 }
@@ -212,7 +218,7 @@ interface RangeResponse {
   readonly more?: boolean
 }
 
-/** Everything in the cluster, at one revision, page by page. */
+/** Yields every key in the cluster, reading page by page at one revision. */
 async function* allKeys(url: string): AsyncGenerator<{ key: string; version: number }> {
   let from = '\0'
   let revision = '0'
@@ -223,7 +229,7 @@ async function* allKeys(url: string): AsyncGenerator<{ key: string; version: num
       body: JSON.stringify(body),
     })
     if (response.status !== 200)
-      throw new Error(`${url} answered ${response.status}: ${await response.text()}`)
+      throw new Error(`${url} responded with ${response.status}: ${await response.text()}`)
     const { header, kvs = [], more } = (await response.json()) as RangeResponse
     revision = header.revision
     for (const { key, version } of kvs) yield { key: unb64(key), version: Number(version) }
@@ -232,7 +238,7 @@ async function* allKeys(url: string): AsyncGenerator<{ key: string; version: num
   }
 }
 
-/** The hash of a member's data at `revision` (0: its present one), and that revision. */
+/** Returns the hash of a member's data at `revision` (0 for the current one), and that revision. */
 export async function hashOf(
   url: string,
   revision: string,
