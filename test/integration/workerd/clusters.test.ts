@@ -10,7 +10,7 @@ import {
   waitForUrl,
 } from '../../harness/processes.ts'
 import { untilAsleep } from './metrics.ts'
-import { create, eventsOf, postWatch, type RawWatch, socketWatch } from './raw.ts'
+import { eventsOf, postWatch, type RawWatch, socketWatch, watchRequest } from './raw.ts'
 import { WAIT_MS } from './server.ts'
 
 const NAMES = ['a', 'b', 'c'] as const
@@ -74,7 +74,7 @@ test('three clusters keep separate keys, watches, leases and locks, can be delet
   for (const { status, body } of created) expect([status, body.state]).toEqual([200, 'ready'])
   expect(await states(url)).toEqual(['default ready', 'a ready', 'b ready', 'c ready'])
 
-  const request = create('k', { range_end: b64('l') })
+  const request = watchRequest('k', { range_end: b64('l') })
   const watches = await Promise.all(
     NAMES.map((name) => untilCreated(socketWatch(clusterUrl(name), request))),
   )

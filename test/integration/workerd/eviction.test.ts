@@ -4,7 +4,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { workerWithMembers } from '../../harness/miniflare.ts'
 import { post, waitFor } from '../../harness/processes.ts'
 import { rounds } from '../../harness/seed.ts'
-import { create, eventsOf, type RawWatch, socketWatch } from './raw.ts'
+import { eventsOf, type RawWatch, socketWatch, watchRequest } from './raw.ts'
 import { type OnFinished, WAIT_MS } from './server.ts'
 
 const EVICTIONS = rounds(12, 100)
@@ -44,7 +44,7 @@ test.concurrent(`no watch misses or repeats an event when its member is evicted 
   expect(await waitFor(async () => (await put('first')) !== undefined, WAIT_MS)).toBe(true)
 
   const requests = Array.from({ length: WATCHES }, (_, i) =>
-    create(`k${i}`, { range_end: b64('l') }),
+    watchRequest(`k${i}`, { range_end: b64('l') }),
   )
   const streams = await Promise.all([socketWatch(url, ...requests), socketWatch(url, ...requests)])
   onTestFinished(() => {
@@ -109,7 +109,7 @@ test.concurrent('a lease expires even if its member is evicted and then sets an 
   const call = (path: string, body: object) => post(`${url}/v3/${path}`, body, WAIT_MS)
   const lock = (lease: number) => call('kv/put', { key: b64('lock'), lease })
   expect(await waitFor(async () => (await lock(0))?.status === 200, WAIT_MS)).toBe(true)
-  const watch = await socketWatch(url, create('lock'))
+  const watch = await socketWatch(url, watchRequest('lock'))
   onTestFinished(() => {
     watch.socket.destroy()
   })
@@ -117,7 +117,7 @@ test.concurrent('a lease expires even if its member is evicted and then sets an 
   await call('lease/grant', { ID: 7, TTL: 4 })
   expect((await lock(7))?.status).toBe(200)
   await evict()
-  watch.send(create('other', { progress_notify: true }))
+  watch.send(watchRequest('other', { progress_notify: true }))
   const deleted = () => watch.received().some((text) => text.includes('DELETE'))
   expect(await waitFor(deleted, WAIT_MS)).toBe(true)
 })

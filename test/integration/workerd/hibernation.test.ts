@@ -12,7 +12,13 @@ import { SessionClient } from '../../harness/session-client.ts'
 import { createCluster } from '../../harness/shared-deployment.ts'
 import { etcd } from '../../proto/generated/etcd.js'
 import { MEMBERS, type MemberState, readMemberStates, untilAsleep } from './metrics.ts'
-import { create, keepAliveSocket, type Message, type RawWatch, socketWatch } from './raw.ts'
+import {
+  keepAliveSocket,
+  type RawWatch,
+  socketWatch,
+  type WatchMessage,
+  watchRequest,
+} from './raw.ts'
 import { type Server, startServer, useServer, WAIT_MS } from './server.ts'
 
 /** workerd's idle timeout and a margin, in milliseconds. */
@@ -43,7 +49,7 @@ function watchAtEachMember(
 ): Promise<RawWatch[]> {
   return Promise.all(
     MEMBERS.map(async (member) => {
-      const watch = await socketWatch(`${url}/members/${member}`, create(key))
+      const watch = await socketWatch(`${url}/members/${member}`, watchRequest(key))
       onTestFinished(() => {
         watch.socket.resetAndDestroy()
       })
@@ -56,7 +62,7 @@ function watchAtEachMember(
 function eventTypes(watch: RawWatch): string[] {
   const events = watch
     .received()
-    .flatMap((text) => (JSON.parse(text) as Message).result?.events ?? [])
+    .flatMap((text) => (JSON.parse(text) as WatchMessage).result?.events ?? [])
   return events.map((event) => event.type ?? 'PUT')
 }
 

@@ -7,7 +7,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { waitFor } from '../../harness/processes.ts'
 import { WAIT_MS } from './server.ts'
 
-export interface Message {
+export interface WatchMessage {
   readonly result?: {
     readonly watch_id?: string
     readonly created?: boolean
@@ -20,8 +20,8 @@ export interface Message {
   readonly error?: { readonly code: number; readonly message: string }
 }
 
-export const create = (key: string, more: Record<string, unknown> = {}): string =>
-  JSON.stringify({ create_request: { key: b64(key), ...more } })
+export const watchRequest = (key: string, fields: Record<string, unknown> = {}): string =>
+  JSON.stringify({ create_request: { key: b64(key), ...fields } })
 
 /** Opens a connection and writes `head`. */
 function dial(url: string, head: string): Promise<Socket> {
@@ -61,10 +61,10 @@ class Inbox {
     return this.#bytes
   }
 
-  take(n: number): Buffer {
-    const taken = this.bytes.subarray(0, n)
+  consume(n: number): Buffer {
+    const consumed = this.bytes.subarray(0, n)
     this.#bytes = this.#bytes.subarray(n)
-    return taken
+    return consumed
   }
 }
 
@@ -81,12 +81,12 @@ function rawWatch(
   next: () => string | null,
   send: (request: string) => void,
 ): RawWatch {
-  const all: string[] = []
+  const messages: string[] = []
   return {
     socket,
     received() {
-      for (let one = next(); one !== null; one = next()) all.push(one)
-      return all
+      for (let message = next(); message !== null; message = next()) messages.push(message)
+      return messages
     },
     send,
   }
@@ -102,28 +102,28 @@ export async function postWatch(
   { open = false, path = '/v3/watch' } = {},
 ): Promise<RawWatch> {
   const chunk = (text: string): string => `${Buffer.byteLength(text).toString(16)}\r\n${text}\r\n`
-  const how = open ? 'Transfer-Encoding: chunked' : `Content-Length: ${Buffer.byteLength(body)}`
-  const head = `POST ${pathOf(url, path)} HTTP/1.1\r\nHost: ${new URL(url).host}\r\n${how}\r\n\r\n`
+  const framing = open ? 'Transfer-Encoding: chunked' : `Content-Length: ${Buffer.byteLength(body)}`
+  const head = `POST ${pathOf(url, path)} HTTP/1.1\r\nHost: ${new URL(url).host}\r\n${framing}\r\n\r\n`
   const socket = await dial(url, head + (open ? chunk(body) : body))
   const inbox = new Inbox(socket)
-  let begun = false
+  let hasHead = false
   const next = (): string | null => {
     const { bytes } = inbox
-    if (!begun) {
+    if (!hasHead) {
       const end = bytes.indexOf('\r\n\r\n')
       if (end < 0) return null
-      const status = inbox.take(end + 4).toString('latin1')
+      const status = inbox.consume(end + 4).toString('latin1')
       if (!/^HTTP\/1.1 200 /.test(status)) throw new Error(status)
-      begun = true
+      hasHead = true
       return next()
     }
     const line = bytes.indexOf('\r\n')
     if (line < 0) return null
     const size = Number.parseInt(bytes.subarray(0, line).toString('latin1'), 16)
     if (bytes.length < line + 2 + size + 2) return null
-    inbox.take(line + 2)
-    const text = inbox.take(size).toString()
-    inbox.take(2)
+    inbox.consume(line + 2)
+    const text = inbox.consume(size).toString()
+    inbox.consume(2)
     return text
   }
   return rawWatch(socket, next, (text) => socket.write(chunk(text)))
@@ -131,15 +131,19 @@ export async function postWatch(
 
 /** Opens a watch stream over a WebSocket. */
 export function socketWatch(url: string, ...requests: string[]): Promise<RawWatch> {
-  return socketAt(url, pathOf(url), requests)
+  return openSocket(url, pathOf(url), requests)
 }
 
 /** Opens a lease keepalive stream over a WebSocket. */
 export function keepAliveSocket(url: string): Promise<RawWatch> {
-  return socketAt(url, pathOf(url, '/v3/lease/keepalive'), [])
+  return openSocket(url, pathOf(url, '/v3/lease/keepalive'), [])
 }
 
-async function socketAt(url: string, path: string, requests: readonly string[]): Promise<RawWatch> {
+async function openSocket(
+  url: string,
+  path: string,
+  requests: readonly string[],
+): Promise<RawWatch> {
   const head = [
     `GET ${path} HTTP/1.1`,
     `Host: ${new URL(url).host}`,
@@ -151,20 +155,24 @@ async function socketAt(url: string, path: string, requests: readonly string[]):
   const socket = await dial(url, `${head.join('\r\n')}\r\n\r\n`)
   const inbox = new Inbox(socket)
   const upgraded = await waitFor(() => inbox.bytes.includes('\r\n\r\n'), WAIT_MS)
-  const status = inbox.take(inbox.bytes.indexOf('\r\n\r\n') + 4).toString('latin1')
+  const status = inbox.consume(inbox.bytes.indexOf('\r\n\r\n') + 4).toString('latin1')
   if (!upgraded || !/^HTTP\/1.1 101 /.test(status))
     throw new Error(`WebSocket upgrade failed: ${status}`)
   const next = (): string | null => {
     const { bytes } = inbox
     if (bytes.length < 2) return null
-    const short = (bytes[1] as number) & 127
-    const begin = short < 126 ? 2 : short === 126 ? 4 : 10
-    if (bytes.length < begin) return null
+    const lengthField = (bytes[1] as number) & 127
+    const headerSize = lengthField < 126 ? 2 : lengthField === 126 ? 4 : 10
+    if (bytes.length < headerSize) return null
     const size =
-      short < 126 ? short : short === 126 ? bytes.readUInt16BE(2) : Number(bytes.readBigUInt64BE(2))
-    if (bytes.length < begin + size) return null
-    inbox.take(begin)
-    return inbox.take(size).toString()
+      lengthField < 126
+        ? lengthField
+        : lengthField === 126
+          ? bytes.readUInt16BE(2)
+          : Number(bytes.readBigUInt64BE(2))
+    if (bytes.length < headerSize + size) return null
+    inbox.consume(headerSize)
+    return inbox.consume(size).toString()
   }
   const send = (request: string): void => {
     const payload = Buffer.from(request)
@@ -184,7 +192,7 @@ async function socketAt(url: string, path: string, requests: readonly string[]):
 export function eventsOf(messages: readonly string[]): Record<string, string[]> {
   const events: Record<string, string[]> = {}
   for (const text of messages) {
-    const { result } = JSON.parse(text) as Message
+    const { result } = JSON.parse(text) as WatchMessage
     for (const { kv } of result?.events ?? []) {
       const watch = result?.watch_id ?? '0'
       events[watch] ??= []

@@ -122,6 +122,8 @@ test('paged ranges are complete or rejected up front, and small reads continue',
   })
   expect(outcomes).toContain('200 complete')
   const small = await Promise.all(reads)
-  expect(small.filter((one) => one === '200 complete').length).toBeGreaterThan(small.length / 2)
+  expect(small.filter((outcome) => outcome === '200 complete').length).toBeGreaterThan(
+    small.length / 2,
+  )
   await expect.poll(() => drain('range', RANGE)).toBe('200 complete')
 }, 300_000)

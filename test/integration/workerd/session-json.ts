@@ -20,13 +20,13 @@ export async function callByPath(
   const rpc = Object.values<Rpc>(RPCS).find(({ paths }) => paths.includes(path))
   if (rpc === undefined) throw new Error(`no method for ${path}`)
   const request = requestFromJSON(rpc.request, new TextEncoder().encode(json))
-  const said = await new Promise<SessionCallResult>((resolve) => {
-    const whole = !rpc.responseStream
+  const result = await new Promise<SessionCallResult>((resolve) => {
+    const isUnary = !rpc.responseStream
     const call = session.call(
       rpc.id,
       request,
       options,
-      whole
+      isUnary
         ? undefined
         : (message) => {
             resolve({ code: 0, text: '', unknown: false, messages: [message] })
@@ -35,10 +35,10 @@ export async function callByPath(
     )
     void call.then(resolve)
   })
-  if (said.code !== 0) {
-    const error = new EtcdError(said.code as Code, said.text)
+  if (result.code !== 0) {
+    const error = new EtcdError(result.code as Code, result.text)
     return { status: httpStatus(error.code), text: streamError(error) }
   }
-  const message = Buffer.concat(said.messages)
+  const message = Buffer.concat(result.messages)
   return { status: 200, text: new TextDecoder().decode(writeJSON(rpc.response, message)) }
 }

@@ -43,15 +43,15 @@ const put = (key: string, value: string | Uint8Array = 'v', lease = 0) =>
   }).finish()
 const range = (key: string, end = '') =>
   etcd.RangeRequest.encode({ key: bytes(key), rangeEnd: bytes(end) }).finish()
-const watchFrom = (key: string, more: etcd.WatchCreateRequest.$Properties = {}) =>
-  etcd.WatchRequest.encode({ createRequest: { key: bytes(key), ...more } }).finish()
+const watchFrom = (key: string, fields: etcd.WatchCreateRequest.$Properties = {}) =>
+  etcd.WatchRequest.encode({ createRequest: { key: bytes(key), ...fields } }).finish()
 const grant = (ttl = 600) => etcd.LeaseGrantRequest.encode({ TTL: ttl }).finish()
 const lock = (name: string, lease: unknown) =>
   etcd.LockRequest.encode({ name: bytes(name), lease: lease as number }).finish()
 
 async function ok(call: Promise<SessionCallResult>): Promise<Uint8Array> {
-  const { code, text: why, messages } = await call
-  expect({ code, why }).toEqual({ code: 0, why: '' })
+  const { code, text: error, messages } = await call
+  expect({ code, why: error }).toEqual({ code: 0, why: '' })
   return new Uint8Array(Buffer.concat(messages))
 }
 
@@ -83,11 +83,11 @@ describe('calls', () => {
     const client = session()
     const future = { minRevision: 1_000_000 }
     const late = client.call(RPCS.Range.id, range('a'), { ...future, timeoutMs: 100 })
-    const given = client.call(RPCS.Range.id, range('a'), future)
+    const pending = client.call(RPCS.Range.id, range('a'), future)
     expect(await late).toMatchObject({ code: 4, text: 'context deadline exceeded' })
     // Both calls were sent together, so the second is waiting by now.
-    client.send({ cancels: [given.id] })
-    expect(await given).toMatchObject({ code: 1 })
+    client.send({ cancels: [pending.id] })
+    expect(await pending).toMatchObject({ code: 1 })
   })
 
   test('to a specific member are served by that member', async () => {
@@ -108,29 +108,29 @@ describe('a dropped session', () => {
     const writes = Array.from({ length: 300 }, (_, i) => ({
       key: `cut/${i % 30}`,
       requestId: randomBytes(16) as Uint8Array,
-      answered: false,
+      acknowledged: false,
     }))
-    let cuts = 0
-    for (let ms = 2; writes.some((write) => !write.answered); ms = Math.min(ms * 1.5, 2000)) {
+    let drops = 0
+    for (let ms = 2; writes.some((write) => !write.acknowledged); ms = Math.min(ms * 1.5, 2000)) {
       const client = new SessionClient(port)
       await client.opened
       // The first session must receive no responses, even if they all arrive before it is dropped.
-      if (cuts === 0) client.pause()
+      if (drops === 0) client.pause()
       const calls = writes
-        .filter((write) => !write.answered)
+        .filter((write) => !write.acknowledged)
         .map(async (write) => {
           const { requestId } = write
-          const said = await client.call(RPCS.Put.id, put(write.key), { requestId })
-          if (said.code === 0) write.answered = true
-          else expect([-1, 14]).toContain(said.code)
+          const result = await client.call(RPCS.Put.id, put(write.key), { requestId })
+          if (result.code === 0) write.acknowledged = true
+          else expect([-1, 14]).toContain(result.code)
         })
-      const all = Promise.all(calls)
-      await Promise.race([all, pause(ms)])
+      const settled = Promise.all(calls)
+      await Promise.race([settled, pause(ms)])
       client.cut()
-      cuts++
-      await all
+      drops++
+      await settled
     }
-    expect(cuts).toBeGreaterThan(1)
+    expect(drops).toBeGreaterThan(1)
     const { kvs } = await read(session(), 'cut/', 'cut0')
     expect(kvs.map(({ version }) => number(version))).toEqual(kvs.map(() => 10))
     expect(kvs).toHaveLength(30)
@@ -145,13 +145,13 @@ describe('a dropped session', () => {
   })
 })
 
-interface Heard {
+interface OpenWatch {
   readonly responses: etcd.WatchResponse.$Properties[]
   readonly call: ReturnType<SessionClient['call']>
   readonly events: () => string[]
 }
 
-function watching(client: SessionClient, request: Uint8Array): Heard {
+function openWatch(client: SessionClient, request: Uint8Array): OpenWatch {
   const responses: etcd.WatchResponse.$Properties[] = []
   const call = client.call(RPCS.Watch.id, request, {}, (message) =>
     responses.push(etcd.WatchResponse.decode(message)),
@@ -166,22 +166,22 @@ function watching(client: SessionClient, request: Uint8Array): Heard {
 describe('streams', () => {
   test('watches share a stream and are canceled individually, and a canceled stream leaves no socket open', async () => {
     const client = session()
-    const heard = watching(client, watchFrom('w/1'))
+    const watch = openWatch(client, watchFrom('w/1'))
     const request = watchFrom('w/', { rangeEnd: bytes('w0'), prevKv: true })
-    client.send({ requests: [{ call: heard.call.id, request }] })
-    await waitFor(() => heard.responses.length === 2, WAIT_MS)
+    client.send({ requests: [{ call: watch.call.id, request }] })
+    await waitFor(() => watch.responses.length === 2, WAIT_MS)
     await ok(client.call(RPCS.Put.id, put('w/1', 'a')))
     await ok(client.call(RPCS.Put.id, put('w/2', 'b')))
-    await waitFor(() => heard.events().length === 3, WAIT_MS)
-    expect(heard.events().sort()).toEqual(['0 w/1=a', '1 w/1=a', '1 w/2=b'])
+    await waitFor(() => watch.events().length === 3, WAIT_MS)
+    expect(watch.events().sort()).toEqual(['0 w/1=a', '1 w/1=a', '1 w/2=b'])
     const cancel = etcd.WatchRequest.encode({ cancelRequest: { watchId: 1 } }).finish()
-    client.send({ requests: [{ call: heard.call.id, request: cancel }] })
-    await waitFor(() => heard.responses.some(({ canceled }) => canceled), WAIT_MS)
+    client.send({ requests: [{ call: watch.call.id, request: cancel }] })
+    await waitFor(() => watch.responses.some(({ canceled }) => canceled), WAIT_MS)
     await ok(client.call(RPCS.Put.id, put('w/1', 'c')))
-    await waitFor(() => heard.events().length === 4, WAIT_MS)
-    expect(heard.events()[3]).toBe('0 w/1=c')
-    client.send({ cancels: [heard.call.id] })
-    expect(await heard.call).toMatchObject({ code: 1 })
+    await waitFor(() => watch.events().length === 4, WAIT_MS)
+    expect(watch.events()[3]).toBe('0 w/1=c')
+    client.send({ cancels: [watch.call.id] })
+    expect(await watch.call).toMatchObject({ code: 1 })
     expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
@@ -192,19 +192,19 @@ describe('streams', () => {
     const slow = client.call(RPCS.Watch.id, watchFrom('flow'), {}, (message) => {
       slowBytes += message.length
     })
-    const quick = watching(client, watchFrom('flow'))
-    const take = (id: number, n: number) => client.send({ acks: [{ call: id, bytes: n }] })
+    const quick = openWatch(client, watchFrom('flow'))
+    const ack = (id: number, n: number) => client.send({ acks: [{ call: id, bytes: n }] })
     await waitFor(() => quick.responses.length === 1 && slowBytes > 0, WAIT_MS)
     const value = 'x'.repeat(100_000)
     for (let i = 0; i < 20; i++) {
       await ok(client.call(RPCS.Put.id, put('flow', value)))
-      take(quick.call.id, 100_100)
+      ack(quick.call.id, 100_100)
     }
     await waitFor(() => quick.events().length === 20, WAIT_MS)
     expect(quick.events()).toHaveLength(20)
     expect(slowBytes).toBeGreaterThan(window - 100_100)
     expect(slowBytes).toBeLessThan(window + 256 * 1024)
-    for (let taken = 0; taken < 2_000_000; taken += 100_000) take(slow.id, 100_100)
+    for (let acked = 0; acked < 2_000_000; acked += 100_000) ack(slow.id, 100_100)
     await waitFor(() => slowBytes > 2_000_000, WAIT_MS)
     expect(slowBytes).toBeGreaterThan(2_000_000)
   })
@@ -237,9 +237,9 @@ describe('streams', () => {
       etcd.SnapshotResponse.decode(message),
     )
     const file = Buffer.concat(messages.map(({ blob }) => blob))
-    const same = Buffer.from(await (await fetch(`${server.url}/snapshot`)).arrayBuffer())
-    expect(file.length).toBe(same.length)
-    expect(file.subarray(-32).toString('hex')).toBe(same.subarray(-32).toString('hex'))
+    const overHttp = Buffer.from(await (await fetch(`${server.url}/snapshot`)).arrayBuffer())
+    expect(file.length).toBe(overHttp.length)
+    expect(file.subarray(-32).toString('hex')).toBe(overHttp.subarray(-32).toString('hex'))
     expect(number(messages.at(-1)?.remainingBytes)).toBe(0)
   })
 })
@@ -252,20 +252,21 @@ describe('a lock', () => {
         etcd.LeaseGrantResponse.decode(await ok(client.call(RPCS.LeaseGrant.id, grant()))),
       ),
     )
-    const ask = (by: SessionClient, i: number) => by.call(RPCS.Lock.id, lock('l', leases[i]?.ID))
-    const held = etcd.LockResponse.decode(await ok(ask(client, 0)))
+    const acquire = (caller: SessionClient, i: number) =>
+      caller.call(RPCS.Lock.id, lock('l', leases[i]?.ID))
+    const held = etcd.LockResponse.decode(await ok(acquire(client, 0)))
     const queue = async () => (await read(client, 'l/', 'l0')).kvs.length
     const other = session()
-    const cut = ask(other, 1)
+    const disconnected = acquire(other, 1)
     await waitFor(async () => (await queue()) === 2, WAIT_MS)
-    const cancelled = ask(client, 2)
+    const canceled = acquire(client, 2)
     await waitFor(async () => (await queue()) === 3, WAIT_MS)
-    const next = ask(client, 3)
+    const next = acquire(client, 3)
     await waitFor(async () => (await queue()) === 4, WAIT_MS)
-    client.send({ cancels: [cancelled.id] })
+    client.send({ cancels: [canceled.id] })
     other.cut()
-    expect(await cancelled).toMatchObject({ code: 1 })
-    expect(await cut).toMatchObject({ code: -1 })
+    expect(await canceled).toMatchObject({ code: 1 })
+    expect(await disconnected).toMatchObject({ code: -1 })
     expect(await waitFor(async () => (await queue()) === 2, WAIT_MS)).toBe(true)
     const unlock = etcd.UnlockRequest.encode({ key: held.key }).finish()
     await ok(client.call(RPCS.Unlock.id, unlock))
@@ -287,24 +288,22 @@ describe('access control', () => {
   test("if authentication is required, a session needs a token and has only that token's permissions", async () => {
     const dir = temporaryDir(onTestFinished)
     const env = { QUORATE_ROOT_PASSWORD: 'long enough' }
-    const closed = await waitForUrl(
-      start(['--port', '0', '--data-dir', dir], { direct: true, env }),
-    )
-    const at = Number(new URL(closed).port)
+    const url = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true, env }))
+    const serverPort = Number(new URL(url).port)
     const basic = `Basic ${btoa('root:long enough')}`
-    await fetch(`${closed}/clusters/default`, {
+    await fetch(`${url}/clusters/default`, {
       method: 'POST',
       headers: { authorization: basic },
     })
     const open = async (headers: Record<string, string>) => {
-      const client = new SessionClient(at, { headers })
+      const client = new SessionClient(serverPort, { headers })
       onTestFinished(() => client.cut())
       return { client, ...(await client.opened) }
     }
     expect((await open({})).status).toBe(400)
     expect((await open({ Authorization: 'abcdefghijklmnop.3' })).status).toBe(401)
     const login = { name: 'root', password: 'long enough' }
-    const response = await post(`${closed}/v3/auth/authenticate`, login, WAIT_MS)
+    const response = await post(`${url}/v3/auth/authenticate`, login, WAIT_MS)
     const { token } = (response?.body ?? {}) as { token: string }
     const { status, client } = await open({ Authorization: token })
     expect(status).toBe(101)
@@ -314,9 +313,11 @@ describe('access control', () => {
       code: 3,
       text: 'etcdserver: user name is empty',
     })
-    const again = etcd.AuthenticateRequest.encode(login).finish()
-    const made = await ok(client.call(RPCS.Authenticate.id, again))
-    client.send({ logins: [{ login: 1, token: etcd.AuthenticateResponse.decode(made).token }] })
+    const request = etcd.AuthenticateRequest.encode(login).finish()
+    const authenticated = await ok(client.call(RPCS.Authenticate.id, request))
+    client.send({
+      logins: [{ login: 1, token: etcd.AuthenticateResponse.decode(authenticated).token }],
+    })
     await ok(client.call(RPCS.Put.id, put('a'), { login: 1 }))
   })
 })

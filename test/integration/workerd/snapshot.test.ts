@@ -64,17 +64,17 @@ test(`streams a ${(VALUES * VALUE_BYTES) / 1e6} MB snapshot with flat memory whi
       createWriteStream(file),
     )
   })
-  const meanwhile = workload.tally.acknowledged - acknowledged
+  const concurrentPuts = workload.tally.acknowledged - acknowledged
   const { size } = statSync(file)
   console.log(
-    `snapshot: ${size / 1e6} MB, ${meanwhile} concurrent puts, longest gap ${workload.tally.longestSilence} ms`,
+    `snapshot: ${size / 1e6} MB, ${concurrentPuts} concurrent puts, longest gap ${workload.tally.longestGapMs} ms`,
   )
   await workload.stop()
   expect(size).toBeGreaterThan(VALUES * VALUE_BYTES)
-  expect(meanwhile).toBeGreaterThan(50)
+  expect(concurrentPuts).toBeGreaterThan(50)
   expect(growth).toBeLessThan(MEMORY_BYTES)
-  expect(await sumFits(file, size)).toBe(true)
-  const { keys, newest } = await contentOf(file, size)
+  expect(await hasValidChecksum(file, size)).toBe(true)
+  const { keys, newest } = await readSnapshot(file, size)
   expect(keys.size).toBeGreaterThanOrEqual(VALUES)
   for (let i = 0; i < VALUES; i++) expect(keys.has(`large${i}`)).toBe(true)
 
@@ -95,7 +95,7 @@ test(`streams a ${(VALUES * VALUE_BYTES) / 1e6} MB snapshot with flat memory whi
 })
 
 /** Reports whether the last 32 bytes of the file are the SHA-256 of the rest. */
-async function sumFits(file: string, size: number): Promise<boolean> {
+async function hasValidChecksum(file: string, size: number): Promise<boolean> {
   const hash = createHash('sha256')
   for await (const chunk of createReadStream(file, { end: size - 33 })) hash.update(chunk as Buffer)
   const tail = Buffer.alloc(32)
@@ -104,7 +104,7 @@ async function sumFits(file: string, size: number): Promise<boolean> {
 }
 
 /** Returns the keys in a snapshot file and its latest revision. */
-async function contentOf(
+async function readSnapshot(
   file: string,
   size: number,
 ): Promise<{ keys: Set<string>; newest: number }> {

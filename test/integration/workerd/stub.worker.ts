@@ -15,7 +15,7 @@ import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 
 const { ResponseBatch, CallBatch, Method } = quorate.member
 
-interface Ask {
+interface Command {
   readonly key?: string
   readonly value?: string
   readonly abort?: boolean
@@ -39,7 +39,7 @@ export class QuorateMember extends DurableObject {
   override async fetch(request: Request): Promise<Response> {
     const { calls } = CallBatch.decode(new Uint8Array(await request.arrayBuffer()))
     const responses = this.ctx.storage.transactionSync(() =>
-      calls.map((call) => this.#answer(call)),
+      calls.map((call) => this.#respond(call)),
     )
     return new Response(
       ResponseBatch.encode({
@@ -50,11 +50,11 @@ export class QuorateMember extends DurableObject {
     )
   }
 
-  #answer({ method, body, requestId, retry }: quorate.member.ICall): quorate.member.ICallResponse {
+  #respond({ method, body, requestId, retry }: quorate.member.ICall): quorate.member.ICallResponse {
     const { sql } = this.ctx.storage
     const { key, value, abort, poison } = JSON.parse(
       new TextDecoder().decode(body ?? undefined),
-    ) as Ask
+    ) as Command
     if (poison) throw new Error('poison')
     if (abort && !retry) this.ctx.abort('injected fault')
     if (abort) return {}
@@ -62,9 +62,9 @@ export class QuorateMember extends DurableObject {
       const rows = sql.exec('SELECT value, version FROM kv WHERE key = ?', key).toArray()
       return { body: new TextEncoder().encode(JSON.stringify(rows)) }
     }
-    const known =
+    const isDuplicate =
       retry === true && sql.exec('SELECT 1 FROM ids WHERE id = ?', requestId).toArray().length > 0
-    if (!known) {
+    if (!isDuplicate) {
       sql.exec('INSERT INTO ids VALUES (?)', requestId)
       sql.exec(
         'INSERT INTO kv VALUES (?1, ?2, 1) ON CONFLICT DO UPDATE SET value = ?2, version = version + 1',
@@ -81,7 +81,7 @@ export default {
     const { pathname } = new URL(request.url)
     if (pathname.endsWith('/health'))
       return Response.json({ health: 'true', path: pathname, cf: request.cf ?? null })
-    const ask = (await request.json()) as Ask
+    const command = (await request.json()) as Command
     const caller = {
       env,
       waitUntil: ctx.waitUntil.bind(ctx),
@@ -89,10 +89,10 @@ export default {
       cf: undefined,
       autoCreate: true,
     }
-    const door = clusterClient({ cluster: 'default', member: 'm1' }, caller)
-    const body = new TextEncoder().encode(JSON.stringify(ask))
-    const write = ask.key === undefined || ask.value !== undefined
-    const response = await door.call({
+    const client = clusterClient({ cluster: 'default', member: 'm1' }, caller)
+    const body = new TextEncoder().encode(JSON.stringify(command))
+    const write = command.key === undefined || command.value !== undefined
+    const response = await client.call({
       method: write ? Method.PUT : READ,
       body,
       timeoutMs: 5000,

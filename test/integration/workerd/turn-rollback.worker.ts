@@ -21,10 +21,10 @@ export class QuorateMember extends DurableObject<Env> {
       ['t', 'spare'].map((table) => [...sql.query(`SELECT k, v FROM ${table} ORDER BY k`)])
     const url = new URL(request.url)
     if (url.pathname === '/rows') return Response.json(rows())
-    const thrower = Number(url.searchParams.get('throw') ?? Number.POSITIVE_INFINITY)
+    const throwAt = Number(url.searchParams.get('throw') ?? Number.POSITIVE_INFINITY)
     let statements = 0
     const run = (text: string, ...values: number[]): void => {
-      if (statements++ === thrower) throw new Error('injected fault')
+      if (statements++ === throwAt) throw new Error('injected fault')
       sql.run(text, ...values)
     }
     const turn = new Turn(sql, {

@@ -2,7 +2,14 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { b64 } from '../../harness/encoding.ts'
 import { post, waitFor } from '../../harness/processes.ts'
 import { readMemberState } from './metrics.ts'
-import { create, eventsOf, type Message, postWatch, type RawWatch, socketWatch } from './raw.ts'
+import {
+  eventsOf,
+  postWatch,
+  type RawWatch,
+  socketWatch,
+  type WatchMessage,
+  watchRequest,
+} from './raw.ts'
 import { memoryGrowth, useServer, WAIT_MS } from './server.ts'
 
 const server = useServer(
@@ -39,15 +46,15 @@ async function untilSendingStops(): Promise<void> {
   await vi.waitUntil(hasStopped, { timeout: WAIT_MS, interval: 200 })
 }
 
-const WAYS = {
+const TRANSPORTS = {
   POST: (...requests: string[]) => postWatch(url, requests.join('')),
   'POST, open body': (...requests: string[]) => postWatch(url, requests.join(''), { open: true }),
   WebSocket: (...requests: string[]) => socketWatch(url, ...requests),
 } as const
-const NAMES = Object.keys(WAYS) as (keyof typeof WAYS)[]
+const NAMES = Object.keys(TRANSPORTS) as (keyof typeof TRANSPORTS)[]
 
-async function open(way: keyof typeof WAYS, ...requests: string[]): Promise<RawWatch> {
-  const watch = await WAYS[way](...requests)
+async function open(transport: keyof typeof TRANSPORTS, ...requests: string[]): Promise<RawWatch> {
+  const watch = await TRANSPORTS[transport](...requests)
   onTestFinished(() => {
     watch.socket.resetAndDestroy()
   })
@@ -57,9 +64,13 @@ async function open(way: keyof typeof WAYS, ...requests: string[]): Promise<RawW
   return watch
 }
 
-describe.each(NAMES)('%s', (way) => {
+describe.each(NAMES)('%s', (transport) => {
   test('carries several watches in one stream, with each response in one complete message', async () => {
-    const watch = await open(way, create('a'), create('a', { range_end: b64('c') }))
+    const watch = await open(
+      transport,
+      watchRequest('a'),
+      watchRequest('a', { range_end: b64('c') }),
+    )
     const revisions = [
       await put('a', '1'),
       await put('b', '2'),
@@ -70,8 +81,8 @@ describe.each(NAMES)('%s', (way) => {
     const received = watch.received()
     expect(received).toHaveLength(7)
     for (const text of received) {
-      expect(text.endsWith('\n')).toBe(way !== 'WebSocket')
-      expect(text.indexOf('\n')).toBe(way === 'WebSocket' ? -1 : text.length - 1)
+      expect(text.endsWith('\n')).toBe(transport !== 'WebSocket')
+      expect(text.indexOf('\n')).toBe(transport === 'WebSocket' ? -1 : text.length - 1)
     }
     expect(eventsOf(received)).toEqual({
       0: [`${revisions[0]} a`, `${revisions[3]} a`],
@@ -80,7 +91,7 @@ describe.each(NAMES)('%s', (way) => {
   })
 
   test('sends a multi-megabyte response as one message', async () => {
-    const watch = await open(way, create('large'))
+    const watch = await open(transport, watchRequest('large'))
     await put('large', 'x'.repeat(1_400_000))
     await waitFor(() => watch.received().length >= 2, WAIT_MS)
     expect(watch.received()[1]?.length).toBeGreaterThan(1_800_000)
@@ -88,13 +99,13 @@ describe.each(NAMES)('%s', (way) => {
   })
 
   test('stops reading requests after an invalid one, but keeps the watch running', async () => {
-    const junk = way === 'POST' ? ['xx'] : []
-    const watch = await WAYS[way](create('on'), ...junk)
+    const junk = transport === 'POST' ? ['xx'] : []
+    const watch = await TRANSPORTS[transport](watchRequest('on'), ...junk)
     onTestFinished(() => {
       watch.socket.resetAndDestroy()
     })
     expect(await waitFor(() => watch.received().length >= 1, WAIT_MS), 'created').toBe(true)
-    if (way !== 'POST') for (const text of ['xx', create('off')]) watch.send(text)
+    if (transport !== 'POST') for (const text of ['xx', watchRequest('off')]) watch.send(text)
     // The first event is a round trip after those requests. The second follows any event of `off`.
     const first = await put('on', '1')
     expect(await waitFor(() => watch.received().length >= 2, WAIT_MS)).toBe(true)
@@ -110,7 +121,7 @@ describe.each(NAMES)('%s', (way) => {
       await waitFor(async () => (await sockets()) === 0, WAIT_MS),
       'the sockets of earlier tests are closed',
     ).toBe(true)
-    const watch = await open(way, create('gone'))
+    const watch = await open(transport, watchRequest('gone'))
     expect(await sockets()).toBe(1)
     watch.socket.resetAndDestroy()
     expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
@@ -121,16 +132,19 @@ describe.each(NAMES)('%s', (way) => {
       await waitFor(async () => (await sockets()) === 0, WAIT_MS),
       'the sockets of earlier tests are closed',
     ).toBe(true)
-    const watch = await open(way, create('gone'))
+    const watch = await open(transport, watchRequest('gone'))
     watch.socket.destroy()
     // If the POST body is complete, the server detects the disconnect only when a write fails.
-    if (way === 'POST') for (let i = 0; i < 3; i++) await put('gone', `${i}`)
+    if (transport === 'POST') for (let i = 0; i < 3; i++) await put('gone', `${i}`)
     expect(await waitFor(async () => (await sockets()) === 0, WAIT_MS)).toBe(true)
   })
 
   test('uses bounded memory while the client does not read, and loses no events when it resumes', async () => {
     const [watches, puts, bytes] = [25, 8, 1_000_000]
-    const watch = await open(way, ...Array.from({ length: watches }, () => create('heavy')))
+    const watch = await open(
+      transport,
+      ...Array.from({ length: watches }, () => watchRequest('heavy')),
+    )
     watch.socket.pause()
     for (let i = 0; i < puts; i++) await put('other', `${i}`.padEnd(bytes, 'x'))
     await put('heavy', 'warm')
@@ -155,19 +169,19 @@ describe.each(NAMES)('%s', (way) => {
     expect(await waitFor(hasAll, WAIT_MS)).toBe(true)
     const events = Object.values(byWatch)
     expect(events).toHaveLength(watches)
-    for (const one of events)
-      expect(one.slice(1)).toEqual(revisions.map((revision) => `${revision} heavy`))
+    for (const watchEvents of events)
+      expect(watchEvents.slice(1)).toEqual(revisions.map((revision) => `${revision} heavy`))
   })
 })
 
 test.each(['POST, open body', 'WebSocket'] as const)(
   '%s: handles cancel and create requests as they arrive',
-  async (way) => {
-    const watch = await open(way, create('x'))
+  async (transport) => {
+    const watch = await open(transport, watchRequest('x'))
     watch.send('{"cancel_request":{"watch_id":"0"}}')
     expect(await waitFor(() => watch.received().length >= 2, WAIT_MS)).toBe(true)
-    expect((JSON.parse(watch.received()[1] ?? '') as Message).result?.canceled).toBe(true)
-    watch.send(create('y'))
+    expect((JSON.parse(watch.received()[1] ?? '') as WatchMessage).result?.canceled).toBe(true)
+    watch.send(watchRequest('y'))
     expect(await waitFor(() => watch.received().length >= 3, WAIT_MS)).toBe(true)
     await put('x', '1')
     const revision = await put('y', '1')
@@ -177,9 +191,9 @@ test.each(['POST, open body', 'WebSocket'] as const)(
 )
 
 test('a request may span several WebSocket messages', async () => {
-  const request = create('split')
-  const at = request.indexOf('"key"')
-  const watch = await socketWatch(url, request.slice(0, at), request.slice(at))
+  const request = watchRequest('split')
+  const splitAt = request.indexOf('"key"')
+  const watch = await socketWatch(url, request.slice(0, splitAt), request.slice(splitAt))
   onTestFinished(() => {
     watch.socket.resetAndDestroy()
   })
@@ -192,23 +206,23 @@ test('a request may span several WebSocket messages', async () => {
 test('responds to each keepalive in a streaming body as it arrives', async () => {
   const granted = await post(`${url}/v3/lease/grant`, { TTL: 600 }, WAIT_MS)
   const { ID } = (granted?.body ?? {}) as { ID: string }
-  const asked = `{"ID":"${ID}"}`
-  const alive = await postWatch(url, asked, { open: true, path: '/v3/lease/keepalive' })
+  const request = `{"ID":"${ID}"}`
+  const stream = await postWatch(url, request, { open: true, path: '/v3/lease/keepalive' })
   onTestFinished(() => {
-    alive.socket.resetAndDestroy()
+    stream.socket.resetAndDestroy()
   })
-  for (const [n, text] of [asked, asked.slice(0, 5), asked.slice(5) + asked].entries()) {
-    if (n > 0) alive.send(text)
-    const want = [1, 1, 3][n] ?? 0
-    expect(await waitFor(() => alive.received().length >= want, WAIT_MS)).toBe(true)
-    expect(alive.received()).toHaveLength(want)
+  for (const [n, text] of [request, request.slice(0, 5), request.slice(5) + request].entries()) {
+    if (n > 0) stream.send(text)
+    const expected = [1, 1, 3][n] ?? 0
+    expect(await waitFor(() => stream.received().length >= expected, WAIT_MS)).toBe(true)
+    expect(stream.received()).toHaveLength(expected)
   }
-  for (const line of alive.received())
+  for (const line of stream.received())
     expect(JSON.parse(line)).toMatchObject({ result: { ID, TTL: '600' } })
 })
 
 test.each([
-  ['/v3/watch', create('any')],
+  ['/v3/watch', watchRequest('any')],
   ['/v3/lease/keepalive', '{"ID":1}'],
 ])('%s accepts binary WebSocket messages', async (path, request) => {
   const socket = new WebSocket(`${url.replace('http', 'ws')}${path}`)
@@ -243,5 +257,5 @@ test('sends an error and closes a WebSocket whose first request is invalid', asy
   await new Promise((resolve) => socket.addEventListener('open', resolve, { once: true }))
   socket.send('xx')
   expect((await closed).code).toBe(1008)
-  expect(messages.map((text) => (JSON.parse(text) as Message).error?.code)).toEqual([3])
+  expect(messages.map((text) => (JSON.parse(text) as WatchMessage).error?.code)).toEqual([3])
 })

@@ -20,17 +20,17 @@ import { WAIT_MS } from './server.ts'
 export interface Tally {
   acknowledged: number
   unknown: number
-  refused: number
-  cut: number
+  rejected: number
+  connectionErrors: number
   /** The longest time without an acknowledged write, in milliseconds. */
-  longestSilence: number
+  longestGapMs: number
   statuses: Record<string, number>
 }
 
 interface Expected {
   /** The number of acknowledged puts. `unknown` counts those with an unknown outcome. */
-  readonly sure: number
-  readonly maybe: number
+  readonly acknowledged: number
+  readonly unknown: number
 }
 
 const PUT = '/v3/kv/put'
@@ -41,15 +41,15 @@ export class Workload {
   readonly tally: Tally = {
     acknowledged: 0,
     unknown: 0,
-    refused: 0,
-    cut: 0,
-    longestSilence: 0,
+    rejected: 0,
+    connectionErrors: 0,
+    longestGapMs: 0,
     statuses: {},
   }
   readonly #url: string
   readonly #agent = newAgent(64)
   readonly #expected = new Map<string, Expected>()
-  readonly #wrong: string[] = []
+  readonly #violations: string[] = []
   #lastResponse = performance.now()
   #stopped = false
   #running: Promise<unknown> = Promise.resolve()
@@ -60,12 +60,12 @@ export class Workload {
 
   start(writers: number): void {
     this.#lastResponse = performance.now()
-    const one = async (writer: number): Promise<void> => {
-      const kinds = [this.#writeNew, this.#putAgain, this.#putIfUnchanged, this.#tryUntilDone]
-      for (let turn = 0; !this.#stopped; turn++)
-        await kinds[(writer + turn) % kinds.length]?.call(this, writer, turn)
+    const runWriter = async (writer: number): Promise<void> => {
+      const kinds = [this.#writeNew, this.#putAgain, this.#putIfUnchanged, this.#retryUntilDone]
+      for (let iteration = 0; !this.#stopped; iteration++)
+        await kinds[(writer + iteration) % kinds.length]?.call(this, writer, iteration)
     }
-    this.#running = Promise.all(Array.from({ length: writers }, (_, writer) => one(writer)))
+    this.#running = Promise.all(Array.from({ length: writers }, (_, writer) => runWriter(writer)))
   }
 
   /** Waits until `count` more writes are acknowledged. `when` names the situation in the error. */
@@ -81,78 +81,81 @@ export class Workload {
     this.#agent.destroy()
   }
 
-  async #writeNew(writer: number, turn: number): Promise<void> {
-    await this.#put(`new/${writer}/${turn}`, `${turn}`)
+  async #writeNew(writer: number, iteration: number): Promise<void> {
+    await this.#put(`new/${writer}/${iteration}`, `${iteration}`)
   }
 
-  async #putAgain(writer: number, turn: number): Promise<void> {
-    await this.#put(`put/${writer}`, `${turn}`)
+  async #putAgain(writer: number, iteration: number): Promise<void> {
+    await this.#put(`put/${writer}`, `${iteration}`)
   }
 
   async #put(key: string, value: string): Promise<void> {
-    const response = await this.#ask(PUT, { key: b64(key), value: b64(value) })
+    const response = await this.#send(PUT, { key: b64(key), value: b64(value) })
     if (response === 'done') this.#expect(key, 1, 0)
     else if (response === 'unknown') this.#expect(key, 0, 1)
   }
 
-  async #putIfUnchanged(writer: number, turn: number): Promise<void> {
+  async #putIfUnchanged(writer: number, iteration: number): Promise<void> {
     const key = `txn/${writer}`
-    const { sure, maybe } = this.#expected.get(key) ?? { sure: 0, maybe: 0 }
+    const { acknowledged, unknown } = this.#expected.get(key) ?? { acknowledged: 0, unknown: 0 }
     const body = {
-      compare: [{ key: b64(key), target: 'VERSION', result: 'EQUAL', version: `${sure}` }],
-      success: [{ request_put: { key: b64(key), value: b64(`${turn}`) } }],
+      compare: [{ key: b64(key), target: 'VERSION', result: 'EQUAL', version: `${acknowledged}` }],
+      success: [{ request_put: { key: b64(key), value: b64(`${iteration}`) } }],
       failure: [{ request_range: { key: b64(key) } }],
     }
     let response: TextResponse | undefined
-    const outcome = await this.#ask(TXN, body, undefined, (got) => {
-      response = got
+    const outcome = await this.#send(TXN, body, undefined, (received) => {
+      response = received
     })
     if (outcome === 'unknown') this.#expect(key, 0, 1)
     if (outcome !== 'done' || !response) return
     const { succeeded, responses } = JSON.parse(response.text) as TxnResponse
     if (succeeded) {
-      this.#expected.set(key, { sure: sure + 1, maybe })
+      this.#expected.set(key, { acknowledged: acknowledged + 1, unknown })
       return
     }
     // The comparison failed, so an earlier transaction with an unknown outcome was applied. They
     // all compare against the same version, so exactly one of them can have succeeded.
     const found = Number(responses?.[0]?.response_range?.kvs?.[0]?.version ?? 0)
-    if (found !== sure + 1 || maybe === 0)
-      this.#wrong.push(
-        `${key}: version is ${found}, with ${sure} acknowledged and ${maybe} unknown`,
+    if (found !== acknowledged + 1 || unknown === 0)
+      this.#violations.push(
+        `${key}: version is ${found}, with ${acknowledged} acknowledged and ${unknown} unknown`,
       )
-    this.#expected.set(key, { sure: found, maybe: 0 })
+    this.#expected.set(key, { acknowledged: found, unknown: 0 })
   }
 
-  async #tryUntilDone(writer: number, turn: number): Promise<void> {
+  async #retryUntilDone(writer: number, iteration: number): Promise<void> {
     const key = `try/${writer}`
     const id = randomBytes(16).toString('hex')
-    const give = performance.now() + WAIT_MS
+    const deadline = performance.now() + WAIT_MS
     for (;;) {
-      const outcome = await this.#ask(
+      const outcome = await this.#send(
         PUT,
-        { key: b64(key), value: b64(`${turn}`) },
+        { key: b64(key), value: b64(`${iteration}`) },
         { 'quorate-request-id': id },
       )
       if (outcome === 'done') return this.#expect(key, 1, 0)
-      if (performance.now() > give) {
-        this.#wrong.push(`${key}: no response for ${WAIT_MS} ms`)
+      if (performance.now() > deadline) {
+        this.#violations.push(`${key}: no response for ${WAIT_MS} ms`)
         return this.#expect(key, 0, 1)
       }
       await sleep(20)
     }
   }
 
-  #expect(key: string, sure: number, maybe: number): void {
-    const was = this.#expected.get(key) ?? { sure: 0, maybe: 0 }
-    this.#expected.set(key, { sure: was.sure + sure, maybe: was.maybe + maybe })
+  #expect(key: string, acknowledged: number, unknown: number): void {
+    const previous = this.#expected.get(key) ?? { acknowledged: 0, unknown: 0 }
+    this.#expected.set(key, {
+      acknowledged: previous.acknowledged + acknowledged,
+      unknown: previous.unknown + unknown,
+    })
   }
 
-  async #ask(
+  async #send(
     path: string,
     body: unknown,
     headers?: Record<string, string>,
-    read?: (response: TextResponse) => void,
+    onSuccess?: (response: TextResponse) => void,
   ): Promise<'done' | 'unknown' | 'rejected'> {
     const { tally } = this
     try {
@@ -164,22 +167,22 @@ export class Workload {
       tally.statuses[status] = (tally.statuses[status] ?? 0) + 1
       if (status === 200) {
         const now = performance.now()
-        tally.longestSilence = Math.max(tally.longestSilence, now - this.#lastResponse)
+        tally.longestGapMs = Math.max(tally.longestGapMs, now - this.#lastResponse)
         this.#lastResponse = now
         tally.acknowledged++
-        read?.(response)
+        onSuccess?.(response)
         return 'done'
       }
       if (status !== 503 && status !== 504 && status !== 429)
-        this.#wrong.push(`status ${status}: ${response.text.slice(0, 200)}`)
+        this.#violations.push(`status ${status}: ${response.text.slice(0, 200)}`)
       if (response.text.includes('quorate: too many requests: retry later')) {
-        tally.refused++
+        tally.rejected++
         return 'rejected'
       }
       tally.unknown++
       return 'unknown'
     } catch {
-      tally.cut++
+      tally.connectionErrors++
       // A refused connection means that nothing was sent, but this code does not distinguish it
       // from other errors.
       await sleep(10)
@@ -194,16 +197,19 @@ export class Workload {
   async check(url: string): Promise<string[]> {
     const found = new Map<string, number>()
     for await (const { key, version } of allKeys(url)) found.set(key, version)
-    const wrong = [...this.#wrong]
-    for (const [key, { sure, maybe }] of this.#expected) {
+    const violations = [...this.#violations]
+    for (const [key, { acknowledged, unknown }] of this.#expected) {
       const version = found.get(key) ?? 0
-      if (version < sure) wrong.push(`${key}: version is ${version}, with ${sure} acknowledged`)
-      if (version > sure + maybe)
-        wrong.push(`${key}: version is ${version}, with ${sure} acknowledged and ${maybe} unknown`)
+      if (version < acknowledged)
+        violations.push(`${key}: version is ${version}, with ${acknowledged} acknowledged`)
+      if (version > acknowledged + unknown)
+        violations.push(
+          `${key}: version is ${version}, with ${acknowledged} acknowledged and ${unknown} unknown`,
+        )
     }
     for (const key of found.keys())
-      if (!this.#expected.has(key)) wrong.push(`${key}: exists but was never written`)
-    return wrong
+      if (!this.#expected.has(key)) violations.push(`${key}: exists but was never written`)
+    return violations
   }
 }
 
