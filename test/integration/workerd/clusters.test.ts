@@ -10,7 +10,7 @@ import {
   waitForUrl,
 } from '../../harness/processes.ts'
 import { untilAsleep } from './metrics.ts'
-import { eventsOf, postWatch, type RawWatch, socketWatch, watchRequest } from './raw.ts'
+import { eventsOf, postWatch, type RawWatch, socketWatch, watchRequest } from './raw-watch.ts'
 import { WAIT_MS } from './server.ts'
 
 const NAMES = ['a', 'b', 'c'] as const

@@ -4,7 +4,7 @@ import { b64 } from '../../harness/encoding.ts'
 import { workerWithMembers } from '../../harness/miniflare.ts'
 import { post, waitFor } from '../../harness/processes.ts'
 import { rounds } from '../../harness/seed.ts'
-import { eventsOf, type RawWatch, socketWatch, watchRequest } from './raw.ts'
+import { eventsOf, type RawWatch, socketWatch, watchRequest } from './raw-watch.ts'
 import { type OnFinished, WAIT_MS } from './server.ts'
 
 const EVICTIONS = rounds(12, 100)

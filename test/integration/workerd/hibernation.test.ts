@@ -18,7 +18,7 @@ import {
   socketWatch,
   type WatchMessage,
   watchRequest,
-} from './raw.ts'
+} from './raw-watch.ts'
 import { type Server, startServer, useServer, WAIT_MS } from './server.ts'
 
 /** workerd's idle timeout and a margin, in milliseconds. */

@@ -9,7 +9,7 @@ import {
   socketWatch,
   type WatchMessage,
   watchRequest,
-} from './raw.ts'
+} from './raw-watch.ts'
 import { memoryGrowth, useServer, WAIT_MS } from './server.ts'
 
 const server = useServer(
