@@ -4,7 +4,7 @@ import { buildAssets } from '../scripts/assets.ts'
 
 const assets = buildAssets()
 
-test.each(['/ui', '/docs'])('what %s loads at first is small', (page) => {
+test.each(['/ui', '/docs'])('%s initially loads less than 100 kB', (page) => {
   const { body = '' } = assets[page] ?? {}
   const files = [...body.matchAll(/(?:src|href)="(ui\/[^"]+)"/g)].map(([, path]) => `/${path}`)
   expect(files).toHaveLength(2)
@@ -12,7 +12,7 @@ test.each(['/ui', '/docs'])('what %s loads at first is small', (page) => {
   expect(bytes.reduce((sum, one) => sum + one)).toBeLessThan(100_000)
 })
 
-test('no page names another host', () => {
+test('no page references another host', () => {
   const named = Object.values(assets).filter(({ body }) =>
     /(?:src|href)="(?:https?:)?\/\//.test(body),
   )

@@ -20,7 +20,7 @@ quorate_peer_request_duration_seconds_sum{peer="m3"} 0
 quorate_peer_request_duration_seconds_count{peer="m3"} 0
 `
 
-test('reads what a member has counted', () => {
+test('parses a member’s metrics', () => {
   expect(parseVitals(metrics('a', 7), 'm1')).toMatchObject({
     boot: 'a',
     isAwake: true,
@@ -34,7 +34,7 @@ test('reads what a member has counted', () => {
   })
 })
 
-test('adds up what members do, also of one that has begun to count anew', () => {
+test('sums usage across samples, including after a member restarts', () => {
   const meter = new Meter()
   const look = (atMs: number, boot: string, rows: number) =>
     meter.add({ atMs, members: [{ id: 1n, vitals: parseVitals(metrics(boot, rows), 'm1') }] })
@@ -48,11 +48,11 @@ test('adds up what members do, also of one that has begun to count anew', () => 
       ['a peer', 2],
     ],
   })
-  // An hour back, and no further.
+  // Usage older than an hour is dropped.
   expect(look(3_601_500, 'b', 31)).toMatchObject({ usage: { rowsWritten: 1 } })
 })
 
-test('knows the prices that docs/reference/pricing.md has', () => {
+test('uses the prices in docs/reference/pricing.md', () => {
   const text = readFileSync(new URL('../../../docs/reference/pricing.md', import.meta.url), 'utf8')
   const priceOf = (what: string) =>
     Number(new RegExp(`^\\| ${what} +\\| +([\\d.]+) `, 'm').exec(text)?.[1])

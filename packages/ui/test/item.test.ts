@@ -17,7 +17,7 @@ const items = [
 }))
 items.push({ key: 'bytes\xff', value: new Uint8Array([0, 255]) })
 
-test('writes files as quorate export does, and reads them', async () => {
+test('writes and reads the same format as quorate export', async () => {
   let cli = ''
   const all = items.map(({ key, value }) => ({ key: toBytes(key), value }))
   for await (const chunk of json.write(
@@ -31,7 +31,7 @@ test('writes files as quorate export does, and reads them', async () => {
   expect(parseItems(text)).toEqual(items)
 })
 
-test('refuses a file that would come back as something else', () => {
+test('rejects a file that would not round-trip', () => {
   expect(() => parseItems('[1]')).toThrow('must contain a JSON object')
   expect(() => parseItems('{')).toThrow('Invalid JSON')
   expect(() => parseItems('{"id":12345678901234567890}')).toThrow('Put it in quotes')

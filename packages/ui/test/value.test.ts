@@ -5,7 +5,7 @@ import { availableFormats, format, parse } from '../src/keys/value.ts'
 
 const text = (value: Uint8Array) => new TextDecoder().decode(value)
 
-test('a value that is read and saved as it is stays as it is', () => {
+test('a value is unchanged after formatting and parsing', () => {
   const values = [
     '{"a":[1,2]}',
     '{\n  "a": 1\n}',
@@ -21,12 +21,12 @@ test('a value that is read and saved as it is stays as it is', () => {
       expect(parse(format(value, as), as, value), `${text(value)} as ${as}`).toEqual(value)
 })
 
-test('says what is wrong with JSON and hex', () => {
+test('reports invalid JSON and hex', () => {
   expect(() => parse('{"a":', 'json', bytes('{}'))).toThrow('Invalid JSON')
   expect(() => parse('0g', 'hex', bytes(''))).toThrow('Invalid hex')
 })
 
-test('edits JSON as YAML, and leaves it JSON', () => {
+test('a JSON value that is edited as YAML is saved as JSON', () => {
   const before = bytes('{"replicas":2}')
   expect(format(before, 'yaml')).toBe('replicas: 2\n')
   expect(text(parse('replicas: 3\nhosts: [a]\n', 'yaml', before))).toBe(
@@ -37,7 +37,7 @@ test('edits JSON as YAML, and leaves it JSON', () => {
   expect(() => parse('id: 12345678901234567890', 'yaml', before)).toThrow('rounded')
 })
 
-test('no key looks like another', () => {
+test('escapes keys so that different keys never look the same', () => {
   expect(formatKey(toRaw(bytes('a\u202eb\n')))).toBe('a\\u{202e}b\\u{a}')
   expect(formatKey(toRaw(new Uint8Array([97, 255])))).toBe('a\\xff')
   const spaced = ['a b', 'a  b', 'a b ', ' a b', 'a\u00a0b'].map((key) =>
@@ -46,7 +46,7 @@ test('no key looks like another', () => {
   expect(spaced).toEqual(['a b', 'a\\u{20} b', 'a b\\u{20}', '\\u{20}a b', 'a\\u{a0}b'])
 })
 
-test('the beginning of a text is text, wherever it is cut', () => {
+test('a preview of text is still text, even if the limit splits a character', () => {
   const value = bytes('aé€😀')
   const cut = Array.from({ length: 12 }, (_, most) => previewValue(value, most))
   expect(cut).toEqual([

@@ -26,7 +26,7 @@ vi.mock('node:timers/promises', () => ({
 
 function flagsOf(argv: readonly string[], env: Record<string, string> = {}): Flags {
   const flags = readFlags(argv, env, () => {})
-  if (typeof flags === 'string') throw new Error(`${flags} was not asked for`)
+  if (typeof flags === 'string') throw new Error(`expected flags, got ${flags}`)
   return flags
 }
 
@@ -37,7 +37,7 @@ function file(name: string, text: string): string {
   return join(dir, name)
 }
 
-test('flags are read as Go reads them, and win over variables; a file counts alone', () => {
+test('parses flags as Go does; flags override variables, and a configuration file overrides both', () => {
   const argv = ['-name', 'm1', '--data-dir=d', '--auto-tls', '--client-cert-auth=false']
   const env = { ETCD_NAME: 'other', ETCD_LOG_LEVEL: 'warn' }
   expect(flagsOf(argv, env)).toMatchObject({
@@ -59,7 +59,7 @@ test('flags are read as Go reads them, and win over variables; a file counts alo
   })
 })
 
-test("a file may say what etcd's own example says, and nothing that guards is lost on its way", () => {
+test('accepts the settings of etcd’s sample configuration file, and drops no security setting', () => {
   const notes: string[] = []
   const read = (text: string) =>
     readFlags(['--config-file', file('etcd.yml', text)], {}, (note) => notes.push(note)) as Flags
@@ -91,7 +91,7 @@ test("a file may say what etcd's own example says, and nothing that guards is lo
   expect(() => flagsOf(['--listen-client-urls', 'http://localhost:1'])).toThrow('is required')
 })
 
-test('what changes only how an etcd works is noted, what asks for something else is refused', () => {
+test('warns about etcd tuning flags, and rejects invalid or unsupported flags', () => {
   const notes: string[] = []
   readFlags(['--snapshot-count', '5', '--max-learners=1'], {}, (note) => notes.push(note))
   expect(notes).toEqual(['--snapshot-count has no effect'])
@@ -108,7 +108,7 @@ test('what changes only how an etcd works is noted, what asks for something else
     )
 })
 
-test('members across a network have to know each other, unless told otherwise', () => {
+test('requires peer authentication on a non-loopback address, unless --insecure-peers is set', () => {
   const securityOf = (...argv: string[]) => {
     const flags = flagsOf(argv)
     const pair = () => ({ cert: '', key: '' })
@@ -136,7 +136,7 @@ test('members across a network have to know each other, unless told otherwise', 
   expect(() => securityOf(...far, '--peer-secret-file', short)).toThrow('fewer than 32 characters')
 })
 
-test('a certificate that names machines counts for a peer on one of them, as in etcd', async () => {
+test('accepts a peer certificate with SANs only from one of those hosts, as etcd does', async () => {
   const authority = issue([['commonName', 'tests']], 1, [basicConstraints(true)])
   const certificateOf = (...names: string[]) =>
     issue(
@@ -172,7 +172,7 @@ test('a certificate that names machines counts for a peer on one of them, as in 
   expect(await isServed(stolen)).toBe(false)
   expect(await isServed(stolen, '--peer-skip-client-san-verification')).toBe(true)
 
-  // The same names count of those who are called.
+  // The allowed names also apply to outgoing connections.
   const isCalled = (allowed: string) => {
     const all = flagsOf([...flags, '--peer-cert-allowed-cn', allowed])
     const urls = listenURLs(all['listen-peer-urls'], 'listen-peer-urls')
@@ -184,7 +184,7 @@ test('a certificate that names machines counts for a peer on one of them, as in 
   expect([isCalled('m1'), isCalled('m2')]).toEqual([true, false])
 })
 
-test('a peer that can never be called is one that does not answer, and ends nobody', async () => {
+test('responds with 502 instead of crashing if a peer cannot be dialed', async () => {
   const open: PeerSecurity = { guard: (serve) => serve, dialOptions: () => null }
   const torn = (): null => {
     throw new Error('key values mismatch')
@@ -213,12 +213,12 @@ test('a peer that can never be called is one that does not answer, and ends nobo
   }
 })
 
-test("a peer's name is looked up once at a time, and a silent name server loses no peer", async () => {
+test('shares concurrent DNS lookups of a peer, and uses its last address if DNS is slow', async () => {
   const asked: PromiseWithResolvers<LookupAddress[]>[] = []
   const lookup = peerLookup(() => {
-    const one = Promise.withResolvers<LookupAddress[]>()
-    asked.push(one)
-    return one.promise
+    const pending = Promise.withResolvers<LookupAddress[]>()
+    asked.push(pending)
+    return pending.promise
   })
   const find = () =>
     new Promise((resolve) => lookup('m1', {}, (error, address) => resolve(error ?? address)))
@@ -234,14 +234,14 @@ test("a peer's name is looked up once at a time, and a silent name server loses 
   expect([await find(), await find(), asked.length]).toEqual(['10.0.0.2', '10.0.0.2', 4])
 })
 
-test("who names an etcd's data directory hears how its keys can move", async () => {
+test('explains how to migrate if the data directory belongs to etcd', async () => {
   const dir = dirname(file('lock', ''))
   mkdirSync(join(dir, 'member/snap'), { recursive: true })
   writeFileSync(join(dir, 'member/snap/db'), '')
   await expect(lockDir(dir, 'test')).rejects.toThrow('--initial-snapshot')
 })
 
-test('a URL to listen on names an address, or a path that a socket can have', () => {
+test('a listen URL must have an IP address, localhost or a valid socket path', () => {
   const urls = 'http://localhost:1,https://[::1]:2,unixs:///run/q.sock,unix://localhost:3'
   expect(listenURLs(urls, 'flag')).toMatchObject([
     { isSecure: false, address: { host: '127.0.0.1', port: 1 } },
@@ -253,13 +253,13 @@ test('a URL to listen on names an address, or a path that a socket can have', ()
   expect(() => listenURLs(`unix:///${'x'.repeat(107)}`, 'flag')).toThrow('too long for a socket')
 })
 
-test('founders come in one order, whatever they are called and however they are listed', () => {
+test('initial members get a stable order and valid keys, however they are named and listed', () => {
   const [one, other] = ['Node_B=http://b:1,a=http://a:1', 'a=http://a:1,Node_B=http://b:1']
   expect(parseInitialCluster(one ?? '')).toEqual(parseInitialCluster(other ?? ''))
   for (const { key } of parseInitialCluster(one ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
 })
 
-test('a certificate of --auto-tls names what clients call, and stays until that changes', () => {
+test('the --auto-tls certificate covers the client hosts, and is reused until they change', () => {
   const path = dirname(file('lock', ''))
   const flags = {
     pair: null,
@@ -283,7 +283,7 @@ test('a certificate of --auto-tls names what clients call, and stays until that 
   expect(certificateFor('10.1.0.2').made.checkIP('10.1.0.2')).toBe('10.1.0.2')
 })
 
-test('tokens are signed as --auth-token says, or the member does not start', () => {
+test('configures JWT signing from --auth-token, and rejects invalid options', () => {
   const birth = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
   const secretsFor = (options: string) =>
     buildSettings(flagsOf(['--auth-token', `jwt,${options}`]), birth, [], {}).secrets
@@ -310,7 +310,7 @@ test('tokens are signed as --auth-token says, or the member does not start', () 
   for (const [options, why] of refused) expect(() => secretsFor(options), options).toThrow(why)
 })
 
-test('clients from elsewhere are let in as by etcd, unless there is a password', () => {
+test('accepts unauthenticated remote clients as etcd does, unless a root password is set', () => {
   const birth = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
   const openTo = (urls: string, env: Record<string, string> = {}) =>
     buildSettings(flagsOf([]), birth, listenURLs(urls, 'listen-client-urls'), env).vars.QUORATE_OPEN

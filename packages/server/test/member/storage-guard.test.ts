@@ -17,7 +17,7 @@ describe('a database compared with a recorded position', () => {
     return incarnation.ports.sql
   }
 
-  test('never counts as lost across truncations of the log and restarts', () => {
+  test('never counts as lost across log truncations and restarts', () => {
     const cluster = Cluster.alwaysAwake(1)
     onTestFinished(() => cluster.dispose())
     const recorded = new Map<string, Position>()
@@ -32,7 +32,7 @@ describe('a database compared with a recorded position', () => {
     const others = cluster.membersExcept(old)
     old.partition()
     for (let i = 0; i < 10; i++) old.send(put(`uncommitted ${i}`))
-    cluster.until(() => others.some(({ isLeader: leads }) => leads))
+    cluster.until(() => others.some(({ isLeader }) => isLeader))
     const tail = old.liveReplica.log.lastIndex()
     old.heal()
     cluster.until(() => old.liveReplica.log.lastIndex() < tail)
@@ -95,7 +95,7 @@ describe('the files of a data directory', () => {
       (database) => writeFileSync(join(database, '../../../position.json'), '{}'),
       'position.json is damaged',
     ],
-  ])('stop the start after %s', async (_, damage, cause) => {
+  ])('prevent startup after %s', async (_, damage, cause) => {
     const { database, open } = await directory()
     open().checkBeforeStart()
     damage(database)

@@ -1,4 +1,4 @@
-/** The supervisor of workerd, on virtual time and with a fake guard process. */
+/** The workerd supervisor, on virtual time and with a fake guard process. */
 import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
@@ -85,7 +85,7 @@ async function started(options?: Partial<RuntimeOptions>): Promise<Runtime> {
 const latest = (): Guard => guards.at(-1) ?? expect.unreachable('no guard was spawned')
 const advance = (ms: number) => vi.advanceTimersByTimeAsync(ms)
 
-/** Lets workerd run for `lifetime`, kills it, and returns the time until its restart. In ms. */
+/** Lets workerd run for `lifetime` ms, kills it, and returns the delay until its restart in ms. */
 async function restartDelay(lifetime: number): Promise<number> {
   await advance(lifetime)
   const [dead, diedAt] = [latest(), performance.now()]

@@ -1,4 +1,4 @@
-/** The dashboard in a browser, as `npm start` serves it. keys.test.ts has the view of the keys. */
+/** The dashboard in a browser, as `npm start` serves it. keys.test.ts covers the Keys view. */
 import { statSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Client, connect } from '../../../client/src/index.ts'
@@ -29,7 +29,7 @@ afterAll(() => server?.stop())
 
 const open = (path = '/ui', options?: PageOptions) => openPage(url + path, options)
 
-test('runs nothing but its own files, and nobody may frame it', async () => {
+test('allows only its own scripts and styles, and cannot be framed', async () => {
   const { headers } = await fetch(`${url}/ui`)
   const policy = headers.get('content-security-policy') ?? ''
   expect(policy).toMatch(/^default-src 'none'; script-src 'self'; style-src 'self';/)
@@ -40,19 +40,19 @@ test('runs nothing but its own files, and nobody may frame it', async () => {
   expect(foreign.status).toBe(403)
 })
 
-test('has the HTTP API beside it, to be read and tried', async () => {
+test('serves interactive documentation of the HTTP API', async () => {
   await q.put('flags/dark', 'on')
   const page = await open('/docs')
   await page.getByRole('searchbox').fill('get keys')
   await page.getByRole('link', { name: 'Get keys' }).click()
   await button(page, 'Send').click()
   await page.getByRole('heading', { name: 'Response 200' }).waitFor()
-  // Its example asks for what begins with flags/; what comes as base64 is told as text.
+  // The example request reads the prefix flags/, and the page decodes base64 values as text.
   await page.getByText('kvs[0].value on').waitFor()
   expect(await faults(page)).toEqual([])
 })
 
-test('shows the members, moves the leader, compacts and saves a snapshot', async () => {
+test('shows the members, transfers leadership, compacts and saves a snapshot', async () => {
   const page = await open('/ui#/cluster')
   const leader = page.getByRole('row', { name: /leader/ }).filter({ hasNotText: 'Make leader' })
   const before = (await leader.getByRole('rowheader').textContent()) ?? ''
@@ -83,7 +83,7 @@ test('shows the members, moves the leader, compacts and saves a snapshot', async
   expect(statSync(await download.path()).size % 512).toBe(32)
 })
 
-test('backs the cluster up, and makes new ones of a backup and of a file', async () => {
+test('creates a backup, and restores new clusters from a backup and from a file', async () => {
   await q.put('kept', 'as it was')
   const page = await open('/ui#/operations')
   await page.getByText('No backups of default yet.').waitFor()
@@ -111,7 +111,7 @@ test('backs the cluster up, and makes new ones of a backup and of a file', async
   expect(await faults(page)).toEqual([])
 })
 
-test('says how to get a bucket where there is none', async () => {
+test('explains how to create a backup bucket if there is none', async () => {
   const page = await open('/ui#/cluster')
   const headers = { 'quorate-reason': 'noBackupBucket' }
   const json = { message: 'any text' }
@@ -121,7 +121,7 @@ test('says how to get a bucket where there is none', async () => {
   expect(await button(page, 'Back up').count()).toBe(0)
 })
 
-test('adds a member, gives it a vote and removes it, each with what that will do', async () => {
+test('adds, promotes and removes a member, and explains the effect of each step', async () => {
   const page = await open('/ui#/cluster')
   await button(page, 'Add member').click()
   await page.getByLabel('Region').selectOption('oc')
@@ -141,7 +141,7 @@ test('adds a member, gives it a vote and removes it, each with what that will do
   await page.getByRole('row', { name: /^m4/ }).waitFor({ state: 'detached' })
 })
 
-test('measures how far each member is, and leaves no key behind', async () => {
+test('measures the latency to each member and deletes its test keys', async () => {
   const page = await open('/ui#/latency')
   await button(page, 'Measure').click()
   await page.getByText('Median, with minimum and maximum').waitFor()
@@ -154,7 +154,7 @@ test('measures how far each member is, and leaves no key behind', async () => {
   expect(await q.getAll({ prefix: 'latency/' })).toHaveLength(0)
 })
 
-test('shows who holds a lock, and the leases of all who stand in its queue', async () => {
+test('shows a lock’s holder and the leases of its waiters', async () => {
   const lock = await q.lock('nightly')
   const waiting = q.lock('nightly')
   await expect.poll(() => q.count({ prefix: 'nightly/' })).toBe(2)
@@ -176,7 +176,7 @@ test.each([
   ['light', 'light', 1000],
   ['dark', 'dark', 1000],
   ['phone', 'light', 390],
-] as const)('looks as it did: %s', async (name, colorScheme, width) => {
+] as const)('matches the reference screenshots: %s', async (name, colorScheme, width) => {
   await q.put('looks/limits', '{"cpu":2,"memory":512,"regions":["weur","enam"]}')
   for (const other of ['flags/dark', 'flags/new-cart', 'limits.old', 'names'])
     await q.put(`looks/${other}`, 'on')
@@ -191,7 +191,7 @@ test.each([
   expect(await difference(page, `${name}-key`)).toBeLessThan(0.12)
 })
 
-test('can be used by who does not see it, as far as axe can tell', async () => {
+test('has no accessibility violations that axe detects', async () => {
   await q.put('a', '{}')
   const page = await open()
   await key(page, 'a').click()
@@ -217,8 +217,8 @@ test('can be used by who does not see it, as far as axe can tell', async () => {
 })
 
 /**
- * Hides the page, and takes over the 100 s interval that keeps the login alive.
- * `messagesOfKeepalive()` runs it once and returns the number of WebSocket messages that it sends.
+ * Hides the page and intercepts the 100 s interval that keeps the login alive.
+ * `messagesOfKeepalive()` runs its callback once and returns the number of WebSocket messages sent.
  */
 const BACKGROUND_TAB = `
   Object.defineProperty(document, 'hidden', { value: true })
@@ -242,7 +242,7 @@ const BACKGROUND_TAB = `
     return sent
   }`
 
-test('lets in who has a password, and shows what that user may read', async () => {
+test('logs a user in with a password, and shows only the keys that the user can read', async () => {
   await q.put('secret/a', 'a')
   await q.put('public/b', 'b')
   await q.call(UserAdd, { name: 'root', password: 'root-password' })
@@ -281,7 +281,7 @@ test('lets in who has a password, and shows what that user may read', async () =
   await page.reload()
   await key(page, 'b').click()
   await page.locator('pre', { hasText: 'b' }).waitFor()
-  // In the background the login is used for as long as somebody writes.
+  // A background tab keeps the login alive only while a value is being edited.
   await page.addInitScript(BACKGROUND_TAB)
   await page.reload()
   await key(page, 'b').click()

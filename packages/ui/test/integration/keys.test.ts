@@ -1,4 +1,4 @@
-/** The dashboard's view of the keys, in a browser. */
+/** The dashboard's Keys view, in a browser. */
 import { readFileSync } from 'node:fs'
 import { create, toBinary } from '@bufbuild/protobuf'
 import { FieldDescriptorProto_Type, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'
@@ -28,7 +28,7 @@ beforeAll(async () => {
 
 const open = (options?: PageOptions) => openPage(`${url}/ui`, options)
 
-test('shows keys and values as they are, and what becomes of them', async () => {
+test('shows keys and values as plain text, with live updates and history', async () => {
   const evil = '<img src=x onerror=alert(1)>'
   await q.put(`app/${evil}`, evil)
   const { revision: created } = await q.put('app/limits', '{"cpu":1}')
@@ -55,7 +55,7 @@ test('shows keys and values as they are, and what becomes of them', async () => 
   expect(await page.locator('ins:visible').textContent()).toContain('"cpu": 4')
 })
 
-test('compares long lists that have little in common, and goes on', async () => {
+test('diffs long lists that have little in common without hanging', async () => {
   for (const step of [3, 7])
     await q.put('steps', JSON.stringify(Array.from({ length: 8000 }, (_, i) => i * step)))
   const page = await open()
@@ -65,7 +65,7 @@ test('compares long lists that have little in common, and goes on', async () => 
   expect(await page.locator('.difference:visible > *').count()).toBe(2)
 })
 
-test('shows protobuf by a descriptor set, which does not leave the browser', async () => {
+test('decodes protobuf with a descriptor set, which stays in the browser', async () => {
   const field = [
     { name: 'items', jsonName: 'items', number: 1, type: FieldDescriptorProto_Type.INT32 },
   ]
@@ -103,7 +103,7 @@ test('shows protobuf by a descriptor set, which does not leave the browser', asy
   await page.getByText('"items": 5').waitFor()
 })
 
-test('overwrites nothing that it has not shown', async () => {
+test('does not overwrite or delete a value that the user has not seen', async () => {
   await q.put('greeting', 'Hello')
   const page = await open()
   await key(page, 'greeting').click()
@@ -131,7 +131,7 @@ test('overwrites nothing that it has not shown', async () => {
   expect(await q.get('greeting')).toBeNull()
 })
 
-test('loses nothing of what somebody writes, whatever becomes of the key meanwhile', async () => {
+test('keeps a draft if the key is changed or deleted during the edit', async () => {
   await q.put('switch', 'off')
   const page = await open()
   await key(page, 'switch').click()
@@ -139,7 +139,7 @@ test('loses nothing of what somebody writes, whatever becomes of the key meanwhi
   await page.getByLabel('Value as text').fill('cafe')
   await button(page, 'History').click()
   await page.getByText(/^Created at revision/).waitFor()
-  // Text as before, though what is there now is read as JSON first.
+  // The draft stays in text format, although the new value defaults to JSON.
   await q.put('switch', '{"a":1}')
   await page.locator('ins', { hasText: '{"a":1}' }).waitFor()
   await button(page, 'Value').click()
@@ -164,7 +164,7 @@ test('loses nothing of what somebody writes, whatever becomes of the key meanwhi
   expect(await q.get('switch').text()).toBe('on')
 })
 
-test('follows changes, and takes keys out and in by a file', async () => {
+test('follows changes, and exports and imports keys', async () => {
   await q.put('moved/a', '{"n":1}')
   await q.put('moved/b', 'b')
   const page = await open()
@@ -172,7 +172,7 @@ test('follows changes, and takes keys out and in by a file', async () => {
   await button(page, 'Follow changes').click()
   await page.getByText('Waiting for changes').waitFor()
   const changes = page.getByRole('list', { name: 'Changes' }).getByRole('listitem')
-  // Somebody writes until the watch has begun.
+  // Keep writing until the watch has started.
   for (let i = 0; (await changes.count()) === 0; i++) await q.put('moved/c', String(i))
   await button(page, 'Pause').click()
   await q.delete('moved/c')
@@ -195,12 +195,12 @@ test('follows changes, and takes keys out and in by a file', async () => {
   expect(await q.get('moved/d').text()).toBe('d')
 })
 
-/** A page whose calls the test can hold back on their way to the server. */
+/** Opens a page whose calls the test can hold back before they reach the server. */
 async function openWithGate() {
   const held: (() => void)[] = []
   const gate = {
     isHolding: false,
-    /** Messages from the server so far. */
+    /** The number of messages received from the server so far. */
     received: 0,
     held: () => held.length,
     release(): void {
@@ -222,7 +222,7 @@ async function openWithGate() {
   return { page: await open({ prepare }), gate }
 }
 
-test('tells of the folder that is chosen, though another one answers later', async () => {
+test('shows the selected folder even if the response for another folder arrives later', async () => {
   await q.put('first/a', 'a')
   await q.put('first/b', 'b')
   await q.put('second/c', 'c')
@@ -250,7 +250,7 @@ const UNREACHABLE = 'The cluster is unavailable'
 const CALL_TIMEOUT_MS = 15_000
 const RETRY_MS = 3000
 
-/** A page, and a way to put the cluster out of its reach, and back. */
+/** Opens a page, and returns functions that cut and restore its connection to the cluster. */
 async function openCuttable() {
   let isAway = false
   const sockets: WebSocketRoute[] = []
@@ -273,7 +273,7 @@ async function openCuttable() {
   return { page, cut, heal }
 }
 
-test('goes on by itself when the cluster has been out of reach', async () => {
+test('recovers automatically after the cluster was unreachable', async () => {
   await q.put('reached', 'before')
   const { page, cut, heal } = await openCuttable()
   await key(page, 'reached').waitFor()
@@ -285,11 +285,11 @@ test('goes on by itself when the cluster has been out of reach', async () => {
   await fastForwardUntil(page.getByText('1 key starting with reached'), RETRY_MS)
   await q.put('reached', 'after')
   await fastForwardUntil(page.locator('pre', { hasText: 'after' }), RETRY_MS)
-  // Each part of the page tries again at a time of its own.
+  // Each part of the page retries on its own schedule.
   await fastForwardUntil(page.getByText(UNREACHABLE).first(), RETRY_MS, 'detached')
 })
 
-test('does not say that auth is on when nobody could be asked', async () => {
+test('does not report authentication as enabled if the cluster was unreachable', async () => {
   const { page, cut, heal } = await openCuttable()
   await page
     .getByText(/keys?$/)
@@ -303,7 +303,7 @@ test('does not say that auth is on when nobody could be asked', async () => {
   expect(await page.getByText(/^Authentication is disabled/).count()).toBe(1)
 })
 
-test('stops an import when somebody cancels it', async () => {
+test('stops an import when the user cancels it', async () => {
   await q.put('halved/a', 'a')
   const { page, gate } = await openWithGate()
   await key(page, 'halved/').click()
@@ -314,7 +314,7 @@ test('stops an import when somebody cancels it', async () => {
   await dialog.waitFor()
   gate.isHolding = true
   await dialog.getByRole('button', { name: 'Import' }).click()
-  // Lets one transaction through at a time, until the page reports progress.
+  // Let one transaction through at a time, until the page reports progress.
   await expect
     .poll(() => {
       gate.release()
@@ -330,7 +330,7 @@ test('stops an import when somebody cancels it', async () => {
   expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(put)
 })
 
-test('reads of very many keys what is looked at', async () => {
+test('loads a large key list on demand', async () => {
   const names = Array.from({ length: 3000 }, (_, i) => `many/${String(i).padStart(4, '0')}`)
   for (let from = 0; from < names.length; from += 100)
     await q
@@ -343,18 +343,18 @@ test('reads of very many keys what is looked at', async () => {
   await page.getByText('3,000 keys starting with many/').waitFor()
   await key(page, 'many/0000').click()
   expect(await page.getByRole('treeitem').count()).toBeLessThan(100)
-  // The end of what has been read is where more is read.
+  // Reaching the end of the loaded keys loads more.
   while (!(await key(page, 'many/2999').isVisible())) await page.keyboard.press('End')
 })
 
-test('stays at a key when others come above it', async () => {
+test('keeps the focus on a key when others are inserted above it', async () => {
   for (const name of ['walk/b', 'walk/c']) await q.put(name, name)
   const page = await open()
   await page.getByLabel('Filter by prefix').fill('absent/')
   await page.getByText('No keys start with "absent/"').waitFor()
   await page.getByLabel('Filter by prefix').fill('walk/')
   await page.getByText('2 keys starting with walk/').waitFor()
-  // Keys are counted by one call, and read by another.
+  // One call counts the keys and another reads them.
   await key(page, 'walk/c').waitFor()
   await page.getByRole('tree').focus()
   await page.keyboard.press('End')
@@ -364,10 +364,10 @@ test('stays at a key when others come above it', async () => {
   await page.locator('pre', { hasText: 'walk/c' }).waitFor()
 })
 
-test('shows and counts a key that is put before its watch has begun', async () => {
+test('shows and counts a key that is put before the watch has started', async () => {
   await q.put('between/early', '')
   const held = Promise.withResolvers<void>()
-  // Without a session each watch has a socket of its own, which can be held up alone.
+  // Without a session, each watch has its own socket, which the test can delay separately.
   const prepare = (page: Page) =>
     page.routeWebSocket(/./, (socket) => {
       if (!socket.url().includes('/watch')) return socket.close()

@@ -1,4 +1,4 @@
-/** Opens the dashboard in a browser, and finds things in it. */
+/** Helpers that open the dashboard in a browser and locate its elements. */
 import axe, { type AxeResults } from 'axe-core'
 import type { Browser, BrowserContext, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest'
@@ -67,7 +67,7 @@ export async function fastForwardUntil(
   await element.waitFor({ state })
 }
 
-/** What keeps somebody from using the page who does not see it. */
+/** Returns the accessibility violations that axe finds on the page. */
 export async function faults(page: Page): Promise<string[]> {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe.source)
   const { violations } = (await page.evaluate('axe.run()')) as AxeResults
@@ -75,5 +75,8 @@ export async function faults(page: Page): Promise<string[]> {
 }
 export const key = (page: Page, name: string) => page.getByRole('treeitem', { name, exact: true })
 export const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
-/** Not any `pre`: the comparison of a conflict has the text too, before it is saved. */
+/**
+ * Locates the saved value. A plain `pre` would also match the conflict diff, which shows the text
+ * before it is saved.
+ */
 export const value = (page: Page, hasText: string) => page.locator('pre.value', { hasText })

@@ -1,19 +1,19 @@
-/** Holds pages to what they have looked like: `PICTURES=write` in the environment takes them anew. */
+/** Compares pages with reference screenshots. Set `PICTURES=write` to update the references. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 
 /**
- * Pictures are compared by so many fields in each direction, whose red, green and blue may differ by
- * so much of 255. Other fonts then make a difference of 0.07 at most, another layout or no styles
- * one of 0.15 and more.
+ * Screenshots are scaled down to a grid of this many cells per side. Two cells match if each RGB
+ * channel differs by at most `COLOR_TOLERANCE` out of 255. Different fonts then change at most 0.07
+ * of the cells, while a different layout or missing styles change 0.15 or more.
  */
 const FIELDS = 20
 const SAME_COLOUR = 4
 
-/** Decodes pictures. It stays open because opening a page is slow. */
+/** The page that decodes screenshots. It stays open because opening a page is slow. */
 let uninitialized: Page | undefined
 
-/** The share of a page that looks different from the picture of this name, from 0 to 1. */
+/** Returns the fraction of the page that differs from the named screenshot, from 0 to 1. */
 export async function difference(page: Page, name: string): Promise<number> {
   const file = new URL(`pictures/${name}.png`, import.meta.url)
   const now = await page.screenshot({ animations: 'disabled', caret: 'hide' })
@@ -28,7 +28,7 @@ export async function difference(page: Page, name: string): Promise<number> {
   return a.filter((_, i) => i % 4 === 0 && differs(i)).length / FIELDS ** 2
 }
 
-/** Red, green, blue and opacity of each field. The browser reads PNG, and makes it smaller. */
+/** Returns the RGBA values of each cell. The browser decodes the PNG and scales it down. */
 function fieldsOf(page: Page, png: Buffer): Promise<number[]> {
   return page.evaluate(`(async () => {
     const image = new Image()
