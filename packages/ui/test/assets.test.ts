@@ -9,12 +9,12 @@ test.each(['/ui', '/docs'])('%s initially loads less than 100 kB', (page) => {
   const files = [...body.matchAll(/(?:src|href)="(ui\/[^"]+)"/g)].map(([, path]) => `/${path}`)
   expect(files).toHaveLength(2)
   const bytes = [page, ...files].map((path) => gzipSync(assets[path]?.body ?? '').length)
-  expect(bytes.reduce((sum, one) => sum + one)).toBeLessThan(100_000)
+  expect(bytes.reduce((sum, size) => sum + size)).toBeLessThan(100_000)
 })
 
 test('no page references another host', () => {
-  const named = Object.values(assets).filter(({ body }) =>
+  const referencing = Object.values(assets).filter(({ body }) =>
     /(?:src|href)="(?:https?:)?\/\//.test(body),
   )
-  expect(named).toHaveLength(0)
+  expect(referencing).toHaveLength(0)
 })

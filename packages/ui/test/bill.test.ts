@@ -36,11 +36,11 @@ test('parses a member’s metrics', () => {
 
 test('sums usage across samples, including after a member restarts', () => {
   const meter = new Meter()
-  const look = (atMs: number, boot: string, rows: number) =>
+  const sample = (atMs: number, boot: string, rows: number) =>
     meter.add({ atMs, members: [{ id: 1n, vitals: parseVitals(metrics(boot, rows), 'm1') }] })
-  expect(look(0, 'a', 100)).toBeNull()
-  expect(look(1000, 'a', 150)).toMatchObject({ ms: 1000, usage: { rowsWritten: 50 }, wakes: [] })
-  expect(look(2000, 'b', 30)).toMatchObject({
+  expect(sample(0, 'a', 100)).toBeNull()
+  expect(sample(1000, 'a', 150)).toMatchObject({ ms: 1000, usage: { rowsWritten: 50 }, wakes: [] })
+  expect(sample(2000, 'b', 30)).toMatchObject({
     ms: 2000,
     usage: { rowsWritten: 80 },
     wakes: [
@@ -49,13 +49,13 @@ test('sums usage across samples, including after a member restarts', () => {
     ],
   })
   // Usage older than an hour is dropped.
-  expect(look(3_601_500, 'b', 31)).toMatchObject({ usage: { rowsWritten: 1 } })
+  expect(sample(3_601_500, 'b', 31)).toMatchObject({ usage: { rowsWritten: 1 } })
 })
 
 test('uses the prices in docs/reference/pricing.md', () => {
   const text = readFileSync(new URL('../../../docs/reference/pricing.md', import.meta.url), 'utf8')
-  const priceOf = (what: string) =>
-    Number(new RegExp(`^\\| ${what} +\\| +([\\d.]+) `, 'm').exec(text)?.[1])
+  const priceOf = (item: string) =>
+    Number(new RegExp(`^\\| ${item} +\\| +([\\d.]+) `, 'm').exec(text)?.[1])
   expect(PRICES).toEqual({
     requests: priceOf('Requests'),
     gbSeconds: priceOf('GB-seconds'),

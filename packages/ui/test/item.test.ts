@@ -19,10 +19,10 @@ items.push({ key: 'bytes\xff', value: new Uint8Array([0, 255]) })
 
 test('writes and reads the same format as quorate export', async () => {
   let cli = ''
-  const all = items.map(({ key, value }) => ({ key: toBytes(key), value }))
+  const entries = items.map(({ key, value }) => ({ key: toBytes(key), value }))
   for await (const chunk of json.write(
     (async function* () {
-      yield* all
+      yield* entries
     })(),
   ))
     cli += chunk

@@ -48,7 +48,7 @@ test('escapes keys so that different keys never look the same', () => {
 
 test('a preview of text is still text, even if the limit splits a character', () => {
   const value = bytes('aé€😀')
-  const cut = Array.from({ length: 12 }, (_, most) => previewValue(value, most))
+  const cut = Array.from({ length: 12 }, (_, limit) => previewValue(value, limit))
   expect(cut).toEqual([
     '',
     'a',

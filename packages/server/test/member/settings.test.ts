@@ -24,7 +24,7 @@ vi.mock('node:timers/promises', () => ({
   setTimeout: (_: number, value: unknown) => new Promise((done) => setImmediate(done, value)),
 }))
 
-function flagsOf(argv: readonly string[], env: Record<string, string> = {}): Flags {
+function parseFlags(argv: readonly string[], env: Record<string, string> = {}): Flags {
   const flags = readFlags(argv, env, () => {})
   if (typeof flags === 'string') throw new Error(`expected flags, got ${flags}`)
   return flags
@@ -40,7 +40,7 @@ function file(name: string, text: string): string {
 test('parses flags as Go does; flags override variables, and a configuration file overrides both', () => {
   const argv = ['-name', 'm1', '--data-dir=d', '--auto-tls', '--client-cert-auth=false']
   const env = { ETCD_NAME: 'other', ETCD_LOG_LEVEL: 'warn' }
-  expect(flagsOf(argv, env)).toMatchObject({
+  expect(parseFlags(argv, env)).toMatchObject({
     name: 'm1',
     'data-dir': 'd',
     'auto-tls': true,
@@ -51,7 +51,7 @@ test('parses flags as Go does; flags override variables, and a configuration fil
     'etcd.yml',
     'name: m2\nwatch-progress-notify-interval: 5000000000\npeer-transport-security:\n  client-cert-auth: true\n',
   )
-  expect(flagsOf(['--config-file', config, '--name', 'm1'], env)).toMatchObject({
+  expect(parseFlags(['--config-file', config, '--name', 'm1'], env)).toMatchObject({
     name: 'm2',
     'log-level': 'info',
     'watch-progress-notify-interval': '5000ms',
@@ -88,111 +88,118 @@ test('accepts the settings of etcd’s sample configuration file, and drops no s
   for (const key of ['allowed-cn', 'allowed-hostname'])
     expect(() => read(`client-transport-security: { ${key}: [ann] }`)).toThrow('not supported')
   expect(() => tlsBounds({ ...example, 'cipher-suites': 'TLS_NONE' })).toThrow('is not supported')
-  expect(() => flagsOf(['--listen-client-urls', 'http://localhost:1'])).toThrow('is required')
+  expect(() => parseFlags(['--listen-client-urls', 'http://localhost:1'])).toThrow('is required')
 })
 
 test('warns about etcd tuning flags, and rejects invalid or unsupported flags', () => {
   const notes: string[] = []
   readFlags(['--snapshot-count', '5', '--max-learners=1'], {}, (note) => notes.push(note))
   expect(notes).toEqual(['--snapshot-count has no effect'])
-  const refused: readonly (readonly [string, string, number])[] = [
+  const invalid: readonly (readonly [string, string, number])[] = [
     ['--nonsense', 'flag provided but not defined: -nonsense', 2],
     ['--name', 'flag needs an argument: -name', 2],
     ['--auto-tls=perhaps', 'invalid boolean value "perhaps"', 2],
     ['--discovery-srv=x', 'list the members in --initial-cluster', 1],
     ['grpc-proxy', "run etcd's own in front of a member", 1],
   ]
-  for (const [flag, message, exitCode] of refused)
-    expect(() => flagsOf([flag]), flag).toThrow(
+  for (const [flag, message, exitCode] of invalid)
+    expect(() => parseFlags([flag]), flag).toThrow(
       expect.objectContaining({ message: expect.stringContaining(message), exitCode }),
     )
 })
 
 test('requires peer authentication on a non-loopback address, unless --insecure-peers is set', () => {
-  const securityOf = (...argv: string[]) => {
-    const flags = flagsOf(argv)
+  const createSecurity = (...argv: string[]) => {
+    const flags = parseFlags(argv)
     const pair = () => ({ cert: '', key: '' })
     return peerSecurity(flags, listenURLs(flags['listen-peer-urls'], 'listen-peer-urls'), pair)
   }
-  const far = ['--listen-peer-urls', 'http://10.0.0.1:2380']
-  expect(() => securityOf(...far)).toThrow('could act as a cluster member')
+  const remote = ['--listen-peer-urls', 'http://10.0.0.1:2380']
+  expect(() => createSecurity(...remote)).toThrow('could act as a cluster member')
   expect(() =>
-    securityOf('--listen-peer-urls', 'https://10.0.0.1:2380', '--peer-auto-tls'),
+    createSecurity('--listen-peer-urls', 'https://10.0.0.1:2380', '--peer-auto-tls'),
   ).toThrow('could act as a cluster member')
   const secure = ['--listen-peer-urls', 'https://10.0.0.1:2380', '--peer-cert-file', 'cert']
-  const ofAnyAuthority = [...secure, '--peer-client-cert-auth']
-  expect(() => securityOf(...ofAnyAuthority)).toThrow('could act as a cluster member')
-  expect(() => securityOf(...ofAnyAuthority, '--peer-cert-allowed-cn', 'm1')).not.toThrow()
-  expect(() => securityOf(...secure, '--peer-trusted-ca-file', 'ca')).not.toThrow()
-  expect(securityOf(...far, '--insecure-peers').dialOptions()).toBeNull()
-  expect(securityOf().dialOptions()).toBeNull()
+  const withoutCa = [...secure, '--peer-client-cert-auth']
+  expect(() => createSecurity(...withoutCa)).toThrow('could act as a cluster member')
+  expect(() => createSecurity(...withoutCa, '--peer-cert-allowed-cn', 'm1')).not.toThrow()
+  expect(() => createSecurity(...secure, '--peer-trusted-ca-file', 'ca')).not.toThrow()
+  expect(createSecurity(...remote, '--insecure-peers').dialOptions()).toBeNull()
+  expect(createSecurity().dialOptions()).toBeNull()
   const secret = file('secret', 'a secret of thirty-two characters, or more')
-  expect(securityOf(...far, '--peer-secret-file', secret).dialOptions()).not.toBeNull()
+  expect(createSecurity(...remote, '--peer-secret-file', secret).dialOptions()).not.toBeNull()
   for (const flag of [['--peer-client-cert-auth'], ['--peer-trusted-ca-file', 'ca']])
-    expect(() => securityOf(...far, '--peer-secret-file', secret, ...flag)).toThrow(
+    expect(() => createSecurity(...remote, '--peer-secret-file', secret, ...flag)).toThrow(
       'cannot be combined with --peer-secret-file',
     )
   const short = file('secret', 'short')
-  expect(() => securityOf(...far, '--peer-secret-file', short)).toThrow('fewer than 32 characters')
+  expect(() => createSecurity(...remote, '--peer-secret-file', short)).toThrow(
+    'fewer than 32 characters',
+  )
 })
 
 test('accepts a peer certificate with SANs only from one of those hosts, as etcd does', async () => {
   const authority = issue([['commonName', 'tests']], 1, [basicConstraints(true)])
-  const certificateOf = (...names: string[]) =>
+  const issueFor = (...names: string[]) =>
     issue(
       [['commonName', 'm1']],
       1,
       names.length === 0 ? [] : [alternativeNames(names)],
       authority.issuer,
     )
-  const own = certificateOf()
+  const memberCert = issueFor()
   const flags = [
     ...['--listen-peer-urls', 'https://127.0.0.1:2380', '--peer-client-cert-auth'],
-    ...['--peer-cert-file', file('cert', own.cert), '--peer-key-file', file('key', own.key)],
+    ...[
+      '--peer-cert-file',
+      file('cert', memberCert.cert),
+      '--peer-key-file',
+      file('key', memberCert.key),
+    ],
     ...['--peer-trusted-ca-file', file('ca', authority.cert)],
   ]
-  const isServed = async (by: { cert: string; key: string }, ...more: string[]) => {
-    const all = flagsOf([...flags, ...more])
-    const urls = listenURLs(all['listen-peer-urls'], 'listen-peer-urls')
+  const isServed = async (certificate: { cert: string; key: string }, ...extraFlags: string[]) => {
+    const parsed = parseFlags([...flags, ...extraFlags])
+    const urls = listenURLs(parsed['listen-peer-urls'], 'listen-peer-urls')
     const pair = () => ({ cert: '', key: '' })
     const serve = (socket: Socket): void => void socket.end('served')
-    const server = createServer(peerSecurity(all, urls, pair).guard(serve, () => {}))
+    const server = createServer(peerSecurity(parsed, urls, pair).guard(serve, () => {}))
     onTestFinished(() => void server.close())
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const { port } = server.address() as AddressInfo
-    const { cert, key } = by
+    const { cert, key } = certificate
     const peer = connect({ port, host: '127.0.0.1', cert, key, rejectUnauthorized: false })
     return (await text(peer).catch(() => '')) === 'served'
   }
   const [here, elsewhere] = ['127.0.0.1', '192.0.2.1']
-  expect(await isServed(own)).toBe(true)
-  expect(await isServed(certificateOf(elsewhere, here))).toBe(true)
-  expect(await isServed(certificateOf('localhost'))).toBe(true)
-  const stolen = certificateOf(elsewhere)
+  expect(await isServed(memberCert)).toBe(true)
+  expect(await isServed(issueFor(elsewhere, here))).toBe(true)
+  expect(await isServed(issueFor('localhost'))).toBe(true)
+  const stolen = issueFor(elsewhere)
   expect(await isServed(stolen)).toBe(false)
   expect(await isServed(stolen, '--peer-skip-client-san-verification')).toBe(true)
 
   // The allowed names also apply to outgoing connections.
-  const isCalled = (allowed: string) => {
-    const all = flagsOf([...flags, '--peer-cert-allowed-cn', allowed])
-    const urls = listenURLs(all['listen-peer-urls'], 'listen-peer-urls')
+  const canDial = (allowed: string) => {
+    const parsed = parseFlags([...flags, '--peer-cert-allowed-cn', allowed])
+    const urls = listenURLs(parsed['listen-peer-urls'], 'listen-peer-urls')
     const { checkServerIdentity: check } =
-      peerSecurity(all, urls, () => ({ cert: '', key: '' })).dialOptions() ?? {}
+      peerSecurity(parsed, urls, () => ({ cert: '', key: '' })).dialOptions() ?? {}
     const certificate = { subject: { CN: 'm1' }, subjectaltname: 'DNS:m1.example' }
     return check?.('m1.example', certificate as PeerCertificate) === undefined
   }
-  expect([isCalled('m1'), isCalled('m2')]).toEqual([true, false])
+  expect([canDial('m1'), canDial('m2')]).toEqual([true, false])
 })
 
 test('responds with 502 instead of crashing if a peer cannot be dialed', async () => {
   const open: PeerSecurity = { guard: (serve) => serve, dialOptions: () => null }
-  const torn = (): null => {
+  const throwing = (): null => {
     throw new Error('key values mismatch')
   }
   const cases: readonly (readonly [PeerSecurity, url: string])[] = [
     [open, 'http://127.0.0.1:99999'],
     [open, `unix:///${'long'.repeat(100)}`],
-    [{ ...open, dialOptions: torn }, 'https://127.0.0.1:2380'],
+    [{ ...open, dialOptions: throwing }, 'https://127.0.0.1:2380'],
   ]
   for (const [security, url] of cases) {
     const socketPath = file('peers', '')
@@ -214,24 +221,24 @@ test('responds with 502 instead of crashing if a peer cannot be dialed', async (
 })
 
 test('shares concurrent DNS lookups of a peer, and uses its last address if DNS is slow', async () => {
-  const asked: PromiseWithResolvers<LookupAddress[]>[] = []
+  const lookups: PromiseWithResolvers<LookupAddress[]>[] = []
   const lookup = peerLookup(() => {
     const pending = Promise.withResolvers<LookupAddress[]>()
-    asked.push(pending)
+    lookups.push(pending)
     return pending.promise
   })
   const find = () =>
     new Promise((resolve) => lookup('m1', {}, (error, address) => resolve(error ?? address)))
   const unknown = [find(), find()]
-  expect(asked.length).toBe(1)
-  asked[0]?.reject('no such name')
+  expect(lookups.length).toBe(1)
+  lookups[0]?.reject('no such name')
   expect(await Promise.all(unknown)).toEqual(['no such name', 'no such name'])
   for (const address of ['10.0.0.1', '10.0.0.2']) {
     const found = find()
-    asked.at(-1)?.resolve([{ address, family: 4 }])
+    lookups.at(-1)?.resolve([{ address, family: 4 }])
     expect(await found).toBe(address)
   }
-  expect([await find(), await find(), asked.length]).toEqual(['10.0.0.2', '10.0.0.2', 4])
+  expect([await find(), await find(), lookups.length]).toEqual(['10.0.0.2', '10.0.0.2', 4])
 })
 
 test('explains how to migrate if the data directory belongs to etcd', async () => {
@@ -254,9 +261,9 @@ test('a listen URL must have an IP address, localhost or a valid socket path', (
 })
 
 test('initial members get a stable order and valid keys, however they are named and listed', () => {
-  const [one, other] = ['Node_B=http://b:1,a=http://a:1', 'a=http://a:1,Node_B=http://b:1']
-  expect(parseInitialCluster(one ?? '')).toEqual(parseInitialCluster(other ?? ''))
-  for (const { key } of parseInitialCluster(one ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
+  const [first, second] = ['Node_B=http://b:1,a=http://a:1', 'a=http://a:1,Node_B=http://b:1']
+  expect(parseInitialCluster(first ?? '')).toEqual(parseInitialCluster(second ?? ''))
+  for (const { key } of parseInitialCluster(first ?? '')) expect(key).toMatch(/^[a-z0-9-]{1,63}$/)
 })
 
 test('the --auto-tls certificate covers the client hosts, and is reused until they change', () => {
@@ -273,32 +280,32 @@ test('the --auto-tls certificate covers the client hosts, and is reused until th
     return { cert, made: new X509Certificate(readFileSync(cert)) }
   }
   const hosts = ['10.1.0.1', '2001:db8::1:0:2', 'm1.example']
-  const { cert, made } = certificateFor(...hosts)
+  const { cert, made: x509 } = certificateFor(...hosts)
   for (const address of ['127.0.0.1', '10.1.0.1', '2001:db8::1:0:2'])
-    expect(made.checkIP(address)).toBe(address)
-  for (const name of ['localhost', 'm1.example']) expect(made.checkHost(name)).toBe(name)
-  expect(certificateFor(...hosts).made.raw).toEqual(made.raw)
+    expect(x509.checkIP(address)).toBe(address)
+  for (const name of ['localhost', 'm1.example']) expect(x509.checkHost(name)).toBe(name)
+  expect(certificateFor(...hosts).made.raw).toEqual(x509.raw)
   expect(certificateFor('10.1.0.2').made.checkIP('10.1.0.2')).toBe('10.1.0.2')
   writeFileSync(cert, '')
   expect(certificateFor('10.1.0.2').made.checkIP('10.1.0.2')).toBe('10.1.0.2')
 })
 
 test('configures JWT signing from --auth-token, and rejects invalid options', () => {
-  const birth = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
+  const bootstrap = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
   const secretsFor = (options: string) =>
-    buildSettings(flagsOf(['--auth-token', `jwt,${options}`]), birth, [], {}).secrets
+    buildSettings(parseFlags(['--auth-token', `jwt,${options}`]), bootstrap, [], {}).secrets
   const secret = file('secret', 'a secret of thirty-two characters, or more')
   const pem = { type: 'pkcs8', format: 'pem' } as const
   const keys = () => generateKeyPairSync('ec', { namedCurve: 'P-256' })
-  const [one, other] = [keys(), keys()]
-  const key = file('key', String(one.privateKey.export(pem)))
-  const foreign = file('pub', String(other.publicKey.export({ type: 'spki', format: 'pem' })))
+  const [first, second] = [keys(), keys()]
+  const key = file('key', String(first.privateKey.export(pem)))
+  const foreign = file('pub', String(second.publicKey.export({ type: 'spki', format: 'pem' })))
   expect(secretsFor(`sign-method=HS256,priv-key=${secret},ttl=20m`)).toMatchObject({
     QUORATE_JWT_METHOD: 'HS256',
     QUORATE_JWT_TTL: '1200',
   })
   expect(secretsFor(`sign-method=ES256,priv-key=${key}`)).toMatchObject({ QUORATE_JWT_TTL: '300' })
-  const refused: readonly (readonly [options: string, why: string])[] = [
+  const invalid: readonly (readonly [options: string, why: string])[] = [
     [`priv-key=${key}`, 'sign-method'],
     [`sign-method=ES512,priv-key=${key}`, 'sign-method'],
     [`sign-method=RS256,priv-key=${key}`, 'requires a key of type rsa'],
@@ -307,13 +314,15 @@ test('configures JWT signing from --auth-token, and rejects invalid options', ()
     [`sign-method=ES256,priv-key=${key},ttl=soon`, 'ttl'],
     [`sign-method=HS256,priv-key=${file('secret', 'short')}`, '32 characters'],
   ]
-  for (const [options, why] of refused) expect(() => secretsFor(options), options).toThrow(why)
+  for (const [options, message] of invalid)
+    expect(() => secretsFor(options), options).toThrow(message)
 })
 
 test('accepts unauthenticated remote clients as etcd does, unless a root password is set', () => {
-  const birth = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
+  const bootstrap = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
   const openTo = (urls: string, env: Record<string, string> = {}) =>
-    buildSettings(flagsOf([]), birth, listenURLs(urls, 'listen-client-urls'), env).vars.QUORATE_OPEN
+    buildSettings(parseFlags([]), bootstrap, listenURLs(urls, 'listen-client-urls'), env).vars
+      .QUORATE_OPEN
   expect(openTo('http://0.0.0.0:2379')).toBe('true')
   expect(openTo('http://0.0.0.0:2379', { QUORATE_ROOT_PASSWORD: 'a good one' })).toBeUndefined()
   expect(openTo('http://127.0.0.1:2379')).toBeUndefined()

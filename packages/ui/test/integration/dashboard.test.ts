@@ -5,15 +5,15 @@ import { type Client, connect } from '../../../client/src/index.ts'
 import { UserAdd, UserGrantRole } from '../../../client/src/rpc.ts'
 import { type Server, startQuorate } from '../../../client/test/integration/servers.ts'
 import {
+  axeViolations,
   button,
   fastForwardUntil,
-  faults,
   key,
   openPage,
   type PageOptions,
   useBrowser,
 } from './pages.ts'
-import { difference } from './pictures.ts'
+import { screenshotDifference } from './pictures.ts'
 
 let server: Server
 let url: string
@@ -49,7 +49,7 @@ test('serves interactive documentation of the HTTP API', async () => {
   await page.getByRole('heading', { name: 'Response 200' }).waitFor()
   // The example request reads the prefix flags/, and the page decodes base64 values as text.
   await page.getByText('kvs[0].value on').waitFor()
-  expect(await faults(page)).toEqual([])
+  expect(await axeViolations(page)).toEqual([])
 })
 
 test('shows the members, transfers leadership, compacts and saves a snapshot', async () => {
@@ -108,7 +108,7 @@ test('creates a backup, and restores new clusters from a backup and from a file'
     .getByLabel('Restore from file')
     .setInputFiles({ name: 'backup.db', mimeType: '', buffer })
   await restoreAs('once-more')
-  expect(await faults(page)).toEqual([])
+  expect(await axeViolations(page)).toEqual([])
 })
 
 test('explains how to create a backup bucket if there is none', async () => {
@@ -145,11 +145,11 @@ test('measures the latency to each member and deletes its test keys', async () =
   const page = await open('/ui#/latency')
   await button(page, 'Measure').click()
   await page.getByText('Median, with minimum and maximum').waitFor()
-  for (const by of ['nearest', 'm1', 'm2', 'm3']) {
+  for (const target of ['nearest', 'm1', 'm2', 'm3']) {
     const row = page.getByRole('row', {
-      name: new RegExp(`^${by}( [\\d.]+ [\\d.]+–[\\d.]+ ms){4}$`),
+      name: new RegExp(`^${target}( [\\d.]+ [\\d.]+–[\\d.]+ ms){4}$`),
     })
-    expect(await row.count(), by).toBe(1)
+    expect(await row.count(), target).toBe(1)
   }
   expect(await q.getAll({ prefix: 'latency/' })).toHaveLength(0)
 })
@@ -185,10 +185,10 @@ test.each([
   await page.setViewportSize({ width, height: 600 })
   await page.getByLabel('Filter by prefix').fill('looks/')
   await page.getByText('5 keys starting with looks/').waitFor()
-  expect(await difference(page, `${name}-list`)).toBeLessThan(0.12)
+  expect(await screenshotDifference(page, `${name}-list`)).toBeLessThan(0.12)
   await key(page, 'looks/limits').click()
   await page.getByText('"memory": 512').waitFor()
-  expect(await difference(page, `${name}-key`)).toBeLessThan(0.12)
+  expect(await screenshotDifference(page, `${name}-key`)).toBeLessThan(0.12)
 })
 
 test('has no accessibility violations that axe detects', async () => {
@@ -196,7 +196,7 @@ test('has no accessibility violations that axe detects', async () => {
   const page = await open()
   await key(page, 'a').click()
   await button(page, 'Edit').click()
-  expect(await faults(page)).toEqual([])
+  expect(await axeViolations(page)).toEqual([])
   for (const [view, text] of [
     ['Cluster', 'Member locations'],
     ['Operations', 'Back up now'],
@@ -206,12 +206,12 @@ test('has no accessibility violations that axe detects', async () => {
   ] as const) {
     await page.getByRole('link', { name: view }).click()
     await page.getByText(text).waitFor()
-    expect(await faults(page)).toEqual([])
+    expect(await axeViolations(page)).toEqual([])
   }
   await page.getByRole('link', { name: 'Access' }).click()
   await button(page, 'Add role').press('Enter')
   await page.getByRole('dialog').waitFor()
-  expect(await faults(page)).toEqual([])
+  expect(await axeViolations(page)).toEqual([])
   await page.keyboard.press('Escape')
   await page.locator(':focus', { hasText: 'Add role' }).waitFor()
 })
@@ -266,9 +266,9 @@ test('logs a user in with a password, and shows only the keys that the user can 
   await page.getByRole('row', { name: /^ann reader read / }).waitFor()
   await button(page, 'Enable authentication').click()
   await button(page, 'Enable').click()
-  const asked: string[] = []
-  page.on('request', (request) => asked.push(request.url()))
-  page.on('websocket', (socket) => asked.push(socket.url()))
+  const urls: string[] = []
+  page.on('request', (request) => urls.push(request.url()))
+  page.on('websocket', (socket) => urls.push(socket.url()))
   await page.getByLabel('Username', { exact: true }).fill('ann')
   await page.getByLabel('Password').fill('wrong')
   await button(page, 'Log in').click()
@@ -295,8 +295,8 @@ test('logs a user in with a password, and shows only the keys that the user can 
   expect(await page.getByText('root').count()).toBe(0)
   expect(await page.getByRole('button', { name: /^(?:Add|Edit|Delete)/ }).count()).toBe(0)
   const token = await page.evaluate('JSON.parse(Object.values(sessionStorage)[0]).token')
-  expect(asked.length).toBeGreaterThan(3)
-  expect(asked.filter((one) => one.includes(String(token)))).toEqual([])
+  expect(urls.length).toBeGreaterThan(3)
+  expect(urls.filter((requested) => requested.includes(String(token)))).toEqual([])
   await button(page, 'Log out').click()
   await page.getByLabel('Password').waitFor()
   expect(await page.evaluate('sessionStorage.length')).toBe(0)

@@ -7,9 +7,9 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, connect, op } from '../../../client/src/index.ts'
 import {
+  axeViolations,
   button,
   fastForwardUntil,
-  faults,
   key,
   openPage,
   type PageOptions,
@@ -92,7 +92,7 @@ test('decodes protobuf with a descriptor set, which stays in the browser', async
   await page.getByLabel('Message type').selectOption('shop.Cart')
   await page.getByText('"items": 5').waitFor()
   expect(sent).toEqual([])
-  expect(await faults(page)).toEqual([])
+  expect(await axeViolations(page)).toEqual([])
   await key(page, 'cart2').click()
   await button(page, 'Protobuf').click()
   await page.getByText('cart2 is not a valid shop.Cart').waitFor()
@@ -252,23 +252,23 @@ const RETRY_MS = 3000
 
 /** Opens a page, and returns functions that cut and restore its connection to the cluster. */
 async function openCuttable() {
-  let isAway = false
+  let isDown = false
   const sockets: WebSocketRoute[] = []
   const prepare = async (page: Page) => {
     await page.routeWebSocket(/session/, (socket) => {
-      if (isAway) return socket.close()
+      if (isDown) return socket.close()
       socket.connectToServer()
       sockets.push(socket)
     })
-    await page.route('**/v3/**', (route) => (isAway ? route.abort() : route.continue()))
+    await page.route('**/v3/**', (route) => (isDown ? route.abort() : route.continue()))
   }
   const page = await open({ clock: true, prepare })
   const cut = async () => {
-    isAway = true
+    isDown = true
     for (const socket of sockets) await socket.close()
   }
   const heal = () => {
-    isAway = false
+    isDown = false
   }
   return { page, cut, heal }
 }
@@ -324,10 +324,10 @@ test('stops an import when the user cancels it', async () => {
   await dialog.getByRole('button', { name: 'Cancel' }).click()
   gate.isHolding = false
   gate.release()
-  const told = await page.getByText(/^[\d,]+ keys imported.$/).textContent()
-  const put = Number(told?.replace(/\D/g, ''))
-  expect(put).toBeLessThan(1000)
-  expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(put)
+  const summary = await page.getByText(/^[\d,]+ keys imported.$/).textContent()
+  const imported = Number(summary?.replace(/\D/g, ''))
+  expect(imported).toBeLessThan(1000)
+  expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(imported)
 })
 
 test('loads a large key list on demand', async () => {

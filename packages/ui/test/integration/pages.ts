@@ -27,19 +27,19 @@ export interface PageOptions {
 export async function openPage(url: string, { clock, prepare }: PageOptions = {}): Promise<Page> {
   // A clock applies to a whole context.
   const page = await (clock ? browser : shared).newPage()
-  const wrong: string[] = []
-  page.on('pageerror', (error) => wrong.push(error.message))
+  const problems: string[] = []
+  page.on('pageerror', (error) => problems.push(error.message))
   page.on('console', (message) => {
-    if (/Content.Security.Policy|TrustedHTML/i.test(message.text())) wrong.push(message.text())
+    if (/Content.Security.Policy|TrustedHTML/i.test(message.text())) problems.push(message.text())
   })
   const { host } = new URL(url)
   page.on('request', (request) => {
-    const asked = new URL(request.url())
-    if (asked.protocol !== 'data:' && asked.host !== host) wrong.push(request.url())
+    const target = new URL(request.url())
+    if (target.protocol !== 'data:' && target.host !== host) problems.push(request.url())
   })
   onTestFinished(async () => {
     await page.close()
-    expect(wrong).toEqual([])
+    expect(problems).toEqual([])
   })
   if (clock) await page.clock.install()
   await prepare?.(page)
@@ -68,7 +68,7 @@ export async function fastForwardUntil(
 }
 
 /** Returns the accessibility violations that axe finds on the page. */
-export async function faults(page: Page): Promise<string[]> {
+export async function axeViolations(page: Page): Promise<string[]> {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate(axe.source)
   const { violations } = (await page.evaluate('axe.run()')) as AxeResults
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)
