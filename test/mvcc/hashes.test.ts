@@ -31,7 +31,7 @@ interface History {
   }[]
 }
 
-/** As etcd 3.7.3 answered them: golden/record.ts. */
+/** Responses from etcd 3.7.3, recorded by golden/record.ts. */
 const histories = readFileSync(new URL('golden/hashes.ndjson', import.meta.url), 'utf8')
   .trim()
   .split('\n')
@@ -55,20 +55,20 @@ function requestOf(path: string, body: unknown): WriteRequest {
   }
 }
 
-// A loaded machine is slow, not wrong.
+// Allow extra time on a busy machine.
 vi.setConfig({ testTimeout: 60_000 })
 
 describe('HashKV', () => {
   for (const [n, { steps, hashes }] of histories.entries()) {
-    for (const compaction of ['done at once', 'never done', 'half done']) {
-      it(`is etcd's for recorded history ${n}, physical compaction ${compaction}`, () => {
+    for (const compaction of ['complete', 'not started', 'partially complete']) {
+      it(`matches etcd for recorded history ${n}, with physical compaction ${compaction}`, () => {
         const replica = new Replica(3)
         for (const [i, step] of steps.entries()) {
           const { store } = replica
           const outcome = replica.apply(requestOf(step.path, step.body))
           expect([i, outcome.error?.message ?? null]).toEqual([i, step.error])
-          if (compaction === 'done at once') replica.compactAll()
-          else if (compaction === 'half done')
+          if (compaction === 'complete') replica.compactAll()
+          else if (compaction === 'partially complete')
             replica.sql.transaction(() => store.compactSlice(2, NOW))
           const got = finish(store.hashKV(0), 7)
           expect([i, got]).toEqual([
@@ -90,7 +90,7 @@ describe('HashKV', () => {
     }
   }
 
-  it('sums as CRC32C does', () => {
+  it('computes standard CRC32C checksums', () => {
     expect(crc32c(0, Buffer.from('123456789'))).toBe(0xe3069283)
     for (let n = 0; n < 40; n++) {
       const bytes = Uint8Array.from({ length: n }, (_, i) => (i * 37 + n) & 0xff)

@@ -7,7 +7,7 @@ import { compaction, put } from './requests.ts'
 
 const behind = (next: number, isHeld = true) => ({ next: revision(next), isHeld }) as Watcher
 
-test('compaction follows the last watcher for whom history is held', () => {
+test('compaction advances only as far as the slowest watcher that holds history', () => {
   const replica = new Replica()
   for (let i = 0; i < 10; i++) replica.apply(put('a', String(i)))
   const hold = new HistoryHold(replica.store, () => NOW)

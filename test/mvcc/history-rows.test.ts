@@ -1,6 +1,7 @@
 /**
- * Rows of the history that end after a few versions, in the midst of revisions, and that compaction
- * puts together and empties again and again; also after the state was sent to another member.
+ * Tests the history with very small rows, so that rows end in the middle of a revision and
+ * compaction repeatedly merges and empties them. It also covers state that was sent to another
+ * member.
  */
 
 import { expect, it, vi } from 'vitest'
@@ -13,14 +14,14 @@ import { compaction, del, put, range, txn } from './requests.ts'
 vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   HISTORY_ROW_BYTES: 150,
-  // So reads of present values need the history, too.
+  // Forces reads of current values to use the history as well.
   INLINE_VALUE_BYTES: 0,
   BULK_DELETE_KEYS: 1,
 }))
 const RUNS = rounds(60, 1500)
 const KEYS = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']
 
-/** A revision: what it puts, by the length of the value; 0: it deletes the key. */
+/** The changes in one revision. `size` is the length of the value, or 0 to delete the key. */
 const change = fc.uniqueArray(
   fc.record({ key: fc.constantFrom(...KEYS), size: fc.constantFrom(0, 1, 1, 60, 160) }),
   { selector: ({ key }) => key, minLength: 1, maxLength: 4 },
@@ -28,15 +29,18 @@ const change = fc.uniqueArray(
 const step = fc.record({
   change,
   flush: fc.boolean(),
-  /** By how much the compaction stays behind; null: there is none. */
+  /** How many revisions to keep when compacting, or null to skip compaction. */
   compact: fc.constantFrom(null, null, 0, 0, 1, 3),
-  /** Physical compaction goes on by so many slices. */
+  /** The number of physical compaction slices to run. */
   slices: fc.constantFrom(0, 1, 3, 100),
-  /** Another member, which has stopped so many steps ago, takes over what this one has. */
+  /**
+   * If not null, a second replica that is this many entries behind receives a snapshot and takes
+   * over.
+   */
   send: fc.constantFrom(...Array<null>(12).fill(null), 1, 4, Number.POSITIVE_INFINITY),
 })
 
-/** Has a member that lags behind catch up by a snapshot. */
+/** Brings a lagging replica up to date with a snapshot. */
 function send(sender: Replica, receiver: Replica): void {
   const { revision, appliedIndex } = receiver.store
   const state = sender.store.beginExport({ revision, index: appliedIndex }, NOW + 1)
@@ -52,13 +56,13 @@ function send(sender: Replica, receiver: Replica): void {
   state.close()
 }
 
-/** Each key with its value, as text. */
+/** Returns every key and value at `revision`, as text. */
 function shown(replica: Replica, revision: number): string[] {
   const { kvs } = finish(replica.store.read(range('\0', '\0', { revision })))
   return kvs.map((kv) => String([Buffer.from(kv.key), Buffer.from(kv.value)]))
 }
 
-it('every version that may be read is there, and none that may not come back', () => {
+it('keeps every readable version and never resurrects a compacted one', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 25, size: 'max' }), (steps) => {
       let [replica, other] = [new Replica(), new Replica()]
@@ -69,7 +73,7 @@ it('every version that may be read is there, and none that may not come back', (
         log.push({ request, id: requestIdOf(log.length) })
         follow(replica)
       }
-      /** By revision. */
+      /** The expected state at each revision. */
       const states: string[][] = [[], []]
       const present = new Map<string, string>()
       for (const { change, flush, compact, slices, send: lag } of steps) {

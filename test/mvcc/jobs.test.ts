@@ -21,7 +21,7 @@ function remove(from: string, to: string): WriteRequest {
   return { kind: 'deleteRange', key: bytes(from), rangeEnd: bytes(to), prevKv: false }
 }
 
-it('a long write that begins in the batch where another ends goes on after a crash where it was', () => {
+it('a long write that starts in the batch where another ends resumes after a crash', () => {
   const sql = new NodeSql()
   let store = openStore(sql)
   let index = 0

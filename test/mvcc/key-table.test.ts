@@ -1,4 +1,4 @@
-/** The rows of keys, many of which are written by one statement and read by one. */
+/** Tests the statements that read and write many rows of the key table at once. */
 import { isDeepStrictEqual } from 'node:util'
 import { expect, it, vi } from 'vitest'
 import { compareBytes } from '../../src/base/bytes.ts'
@@ -18,7 +18,7 @@ import fc from '../harness/fast-check.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { rounds } from '../harness/seed.ts'
 
-// More than one number can say of a row's value.
+// Allow inline values whose length does not fit in one byte.
 vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   INLINE_VALUE_BYTES: 1024,
@@ -61,12 +61,12 @@ const rows = fc
   .uniqueArray(row, { selector: ({ key }) => String(key), size: 'max', maxLength: 400 })
   .map((all) => all.sort((a, b) => compareBytes(a.key, b.key)))
 
-/** `toEqual` takes a second for so many bytes. */
+/** Compares deeply. `toEqual` takes about a second on this much data. */
 function expectSame(found: unknown, wanted: unknown): void {
   expect(isDeepStrictEqual(found, wanted)).toBe(true)
 }
 
-it('what many rows say is what was written, in either set of tables', () => {
+it('reads back rows written in bulk, in both sets of tables', () => {
   fc.assert(
     fc.property(rows, (all) => {
       const first = new NodeSql()
@@ -80,7 +80,7 @@ it('what many rows say is what was written, in either set of tables', () => {
       expectSame(readKeys(spare, keys), without)
       const singly = keys.map((key) => decodeKeyRow(key, readKey(spare, key, true) ?? []))
       expectSame(singly, kept)
-      // One that is too long, or held by a lease, is read by itself.
+      // Keys that are too long or have a lease are read individually.
       const plain = kept.filter(({ key, lease }) => key.length <= 512 && lease === NO_LEASE)
       writeNewest(first, plain)
       expectSame(readFullPage(first, NOTHING, 1000), plain)

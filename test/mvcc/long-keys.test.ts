@@ -1,6 +1,6 @@
 /**
- * etcd's keys are as long as a request, and a member's memory is 128 MB: so no step may read as
- * many long keys, or large values, as it reads short ones.
+ * An etcd key can be as large as a request, and a member has only 128 MB of memory. Each step must
+ * therefore read fewer keys when the keys or values are large.
  */
 import { expect, it, vi } from 'vitest'
 import { SLICE_BYTES, SLICE_ROWS } from '../../src/limits.ts'
@@ -29,15 +29,18 @@ vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
 }))
 
 const LENGTH = SLICE_BYTES / 2
-/** The row budget of a read shrinks alike, because a long key counts as many rows. */
+/** Scale down a read's row budget too, because a long key counts as many rows. */
 const STEP_ROWS = Math.ceil(SLICE_ROWS / 16)
 const LONG = 40
-/** Bytes that one step reads. */
+/** The maximum number of bytes that one step may read. */
 const MOST = 10 * SLICE_BYTES
 const LEASE = 7n as LeaseId
 const name = (i: number) => `${String(i).padStart(3, '0')}${i < 10 ? '' : 'k'.repeat(LENGTH)}`
 
-/** Ten short keys, then long ones. `read`: bytes that were read since the last turn, the most. */
+/**
+ * Returns a replica with ten short keys followed by long ones. `read` tracks the bytes read in the
+ * current turn and the maximum over all turns.
+ */
 function filled(): { readonly replica: Replica; readonly read: { now: number; most: number } } {
   const replica = new Replica()
   replica.apply(grant(LEASE))
@@ -58,7 +61,7 @@ function filled(): { readonly replica: Replica; readonly read: { now: number; mo
   return { replica, read }
 }
 
-/** Runs a job as a member does; what it reads counts by steps. */
+/** Runs a job in steps, as a member does, and counts each step as one turn. */
 function inSteps<T>(replica: Replica, job: Job<T>): T {
   for (;;) {
     const result = job.step(STEP_ROWS, SLICE_BYTES)
@@ -68,18 +71,18 @@ function inSteps<T>(replica: Replica, job: Job<T>): T {
 }
 
 const everyKey = { key: bytes('\0'), rangeEnd: bytes('\0') }
-/** Each deletes one key. */
+/** Range deletes that each match one key. */
 const deletions = Array.from({ length: LONG }, (_, i) =>
   del(name(i + 10).slice(0, 4), `${name(i + 10).slice(0, 3)}l`),
 )
 
 const writes: [string, readonly WriteRequest[]][] = [
-  ['a delete of all', [del('\0', '\0')]],
+  ['a delete of all keys', [del('\0', '\0')]],
   ['many small deletes', deletions],
   ['a transaction of many small deletes', [txn([], deletions)]],
-  ['the revocation of their lease', [revoke(LEASE)]],
+  ['a lease revocation', [revoke(LEASE)]],
   [
-    'a compare of all',
+    'a compare over all keys',
     [
       txn(
         [{ ...everyKey, target: CompareTarget.Version, result: CompareResult.Equal, operand: 1n }],
@@ -88,7 +91,7 @@ const writes: [string, readonly WriteRequest[]][] = [
     ],
   ],
 ]
-it.each(writes)('%s reads few long keys in a turn', (_, requests) => {
+it.each(writes)('%s reads only a few long keys per turn', (_, requests) => {
   const { replica, read } = filled()
   replica.applyAll(
     requests.map((request) => ({ request, id: null })),
@@ -100,36 +103,39 @@ it.each(writes)('%s reads few long keys in a turn', (_, requests) => {
 })
 
 const ranges: [string, Partial<RangeRequest>][] = [
-  ['in pages', {}],
-  ['of keys alone', { keysOnly: true }],
-  ['that counts', { countOnly: true }],
-  ['with a filter that none passes', { maxCreateRevision: 1 }],
+  ['paginated', {}],
+  ['keys-only', { keysOnly: true }],
+  ['count-only', { countOnly: true }],
+  ['fully filtered', { maxCreateRevision: 1 }],
 ]
-it.each(ranges)('a range %s reads few long keys in a step, of the past too', (_, more) => {
-  const { replica, read } = filled()
-  const { revision } = replica.store
-  const responses = [false, true].map((past) => {
-    if (past) replica.apply(del('\0', '\0'))
-    read.most = 0
-    const found: number[] = []
-    const request = range('\0', '\0', { ...more, revision: past ? revision : 0 })
-    let cursor: RangeCursor | null = null
-    do {
-      const page: RangePage = inSteps(replica, replica.store.read(request, cursor, SLICE_BYTES))
-      found.push(page.count, ...page.kvs.map(({ key }) => key.length))
-      cursor = page.next
-    } while (cursor !== null)
-    expect(read.most).toBeLessThan(MOST)
-    return found
-  })
-  expect(responses[0]).toEqual(responses[1])
-})
+it.each(ranges)(
+  'a %s range reads only a few long keys per step, at current and old revisions',
+  (_, more) => {
+    const { replica, read } = filled()
+    const { revision } = replica.store
+    const responses = [false, true].map((past) => {
+      if (past) replica.apply(del('\0', '\0'))
+      read.most = 0
+      const found: number[] = []
+      const request = range('\0', '\0', { ...more, revision: past ? revision : 0 })
+      let cursor: RangeCursor | null = null
+      do {
+        const page: RangePage = inSteps(replica, replica.store.read(request, cursor, SLICE_BYTES))
+        found.push(page.count, ...page.kvs.map(({ key }) => key.length))
+        cursor = page.next
+      } while (cursor !== null)
+      expect(read.most).toBeLessThan(MOST)
+      return found
+    })
+    expect(responses[0]).toEqual(responses[1])
+  },
+)
 
-it('a snapshot has few long keys in a chunk, and all of them in the end', () => {
+it('a snapshot transfers all long keys, a few per chunk', () => {
   const { replica, read } = filled()
   const other = new Replica()
   const sent = replica.store.beginExport(null, NOW + 1)
-  // What has changed since is read as it was.
+  // Keys that change after the export starts must be sent with their old values.
   for (let i = 0; i < 10; i++) replica.apply({ ...put(name(i), ''), value: new Uint8Array(LENGTH) })
   replica.apply(del(name(12)))
   for (let i = 0; i < 10; i++) replica.apply(put(name(i), 'small'))
@@ -153,7 +159,7 @@ it('a snapshot has few long keys in a chunk, and all of them in the end', () => 
   expect([...other.store.leaseKeys(LEASE)].length).toBe(LONG + 10)
 })
 
-it('puts that keep large values write few of them in a turn', () => {
+it('ignore_value puts copy only a few large values per turn', () => {
   const replica = new Replica()
   const value = new Uint8Array(LENGTH)
   for (let i = 0; i < 10; i++) replica.apply({ ...put(`k/${i}`, ''), value })

@@ -18,7 +18,7 @@ for (let i = 0; i < KEYS; i++)
 const filledModel = new Model()
 for (const request of entries) filledModel.apply(request)
 
-/** Model and store with many keys of one lease, and one other. */
+/** Returns a model and a store that hold many keys on one lease, plus one key without a lease. */
 function filled(): { model: Model; replica: Replica } {
   const replica = new Replica()
   replica.applyAll(
@@ -29,8 +29,8 @@ function filled(): { model: Model; replica: Replica } {
 }
 
 /**
- * Applies one entry; after every turn, what can be read is still what was. Crashes after the turns
- * named.
+ * Applies one entry, and checks after every turn that readers still see the old state. Crashes
+ * after each turn for which `crashes` returns true.
  */
 function applyLong(
   replica: Replica,
@@ -68,7 +68,7 @@ const requests: [string, WriteRequest][] = [
     txn([], [put('a', '1'), del('k/', 'l'), put('b', '2'), del('z'), put('c', '3')]),
   ],
   [
-    'a transaction that ends with its puts',
+    'a transaction that deletes many keys, puts and reads',
     txn([], [del('k/', 'l'), put('c', '3'), range('a', 'z')]),
   ],
   [
@@ -85,10 +85,10 @@ describe('a long write', () => {
       ['with a crash after every turn', () => true],
       ['with a crash after every third turn', (turn: number) => turn % 3 === 2],
     ] as [string, (turn: number) => boolean][]) {
-      it(`${what} shows at once, at its end, ${when}`, () => {
+      it(`${what} becomes visible atomically when it finishes, ${when}`, () => {
         const { model, replica } = filled()
         const want = model.apply(request)
-        // It may not show before some turns after its last slice.
+        // Keep the write invisible for several turns after its last slice.
         const outcome = applyLong(replica, request, crashes, (turn) => turn > 20)
         const { store } = replica
         expect(outcome.revision).toBe(want.revision)
@@ -98,7 +98,8 @@ describe('a long write', () => {
         const recent = store.recent(requestIdOf(99))
         if (recent === null) throw new Error('forgotten')
         const recovered = finish(store.recover(request, recent)).outcome
-        // How many keys a revocation took is in no answer.
+        // No response includes the number of keys that a revocation deleted, so it is not
+        // recovered.
         expect(recovered).toEqual(
           request.kind === 'leaseRevoke' ? { ...outcome, ops: [{ sub: 0, changed: 0 }] } : outcome,
         )
@@ -115,7 +116,7 @@ describe('a long write', () => {
         expect(store.lease(LEASE as never)).toEqual(
           model.leases.has(LEASE as never) ? expect.objectContaining({ ttl: 60 }) : null,
         )
-        // And it goes by compaction like any other.
+        // Compaction must treat it like any other write.
         replica.apply(put('last', '1'))
         model.apply(put('last', '1'))
         replica.apply(compaction(model.revision))
@@ -127,7 +128,7 @@ describe('a long write', () => {
     }
   }
 
-  it('is not handed to subscribers before it shows, and then by its revision alone', () => {
+  it('is reported to subscribers only once it is visible, and without its events', () => {
     const { replica } = filled()
     const seen: AppliedBatch[] = []
     replica.store.subscribe((batch) => seen.push(batch))
@@ -149,7 +150,7 @@ describe('a long write', () => {
     expect(seen[1]).toEqual({ first: revision + 2, last: revision + 2, index, events: null })
   })
 
-  it('leaves nothing half done where a compare that takes turns refuses it', () => {
+  it('leaves no partial changes if it is rejected after a multi-turn compare', () => {
     const { model, replica } = filled()
     const all = { result: 0, target: 0, key: bytes('k/'), rangeEnd: bytes('l'), operand: 1n }
     const request = txn([all], [put('a', '1', { ignoreLease: true })], [])

@@ -10,12 +10,12 @@ import { anyRange, anyReadTxn, anyWrite, grant, LEASES, range } from './requests
 
 vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
-  // So both ways to delete keys are taken.
+  // Exercises both the bulk and the per-key delete paths.
   BULK_DELETE_KEYS: 2,
 }))
 vi.mock('../../src/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/limits.ts')>()),
-  // So some keys are long, and few of them fill a slice.
+  // Makes some keys count as long, so that a few of them fill a slice.
   LONG_KEY_BYTES: 2,
   SLICE_BYTES: 50,
 }))
@@ -30,8 +30,8 @@ const steps = fc.array(
         request: anyWrite,
         budget: fc.constantFrom(1, 2, 5, 1000),
         /**
-         * After which turns memory is lost; compares begin anew then, so not after all of them for
-         * ever.
+         * Whether to crash after each turn. The list is finite because a crash restarts the
+         * compares.
          */
         crashes: fc.array(fc.boolean(), { maxLength: 6 }),
       }),
@@ -74,7 +74,7 @@ const steps = fc.array(
 )
 
 describe('the store against a naive model of etcd', () => {
-  it('applies, answers, reads, compacts and hashes the same, whatever is cut into slices and wherever it crashes', () => {
+  it('matches on writes, responses, reads, compaction and hashes, for any slicing and crashes', () => {
     fc.assert(
       fc.property(steps, (list) => {
         const model = new Model()
@@ -130,7 +130,8 @@ describe('the store against a naive model of etcd', () => {
             expect(outcome.revision).toBe(want.revision)
             expect(outcome.wrote).toBe(want.wrote)
             const recent = replica.store.recent(requestIdOf(index))
-            if (recent === null) throw new Error('an entry is forgotten at once')
+            if (recent === null)
+              throw new Error('the entry just applied is not in the request window')
             const recovered = finish(
               replica.store.recover(step.request, recent),
               step.budget,
@@ -164,7 +165,10 @@ describe('the store against a naive model of etcd', () => {
 
 type Step = typeof steps extends fc.Arbitrary<(infer S)[]> ? S : never
 
-/** Revisions are drawn as hundredths of the history so far, and a little more. */
+/**
+ * Converts a step's generated revision, a percentage of the history so far, to an absolute
+ * revision. It can land just past the latest one.
+ */
 function relative(step: Step, revision: number): Step {
   const at = (hundredths: number) =>
     hundredths <= 0 ? hundredths : Math.ceil((hundredths / 100) * (revision + 1))
@@ -176,8 +180,8 @@ function relative(step: Step, revision: number): Step {
 }
 
 /**
- * Everything there is: every revision that can be read, leases, and the rows left once compaction
- * is done.
+ * Compares the full state: every readable revision, the leases, and the rows that remain after
+ * compaction.
  */
 function compareWhole(model: Model, replica: Replica): void {
   const { store, sql } = replica

@@ -1,7 +1,7 @@
 /**
- * etcd's store as plainly as it can be said: every version ever written in one list, every question
- * answered by looking at all of it. Follows etcd's code op by op, so that it shares no idea with
- * the store under test.
+ * A naive model of etcd's store. It keeps every version in one list and scans the whole list for
+ * every query. It follows etcd's code operation by operation, so that it is unlikely to share a bug
+ * with the store under test.
  */
 import type { EtcdError } from '../../src/errors.ts'
 import { Result, resultToError } from '../../src/mvcc/index.ts'
@@ -46,7 +46,7 @@ class Refused extends Error {
 export class Model {
   revision = 1
   compacted = -1
-  /** In the order of (main, sub). */
+  /** All versions, ordered by (main, sub). */
   versions: ModelVersion[] = []
   leases = new Map<LeaseId, number>()
 
@@ -59,7 +59,10 @@ export class Model {
     return copy
   }
 
-  /** Live pairs at a revision, in key order; `main` counts as far as it is written. */
+  /**
+   * Returns the live key-value pairs at a revision, in key order. For a revision in progress, this
+   * includes the changes made so far.
+   */
   liveAt(revision: number, key: Uint8Array, rangeEnd: Uint8Array): ModelVersion[] {
     const newest = new Map<string, ModelVersion>()
     for (const v of this.versions) {
@@ -111,7 +114,7 @@ export class Model {
     return { kind: 'range', kvs, more, count: all.length }
   }
 
-  /** A read of a client: the answer, or the error. */
+  /** Runs a client read and returns its response or error. */
   read(r: RangeRequest): RangeResponse | EtcdError {
     try {
       return this.range(r, this.revision)
@@ -164,7 +167,7 @@ export class Model {
         this.leases.delete(request.id)
         return { kind: 'leaseRevoke' }
       case 'auth':
-        throw new Error('the model knows keys and leases')
+        throw new Error('the model supports only keys and leases')
     }
   }
 
@@ -227,7 +230,7 @@ export class Model {
       this.put(op, prev ?? null, changes)
       return { kind: 'put', prevKv: op.prevKv && prev ? plain(prev) : null }
     }
-    if (op.kind !== 'deleteRange') throw new Error('no leaf')
+    if (op.kind !== 'deleteRange') throw new Error('expected a put, range or deleteRange')
     const kvs = this.liveAt(seen, op.key, op.rangeEnd)
     for (const kv of kvs) this.remove(kv.key, changes)
     return { kind: 'deleteRange', deleted: kvs.length, prevKvs: op.prevKv ? kvs.map(plain) : [] }
@@ -272,8 +275,8 @@ export class Model {
   }
 
   /**
-   * What is left on the disk once all compaction is done: the newest of each key up to the
-   * compacted revision, and all after.
+   * Returns the versions that remain on disk after physical compaction: each key's newest version
+   * up to the compacted revision, and all later versions.
    */
   kept(): ModelVersion[] {
     const newestCompacted = new Map<string, ModelVersion>()
@@ -286,7 +289,7 @@ export class Model {
     })
   }
 
-  /** What etcd hashes for a revision: see server/storage/mvcc/hash.go. */
+  /** Returns the versions that etcd hashes for a revision. See server/storage/mvcc/hash.go. */
   hashed(revision: number): ModelVersion[] {
     const anyKept = this.liveAt(revision, new Uint8Array([0]), new Uint8Array([0])).length > 0
     return this.kept().filter((v) => {

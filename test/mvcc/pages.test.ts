@@ -45,8 +45,8 @@ function readPages(
   }
 }
 
-describe('an answer in pages', () => {
-  it('is the answer at the revision of its first page, whatever is written meanwhile', () => {
+describe('a paginated range', () => {
+  it('reads at the revision of its first page, despite concurrent writes', () => {
     for (const limit of [0, 1, 7, 100, 2999, 3000, 5000]) {
       const replica = filled()
       const request = range('k/', 'l', { limit })
@@ -66,14 +66,14 @@ describe('an answer in pages', () => {
     }
   })
 
-  it('ends with its last key: no page is empty but a first one, before a value larger than it', () => {
+  it('has no empty pages, except a first page that is too small for the first value', () => {
     const replica = filled()
     const { pages } = readPages(replica, range('k/', 'l'), 1)
     expect(pages.map((page) => page.kvs.length)).toEqual([0, ...Array(N).fill(1)])
     expect(pages[0]?.count).toBe(N)
   })
 
-  it('ends whole while it is pinned, whatever is compacted, and a new read at its revision is refused', () => {
+  it('completes despite compaction while pinned, although new reads at its revision fail', () => {
     const replica = filled()
     const first = finish(replica.store.read(range('k/', 'l'), null, 1000))
     const pin = replica.store.pin(first.headerRevision, NOW + 10)
@@ -99,14 +99,14 @@ describe('an answer in pages', () => {
     replica.store.unpin(pin)
     while (!go());
     expect(replica.store.physicalDone(replica.store.compactRevision)).toBe(true)
-    // Without its pin it is refused: part of it may be gone.
+    // Without the pin, the next page is rejected because some of its versions may be gone.
     expect(outcomeOf(() => replica.store.read(range('k/', 'l'), first.next, 1000))).toMatchObject({
       code: 11,
     })
     expect(finish(job).count).toBe(N)
   })
 
-  it('a job that is not pinned, or whose pin expired, fails when its versions are gone', () => {
+  it('fails after compaction if it has no pin or its pin has expired', () => {
     const replica = filled()
     const job = replica.store.read(range('k/', 'l', { revision: replica.store.revision }))
     expect(job.step(10, 1000)).toBe(null)
@@ -119,7 +119,7 @@ describe('an answer in pages', () => {
   })
 })
 
-describe('a count', () => {
+describe('counting keys', () => {
   const rowsRead = (replica: Replica, fn: () => unknown) => {
     const before = replica.sql.rowsRead
     const statements = replica.sql.statementsRun
@@ -127,7 +127,7 @@ describe('a count', () => {
     return replica.sql.rowsRead - before + replica.sql.statementsRun - statements
   }
 
-  it('is made once while a client pages through a large range, with or without a revision', () => {
+  it('scans once while a client pages through a large range, with or without a revision', () => {
     const replica = filled()
     const first = finish(replica.store.read(range('k/', 'l', { limit: 100 })))
     expect([first.count, first.more]).toEqual([N, true])
@@ -140,7 +140,7 @@ describe('a count', () => {
         limit: 100,
         revision: left % 200 ? first.headerRevision : 0,
       })
-      // A fifth of what counting the rest would take.
+      // The limit is a fifth of the cost of counting the remaining keys.
       const cost = rowsRead(replica, () => {
         last = finish(replica.store.read(request))
       })
@@ -150,7 +150,7 @@ describe('a count', () => {
     expect(left).toBe(100)
   })
 
-  it('that is known stays right through puts and deletes, and is not made again', () => {
+  it('keeps a cached count up to date through puts and deletes', () => {
     const replica = filled()
     const request = range('k/', 'l', { countOnly: true })
     finish(replica.store.read(request))
@@ -172,7 +172,7 @@ describe('a count', () => {
     }
   })
 
-  it('that takes turns counts its own revision, and what changed meanwhile is added for the next', () => {
+  it('counts at its own revision across turns, and caches the result with later changes', () => {
     const replica = filled()
     const request = range('k/', 'l', { countOnly: true })
     const job = replica.store.read(request)
@@ -190,7 +190,7 @@ describe('a count', () => {
     ).toBe(0)
   })
 
-  it('goes by the last change where one revision changes a key more than once', () => {
+  it('uses the last change if a revision changes a key more than once', () => {
     const replica = new Replica()
     const twice = txn([], [txn([], [put('k', '1')]), txn([], [del('k')])])
     const thrice = txn([], [del('a', '\0'), put('k', '2')])
@@ -207,7 +207,7 @@ describe('a count', () => {
     ).toEqual(counts)
   })
 
-  it('is right in every state of any history, asked in any order', () => {
+  it('is correct at every revision of any history, queried in any order', () => {
     const writes = fc.array(
       anyWrite.filter((r) => r.kind !== 'compaction'),
       { minLength: 5, maxLength: 30, size: 'max' },
@@ -215,7 +215,7 @@ describe('a count', () => {
     fc.assert(
       fc.property(writes, fc.infiniteStream(fc.nat(1000)), (list, random) => {
         const replica = new Replica()
-        // Many keys, so that counts are worth keeping.
+        // Add enough keys for counts to be cached.
         replica.applyAll(
           Array.from({ length: 300 }, (_, i) => ({
             request: put(`a${String.fromCharCode(40 + (i % 80))}${i}`, ''),
@@ -244,8 +244,8 @@ describe('a count', () => {
   })
 })
 
-describe('the last keys', () => {
-  it('are found from the end, without reading the rest', () => {
+describe('a descending range with a limit', () => {
+  it('reads only the last keys', () => {
     const replica = filled()
     finish(replica.store.read(range('k/', 'l', { countOnly: true })))
     for (const limit of [1, 5, 50]) {
@@ -261,8 +261,8 @@ describe('the last keys', () => {
   })
 })
 
-describe('a range that must see everything', () => {
-  it('reports its size, so that the member can reject a response that does not fit into memory', () => {
+describe('a range that must load all its keys', () => {
+  it('reports its size, so that the member can reject a response that does not fit in memory', () => {
     const replica = new Replica()
     const big = 'x'.repeat(1_400_000)
     replica.applyAll(
