@@ -11,7 +11,7 @@ import {
 import type { WriteRequest } from '../../src/mvcc/index.ts'
 import { crc32c } from '../../src/mvcc/read/crc32c.ts'
 import { requestFromJSON } from '../../src/proto/json/protojson.ts'
-import { crc32c as plainly } from './hash.ts'
+import { crc32c as referenceCrc32c } from './hash.ts'
 import { finish, NOW, outcomeOf, Replica } from './replica.ts'
 
 interface History {
@@ -37,7 +37,7 @@ const histories = readFileSync(new URL('golden/hashes.ndjson', import.meta.url),
   .split('\n')
   .map((line) => JSON.parse(line) as History)
 
-function requestOf(path: string, body: unknown): WriteRequest {
+function decodeRequest(path: string, body: unknown): WriteRequest {
   const json = Buffer.from(JSON.stringify(body))
   switch (path) {
     case 'kv/put':
@@ -65,7 +65,7 @@ describe('HashKV', () => {
         const replica = new Replica(3)
         for (const [i, step] of steps.entries()) {
           const { store } = replica
-          const outcome = replica.apply(requestOf(step.path, step.body))
+          const outcome = replica.apply(decodeRequest(step.path, step.body))
           expect([i, outcome.error?.message ?? null]).toEqual([i, step.error])
           if (compaction === 'complete') replica.compactAll()
           else if (compaction === 'partially complete')
@@ -95,7 +95,7 @@ describe('HashKV', () => {
     for (let n = 0; n < 40; n++) {
       const bytes = Uint8Array.from({ length: n }, (_, i) => (i * 37 + n) & 0xff)
       expect(crc32c(crc32c(0, bytes.subarray(0, n >> 1)), bytes.subarray(n >> 1))).toBe(
-        plainly([bytes]),
+        referenceCrc32c([bytes]),
       )
     }
   })

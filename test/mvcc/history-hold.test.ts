@@ -5,7 +5,8 @@ import { revision } from '../../src/types.ts'
 import { NOW, Replica } from './replica.ts'
 import { compaction, put } from './requests.ts'
 
-const behind = (next: number, isHeld = true) => ({ next: revision(next), isHeld }) as Watcher
+const laggingWatcher = (next: number, isHeld = true) =>
+  ({ next: revision(next), isHeld }) as Watcher
 
 test('compaction advances only as far as the slowest watcher that holds history', () => {
   const replica = new Replica()
@@ -18,8 +19,8 @@ test('compaction advances only as far as the slowest watcher that holds history'
     replica.compactAll()
     return replica.store.floor
   }
-  expect(floorWith(behind(3), behind(8))).toBe(2)
-  expect(floorWith(behind(6), behind(8))).toBe(5)
-  expect(floorWith(behind(6, false), behind(8))).toBe(7)
+  expect(floorWith(laggingWatcher(3), laggingWatcher(8))).toBe(2)
+  expect(floorWith(laggingWatcher(6), laggingWatcher(8))).toBe(5)
+  expect(floorWith(laggingWatcher(6, false), laggingWatcher(8))).toBe(7)
   expect(floorWith()).toBe(10)
 })

@@ -57,7 +57,7 @@ function send(sender: Replica, receiver: Replica): void {
 }
 
 /** Returns every key and value at `revision`, as text. */
-function shown(replica: Replica, revision: number): string[] {
+function stateAt(replica: Replica, revision: number): string[] {
   const { kvs } = finish(replica.store.read(range('\0', '\0', { revision })))
   return kvs.map((kv) => String([Buffer.from(kv.key), Buffer.from(kv.value)]))
 }
@@ -67,20 +67,20 @@ it('keeps every readable version and never resurrects a compacted one', () => {
     fc.property(fc.array(step, { minLength: 5, maxLength: 25, size: 'max' }), (steps) => {
       let [replica, other] = [new Replica(), new Replica()]
       const log: Entry[] = []
-      const follow = (r: Replica, upTo = log.length) =>
+      const catchUp = (r: Replica, upTo = log.length) =>
         r.applyAll(log.slice(r.store.appliedIndex, Math.max(upTo, 0)), 3)
       const propose = (request: WriteRequest) => {
         log.push({ request, id: requestIdOf(log.length) })
-        follow(replica)
+        catchUp(replica)
       }
       /** The expected state at each revision. */
       const states: string[][] = [[], []]
-      const present = new Map<string, string>()
+      const current = new Map<string, string>()
       for (const { change, flush, compact, slices, send: lag } of steps) {
         const value = `${replica.store.revision}`
         for (const { key, size } of change)
-          if (size === 0) present.delete(key)
-          else present.set(key, value.padEnd(size, '.'))
+          if (size === 0) current.delete(key)
+          else current.set(key, value.padEnd(size, '.'))
         propose(
           txn(
             [],
@@ -89,25 +89,25 @@ it('keeps every readable version and never resurrects a compacted one', () => {
             ),
           ),
         )
-        states[replica.store.revision] = [...present].map(String).sort()
+        states[replica.store.revision] = [...current].map(String).sort()
         if (flush) replica.sql.transaction(() => replica.store.flush())
         const to = replica.store.revision - (compact ?? Number.POSITIVE_INFINITY)
         if (to > replica.store.compactRevision) propose(compaction(to))
         for (let n = 0; n < slices; n++)
           replica.sql.transaction(() => replica.store.compactSlice(2, NOW))
         if (lag !== null) {
-          follow(other, log.length - lag)
+          catchUp(other, log.length - lag)
           send(replica, other)
           ;[replica, other] = [other, replica]
         }
         const { revision, compactRevision } = replica.store
         for (let at = Math.max(1, compactRevision); at <= revision; at++)
-          expect(shown(replica, at), `at ${at}`).toEqual(states[at])
+          expect(stateAt(replica, at), `at ${at}`).toEqual(states[at])
       }
       propose(compaction(replica.store.revision))
       replica.compactAll()
-      const left = replica.versions().filter(({ version }) => version > 0)
-      expect(left).toHaveLength(present.size)
+      const remaining = replica.versions().filter(({ version }) => version > 0)
+      expect(remaining).toHaveLength(current.size)
     }),
     { numRuns: RUNS },
   )

@@ -23,15 +23,17 @@ vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   INLINE_VALUE_BYTES: 1024,
 }))
-const NOTHING = new Uint8Array(0)
-const LARGEST_REVISION = 2 ** 47 - 1
+const EMPTY = new Uint8Array(0)
+const MAX_REVISION = 2 ** 47 - 1
 
-const number = fc.oneof(fc.nat(100), fc.integer({ min: 1, max: LARGEST_REVISION }))
-const place = fc.record({ rev: number.map(revision), sub: fc.nat(), deleted: fc.boolean() })
+const number = fc.oneof(fc.nat(100), fc.integer({ min: 1, max: MAX_REVISION }))
+const position = fc.record({ rev: number.map(revision), sub: fc.nat(), deleted: fc.boolean() })
 const bytes = (lengths: readonly number[]) =>
   fc
     .tuple(fc.constantFrom(...lengths), fc.uint8Array({ minLength: 1, maxLength: 20 }))
-    .map(([length, some]) => Uint8Array.from({ length }, (_, i) => some[i % some.length] ?? 0))
+    .map(([length, pattern]) =>
+      Uint8Array.from({ length }, (_, i) => pattern[i % pattern.length] ?? 0),
+    )
 const row = fc
   .record({
     key: fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 12 }), bytes([512, 513, 1023, 1024])),
@@ -43,7 +45,7 @@ const row = fc
       ...[NO_LEASE, NO_LEASE, NO_LEASE, 1n, -1n, 2n ** 62n].map((id) => id as LeaseId),
     ),
     value: bytes([0, 1, 100, 1023, 1024, 1025]),
-    older: fc.array(fc.record({ weight: number, place }), { maxLength: 5 }),
+    older: fc.array(fc.record({ weight: number, place: position }), { maxLength: 5 }),
     isNew: fc.boolean(),
   })
   .map(({ isNew, ...rest }) =>
@@ -52,9 +54,9 @@ const row = fc
   .map(
     ({ older, ...rest }): NewestVersion => ({
       ...rest,
-      value: rest.version === 0 ? NOTHING : rest.value,
+      value: rest.version === 0 ? EMPTY : rest.value,
       size: rest.version === 0 ? 0 : rest.value.length,
-      older: older.map(({ weight, place }) => ({ ...place, weight })),
+      older: older.map(({ weight, place: position }) => ({ ...position, weight })),
     }),
   )
 const rows = fc
@@ -62,8 +64,8 @@ const rows = fc
   .map((all) => all.sort((a, b) => compareBytes(a.key, b.key)))
 
 /** Compares deeply. `toEqual` takes about a second on this much data. */
-function expectSame(found: unknown, wanted: unknown): void {
-  expect(isDeepStrictEqual(found, wanted)).toBe(true)
+function expectSame(actual: unknown, expected: unknown): void {
+  expect(isDeepStrictEqual(actual, expected)).toBe(true)
 }
 
 it('reads back rows written in bulk, in both sets of tables', () => {
@@ -72,18 +74,20 @@ it('reads back rows written in bulk, in both sets of tables', () => {
       const first = new NodeSql()
       const spare = new SpareSql(first)
       for (const sql of [first, spare]) openTables(sql)
-      const kept = all.map((one) => (isInline(one) ? one : { ...one, value: NOTHING }))
-      const without = all.map((one) => ({ ...one, value: NOTHING }))
+      const kept = all.map((version) =>
+        isInline(version) ? version : { ...version, value: EMPTY },
+      )
+      const withoutValues = all.map((version) => ({ ...version, value: EMPTY }))
       const keys = all.map(({ key }) => key)
       writeNewest(spare, all)
       expectSame(readKeys(first, keys), [])
-      expectSame(readKeys(spare, keys), without)
-      const singly = keys.map((key) => decodeKeyRow(key, readKey(spare, key, true) ?? []))
-      expectSame(singly, kept)
+      expectSame(readKeys(spare, keys), withoutValues)
+      const readOneByOne = keys.map((key) => decodeKeyRow(key, readKey(spare, key, true) ?? []))
+      expectSame(readOneByOne, kept)
       // Keys that are too long or have a lease are read individually.
       const plain = kept.filter(({ key, lease }) => key.length <= 512 && lease === NO_LEASE)
       writeNewest(first, plain)
-      expectSame(readFullPage(first, NOTHING, 1000), plain)
+      expectSame(readFullPage(first, EMPTY, 1000), plain)
     }),
     { numRuns: rounds(20, 150) },
   )

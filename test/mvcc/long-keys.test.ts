@@ -31,9 +31,9 @@ vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
 const LENGTH = SLICE_BYTES / 2
 /** Scale down a read's row budget too, because a long key counts as many rows. */
 const STEP_ROWS = Math.ceil(SLICE_ROWS / 16)
-const LONG = 40
+const LONG_KEYS = 40
 /** The maximum number of bytes that one step may read. */
-const MOST = 10 * SLICE_BYTES
+const MAX_STEP_BYTES = 10 * SLICE_BYTES
 const LEASE = 7n as LeaseId
 const name = (i: number) => `${String(i).padStart(3, '0')}${i < 10 ? '' : 'k'.repeat(LENGTH)}`
 
@@ -41,12 +41,15 @@ const name = (i: number) => `${String(i).padStart(3, '0')}${i < 10 ? '' : 'k'.re
  * Returns a replica with ten short keys followed by long ones. `read` tracks the bytes read in the
  * current turn and the maximum over all turns.
  */
-function filled(): { readonly replica: Replica; readonly read: { now: number; most: number } } {
+function filledReplica(): {
+  readonly replica: Replica
+  readonly read: { now: number; max: number }
+} {
   const replica = new Replica()
   replica.apply(grant(LEASE))
-  for (let i = 0; i < LONG + 10; i++) replica.apply(put(name(i), 'v', { lease: LEASE }))
+  for (let i = 0; i < LONG_KEYS + 10; i++) replica.apply(put(name(i), 'v', { lease: LEASE }))
   replica.sql.transaction(() => replica.store.flush())
-  const read = { now: 0, most: 0 }
+  const read = { now: 0, max: 0 }
   const query = replica.sql.query.bind(replica.sql)
   replica.sql.query = function* (text: string, ...bindings: SqlValue[]) {
     for (const row of query(text, ...bindings)) {
@@ -55,14 +58,14 @@ function filled(): { readonly replica: Replica; readonly read: { now: number; mo
     }
   }
   replica.betweenTurns = () => {
-    read.most = Math.max(read.most, read.now)
+    read.max = Math.max(read.max, read.now)
     read.now = 0
   }
   return { replica, read }
 }
 
 /** Runs a job in steps, as a member does, and counts each step as one turn. */
-function inSteps<T>(replica: Replica, job: Job<T>): T {
+function runInSteps<T>(replica: Replica, job: Job<T>): T {
   for (;;) {
     const result = job.step(STEP_ROWS, SLICE_BYTES)
     replica.betweenTurns()
@@ -70,9 +73,9 @@ function inSteps<T>(replica: Replica, job: Job<T>): T {
   }
 }
 
-const everyKey = { key: bytes('\0'), rangeEnd: bytes('\0') }
+const allKeys = { key: bytes('\0'), rangeEnd: bytes('\0') }
 /** Range deletes that each match one key. */
-const deletions = Array.from({ length: LONG }, (_, i) =>
+const deletions = Array.from({ length: LONG_KEYS }, (_, i) =>
   del(name(i + 10).slice(0, 4), `${name(i + 10).slice(0, 3)}l`),
 )
 
@@ -85,21 +88,21 @@ const writes: [string, readonly WriteRequest[]][] = [
     'a compare over all keys',
     [
       txn(
-        [{ ...everyKey, target: CompareTarget.Version, result: CompareResult.Equal, operand: 1n }],
+        [{ ...allKeys, target: CompareTarget.Version, result: CompareResult.Equal, operand: 1n }],
         [del('\0', '\0')],
       ),
     ],
   ],
 ]
 it.each(writes)('%s reads only a few long keys per turn', (_, requests) => {
-  const { replica, read } = filled()
+  const { replica, read } = filledReplica()
   replica.applyAll(
     requests.map((request) => ({ request, id: null })),
     1000,
   )
-  expect(read.most).toBeLessThan(MOST)
-  const left = range('010', '\0', { countOnly: true })
-  expect(inSteps(replica, replica.store.read(left)).count).toBe(0)
+  expect(read.max).toBeLessThan(MAX_STEP_BYTES)
+  const remaining = range('010', '\0', { countOnly: true })
+  expect(runInSteps(replica, replica.store.read(remaining)).count).toBe(0)
 })
 
 const ranges: [string, Partial<RangeRequest>][] = [
@@ -110,21 +113,24 @@ const ranges: [string, Partial<RangeRequest>][] = [
 ]
 it.each(ranges)(
   'a %s range reads only a few long keys per step, at current and old revisions',
-  (_, more) => {
-    const { replica, read } = filled()
+  (_, overrides) => {
+    const { replica, read } = filledReplica()
     const { revision } = replica.store
     const responses = [false, true].map((past) => {
       if (past) replica.apply(del('\0', '\0'))
-      read.most = 0
+      read.max = 0
       const found: number[] = []
-      const request = range('\0', '\0', { ...more, revision: past ? revision : 0 })
+      const request = range('\0', '\0', { ...overrides, revision: past ? revision : 0 })
       let cursor: RangeCursor | null = null
       do {
-        const page: RangePage = inSteps(replica, replica.store.read(request, cursor, SLICE_BYTES))
+        const page: RangePage = runInSteps(
+          replica,
+          replica.store.read(request, cursor, SLICE_BYTES),
+        )
         found.push(page.count, ...page.kvs.map(({ key }) => key.length))
         cursor = page.next
       } while (cursor !== null)
-      expect(read.most).toBeLessThan(MOST)
+      expect(read.max).toBeLessThan(MAX_STEP_BYTES)
       return found
     })
     expect(responses[0]).toEqual(responses[1])
@@ -132,14 +138,14 @@ it.each(ranges)(
 )
 
 it('a snapshot transfers all long keys, a few per chunk', () => {
-  const { replica, read } = filled()
+  const { replica, read } = filledReplica()
   const other = new Replica()
   const sent = replica.store.beginExport(null, NOW + 1)
   // Keys that change after the export starts must be sent with their old values.
   for (let i = 0; i < 10; i++) replica.apply({ ...put(name(i), ''), value: new Uint8Array(LENGTH) })
   replica.apply(del(name(12)))
   for (let i = 0; i < 10; i++) replica.apply(put(name(i), 'small'))
-  read.most = 0
+  read.max = 0
   other.sql.transaction(() => {
     other.store.beginImport(new Uint8Array(16), sent.header)
     while (!other.store.importSlice(1000)) {}
@@ -150,21 +156,21 @@ it('a snapshot transfers all long keys, a few per chunk', () => {
       at = next
     }
   })
-  expect(read.most).toBeLessThan(MOST)
+  expect(read.max).toBeLessThan(MAX_STEP_BYTES)
   const all = range('\0', '\0', { keysOnly: true })
-  const { kvs } = inSteps(other, other.store.read(all))
+  const { kvs } = runInSteps(other, other.store.read(all))
   expect(kvs.map(({ key }) => key.length)).toEqual(
-    Array.from({ length: LONG + 10 }, (_, i) => name(i).length),
+    Array.from({ length: LONG_KEYS + 10 }, (_, i) => name(i).length),
   )
-  expect([...other.store.leaseKeys(LEASE)].length).toBe(LONG + 10)
+  expect([...other.store.leaseKeys(LEASE)].length).toBe(LONG_KEYS + 10)
 })
 
 it('ignore_value puts copy only a few large values per turn', () => {
   const replica = new Replica()
   const value = new Uint8Array(LENGTH)
   for (let i = 0; i < 10; i++) replica.apply({ ...put(`k/${i}`, ''), value })
-  const again = Array.from({ length: 10 }, (_, i) => put(`k/${i}`, '', { ignoreValue: true }))
-  for (const requests of [again, [txn([], again)]]) {
+  const rewrites = Array.from({ length: 10 }, (_, i) => put(`k/${i}`, '', { ignoreValue: true }))
+  for (const requests of [rewrites, [txn([], rewrites)]]) {
     let turns = 0
     replica.betweenTurns = () => turns++
     const entries = requests.map((request) => ({ request, id: null }))
@@ -172,6 +178,6 @@ it('ignore_value puts copy only a few large values per turn', () => {
     expect(outcomes.flatMap((outcome) => outcome?.ops ?? []).length).toBe(10)
     expect(turns).toBeGreaterThan(3)
   }
-  const [kv] = inSteps(replica, replica.store.read(range('k/7'))).kvs
+  const [kv] = runInSteps(replica, replica.store.read(range('k/7'))).kvs
   expect([kv?.version, kv?.value.length]).toEqual([3, LENGTH])
 })

@@ -4,7 +4,7 @@ import type { LogIndex } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import { storedVersions } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
-import { Model, plain } from './model.ts'
+import { Model, toKeyValue } from './model.ts'
 import { finish, Replica, requestIdOf } from './replica.ts'
 import { compaction, del, grant, put, range, revoke, txn } from './requests.ts'
 
@@ -19,7 +19,7 @@ const filledModel = new Model()
 for (const request of entries) filledModel.apply(request)
 
 /** Returns a model and a store that hold many keys on one lease, plus one key without a lease. */
-function filled(): { model: Model; replica: Replica } {
+function createFilled(): { model: Model; replica: Replica } {
   const replica = new Replica()
   replica.applyAll(
     entries.map((request) => ({ request, id: null })),
@@ -45,9 +45,9 @@ function applyLong(
   for (let turn = 0; ; turn++) {
     const step = sql.transaction(() => {
       const batch = replica.store.beginBatch()
-      const did = batch.write(index, requestIdOf(99), request, 200, mayShow(turn))
+      const result = batch.write(index, requestIdOf(99), request, 200, mayShow(turn))
       batch.finish()
-      return did
+      return result
     })
     if (step.done) return step.outcome
     if (crashes(turn)) replica.crash()
@@ -79,14 +79,14 @@ const requests: [string, WriteRequest][] = [
 ]
 
 describe('a long write', () => {
-  for (const [what, request] of requests) {
+  for (const [name, request] of requests) {
     for (const [when, crashes] of [
       ['without a crash', () => false],
       ['with a crash after every turn', () => true],
       ['with a crash after every third turn', (turn: number) => turn % 3 === 2],
     ] as [string, (turn: number) => boolean][]) {
-      it(`${what} becomes visible atomically when it finishes, ${when}`, () => {
-        const { model, replica } = filled()
+      it(`${name} becomes visible atomically when it finishes, ${when}`, () => {
+        const { model, replica } = createFilled()
         const want = model.apply(request)
         // Keep the write invisible for several turns after its last slice.
         const outcome = applyLong(replica, request, crashes, (turn) => turn > 20)
@@ -105,7 +105,7 @@ describe('a long write', () => {
         )
         expect(finish(store.hashKV(0)).hash).toBe(hashOf(model.hashed(model.revision)))
         expect(finish(store.read(range('\0', '\0'))).kvs).toEqual(
-          model.liveAt(model.revision, bytes('\0'), bytes('\0')).map(plain),
+          model.liveAt(model.revision, bytes('\0'), bytes('\0')).map(toKeyValue),
         )
         expect(finish(store.read(range('\0', '\0', { countOnly: true }))).count).toBe(
           model.liveAt(model.revision, bytes('\0'), bytes('\0')).length,
@@ -129,7 +129,7 @@ describe('a long write', () => {
   }
 
   it('is reported to subscribers only once it is visible, and without its events', () => {
-    const { replica } = filled()
+    const { replica } = createFilled()
     const seen: AppliedBatch[] = []
     replica.store.subscribe((batch) => seen.push(batch))
     const revision = replica.store.revision
@@ -151,7 +151,7 @@ describe('a long write', () => {
   })
 
   it('leaves no partial changes if it is rejected after a multi-turn compare', () => {
-    const { model, replica } = filled()
+    const { model, replica } = createFilled()
     const all = { result: 0, target: 0, key: bytes('k/'), rangeEnd: bytes('l'), operand: 1n }
     const request = txn([all], [put('a', '1', { ignoreLease: true })], [])
     const outcome = replica.apply(request, 50)

@@ -4,7 +4,7 @@ import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
 import { storedVersions } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
-import { Model, plain } from './model.ts'
+import { Model, toKeyValue } from './model.ts'
 import { errorShape, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
 import { anyRange, anyReadTxn, anyWrite, grant, LEASES, range } from './requests.ts'
 
@@ -87,7 +87,7 @@ describe('the store against a naive model of etcd', () => {
         }
         for (const raw of list) {
           const { store } = replica
-          const step = relative(raw, model.revision)
+          const step = resolveRevisions(raw, model.revision)
           if (step.do === 'crash') replica.crash()
           else if (step.do === 'compact')
             replica.sql.transaction(() => store.compactSlice(step.rows, NOW))
@@ -137,17 +137,13 @@ describe('the store against a naive model of etcd', () => {
               step.budget,
             ).outcome
             if (want.error === null) {
-              const answered = finish(
-                replica.store.response(step.request, outcome),
-                step.budget,
-                200,
-              )
-              if (answered.response !== null)
-                expect(answered).toEqual({ revision: want.revision, response: want.response })
+              const built = finish(replica.store.response(step.request, outcome), step.budget, 200)
+              if (built.response !== null)
+                expect(built).toEqual({ revision: want.revision, response: want.response })
               else expect(before.revision).toBeLessThan(model.compacted)
               if (recovered !== null) {
-                const again = finish(replica.store.response(step.request, recovered), step.budget)
-                if (answered.response !== null) expect(again).toEqual(answered)
+                const rebuilt = finish(replica.store.response(step.request, recovered), step.budget)
+                if (built.response !== null) expect(rebuilt).toEqual(built)
               } else expect(before.revision).toBeLessThan(model.compacted)
             } else expect(errorShape(recovered?.error)).toEqual(errorShape(want.error))
           }
@@ -156,7 +152,7 @@ describe('the store against a naive model of etcd', () => {
           expect(replica.store.appliedIndex).toBe(index)
           expect(replica.store.pendingJob).toBe(null)
         }
-        compareWhole(model, replica)
+        compareFullState(model, replica)
       }),
       { numRuns: RUNS },
     )
@@ -169,9 +165,9 @@ type Step = typeof steps extends fc.Arbitrary<(infer S)[]> ? S : never
  * Converts a step's generated revision, a percentage of the history so far, to an absolute
  * revision. It can land just past the latest one.
  */
-function relative(step: Step, revision: number): Step {
-  const at = (hundredths: number) =>
-    hundredths <= 0 ? hundredths : Math.ceil((hundredths / 100) * (revision + 1))
+function resolveRevisions(step: Step, revision: number): Step {
+  const at = (percent: number) =>
+    percent <= 0 ? percent : Math.ceil((percent / 100) * (revision + 1))
   if (step.do === 'hash') return { ...step, revision: at(step.revision) }
   if (step.do === 'read')
     return { ...step, request: { ...step.request, revision: at(step.request.revision) } }
@@ -183,13 +179,13 @@ function relative(step: Step, revision: number): Step {
  * Compares the full state: every readable revision, the leases, and the rows that remain after
  * compaction.
  */
-function compareWhole(model: Model, replica: Replica): void {
+function compareFullState(model: Model, replica: Replica): void {
   const { store, sql } = replica
   for (let revision = Math.max(1, model.compacted); revision <= model.revision; revision++) {
     const all = range('\0', '\0', { revision })
     const { kvs, count } = finish(store.read(all))
     expect({ kvs, count }).toEqual({
-      kvs: model.liveAt(revision, all.key, all.rangeEnd).map(plain),
+      kvs: model.liveAt(revision, all.key, all.rangeEnd).map(toKeyValue),
       count: kvs.length,
     })
   }
@@ -207,9 +203,9 @@ function compareWhole(model: Model, replica: Replica): void {
   const events = []
   const history = store.history(from)
   for (let next = from; next <= model.revision; ) {
-    const some = history.step(3, 1_000_000)
-    events.push(...some.events)
-    next = some.next
+    const batch = history.step(3, 1_000_000)
+    events.push(...batch.events)
+    next = batch.next
   }
   expect(events.map((e) => [e.kv.key, e.kv.modRevision, e.sub, e.deleted, e.kv.value])).toEqual(
     model

@@ -35,7 +35,7 @@ export interface ModelResult {
 const compare = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b)
 const EMPTY = new Uint8Array(0)
 
-class Refused extends Error {
+class ModelError extends Error {
   readonly result: Result
   constructor(result: Result) {
     super()
@@ -79,9 +79,9 @@ export class Model {
   }
 
   range(r: RangeRequest, current: number): RangeResponse {
-    if (r.revision > current) throw new Refused(Result.FutureRevision)
+    if (r.revision > current) throw new ModelError(Result.FutureRevision)
     const revision = r.revision <= 0 ? current : r.revision
-    if (revision < this.compacted) throw new Refused(Result.Compacted)
+    if (revision < this.compacted) throw new ModelError(Result.Compacted)
     const all = this.liveAt(revision, r.key, r.rangeEnd)
     if (r.countOnly) return { kind: 'range', kvs: [], more: false, count: all.length }
     const defaultOrder = r.sortOrder === 0 || (r.sortTarget === 0 && r.sortOrder === 1)
@@ -89,7 +89,7 @@ export class Model {
       r.minModRevision || r.maxModRevision || r.minCreateRevision || r.maxCreateRevision
     let limit = defaultOrder && !filters ? r.limit : 0
     if (limit > 0) limit++
-    let kvs: KeyValue[] = (limit > 0 ? all.slice(0, limit) : all).map(plain)
+    let kvs: KeyValue[] = (limit > 0 ? all.slice(0, limit) : all).map(toKeyValue)
     if (r.maxModRevision !== 0) kvs = kvs.filter((kv) => kv.modRevision <= r.maxModRevision)
     if (r.minModRevision !== 0) kvs = kvs.filter((kv) => kv.modRevision >= r.minModRevision)
     if (r.maxCreateRevision !== 0)
@@ -97,15 +97,15 @@ export class Model {
     if (r.minCreateRevision !== 0)
       kvs = kvs.filter((kv) => kv.createRevision >= r.minCreateRevision)
     const order = r.sortTarget !== 0 && r.sortOrder === 0 ? 1 : r.sortOrder
-    const by = [
+    const comparator = [
       (a: KeyValue, b: KeyValue) => compare(a.key, b.key),
       (a: KeyValue, b: KeyValue) => a.version - b.version,
       (a: KeyValue, b: KeyValue) => a.createRevision - b.createRevision,
       (a: KeyValue, b: KeyValue) => a.modRevision - b.modRevision,
       (a: KeyValue, b: KeyValue) => compare(a.value, b.value),
     ][r.sortTarget]
-    if (by !== undefined && order === 1) kvs.sort(by)
-    if (by !== undefined && order === 2) kvs.sort((a, b) => by(b, a))
+    if (comparator !== undefined && order === 1) kvs.sort(comparator)
+    if (comparator !== undefined && order === 2) kvs.sort((a, b) => comparator(b, a))
     const more = r.limit > 0 && kvs.length > r.limit
     if (more) kvs = kvs.slice(0, r.limit)
     const index = r.keysOnly && r.sortTarget !== 4
@@ -119,7 +119,7 @@ export class Model {
     try {
       return this.range(r, this.revision)
     } catch (e) {
-      return errorIn(e)
+      return toEtcdError(e)
     }
   }
 
@@ -135,7 +135,7 @@ export class Model {
       if (changes.length > 0) this.revision++
       return { error: null, revision: this.revision, wrote: changes.length > 0, response }
     } catch (e) {
-      return { error: errorIn(e), revision: this.revision, wrote: false, response: null }
+      return { error: toEtcdError(e), revision: this.revision, wrote: false, response: null }
     }
   }
 
@@ -153,16 +153,16 @@ export class Model {
         return { kind: 'txn', succeeded: response.succeeded, responses: response.responses }
       }
       case 'compaction':
-        if (request.revision <= this.compacted) throw new Refused(Result.Compacted)
-        if (request.revision > this.revision) throw new Refused(Result.FutureRevision)
+        if (request.revision <= this.compacted) throw new ModelError(Result.Compacted)
+        if (request.revision > this.revision) throw new ModelError(Result.FutureRevision)
         this.compacted = request.revision
         return { kind: 'compaction' }
       case 'leaseGrant':
-        if (this.leases.has(request.id)) throw new Refused(Result.LeaseExists)
+        if (this.leases.has(request.id)) throw new ModelError(Result.LeaseExists)
         this.leases.set(request.id, request.ttl)
         return { kind: 'leaseGrant', id: request.id, ttl: request.ttl }
       case 'leaseRevoke':
-        if (!this.leases.has(request.id)) throw new Refused(Result.LeaseNotFound)
+        if (!this.leases.has(request.id)) throw new ModelError(Result.LeaseNotFound)
         for (const key of this.leaseKeys(request.id)) this.remove(key, changes)
         this.leases.delete(request.id)
         return { kind: 'leaseRevoke' }
@@ -172,17 +172,17 @@ export class Model {
   }
 
   private path(txn: TxnRequest): boolean[] {
-    const taken = txn.compare.every((c) => this.holds(c))
-    const path = [taken]
-    for (const op of taken ? txn.success : txn.failure)
+    const succeeded = txn.compare.every((c) => this.evaluate(c))
+    const path = [succeeded]
+    for (const op of succeeded ? txn.success : txn.failure)
       if (op.kind === 'txn') path.push(...this.path(op))
     return path
   }
 
-  private holds(c: Compare): boolean {
+  private evaluate(c: Compare): boolean {
     const kvs = this.liveAt(this.revision, c.key, c.rangeEnd)
-    if (kvs.length === 0) return c.target === 3 ? false : holdsFor(c, null)
-    return kvs.every((kv) => holdsFor(c, kv))
+    if (kvs.length === 0) return c.target === 3 ? false : evaluateCompare(c, null)
+    return kvs.every((kv) => evaluateCompare(c, kv))
   }
 
   private check(txn: TxnRequest, path: boolean[]): void {
@@ -190,17 +190,17 @@ export class Model {
       if (op.kind === 'txn') this.check(op, path)
       else if (op.kind === 'put') this.checkPut(op)
       else if (op.kind === 'range' && op.revision !== 0) {
-        if (op.revision > this.revision) throw new Refused(Result.FutureRevision)
-        if (op.revision < this.compacted) throw new Refused(Result.Compacted)
+        if (op.revision > this.revision) throw new ModelError(Result.FutureRevision)
+        if (op.revision < this.compacted) throw new ModelError(Result.Compacted)
       }
     }
   }
 
   private checkPut(op: PutRequest): void {
-    if (op.lease !== 0n && !this.leases.has(op.lease)) throw new Refused(Result.LeaseNotFound)
+    if (op.lease !== 0n && !this.leases.has(op.lease)) throw new ModelError(Result.LeaseNotFound)
     if (!op.ignoreValue && !op.ignoreLease) return
     if (this.liveAt(this.revision, op.key, EMPTY).length === 0)
-      throw new Refused(Result.KeyNotFound)
+      throw new ModelError(Result.KeyNotFound)
   }
 
   private runTxn(txn: TxnRequest, path: boolean[], changes: ModelVersion[]) {
@@ -228,12 +228,16 @@ export class Model {
     if (op.kind === 'put') {
       const [prev] = this.liveAt(seen, op.key, EMPTY)
       this.put(op, prev ?? null, changes)
-      return { kind: 'put', prevKv: op.prevKv && prev ? plain(prev) : null }
+      return { kind: 'put', prevKv: op.prevKv && prev ? toKeyValue(prev) : null }
     }
     if (op.kind !== 'deleteRange') throw new Error('expected a put, range or deleteRange')
     const kvs = this.liveAt(seen, op.key, op.rangeEnd)
     for (const kv of kvs) this.remove(kv.key, changes)
-    return { kind: 'deleteRange', deleted: kvs.length, prevKvs: op.prevKv ? kvs.map(plain) : [] }
+    return {
+      kind: 'deleteRange',
+      deleted: kvs.length,
+      prevKvs: op.prevKv ? kvs.map(toKeyValue) : [],
+    }
   }
 
   private put(op: PutRequest, prev: ModelVersion | null, changes: ModelVersion[]): void {
@@ -302,13 +306,13 @@ export class Model {
   }
 }
 
-export function plain(v: ModelVersion): KeyValue {
+export function toKeyValue(v: ModelVersion): KeyValue {
   const { key, createRevision, modRevision, version, value, lease } = v
   return { key, createRevision, modRevision, version, value, lease }
 }
 
-function errorIn(e: unknown): EtcdError {
-  if (!(e instanceof Refused)) throw e
+function toEtcdError(e: unknown): EtcdError {
+  if (!(e instanceof ModelError)) throw e
   return resultToError(e.result) as EtcdError
 }
 
@@ -318,7 +322,7 @@ function covers(key: Uint8Array, rangeEnd: Uint8Array, k: Uint8Array): boolean {
   return (rangeEnd.length === 1 && rangeEnd[0] === 0) || compare(k, rangeEnd) < 0
 }
 
-function holdsFor(c: Compare, kv: ModelVersion | null): boolean {
+function evaluateCompare(c: Compare, kv: ModelVersion | null): boolean {
   const number = typeof c.operand === 'bigint' ? c.operand : 0n
   const against = (n: bigint) => (n < number ? -1 : n > number ? 1 : 0)
   let order = 0

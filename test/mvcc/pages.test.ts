@@ -17,7 +17,7 @@ import { anyWrite, compaction, del, put, range, txn } from './requests.ts'
 const N = 3000
 const name = (i: number) => `k/${String(i).padStart(5, '0')}`
 
-function filled(): Replica {
+function filledReplica(): Replica {
   const replica = new Replica()
   replica.applyAll(
     Array.from({ length: N }, (_, i) => ({ request: put(name(i), 'v'.repeat(20)), id: null })),
@@ -48,7 +48,7 @@ function readPages(
 describe('a paginated range', () => {
   it('reads at the revision of its first page, despite concurrent writes', () => {
     for (const limit of [0, 1, 7, 100, 2999, 3000, 5000]) {
-      const replica = filled()
+      const replica = filledReplica()
       const request = range('k/', 'l', { limit })
       const whole = finish(replica.store.read(request))
       const { kvs, pages } = readPages(replica, request, 10_000, (n) => {
@@ -67,20 +67,21 @@ describe('a paginated range', () => {
   })
 
   it('has no empty pages, except a first page that is too small for the first value', () => {
-    const replica = filled()
+    const replica = filledReplica()
     const { pages } = readPages(replica, range('k/', 'l'), 1)
     expect(pages.map((page) => page.kvs.length)).toEqual([0, ...Array(N).fill(1)])
     expect(pages[0]?.count).toBe(N)
   })
 
   it('completes despite compaction while pinned, although new reads at its revision fail', () => {
-    const replica = filled()
+    const replica = filledReplica()
     const first = finish(replica.store.read(range('k/', 'l'), null, 1000))
     const pin = replica.store.pin(first.headerRevision, NOW + 10)
     replica.apply(put(name(2000), 'new'))
     replica.apply(compaction(replica.store.revision))
-    const go = () => replica.sql.transaction(() => replica.store.compactSlice(100_000, NOW))
-    while (!go());
+    const compactSlice = () =>
+      replica.sql.transaction(() => replica.store.compactSlice(100_000, NOW))
+    while (!compactSlice());
     expect(replica.store.physicalDone(replica.store.compactRevision)).toBe(false)
     const { headerRevision: revision } = first
     expect(outcomeOf(() => replica.store.read(range('k/', 'l', { revision })))).toMatchObject({
@@ -97,7 +98,7 @@ describe('a paginated range', () => {
     const job = replica.store.read(range('k/', 'l'))
     expect(job.step(1, 1)).toBe(null)
     replica.store.unpin(pin)
-    while (!go());
+    while (!compactSlice());
     expect(replica.store.physicalDone(replica.store.compactRevision)).toBe(true)
     // Without the pin, the next page is rejected because some of its versions may be gone.
     expect(outcomeOf(() => replica.store.read(range('k/', 'l'), first.next, 1000))).toMatchObject({
@@ -107,7 +108,7 @@ describe('a paginated range', () => {
   })
 
   it('fails after compaction if it has no pin or its pin has expired', () => {
-    const replica = filled()
+    const replica = filledReplica()
     const job = replica.store.read(range('k/', 'l', { revision: replica.store.revision }))
     expect(job.step(10, 1000)).toBe(null)
     const pin = replica.store.pin(job.pinRevision, NOW)
@@ -128,30 +129,30 @@ describe('counting keys', () => {
   }
 
   it('scans once while a client pages through a large range, with or without a revision', () => {
-    const replica = filled()
+    const replica = filledReplica()
     const first = finish(replica.store.read(range('k/', 'l', { limit: 100 })))
     expect([first.count, first.more]).toEqual([N, true])
     let last = first
-    let left = N
+    let remaining = N
     while (last.more) {
-      left -= 100
+      remaining -= 100
       const key = Buffer.from(last.kvs[99]?.key ?? []).toString()
       const request = range(`${key}\0`, 'l', {
         limit: 100,
-        revision: left % 200 ? first.headerRevision : 0,
+        revision: remaining % 200 ? first.headerRevision : 0,
       })
       // The limit is a fifth of the cost of counting the remaining keys.
       const cost = rowsRead(replica, () => {
         last = finish(replica.store.read(request))
       })
-      expect(last.count).toBe(left)
+      expect(last.count).toBe(remaining)
       expect(cost).toBeLessThan(160)
     }
-    expect(left).toBe(100)
+    expect(remaining).toBe(100)
   })
 
   it('keeps a cached count up to date through puts and deletes', () => {
-    const replica = filled()
+    const replica = filledReplica()
     const request = range('k/', 'l', { countOnly: true })
     finish(replica.store.read(request))
     let count = N
@@ -173,7 +174,7 @@ describe('counting keys', () => {
   })
 
   it('counts at its own revision across turns, and caches the result with later changes', () => {
-    const replica = filled()
+    const replica = filledReplica()
     const request = range('k/', 'l', { countOnly: true })
     const job = replica.store.read(request)
     expect(job.step(10, 1000)).toBe(null)
@@ -228,11 +229,13 @@ describe('counting keys', () => {
         for (const write of list) {
           replica.apply(write)
           const { store } = replica
-          const true0 = finish(store.read(range('a', 'b', { keysOnly: true, sortOrder: 2 }))).kvs
-            .length
-          counts.set(store.revision, true0)
+          const actualCount = finish(store.read(range('a', 'b', { keysOnly: true, sortOrder: 2 })))
+            .kvs.length
+          counts.set(store.revision, actualCount)
           if (next() % 2)
-            expect(finish(store.read(range('a', 'b', { countOnly: true })), 40).count).toBe(true0)
+            expect(finish(store.read(range('a', 'b', { countOnly: true })), 40).count).toBe(
+              actualCount,
+            )
           const at = [...counts.keys()][next() % counts.size] as Revision
           expect(finish(store.read(range('a', 'b', { limit: 3, revision: at })), 40).count).toBe(
             counts.get(at),
@@ -246,7 +249,7 @@ describe('counting keys', () => {
 
 describe('a descending range with a limit', () => {
   it('reads only the last keys', () => {
-    const replica = filled()
+    const replica = filledReplica()
     finish(replica.store.read(range('k/', 'l', { countOnly: true })))
     for (const limit of [1, 5, 50]) {
       const request = range('k/', 'l', { sortOrder: 2, limit })
