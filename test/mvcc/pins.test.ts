@@ -1,7 +1,4 @@
-/**
- * Every kind of answer that takes more than one step, while all it reads is overwritten, deleted
- * and compacted.
- */
+/** Tests every kind of multi-step read while its data is overwritten, deleted and compacted. */
 
 import { describe, expect, it } from 'vitest'
 import {
@@ -27,20 +24,20 @@ const HOLD_MS = 60_000
 const KEYS = 40
 const { storage } = quorate
 
-/** One answer under way. */
+/** A read in progress. */
 interface Running {
-  /** Takes a step; true: that was the last. Throws where what it reads is gone. */
+  /** Runs one step and returns true if it was the last. Throws if the data has been removed. */
   step(rows: number, bytes: number): boolean
-  /** What was answered, however it was cut. */
+  /** Returns the result so far, independent of how it was split into steps. */
   answered(): unknown
-  /** Somebody still takes it. */
+  /** Extends the pin, as an active reader does. */
   renew(until: number): void
   end(): void
 }
 
 type Kind = (replica: Replica, now: () => number) => Running
 
-/** As a member runs a job: one pin, renewed while it goes on. */
+/** Runs a job as a member does, with one pin that is renewed until the job ends. */
 function job<T>(make: (replica: Replica) => Job<T>): Kind {
   return (replica, now) => {
     const { store } = replica
@@ -60,8 +57,8 @@ function job<T>(make: (replica: Replica) => Job<T>): Kind {
 }
 
 /**
- * As a member answers in pages: nothing but the cursor is kept between two, and a pin that the edge
- * renews.
+ * Reads pages as a member does. Only the cursor and a pin, which the edge renews, are kept between
+ * pages.
  */
 function pages(request: RangeRequest): Kind {
   return (replica, now) => {
@@ -118,7 +115,9 @@ function backup(sizes: boolean): Kind {
   }
 }
 
-/** To a member that has nothing, or all up to the compacted revision. */
+/**
+ * Exports a snapshot for an empty member (`full`), or for one that is at the compacted revision.
+ */
 function sent(full: boolean): Kind {
   return (replica, now) => {
     const { store } = replica
@@ -150,26 +149,28 @@ function sent(full: boolean): Kind {
 
 const all = (more: Partial<RangeRequest> = {}): RangeRequest => range('k', 'l', more)
 const KINDS: Readonly<Record<string, Kind>> = {
-  'a range in pages': pages(all()),
-  'a range in pages, of keys alone': pages(all({ keysOnly: true })),
-  'a range in pages with a limit': pages(all({ limit: 30 })),
+  'a paginated range': pages(all()),
+  'a paginated keys-only range': pages(all({ keysOnly: true })),
+  'a paginated range with a limit': pages(all({ limit: 30 })),
   'a sorted range': job(({ store }) => store.read(all({ sortOrder: 2, sortTarget: 4 }))),
   'a filtered range': job(({ store }) => store.read(all({ minModRevision: 3 }))),
-  'the last keys': job(({ store }) => store.read(all({ sortOrder: 2, limit: 20 }))),
+  'a descending range with a limit': job(({ store }) =>
+    store.read(all({ sortOrder: 2, limit: 20 })),
+  ),
   'a count': job(({ store }) => store.read(all({ countOnly: true }))),
   'a transaction of ranges': job(({ store }) =>
     store.readTxn(txn([], [all(), all({ sortOrder: 2 }), range('k01')])),
   ),
   HashKV: job(({ store }) => store.hashKV(0)),
   'a backup': backup(false),
-  'the sizes of a backup': backup(true),
-  'a snapshot for a member that has nothing': sent(true),
-  'a snapshot for a member that lags': sent(false),
+  "a backup's sizes": backup(true),
+  'a snapshot for an empty member': sent(true),
+  'a snapshot for a lagging member': sent(false),
 }
 
 const key = (n: number): string => `k${String(n % KEYS).padStart(2, '0')}`
 
-/** What happens while an answer is under way. */
+/** An action that happens while the read is in progress. */
 const step = fc.oneof(
   { weight: 3, arbitrary: fc.record({ do: fc.constant('put' as const), n: fc.nat(KEYS) }) },
   { weight: 2, arbitrary: fc.record({ do: fc.constant('delete' as const), n: fc.nat(KEYS) }) },
@@ -186,7 +187,7 @@ const step = fc.oneof(
   {
     weight: 4,
     arbitrary: fc.record({
-      do: fc.constant('answer' as const),
+      do: fc.constant('step' as const),
       n: fc.integer({ min: 1, max: 12 }),
     }),
   },
@@ -202,9 +203,9 @@ function filled(): Replica {
   return replica
 }
 
-describe('an answer that takes more than one step', () => {
+describe('a multi-step read', () => {
   it.each(Object.keys(KINDS))(
-    '%s: is that of the moment it was asked for, whatever is overwritten, deleted and compacted meanwhile',
+    '%s returns the state at its start, despite concurrent writes, deletes and compaction',
     (name) => {
       const kind = KINDS[name] as Kind
       fc.assert(
@@ -234,7 +235,7 @@ describe('an answer that takes more than one step', () => {
           while (!done) done = running.step(5, 300)
           expect(running.answered()).toEqual(whole.answered())
           running.end()
-          // And nothing holds on when it is over.
+          // Once the read ends, nothing may block compaction.
           replica.apply(put('z', ''))
           replica.apply(compaction(store.revision))
           for (let i = 0; i < 10_000 && !store.physicalDone(store.compactRevision); i++) {
@@ -247,7 +248,7 @@ describe('an answer that takes more than one step', () => {
     },
   )
 
-  it('events of the past: all of them, or the compacted revision; never some', () => {
+  it('a history replay returns every event or fails as compacted, and never skips any', () => {
     let whole = 0
     let refused = 0
     fc.assert(
@@ -280,7 +281,7 @@ describe('an answer that takes more than one step', () => {
               else if (what === 'compact' && store.revision - n > store.compactRevision)
                 replica.apply(compaction(store.revision - n))
               else if (what === 'purge') sql.transaction(() => store.compactSlice(n, NOW))
-              else if (what === 'answer' && !done) done = running.read()
+              else if (what === 'step' && !done) done = running.read()
             }
             while (!done) done = running.read()
             return null

@@ -1,4 +1,4 @@
-/** A store on a database of its own, driven as a member drives it. */
+/** A store with its own database, driven the same way a member drives it. */
 import { EtcdError } from '../../src/errors.ts'
 import {
   type ApplyOutcome,
@@ -19,7 +19,7 @@ export const NOW = 1_000_000
 
 export interface Entry {
   readonly id: RequestId | null
-  /** null: an entry that does not concern the store. */
+  /** The write, or null for an entry that does not affect the store. */
   readonly request: WriteRequest | null
 }
 
@@ -31,7 +31,7 @@ export class Replica {
   readonly sql = new NodeSql()
   readonly #options: StoreOptions
   store: Store
-  /** Called where a crash may come: between two transactions. */
+  /** Called between transactions, which is where a crash can happen. */
   betweenTurns: () => void = () => {}
 
   constructor(requestWindow = 10_000, options: StoreOptions = {}) {
@@ -39,10 +39,10 @@ export class Replica {
     this.store = openStore(this.sql, this.#options)
   }
 
-  /** The log: entries by their index, less one. */
+  /** The log. The entry with index i is at position i - 1. */
   readonly log: Entry[] = []
 
-  /** Loses the memory, keeps the disk; what is not in the tables is applied again. */
+  /** Reopens the store from disk and reapplies the entries that had not been flushed. */
   crash(): void {
     const applied = Math.min(this.store.appliedIndex, this.log.length)
     this.store = openStore(this.sql, this.#options)
@@ -56,13 +56,16 @@ export class Replica {
       })
   }
 
-  /** Applies one entry in as many turns as it takes. */
+  /** Applies one entry, using as many turns as needed. */
   apply(request: WriteRequest, rowBudget = 1000, id: RequestId | null = null): ApplyOutcome {
     const [outcome] = this.applyAll([{ request, id }], 1, rowBudget)
     return outcome as ApplyOutcome
   }
 
-  /** Applies entries in batches of `size`; an outcome each, null for notes. */
+  /**
+   * Applies entries in batches of `size`. Returns each entry's outcome, or null if it has no
+   * request.
+   */
   applyAll(entries: readonly Entry[], size: number, rowBudget = 1000): (ApplyOutcome | null)[] {
     const outcomes: (ApplyOutcome | null)[] = []
     while (outcomes.length < entries.length) {
@@ -91,28 +94,28 @@ export class Replica {
     return { done: true, outcome, rows: 1 }
   }
 
-  /** All versions in the history. */
+  /** Flushes the store and returns all versions in the history. */
   versions(): Version[] {
     this.sql.transaction(() => this.store.flush())
     return storedVersions(this.sql)
   }
 
-  /** Compacts physically until there is nothing left to do. */
+  /** Runs physical compaction to completion. */
   compactAll(rowBudget = 1000): void {
     while (!this.sql.transaction(() => this.store.compactSlice(rowBudget, NOW))) this.betweenTurns()
   }
 }
 
-/** Runs a job to its end, in steps. */
+/** Runs a job to completion and returns its result. */
 export function finish<T>(job: Job<T>, rowBudget = 1000, byteBudget = 1_000_000): T {
   for (let i = 0; i < 1_000_000; i++) {
     const result = job.step(rowBudget, byteBudget)
     if (result !== null) return result
   }
-  throw new Error('a job does not end')
+  throw new Error('the job did not finish')
 }
 
-/** What is thrown, if it is an error of etcd's. */
+/** Returns the result of `fn`, or the code and message if it throws an EtcdError. */
 export function outcomeOf<T>(fn: () => T): T | { readonly code: number; readonly message: string } {
   try {
     return fn()

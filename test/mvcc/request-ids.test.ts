@@ -8,11 +8,11 @@ import { anyWrite, compaction, put } from './requests.ts'
 
 const WINDOW = 8
 
-// A loaded machine is slow, not wrong.
+// Allow extra time on a busy machine.
 vi.setConfig({ testTimeout: 60_000 })
 
 describe('the request window', () => {
-  it('is the same on every member, however its entries came in batches, were cut, compacted or lost from memory', () => {
+  it('is the same on every member, regardless of batching, slicing, compaction and crashes', () => {
     const entry = fc.record({ request: fc.option(anyWrite, { freq: 5 }), named: fc.boolean() })
     const member = fc.record({
       size: fc.integer({ min: 1, max: 9 }),
@@ -53,7 +53,7 @@ describe('the request window', () => {
     )
   })
 
-  it('says after which index it knows all requests', () => {
+  it('reports the index after which it can deduplicate every request', () => {
     const replica = new Replica(WINDOW)
     for (let i = 1; i <= 20; i++) replica.apply(put('k', `${i}`), 100, requestIdOf(i))
     const { store } = replica
@@ -63,7 +63,7 @@ describe('the request window', () => {
     }
   })
 
-  it('outlives a compaction of what its entries wrote', () => {
+  it('survives compaction of the revisions that its entries wrote', () => {
     const replica = new Replica(WINDOW)
     for (let i = 1; i <= 30; i++) replica.apply(put(`k${i % 3}`, `${i}`), 100, requestIdOf(i))
     replica.apply(compaction(replica.store.revision))
@@ -77,7 +77,7 @@ describe('the request window', () => {
     expect([...replica.sql.query('SELECT count(*) FROM history')][0]?.[0]).toBeLessThan(WINDOW + 4)
   })
 
-  it('holds how an entry ended', () => {
+  it('records the result of each entry', () => {
     const replica = new Replica()
     const ids = [1, 2, 3, 4].map(requestIdOf)
     replica.applyAll([{ request: put('a', '1'), id: ids[0] ?? null }], 1)
@@ -86,7 +86,7 @@ describe('the request window', () => {
     replica.sql.transaction(() => {
       const batch = replica.store.beginBatch()
       batch.skip(4 as LogIndex, ids[3] ?? null, Result.CallerDefined + 5)
-      // The open batch is seen too.
+      // Entries in the open batch are visible too.
       expect(replica.store.recent(ids[3] as never)).toEqual({
         index: 4,
         revision: 3,
@@ -106,7 +106,7 @@ describe('the request window', () => {
     }
   })
 
-  it('gives a second try the first one’s answer, later on and after compaction the header alone', () => {
+  it('gives a retry the original response, or only its header after compaction', () => {
     const replica = new Replica()
     const entries: [WriteRequest, unknown][] = [
       [put('a', '1', { prevKv: true }), { kind: 'put', prevKv: null }],
@@ -140,7 +140,7 @@ describe('the request window', () => {
     ])
   })
 
-  it('an answer that is built late reads the state its entry saw, or says that it is gone', () => {
+  it('builds a late response from the state its entry saw, or reports that it was compacted', () => {
     const replica = new Replica()
     replica.apply(put('a', '1'))
     const request = put('a', '2', { prevKv: true })

@@ -1,4 +1,4 @@
-/** Requests for tests: short to write, and at random. */
+/** Request builders and fast-check generators for the store's tests. */
 
 import type {
   Compare,
@@ -64,7 +64,7 @@ export function compaction(revision: number): WriteRequest {
 }
 
 export const LEASES = [7n, 4611686018427387905n, -3n] as LeaseId[]
-/** Few, so that histories are deep; some next to each other in the order of bytes. */
+/** A small set of keys, so that each gets many versions. Some are adjacent in byte order. */
 export const KEYS = [
   'a',
   'a\0',
@@ -117,7 +117,10 @@ const wholeOften = fc.oneof(
 const anyRangeOptions = fc.record({
   kind: fc.constant('range' as const),
   limit: fc.constantFrom(0, 0, -1, 1, 2, 3, 100),
-  /** Up to 100: see `relative` of model.test.ts; in a transaction as it is. */
+  /**
+   * `resolveRevisions` in model.test.ts treats this as a percentage. Inside a transaction, it is
+   * used unchanged.
+   */
   revision: fc.oneof(
     { weight: 2, arbitrary: fc.constant(0) },
     { weight: 2, arbitrary: fc.integer({ min: -2, max: 100 }) },
@@ -173,7 +176,7 @@ function anyTxnOf(depth: number): fc.Arbitrary<TxnRequest> {
   })
 }
 
-/** As the edge lets them through. */
+/** Reports whether the request passes the edge's validation. */
 function valid(request: WriteRequest): boolean {
   try {
     checkRequest(request)

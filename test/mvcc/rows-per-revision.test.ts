@@ -1,4 +1,7 @@
-/** A revision has room for 65,536 rows of history: no request, and no idleness, may need more. */
+/**
+ * A revision can have at most 65,536 history rows. Neither a large request nor a long period
+ * without writes may need more.
+ */
 import { expect, it } from 'vitest'
 import type { RequestOp } from '../../src/mvcc/model/types.ts'
 import { finish, Replica, requestIdOf } from './replica.ts'
@@ -7,19 +10,19 @@ import { del, grant, put, revoke, txn } from './requests.ts'
 const many = <T>(n: number, make: (i: number) => T): T[] =>
   Array.from({ length: n }, (_, i) => make(i))
 
-/** Rows of the newest revision: how many, and the bytes of the largest. */
+/** Returns the number of rows in the latest revision, and the size of the largest in bytes. */
 function rowsOf({ sql }: Replica): number[] {
   const newest = 'SELECT id >> 16 AS rev, count(*), max(length(versions)) FROM history GROUP BY rev'
   return [...sql.query(`${newest} ORDER BY rev DESC LIMIT 1`)][0]?.slice(1) as number[]
 }
 
-/** The newest row gets another number within its revision, as if there had been so many more. */
+/** Renumbers the newest row as if its revision had `count` more rows before it. */
 function skipRows(replica: Replica, count: number): void {
   replica.sql.run('UPDATE history SET id = id + ? WHERE id = (SELECT max(id) FROM history)', count)
   replica.crash()
 }
 
-it('a cluster to which nobody writes may go on for ever', () => {
+it('a cluster can apply entries indefinitely without a new revision', () => {
   const replica = new Replica()
   replica.apply(put('a', '1'))
   replica.apply(grant(7n), 1000, requestIdOf(1))
@@ -31,7 +34,7 @@ it('a cluster to which nobody writes may go on for ever', () => {
   expect(replica.apply(put('a', '2')).revision).toBe(3)
 })
 
-it('a transaction may have thousands of deletes', () => {
+it('a transaction can contain thousands of deletes', () => {
   const replica = new Replica()
   replica.applyAll(
     many(2500, (i) => ({ id: null, request: put(`k${i}`, '') })),
@@ -47,7 +50,7 @@ it('a transaction may have thousands of deletes', () => {
   expect(rowsOf(replica)[0]).toBeLessThan(20)
 })
 
-it('a delete of very many keys gets large rows', () => {
+it('a very large delete switches to larger rows', () => {
   const [usual, long] = many(2, () => {
     const replica = new Replica()
     replica.applyAll(
@@ -66,7 +69,7 @@ it('a delete of very many keys gets large rows', () => {
   expect(finish(long.store.hashKV(0))).toEqual(finish(usual.store.hashKV(0)))
 })
 
-it('a transaction may have more transactions in it than a function takes arguments', () => {
+it('a transaction can nest more transactions than a function call can take arguments', () => {
   let op: RequestOp = txn([], [])
   for (const n of [64, 30, 19, 4])
     op = txn(

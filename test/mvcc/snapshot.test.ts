@@ -33,7 +33,7 @@ interface Sending {
   readonly bytes: number
 }
 
-/** Carries chunks until the receiver has all; `between` happens after each. */
+/** Transfers chunks until the import is complete. Calls `between` after each step but the last. */
 function carry(s: Sending, between: (chunk: number) => void): void {
   const { sender, state, receiver } = s
   for (let n = 0; ; n++) {
@@ -52,14 +52,14 @@ function carry(s: Sending, between: (chunk: number) => void): void {
   }
 }
 
-/** How many there are in the tables whose names end so. */
+/** Returns the total number of rows in the tables with the given suffix. */
 function rowsOf({ sql }: Replica, ending: string): number {
   return ['key', 'history', 'lease', 'lease_key', 'lease_stage', 'auth', 'auth_stage']
     .map((table) => Number([...sql.query(`SELECT count(*) FROM ${table}${ending}`)][0]?.[0]))
     .reduce((a, b) => a + b)
 }
 
-/** All that a member could be asked about, but for how far physical work has got. */
+/** Returns all of a replica's observable state, excluding the progress of physical compaction. */
 function everything(r: Replica, ids: number): unknown {
   const { store } = r
   const states = []
@@ -83,7 +83,7 @@ function everything(r: Replica, ids: number): unknown {
   }
 }
 
-/** What all pieces of a backup say together, however they are cut. */
+/** Returns the combined contents of a backup's chunks, independent of chunk boundaries. */
 function backedUp(backup: Backup, rows: number, bytes: number): unknown {
   const all = { versions: [] as unknown[], leases: [] as unknown[], auth: [] as unknown[] }
   for (let at: BackupPosition | null = BACKUP_START; at !== null; ) {
@@ -97,7 +97,7 @@ function backedUp(backup: Backup, rows: number, bytes: number): unknown {
   return all
 }
 
-/** The same of a state that is sent. */
+/** Returns the combined contents of an export's chunks, independent of chunk boundaries. */
 function exported(state: Export, rows: number, bytes: number): unknown {
   const all = { versions: [] as unknown[], leases: [] as string[] }
   for (let cursor: Uint8Array | null = new Uint8Array(0); cursor !== null; ) {
@@ -105,7 +105,7 @@ function exported(state: Export, rows: number, bytes: number): unknown {
     const chunk = storage.SnapshotChunk.decode(data)
     for (const { versions } of chunk.rows)
       all.versions.push(...decodeRecords(versions ?? new Uint8Array(0)).map(recordToVersion))
-    // In any order: what was revoked meanwhile comes last.
+    // Ignore the order, because leases revoked during the export come last.
     all.leases.push(...chunk.leases.map((lease) => JSON.stringify(lease)))
     all.leases.sort()
     cursor = next
@@ -126,7 +126,7 @@ const plan = fc.record({
 })
 
 describe('a snapshot', () => {
-  it('makes the receiver what the sender was, while the sender goes on and the receiver crashes', () => {
+  it("reproduces the sender's state while the sender keeps writing and the receiver crashes", () => {
     let incremental = 0
     fc.assert(
       fc.property(plan, (p) => {
@@ -171,7 +171,7 @@ describe('a snapshot', () => {
         receiver.crash()
         const all = entries.length + later.length
         expect(everything(receiver, entries.length)).toEqual(everything(reference, entries.length))
-        // From there on by the log, both come to the same.
+        // Both replicas must stay identical as they apply the rest of the log.
         for (const r of [receiver, reference]) r.applyAll(later, 4)
         sender.applyAll(later.slice(applied), 1)
         expect(everything(receiver, all)).toEqual(everything(reference, all))
@@ -186,7 +186,7 @@ describe('a snapshot', () => {
     expect(incremental).toBeGreaterThan(RUNS / 5)
   })
 
-  it('that comes leaves alone what others read of the receiver, or ends it', () => {
+  it("preserves the receiver's open exports if incremental, and fails them if full", () => {
     let kept = 0
     let ended = 0
     fc.assert(
@@ -225,7 +225,7 @@ describe('a snapshot', () => {
     expect(Math.min(kept, ended)).toBeGreaterThan(RUNS / 20)
   })
 
-  it('that is full leaves the state in use until the last chunk, wherever the receiver crashes', () => {
+  it('keeps the old state usable until the last chunk of a full import, despite crashes', () => {
     let used = 0
     fc.assert(
       fc.property(plan, (p) => {
@@ -272,7 +272,7 @@ describe('a snapshot', () => {
     expect(used).toBeGreaterThan(RUNS)
   })
 
-  it('that is full is the same where the sender is of before keys were sent', () => {
+  it('imports correctly from an older sender that does not send key rows', () => {
     const entries = numbered([
       grant(LEASES[0] as bigint),
       ...Array.from({ length: 60 }, (_, i) =>
@@ -300,13 +300,13 @@ describe('a snapshot', () => {
       receiver.sql.transaction(() =>
         clearing ? receiver.store.importSlice(9) : receiver.store.importChunk(before),
       )
-      // Who forgets which keys came looks for all of them.
+      // After a crash, the receiver no longer knows which keys arrived and must look them all up.
       if (n % 5 === 4) receiver.crash()
     }
     expect(everything(receiver, entries.length)).toEqual(everything(sender, entries.length))
   })
 
-  it('that is full takes the place of the state at once where there is no room for both', () => {
+  it('replaces the old state in place if there is no space for both', () => {
     const value = 'v'.repeat(2000)
     const entries = numbered(Array.from({ length: 60 }, (_, i) => put(`k${i % 40}`, value + i)))
     const sender = new Replica(WINDOW)
@@ -333,7 +333,7 @@ describe('a snapshot', () => {
     expect(rowsOf(receiver, '_spare')).toBe(0)
   })
 
-  it('is full where the receiver’s revision is compacted, and everything old is gone', () => {
+  it("is full if the receiver's revision was compacted, and removes all old data", () => {
     const sender = new Replica()
     const receiver = new Replica()
     const entries = numbered([
@@ -362,7 +362,7 @@ describe('a snapshot', () => {
     expect(everything(receiver, 6)).toEqual(everything(sender, 6))
   })
 
-  it('is read once for members that ask for it in turns, also past what is compacted', () => {
+  it('is read only once for two members that fetch it in lockstep, even across compacted data', () => {
     const sender = new Replica()
     const keys = Array.from({ length: 300 }, (_, i) => `k/${i}`)
     for (const value of ['1', '2'])
@@ -377,7 +377,8 @@ describe('a snapshot', () => {
     for (; cursor !== null && read < 1000; read++) {
       const chunk = first.chunk(cursor, 5, 1000)
       const statements = sender.sql.statementsRun
-      // One that leads nowhere was work on what is compacted, which both have to do.
+      // A chunk that does not advance the cursor only skipped compacted data, which each export
+      // must do itself.
       if (chunk.next === null || Buffer.compare(chunk.next, cursor) !== 0) {
         expect(second.chunk(cursor, 5, 1000)).toBe(chunk)
         expect(sender.sql.statementsRun).toBe(statements)
@@ -387,7 +388,7 @@ describe('a snapshot', () => {
     expect(cursor).toBe(null)
   })
 
-  it('holds nothing that is compacted, though the sender has it on its disk still', () => {
+  it("omits compacted versions that are still on the sender's disk", () => {
     const sender = new Replica()
     const receiver = new Replica()
     sender.applyAll(
@@ -413,7 +414,7 @@ describe('a snapshot', () => {
   })
 })
 
-it('has every version found where the end of its row was compacted', () => {
+it('every version stays reachable after a snapshot of a row whose end was compacted', () => {
   const sender = new Replica()
   const receiver = new Replica()
   const puts = (...keys: [string, number][]) =>
@@ -424,7 +425,7 @@ it('has every version found where the end of its row was compacted', () => {
   sender.applyAll(
     numbered([
       puts(['c', 1], ['d', 1], ['e', 1]),
-      // The first of these ends a row of the history, the second is in the next.
+      // The first of these keys ends a history row, and the second starts the next.
       puts(['a', 20_000], ['b', 2000]),
     ]),
     2,
@@ -442,8 +443,8 @@ it('has every version found where the end of its row was compacted', () => {
   expect(receiver.versions()).toEqual(sender.versions())
 })
 
-describe('a snapshot that does not come as it should', () => {
-  it('that is given up leaves the store as it was, lease by lease', () => {
+describe('an interrupted or invalid snapshot', () => {
+  it('leaves the store and its leases unchanged if it is aborted', () => {
     fc.assert(
       fc.property(plan, fc.integer({ min: 0, max: 8 }), (p, chunks) => {
         const entries = numbered([
@@ -459,7 +460,7 @@ describe('a snapshot that does not come as it should', () => {
         const before = everything(receiver, entries.length)
         const rows = () =>
           [
-            // What leads to older versions in few steps may differ.
+            // Exclude the skip links to older versions, which may differ.
             'SELECT key, rev, sub, create_rev, version, lease, size, value FROM key',
             'SELECT * FROM history',
             'SELECT * FROM lease',
@@ -495,7 +496,7 @@ describe('a snapshot that does not come as it should', () => {
     )
   })
 
-  it('of another sender takes the place of one that was not finished', () => {
+  it('is replaced by a snapshot from another sender', () => {
     const entries = numbered([
       grant(7n),
       ...Array.from({ length: 30 }, (_, i) =>
@@ -516,7 +517,7 @@ describe('a snapshot that does not come as it should', () => {
       const chunk = first.chunk(receiver.store.importing?.cursor ?? new Uint8Array(0), 2, 100)
       receiver.sql.transaction(() => receiver.store.importChunk(chunk.data))
     }
-    // The other one has less than what came in already.
+    // The second sender has less data than the receiver has already imported.
     const second = other.store.beginExport(from, NOW + 1)
     receiver.sql.transaction(() => receiver.store.beginImport(new Uint8Array([2]), second.header))
     carry({ sender: other, state: second, receiver, rows: 4, bytes: 1000 }, () => {})
@@ -525,7 +526,7 @@ describe('a snapshot that does not come as it should', () => {
     expect(everything(receiver, 31)).toEqual(everything(sender, 31))
   })
 
-  it('takes a chunk only where it belongs', () => {
+  it('rejects chunks that are out of order or duplicated', () => {
     const sender = new Replica()
     sender.applyAll(numbered(Array.from({ length: 40 }, (_, i) => put(`k${i}`, 'v'))), 4)
     const receiver = new Replica()
@@ -545,7 +546,7 @@ describe('a snapshot that does not come as it should', () => {
     take(two.data)
   })
 
-  it('that starts from another state is refused', () => {
+  it('is rejected if it starts from a different state', () => {
     const sender = new Replica()
     const receiver = new Replica()
     sender.applyAll(numbered(Array.from({ length: 9 }, (_, i) => put(`k${i}`, 'v'))), 4)
@@ -558,7 +559,7 @@ describe('a snapshot that does not come as it should', () => {
     ).toThrow('starts from')
   })
 
-  it('that expired or was closed sends no more', () => {
+  it('sends no more chunks once it has expired', () => {
     const sender = new Replica()
     sender.applyAll(numbered([put('a', '1'), put('a', '2'), compaction(2)]), 1)
     const state = sender.store.beginExport(null, NOW)
@@ -567,8 +568,8 @@ describe('a snapshot that does not come as it should', () => {
   })
 })
 
-describe('a snapshot of what is under way', () => {
-  it('holds the leases as they were, though they are revoked and granted while it is sent', () => {
+describe('a snapshot with concurrent writes', () => {
+  it('contains the original leases, even if they are revoked and granted during the transfer', () => {
     const sender = new Replica()
     const receiver = new Replica()
     const entries = numbered([
@@ -594,7 +595,7 @@ describe('a snapshot of what is under way', () => {
     expect(everything(receiver, 8)).toEqual(everything(sender, 8))
   })
 
-  it('begun while a long revocation is held back still has the lease', () => {
+  it('still contains a lease whose long revocation is not yet visible', () => {
     const keys = Array.from({ length: 1100 }, (_, i) =>
       put(`k/${i}`, 'v', { lease: 5n as LeaseId }),
     )
@@ -623,7 +624,7 @@ describe('a snapshot of what is under way', () => {
     expect(receiver.store.leases(null, 10)).toEqual([])
   })
 
-  it('takes back the slices of a write that was under way', () => {
+  it("rolls back the receiver's partially applied write", () => {
     const entries = numbered([
       grant(5n),
       ...Array.from({ length: 50 }, (_, i) => put(`k/${i}`, 'v', { lease: 5n as LeaseId })),

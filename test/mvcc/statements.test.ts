@@ -2,18 +2,18 @@ import { globSync, readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 
 /**
- * A bound value that is compared, or that limits a query: the text before it. `SET column = ?` is
- * no comparison.
+ * Matches a bare `?` parameter in a comparison, LIMIT or OFFSET. `SET column = ?` is not a
+ * comparison.
  */
 const BARE = /(?:LIMIT|OFFSET|(?<!SET [a-z_]+ |, [a-z_]+ )[=<>]) \?(?=[\d\s)'`]|$)/m
 const STRINGS = /'(?:[^'\\\n]|\\.)*'|`[^`]*`/g
 
 /*
- * As the platform builds SQLite (STAT4), it prepares a statement anew at each execution where a
- * bound value could change the plan: that took 20 of 30 µs. The value of an expression can't, so
- * each such value is written `+?`.
+ * The platform builds SQLite with STAT4, which re-prepares a statement on every execution if a
+ * bound value could change the query plan. That took 20 of 30 µs. An expression cannot change the
+ * plan, so such parameters must be written as `+?`.
  */
-it('no statement is prepared anew for its values', () => {
+it('no statement is re-prepared because of its bound values', () => {
   const found = globSync('src/**/*.ts')
     .filter((path) => !path.includes('generated'))
     .flatMap((path) =>

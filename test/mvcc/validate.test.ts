@@ -19,7 +19,7 @@ const many = <T>(n: number, make: (i: number) => T) => Array.from({ length: n },
 const p = (i: number) => put(`k${i}`, '')
 const inner = (ops: RequestOp[], otherwise: RequestOp[] = []) => txn([], ops, otherwise)
 const over = () => ({ ...compare('a'), rangeEnd: bytes('b') })
-/** So many operations, in transactions within transactions: no path has more than 128. */
+/** Returns nested transactions with `size` operations in total and at most 128 on any path. */
 function tree(size: number): TxnRequest {
   let left = size
   const within = ([width = 0, ...inside]: readonly number[]): TxnRequest => {
@@ -47,9 +47,9 @@ const table: [string, Parameters<typeof checkRequest>[0], string | null][] = [
     txn([{ ...compare('a'), target: 9, result: 9 }], []),
     ok,
   ],
-  ['an unknown order', range('a', '', { sortOrder: 3 as never }), SORT],
-  ['an unknown target', range('a', '', { sortTarget: 5 as never }), SORT],
-  ['a known order and target', range('a', '', { sortOrder: 2, sortTarget: 4 }), ok],
+  ['an unknown sort order', range('a', '', { sortOrder: 3 as never }), SORT],
+  ['an unknown sort target', range('a', '', { sortTarget: 5 as never }), SORT],
+  ['a valid sort order and target', range('a', '', { sortOrder: 2, sortTarget: 4 }), ok],
   [
     'ignore_value with a value',
     put('a', 'v', { ignoreValue: true }),
@@ -60,9 +60,13 @@ const table: [string, Parameters<typeof checkRequest>[0], string | null][] = [
     put('a', 'v', { ignoreLease: true, lease: 1n as LeaseId }),
     'etcdserver: lease is provided',
   ],
-  ['ignore both', put('a', '', { ignoreLease: true, ignoreValue: true }), ok],
+  [
+    'ignore_value and ignore_lease together',
+    put('a', '', { ignoreLease: true, ignoreValue: true }),
+    ok,
+  ],
   ['an op without a request', txn([], [{ kind: 'empty' }]), NOT_FOUND],
-  ['a range in the branch not taken, without a key', txn([], [], [range('')]), EMPTY_KEY],
+  ['a range without a key in the branch not taken', txn([], [], [range('')]), EMPTY_KEY],
   ['128 ops', txn([], many(128, p)), ok],
   ['129 ops', txn([], many(129, p)), TOO_MANY],
   [
@@ -77,18 +81,18 @@ const table: [string, Parameters<typeof checkRequest>[0], string | null][] = [
   ['2 ops outside and 127 inside', inner([put('a', ''), inner(many(127, p))]), TOO_MANY],
   ['128 ops outside and an empty transaction inside', inner([...many(127, p), inner([])]), ok],
   ['128 ops outside and one inside', inner([...many(127, p), inner([put('x', '')])]), TOO_MANY],
-  [`${MAX_NESTED_OPS} ops in all`, tree(MAX_NESTED_OPS), ok],
-  [`one more than ${MAX_NESTED_OPS} ops in all`, tree(MAX_NESTED_OPS + 1), TOO_MANY],
-  ['128 compares of ranges in all', inner(many(2, () => txn(many(64, over), []))), ok],
-  ['129 compares of ranges in all', inner(many(3, () => txn(many(43, over), []))), TOO_MANY],
+  [`${MAX_NESTED_OPS} ops in total`, tree(MAX_NESTED_OPS), ok],
+  [`more than ${MAX_NESTED_OPS} ops in total`, tree(MAX_NESTED_OPS + 1), TOO_MANY],
+  ['128 range compares in total', inner(many(2, () => txn(many(64, over), []))), ok],
+  ['129 range compares in total', inner(many(3, () => txn(many(43, over), []))), TOO_MANY],
   ['the same key put twice', inner([put('a', ''), put('a', '')]), DUPLICATE],
-  ['the same key put in either branch', txn([], [put('a', '')], [put('a', '')]), ok],
-  ['put and deleted', inner([put('a', ''), del('a')]), DUPLICATE],
-  ['put in a range that is deleted', inner([del('a', 'c'), put('b', '')]), DUPLICATE],
-  ['put at the end of a range that is deleted', inner([del('a', 'c'), put('c', '')]), ok],
-  ['put above a delete to the end of all keys', inner([del('a', '\0'), put('b', '')]), ok],
-  ['put in a range that ends before it begins', inner([del('c', 'a'), put('b', '')]), ok],
-  ['deletes that overlap', inner([del('a', 'c'), del('b', 'd')]), ok],
+  ['the same key put in both branches', txn([], [put('a', '')], [put('a', '')]), ok],
+  ['the same key put and deleted', inner([put('a', ''), del('a')]), DUPLICATE],
+  ['a put inside a deleted range', inner([del('a', 'c'), put('b', '')]), DUPLICATE],
+  ['a put at the exclusive end of a deleted range', inner([del('a', 'c'), put('c', '')]), ok],
+  ['a put inside an open-ended deleted range', inner([del('a', '\0'), put('b', '')]), ok],
+  ['a put inside an inverted deleted range', inner([del('c', 'a'), put('b', '')]), ok],
+  ['overlapping deletes', inner([del('a', 'c'), del('b', 'd')]), ok],
   ['put outside and inside', inner([put('a', ''), inner([put('a', '')])]), DUPLICATE],
   ['deleted outside, put inside', inner([del('a', 'b'), inner([put('a', '')])]), DUPLICATE],
   ['put outside, deleted inside', inner([put('a', ''), inner([del('a')])]), DUPLICATE],
@@ -99,19 +103,23 @@ const table: [string, Parameters<typeof checkRequest>[0], string | null][] = [
     DUPLICATE,
   ],
   ['put in a sibling, deleted in the next', inner([inner([put('a', '')]), inner([del('a')])]), ok],
-  ['put in both branches of one inside', inner([inner([put('a', '')], [put('a', '')])]), ok],
   [
-    'put in both branches of one inside and its sibling',
+    'put in both branches of a nested transaction',
+    inner([inner([put('a', '')], [put('a', '')])]),
+    ok,
+  ],
+  [
+    'put in both branches of a nested transaction and in its sibling',
     inner([inner([put('a', '')], [put('a', '')]), inner([], [put('a', '')])]),
     DUPLICATE,
   ],
   [
-    'put in one branch, deleted in the other, inside',
+    'put in one branch of a nested transaction, deleted in the other',
     inner([inner([put('a', '')], [del('a')])]),
     ok,
   ],
   [
-    'put deep down and on top',
+    'put at the top level and in a deeply nested transaction',
     inner([inner([inner([inner([put('a', '')])])]), put('a', '')]),
     DUPLICATE,
   ],
@@ -130,7 +138,7 @@ describe('validation', () => {
     })
   }
 
-  it('says first what etcd says first: ops, then keys, then overlaps', () => {
+  it('reports errors in the same order as etcd: ops, then keys, then overlaps', () => {
     expect(() =>
       checkRequest(txn([compare('')], [range('', '', { sortOrder: 7 as never })])),
     ).toThrow(EMPTY_KEY)
@@ -140,7 +148,7 @@ describe('validation', () => {
     )
   })
 
-  it('takes no longer than the request is long, whatever it is made of', () => {
+  it('runs in time proportional to the request size, for deep and wide transactions', () => {
     let deep: TxnRequest = inner(many(60, p))
     for (let i = 0; i < 60; i++) deep = inner([deep])
     checkRequest(deep)
@@ -155,8 +163,8 @@ describe('validation', () => {
   })
 })
 
-describe('a set of deletes', () => {
-  it('covers what one of its intervals covers', () => {
+describe('DeleteSet', () => {
+  it('covers a key if and only if one of its intervals does', () => {
     const key = fc
       .array(fc.constantFrom(0, 1, 97, 98, 255), { minLength: 1, maxLength: 3 })
       .map((list) => Uint8Array.from(list))
