@@ -21,7 +21,7 @@ import { bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 import { rounds } from '../harness/seed.ts'
-import { finish, NOW, outcomeOf, Replica, requestIdOf } from '../mvcc/replica.ts'
+import { catchEtcdError, finish, NOW, Replica, requestIdOf } from '../mvcc/replica.ts'
 import { grant, put } from '../mvcc/requests.ts'
 
 const RUNS = rounds(60, 600)
@@ -588,7 +588,9 @@ describe('a snapshot', () => {
           expect(readAuthRows(receiver.sql)).toEqual(want)
           expect([...receiver.sql.query('SELECT count(*) FROM auth_stage')]).toEqual([[0]])
           expect(receiver.store.auth.users()).toEqual(new Auth(receiver.sql).users())
-          expect(outcomeOf(() => receiver.store.auth.enabled)).toBe(new Auth(receiver.sql).enabled)
+          expect(catchEtcdError(() => receiver.store.auth.enabled)).toBe(
+            new Auth(receiver.sql).enabled,
+          )
         },
       ),
       { numRuns: RUNS },

@@ -12,7 +12,7 @@ import type { WriteRequest } from '../../src/mvcc/index.ts'
 import { crc32c } from '../../src/mvcc/read/crc32c.ts'
 import { requestFromJSON } from '../../src/proto/json/protojson.ts'
 import { crc32c as referenceCrc32c } from './hash.ts'
-import { finish, NOW, outcomeOf, Replica } from './replica.ts'
+import { catchEtcdError, finish, NOW, Replica } from './replica.ts'
 
 interface History {
   readonly steps: {
@@ -82,7 +82,7 @@ describe('HashKV', () => {
           ])
         }
         for (const { revision, hash, error, compact } of hashes) {
-          const got = outcomeOf(() => finish(replica.store.hashKV(revision), 3))
+          const got = catchEtcdError(() => finish(replica.store.hashKV(revision), 3))
           if (error !== undefined) expect(got).toMatchObject({ message: error })
           else expect(got).toMatchObject({ hash, compactRevision: compact, hashRevision: revision })
         }

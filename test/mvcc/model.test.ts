@@ -5,7 +5,7 @@ import { rounds } from '../harness/seed.ts'
 import { storedVersions } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, toKeyValue } from './model.ts'
-import { errorShape, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
+import { catchEtcdError, errorShape, finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { anyRange, anyReadTxn, anyWrite, grant, LEASES, range } from './requests.ts'
 
 vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
@@ -92,7 +92,9 @@ describe('the store against a naive model of etcd', () => {
           else if (step.do === 'compact')
             replica.sql.transaction(() => store.compactSlice(step.rows, NOW))
           else if (step.do === 'read') {
-            const got = outcomeOf(() => finish(store.read(step.request), step.rows, step.bytes))
+            const got = catchEtcdError(() =>
+              finish(store.read(step.request), step.rows, step.bytes),
+            )
             const want = errorShape(model.read(step.request))
             if ('kind' in got) {
               const { headerRevision, next, ...response } = got
@@ -101,12 +103,12 @@ describe('the store against a naive model of etcd', () => {
               expect(next).toBe(null)
             } else expect(got).toEqual(want)
           } else if (step.do === 'txn') {
-            const got = outcomeOf(() => finish(store.readTxn(step.request), step.rows))
+            const got = catchEtcdError(() => finish(store.readTxn(step.request), step.rows))
             expect('response' in got ? got.response : got).toEqual(
               errorShape(model.readTxn(step.request)),
             )
           } else if (step.do === 'hash') {
-            const got = outcomeOf(() => finish(store.hashKV(step.revision), step.rows))
+            const got = catchEtcdError(() => finish(store.hashKV(step.revision), step.rows))
             if ('hash' in got) {
               const at = step.revision === 0 ? model.revision : step.revision
               expect(got).toEqual({

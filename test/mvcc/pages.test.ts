@@ -11,7 +11,7 @@ import type { Revision } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
-import { finish, NOW, outcomeOf, Replica } from './replica.ts'
+import { catchEtcdError, finish, NOW, Replica } from './replica.ts'
 import { anyWrite, compaction, del, put, range, txn } from './requests.ts'
 
 const N = 3000
@@ -84,7 +84,7 @@ describe('a paginated range', () => {
     while (!compactSlice());
     expect(replica.store.physicalDone(replica.store.compactRevision)).toBe(false)
     const { headerRevision: revision } = first
-    expect(outcomeOf(() => replica.store.read(range('k/', 'l', { revision })))).toMatchObject({
+    expect(catchEtcdError(() => replica.store.read(range('k/', 'l', { revision })))).toMatchObject({
       code: 11,
     })
     const rest: KeyValue[] = []
@@ -101,7 +101,9 @@ describe('a paginated range', () => {
     while (!compactSlice());
     expect(replica.store.physicalDone(replica.store.compactRevision)).toBe(true)
     // Without the pin, the next page is rejected because some of its versions may be gone.
-    expect(outcomeOf(() => replica.store.read(range('k/', 'l'), first.next, 1000))).toMatchObject({
+    expect(
+      catchEtcdError(() => replica.store.read(range('k/', 'l'), first.next, 1000)),
+    ).toMatchObject({
       code: 11,
     })
     expect(finish(job).count).toBe(N)
@@ -115,7 +117,7 @@ describe('a paginated range', () => {
     replica.apply(put(name(2500), 'new'))
     replica.apply(compaction(replica.store.revision))
     replica.compactAll()
-    expect(outcomeOf(() => finish(job))).toMatchObject({ code: 11 })
+    expect(catchEtcdError(() => finish(job))).toMatchObject({ code: 11 })
     replica.store.unpin(pin)
   })
 })
@@ -273,7 +275,7 @@ describe('a range that must load all its keys', () => {
       1,
     )
     const read = (more: object) =>
-      outcomeOf(() => finish(replica.store.read(range('b/', 'c', more)), 10, 1_000_000))
+      catchEtcdError(() => finish(replica.store.read(range('b/', 'c', more)), 10, 1_000_000))
     for (const more of [{ sortOrder: 2, sortTarget: 3 }, {}] as object[]) {
       const job = replica.store.read(range('b/', 'c', more))
       finish(job, 10, 1_000_000)

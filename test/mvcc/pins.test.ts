@@ -16,7 +16,7 @@ import { quorate } from '../../src/proto/generated/storage.js'
 import type { LogIndex, Revision } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
-import { NOW, outcomeOf, Replica } from './replica.ts'
+import { catchEtcdError, NOW, Replica } from './replica.ts'
 import { compaction, del, grant, put, range, revoke, txn } from './requests.ts'
 
 const RUNS = rounds(60, 100)
@@ -25,23 +25,23 @@ const KEYS = 40
 const { storage } = quorate
 
 /** A read in progress. */
-interface Running {
+interface ActiveRead {
   /** Runs one step and returns true if it was the last. Throws if the data has been removed. */
   step(rows: number, bytes: number): boolean
   /** Returns the result so far, independent of how it was split into steps. */
-  answered(): unknown
+  result(): unknown
   /** Extends the pin, as an active reader does. */
   renew(until: number): void
   end(): void
 }
 
-type Kind = (replica: Replica, now: () => number) => Running
+type StartRead = (replica: Replica, now: () => number) => ActiveRead
 
 /** Runs a job as a member does, with one pin that is renewed until the job ends. */
-function job<T>(make: (replica: Replica) => Job<T>): Kind {
+function job<T>(createJob: (replica: Replica) => Job<T>): StartRead {
   return (replica, now) => {
     const { store } = replica
-    const running = make(replica)
+    const running = createJob(replica)
     const pin = store.pin(running.pinRevision, now() + HOLD_MS)
     let result: T | null = null
     return {
@@ -49,7 +49,7 @@ function job<T>(make: (replica: Replica) => Job<T>): Kind {
         result ??= running.step(rows, bytes)
         return result !== null
       },
-      answered: () => result,
+      result: () => result,
       renew: (until) => store.renew(pin, until),
       end: () => store.unpin(pin),
     }
@@ -60,7 +60,7 @@ function job<T>(make: (replica: Replica) => Job<T>): Kind {
  * Reads pages as a member does. Only the cursor and a pin, which the edge renews, are kept between
  * pages.
  */
-function pages(request: RangeRequest): Kind {
+function pages(request: RangeRequest): StartRead {
   return (replica, now) => {
     const { store } = replica
     const kvs: unknown[] = []
@@ -79,14 +79,14 @@ function pages(request: RangeRequest): Kind {
         page = store.read(request, cursor, 500)
         return false
       },
-      answered: () => ({ kvs, heads: [...heads] }),
+      result: () => ({ kvs, heads: [...heads] }),
       renew: (until) => store.renew(pin, until),
       end: () => store.unpin(pin),
     }
   }
 }
 
-function backup(sizes: boolean): Kind {
+function backup(sizes: boolean): StartRead {
   return (replica, now) => {
     const state = replica.store.beginBackup(now() + HOLD_MS)
     let at: BackupPosition | null = BACKUP_START
@@ -101,14 +101,14 @@ function backup(sizes: boolean): Kind {
         if (at === null) return true
         const { data, next } = state.chunk(at, sizes, rows, bytes)
         const chunk = storage.BackupChunk.decode(data)
-        for (const stretch of chunk.versions) all.versions.push(...decodeRecords(stretch))
+        for (const records of chunk.versions) all.versions.push(...decodeRecords(records))
         all.sizes.push(...chunk.sizes)
         all.leases.push(...chunk.leases)
         all.auth.push(...chunk.auth)
         at = next
         return at === null
       },
-      answered: () => ({ header: state.header, ...all }),
+      result: () => ({ header: state.header, ...all }),
       renew: (until) => state.renew(until),
       end: () => state.close(),
     }
@@ -118,7 +118,7 @@ function backup(sizes: boolean): Kind {
 /**
  * Exports a snapshot for an empty member (`full`), or for one that is at the compacted revision.
  */
-function sent(full: boolean): Kind {
+function snapshotExport(full: boolean): StartRead {
   return (replica, now) => {
     const { store } = replica
     const revision = Math.max(1, store.compactRevision) as Revision
@@ -140,15 +140,15 @@ function sent(full: boolean): Kind {
         cursor = next
         return cursor === null
       },
-      answered: () => ({ header: state.header, versions, leases: [...leases].sort() }),
+      result: () => ({ header: state.header, versions, leases: [...leases].sort() }),
       renew: (until) => state.renew(until),
       end: () => state.close(),
     }
   }
 }
 
-const all = (more: Partial<RangeRequest> = {}): RangeRequest => range('k', 'l', more)
-const KINDS: Readonly<Record<string, Kind>> = {
+const all = (overrides: Partial<RangeRequest> = {}): RangeRequest => range('k', 'l', overrides)
+const READS: Readonly<Record<string, StartRead>> = {
   'a paginated range': pages(all()),
   'a paginated keys-only range': pages(all({ keysOnly: true })),
   'a paginated range with a limit': pages(all({ limit: 30 })),
@@ -164,8 +164,8 @@ const KINDS: Readonly<Record<string, Kind>> = {
   HashKV: job(({ store }) => store.hashKV(0)),
   'a backup': backup(false),
   "a backup's sizes": backup(true),
-  'a snapshot for an empty member': sent(true),
-  'a snapshot for a lagging member': sent(false),
+  'a snapshot for an empty member': snapshotExport(true),
+  'a snapshot for a lagging member': snapshotExport(false),
 }
 
 const key = (n: number): string => `k${String(n % KEYS).padStart(2, '0')}`
@@ -193,7 +193,7 @@ const step = fc.oneof(
   },
 )
 
-function filled(): Replica {
+function filledReplica(): Replica {
   const replica = new Replica(8)
   for (let i = 0; i < 2 * KEYS; i++)
     replica.apply(put(key(i * 7), `value ${i} ${'.'.repeat(i % 50)}`))
@@ -204,13 +204,13 @@ function filled(): Replica {
 }
 
 describe('a multi-step read', () => {
-  it.each(Object.keys(KINDS))(
+  it.each(Object.keys(READS))(
     '%s returns the state at its start, despite concurrent writes, deletes and compaction',
     (name) => {
-      const kind = KINDS[name] as Kind
+      const kind = READS[name] as StartRead
       fc.assert(
         fc.property(fc.array(step, { minLength: 20, maxLength: 60, size: 'max' }), (steps) => {
-          const replica = filled()
+          const replica = filledReplica()
           const { store, sql } = replica
           let now = NOW
           const whole = kind(replica, () => now)
@@ -218,22 +218,23 @@ describe('a multi-step read', () => {
           whole.end()
           const running = kind(replica, () => now)
           let done = false
-          for (const { do: what, n } of steps) {
-            if (what === 'put') replica.apply(put(key(n), `new ${now}`))
-            else if (what === 'delete') replica.apply(n % 3 ? del(key(n)) : del(key(n), key(n + 5)))
-            else if (what === 'compact') {
+          for (const { do: action, n } of steps) {
+            if (action === 'put') replica.apply(put(key(n), `new ${now}`))
+            else if (action === 'delete')
+              replica.apply(n % 3 ? del(key(n)) : del(key(n), key(n + 5)))
+            else if (action === 'compact') {
               const revision = store.revision - n
               if (revision > store.compactRevision) replica.apply(compaction(revision))
-            } else if (what === 'purge') sql.transaction(() => store.compactSlice(n, now))
-            else if (what === 'lease')
+            } else if (action === 'purge') sql.transaction(() => store.compactSlice(n, now))
+            else if (action === 'lease')
               replica.apply(n % 2 ? revoke(BigInt(n)) : grant(BigInt(10 + n + now)))
-            else if (what === 'wait') {
+            else if (action === 'wait') {
               now += n
               running.renew(now + HOLD_MS)
             } else if (!done) done = running.step(n, n * 40)
           }
           while (!done) done = running.step(5, 300)
-          expect(running.answered()).toEqual(whole.answered())
+          expect(running.result()).toEqual(whole.result())
           running.end()
           // Once the read ends, nothing may block compaction.
           replica.apply(put('z', ''))
@@ -250,13 +251,13 @@ describe('a multi-step read', () => {
 
   it('a history replay returns every event or fails as compacted, and never skips any', () => {
     let whole = 0
-    let refused = 0
+    let rejected = 0
     fc.assert(
       fc.property(
         fc.array(step, { minLength: 20, maxLength: 60, size: 'max' }),
         fc.integer({ min: 20, max: 40 }),
         (steps, from) => {
-          const replica = filled()
+          const replica = filledReplica()
           const { store, sql } = replica
           const events = (): { read: () => boolean; got: string[] } => {
             const history = store.history(from as Revision)
@@ -274,14 +275,14 @@ describe('a multi-step read', () => {
           while (!want.read());
           const running = events()
           let done = false
-          const ended = outcomeOf(() => {
-            for (const { do: what, n } of steps) {
-              if (what === 'put') replica.apply(put(key(n), 'new'))
-              else if (what === 'delete') replica.apply(del(key(n), key(n + 2)))
-              else if (what === 'compact' && store.revision - n > store.compactRevision)
+          const ended = catchEtcdError(() => {
+            for (const { do: action, n } of steps) {
+              if (action === 'put') replica.apply(put(key(n), 'new'))
+              else if (action === 'delete') replica.apply(del(key(n), key(n + 2)))
+              else if (action === 'compact' && store.revision - n > store.compactRevision)
                 replica.apply(compaction(store.revision - n))
-              else if (what === 'purge') sql.transaction(() => store.compactSlice(n, NOW))
-              else if (what === 'step' && !done) done = running.read()
+              else if (action === 'purge') sql.transaction(() => store.compactSlice(n, NOW))
+              else if (action === 'step' && !done) done = running.read()
             }
             while (!done) done = running.read()
             return null
@@ -292,12 +293,12 @@ describe('a multi-step read', () => {
           } else {
             expect(ended).toMatchObject({ code: 11 })
             expect(running.got).toEqual(want.got.slice(0, running.got.length))
-            refused++
+            rejected++
           }
         },
       ),
       { numRuns: RUNS },
     )
-    expect(Math.min(whole, refused)).toBeGreaterThan(0)
+    expect(Math.min(whole, rejected)).toBeGreaterThan(0)
   })
 })

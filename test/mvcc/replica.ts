@@ -116,7 +116,9 @@ export function finish<T>(job: Job<T>, rowBudget = 1000, byteBudget = 1_000_000)
 }
 
 /** Returns the result of `fn`, or the code and message if it throws an EtcdError. */
-export function outcomeOf<T>(fn: () => T): T | { readonly code: number; readonly message: string } {
+export function catchEtcdError<T>(
+  fn: () => T,
+): T | { readonly code: number; readonly message: string } {
   try {
     return fn()
   } catch (e) {

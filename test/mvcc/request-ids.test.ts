@@ -13,12 +13,12 @@ vi.setConfig({ testTimeout: 60_000 })
 
 describe('the request window', () => {
   it('is the same on every member, regardless of batching, slicing, compaction and crashes', () => {
-    const entry = fc.record({ request: fc.option(anyWrite, { freq: 5 }), named: fc.boolean() })
+    const entry = fc.record({ request: fc.option(anyWrite, { freq: 5 }), hasId: fc.boolean() })
     const member = fc.record({
       size: fc.integer({ min: 1, max: 9 }),
       budget: fc.constantFrom(1, 3, 1000),
       crash: fc.boolean(),
-      asks: fc.boolean(),
+      queries: fc.boolean(),
       compacts: fc.boolean(),
     })
     fc.assert(
@@ -26,15 +26,15 @@ describe('the request window', () => {
         fc.array(entry, { minLength: 15, maxLength: 40, size: 'max' }),
         fc.array(member, { minLength: 2, maxLength: 3 }),
         (drawn, members) => {
-          const entries: Entry[] = drawn.map(({ request, named }, i) => ({
+          const entries: Entry[] = drawn.map(({ request, hasId }, i) => ({
             request,
-            id: named ? requestIdOf(i + 1) : null,
+            id: hasId ? requestIdOf(i + 1) : null,
           }))
-          const views = members.map(({ size, budget, crash, asks, compacts }) => {
+          const views = members.map(({ size, budget, crash, queries, compacts }) => {
             const replica = new Replica(WINDOW)
             const view: unknown[] = []
             for (let from = 0; from < entries.length; from += 10) {
-              if (asks) replica.store.recent(requestIdOf(1))
+              if (queries) replica.store.recent(requestIdOf(1))
               replica.applyAll(entries.slice(from, from + 10), size, budget)
               if (compacts) replica.compactAll(3)
               if (crash) replica.crash()
@@ -95,8 +95,8 @@ describe('the request window', () => {
       })
       batch.finish()
     })
-    for (const look of ['in memory', 'from disk']) {
-      if (look === 'from disk') replica.crash()
+    for (const source of ['in memory', 'from disk']) {
+      if (source === 'from disk') replica.crash()
       expect(ids.map((id) => replica.store.recent(id))).toEqual([
         { index: 1, revision: 2, wrote: true, result: Result.Ok },
         { index: 2, revision: 2, wrote: false, result: Result.LeaseNotFound },
@@ -123,17 +123,17 @@ describe('the request window', () => {
       replica.apply(request, 100, requestIdOf(i + 1))
     })
     for (let i = 0; i < 20; i++) replica.apply(put('a', `later ${i}`))
-    const again = () =>
+    const replay = () =>
       entries.map(([request], i) => {
         const recent = replica.store.recent(requestIdOf(i + 1))
         if (recent === null) throw new Error('forgotten')
         const { outcome } = finish(replica.store.recover(request, recent))
         return outcome && finish(replica.store.response(request, outcome))
       })
-    expect(again()).toEqual(entries.map(([, response], i) => ({ revision: i + 2, response })))
+    expect(replay()).toEqual(entries.map(([, response], i) => ({ revision: i + 2, response })))
     replica.apply(compaction(replica.store.revision))
     replica.compactAll()
-    expect(again()).toEqual([
+    expect(replay()).toEqual([
       { revision: 2, response: null },
       { revision: 3, response: null },
       null,

@@ -14,16 +14,20 @@ import type { LeaseId } from '../../src/types.ts'
 import { latin1Bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
 
-export function put(key: string, value: string, more: Partial<PutRequest> = {}): PutRequest {
+export function put(key: string, value: string, overrides: Partial<PutRequest> = {}): PutRequest {
   const none = { lease: 0n as LeaseId, prevKv: false, ignoreValue: false, ignoreLease: false }
-  return { kind: 'put', key: latin1Bytes(key), value: latin1Bytes(value), ...none, ...more }
+  return { kind: 'put', key: latin1Bytes(key), value: latin1Bytes(value), ...none, ...overrides }
 }
 
 export function del(key: string, rangeEnd = '', prevKv = false): DeleteRangeRequest {
   return { kind: 'deleteRange', key: latin1Bytes(key), rangeEnd: latin1Bytes(rangeEnd), prevKv }
 }
 
-export function range(key: string, rangeEnd = '', more: Partial<RangeRequest> = {}): RangeRequest {
+export function range(
+  key: string,
+  rangeEnd = '',
+  overrides: Partial<RangeRequest> = {},
+): RangeRequest {
   return {
     kind: 'range',
     key: latin1Bytes(key),
@@ -39,7 +43,7 @@ export function range(key: string, rangeEnd = '', more: Partial<RangeRequest> = 
     maxModRevision: 0,
     minCreateRevision: 0,
     maxCreateRevision: 0,
-    ...more,
+    ...overrides,
   }
 }
 
@@ -86,7 +90,7 @@ const lease = fc.oneof(
   { weight: 3, arbitrary: fc.constant(0n as LeaseId) },
   { weight: 2, arbitrary: fc.constantFrom(...LEASES) },
 )
-const seldom = fc.integer({ min: 0, max: 5 }).map((n) => n === 0)
+const rarely = fc.integer({ min: 0, max: 5 }).map((n) => n === 0)
 const revisionBound = fc.oneof(
   { weight: 9, arbitrary: fc.constant(0) },
   { weight: 1, arbitrary: fc.integer({ min: -2, max: 12 }) },
@@ -98,8 +102,8 @@ export const anyPut: fc.Arbitrary<PutRequest> = fc.record({
   value,
   lease,
   prevKv: fc.boolean(),
-  ignoreValue: seldom,
-  ignoreLease: seldom,
+  ignoreValue: rarely,
+  ignoreLease: rarely,
 })
 
 export const anyDelete: fc.Arbitrary<DeleteRangeRequest> = fc.record({
@@ -109,7 +113,7 @@ export const anyDelete: fc.Arbitrary<DeleteRangeRequest> = fc.record({
   prevKv: fc.boolean(),
 })
 
-const wholeOften = fc.oneof(
+const anySpan = fc.oneof(
   { weight: 2, arbitrary: fc.constant({ key: latin1Bytes('\0'), rangeEnd: latin1Bytes('\0') }) },
   { weight: 3, arbitrary: fc.record({ key, rangeEnd }) },
 )
@@ -135,8 +139,8 @@ const anyRangeOptions = fc.record({
     4 as const,
   ),
   serializable: fc.boolean(),
-  keysOnly: seldom,
-  countOnly: seldom,
+  keysOnly: rarely,
+  countOnly: rarely,
   minModRevision: revisionBound,
   maxModRevision: revisionBound,
   minCreateRevision: revisionBound,
@@ -144,7 +148,7 @@ const anyRangeOptions = fc.record({
 })
 
 export const anyRange: fc.Arbitrary<RangeRequest> = fc
-  .tuple(wholeOften, anyRangeOptions)
+  .tuple(anySpan, anyRangeOptions)
   .map(([span, options]) => ({ ...options, ...span }))
 
 const anyCompare: fc.Arbitrary<Compare> = fc
@@ -177,7 +181,7 @@ function anyTxnOf(depth: number): fc.Arbitrary<TxnRequest> {
 }
 
 /** Reports whether the request passes the edge's validation. */
-function valid(request: WriteRequest): boolean {
+function isValid(request: WriteRequest): boolean {
   try {
     checkRequest(request)
     return true
@@ -186,10 +190,10 @@ function valid(request: WriteRequest): boolean {
   }
 }
 
-export const anyTxn = anyTxnOf(2).filter(valid)
+export const anyTxn = anyTxnOf(2).filter(isValid)
 
 export const anyWrite: fc.Arbitrary<WriteRequest> = fc.oneof(
-  { weight: 14, arbitrary: anyPut.filter(valid) },
+  { weight: 14, arbitrary: anyPut.filter(isValid) },
   { weight: 2, arbitrary: anyDelete },
   { weight: 5, arbitrary: anyTxn },
   { weight: 2, arbitrary: fc.constantFrom(...LEASES).map((id) => grant(id)) },

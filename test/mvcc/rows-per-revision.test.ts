@@ -7,11 +7,11 @@ import type { RequestOp } from '../../src/mvcc/model/types.ts'
 import { finish, Replica, requestIdOf } from './replica.ts'
 import { del, grant, put, revoke, txn } from './requests.ts'
 
-const many = <T>(n: number, make: (i: number) => T): T[] =>
-  Array.from({ length: n }, (_, i) => make(i))
+const many = <T>(n: number, create: (i: number) => T): T[] =>
+  Array.from({ length: n }, (_, i) => create(i))
 
 /** Returns the number of rows in the latest revision, and the size of the largest in bytes. */
-function rowsOf({ sql }: Replica): number[] {
+function latestRevisionRows({ sql }: Replica): number[] {
   const newest = 'SELECT id >> 16 AS rev, count(*), max(length(versions)) FROM history GROUP BY rev'
   return [...sql.query(`${newest} ORDER BY rev DESC LIMIT 1`)][0]?.slice(1) as number[]
 }
@@ -47,7 +47,7 @@ it('a transaction can contain thousands of deletes', () => {
     ),
   )
   expect(replica.apply(txn([], deletes)).ops).toHaveLength(2500)
-  expect(rowsOf(replica)[0]).toBeLessThan(20)
+  expect(latestRevisionRows(replica)[0]).toBeLessThan(20)
 })
 
 it('a very large delete switches to larger rows', () => {
@@ -64,8 +64,8 @@ it('a very large delete switches to larger rows', () => {
     skipRows(long, 5000)
   }
   for (const replica of [usual, long]) replica.apply(del('key/', 'key0'), 200)
-  expect(rowsOf(usual)[1]).toBeLessThan(40_000)
-  expect(rowsOf(long)[1]).toBeGreaterThan(100_000)
+  expect(latestRevisionRows(usual)[1]).toBeLessThan(40_000)
+  expect(latestRevisionRows(long)[1]).toBeGreaterThan(100_000)
   expect(finish(long.store.hashKV(0))).toEqual(finish(usual.store.hashKV(0)))
 })
 

@@ -13,7 +13,7 @@ import { quorate } from '../../src/proto/generated/storage.js'
 import type { LeaseId, LogIndex } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
-import { type Entry, finish, NOW, outcomeOf, Replica, requestIdOf } from './replica.ts'
+import { catchEtcdError, type Entry, finish, NOW, Replica, requestIdOf } from './replica.ts'
 import { anyWrite, compaction, del, grant, LEASES, put, range, revoke, txn } from './requests.ts'
 
 const RUNS = rounds(30, 500)
@@ -25,7 +25,7 @@ function numbered(requests: readonly WriteRequest[], from = 0): Entry[] {
   return requests.map((request, i) => ({ request, id: requestIdOf(from + i + 1) }))
 }
 
-interface Sending {
+interface Transfer {
   readonly sender: Replica
   readonly state: Export
   readonly receiver: Replica
@@ -34,7 +34,7 @@ interface Sending {
 }
 
 /** Transfers chunks until the import is complete. Calls `between` after each step but the last. */
-function carry(s: Sending, between: (chunk: number) => void): void {
+function transfer(s: Transfer, between: (chunk: number) => void): void {
   const { sender, state, receiver } = s
   for (let n = 0; ; n++) {
     const importing = receiver.store.importing
@@ -53,14 +53,14 @@ function carry(s: Sending, between: (chunk: number) => void): void {
 }
 
 /** Returns the total number of rows in the tables with the given suffix. */
-function rowsOf({ sql }: Replica, ending: string): number {
+function countRows({ sql }: Replica, suffix: string): number {
   return ['key', 'history', 'lease', 'lease_key', 'lease_stage', 'auth', 'auth_stage']
-    .map((table) => Number([...sql.query(`SELECT count(*) FROM ${table}${ending}`)][0]?.[0]))
+    .map((table) => Number([...sql.query(`SELECT count(*) FROM ${table}${suffix}`)][0]?.[0]))
     .reduce((a, b) => a + b)
 }
 
 /** Returns all of a replica's observable state, excluding the progress of physical compaction. */
-function everything(r: Replica, ids: number): unknown {
+function observableState(r: Replica, ids: number): unknown {
   const { store } = r
   const states = []
   for (
@@ -84,12 +84,12 @@ function everything(r: Replica, ids: number): unknown {
 }
 
 /** Returns the combined contents of a backup's chunks, independent of chunk boundaries. */
-function backedUp(backup: Backup, rows: number, bytes: number): unknown {
+function readBackup(backup: Backup, rows: number, bytes: number): unknown {
   const all = { versions: [] as unknown[], leases: [] as unknown[], auth: [] as unknown[] }
   for (let at: BackupPosition | null = BACKUP_START; at !== null; ) {
     const { data, next } = backup.chunk(at, false, rows, bytes)
     const chunk = storage.BackupChunk.decode(data)
-    for (const stretch of chunk.versions) all.versions.push(...decodeRecords(stretch))
+    for (const records of chunk.versions) all.versions.push(...decodeRecords(records))
     all.leases.push(...chunk.leases)
     all.auth.push(...chunk.auth)
     at = next
@@ -98,7 +98,7 @@ function backedUp(backup: Backup, rows: number, bytes: number): unknown {
 }
 
 /** Returns the combined contents of an export's chunks, independent of chunk boundaries. */
-function exported(state: Export, rows: number, bytes: number): unknown {
+function readExport(state: Export, rows: number, bytes: number): unknown {
   const all = { versions: [] as unknown[], leases: [] as string[] }
   for (let cursor: Uint8Array | null = new Uint8Array(0); cursor !== null; ) {
     const { data, next } = state.chunk(cursor, rows, bytes)
@@ -154,7 +154,7 @@ describe('a snapshot', () => {
         receiver.sql.transaction(() => receiver.store.beginImport(ID, header))
         const later = numbered(p.after, entries.length)
         let applied = 0
-        carry({ sender, state, receiver, rows: p.rows, bytes: p.bytes }, (n) => {
+        transfer({ sender, state, receiver, rows: p.rows, bytes: p.bytes }, (n) => {
           if (p.crash[n % 10]) receiver.crash()
           expect(receiver.store.restoring).toBe(false)
           expect(receiver.store.revision).toBe(before)
@@ -170,16 +170,18 @@ describe('a snapshot', () => {
         state.close()
         receiver.crash()
         const all = entries.length + later.length
-        expect(everything(receiver, entries.length)).toEqual(everything(reference, entries.length))
+        expect(observableState(receiver, entries.length)).toEqual(
+          observableState(reference, entries.length),
+        )
         // Both replicas must stay identical as they apply the rest of the log.
         for (const r of [receiver, reference]) r.applyAll(later, 4)
         sender.applyAll(later.slice(applied), 1)
-        expect(everything(receiver, all)).toEqual(everything(reference, all))
+        expect(observableState(receiver, all)).toEqual(observableState(reference, all))
         for (const r of [receiver, reference, sender]) r.compactAll(5)
         const rows = (r: Replica) => r.versions()
         expect(rows(receiver)).toEqual(rows(reference))
         expect(rows(receiver)).toEqual(rows(sender))
-        expect(everything(receiver, all)).toEqual(everything(sender, all))
+        expect(observableState(receiver, all)).toEqual(observableState(sender, all))
       }),
       { numRuns: RUNS },
     )
@@ -205,15 +207,18 @@ describe('a snapshot', () => {
         for (const r of [sender, receiver]) r.applyAll(entries, p.groups)
         const backup = receiver.store.beginBackup(NOW + 1)
         const state = receiver.store.beginExport(null, NOW + 1)
-        const before = [backedUp(backup, p.rows, p.bytes), exported(state, p.rows, p.bytes)]
+        const before = [readBackup(backup, p.rows, p.bytes), readExport(state, p.rows, p.bytes)]
         sender.applyAll(later, 3)
         const from = { revision: receiver.store.revision, index: receiver.store.appliedIndex }
         const sent = sender.store.beginExport(p.full ? null : from, NOW + 1)
         receiver.sql.transaction(() => receiver.store.beginImport(ID, sent.header))
-        carry({ sender, state: sent, receiver, rows: p.rows, bytes: p.bytes }, () => {})
-        const after = () => [backedUp(backup, p.rows, p.bytes), exported(state, p.rows, p.bytes)]
+        transfer({ sender, state: sent, receiver, rows: p.rows, bytes: p.bytes }, () => {})
+        const after = () => [
+          readBackup(backup, p.rows, p.bytes),
+          readExport(state, p.rows, p.bytes),
+        ]
         if (sent.header.fromRevision === 0) {
-          expect(outcomeOf(after)).toMatchObject({ code: 11 })
+          expect(catchEtcdError(after)).toMatchObject({ code: 11 })
           ended++
         } else {
           expect(after()).toEqual(before)
@@ -243,7 +248,7 @@ describe('a snapshot', () => {
         for (const r of [receiver, reference]) r.applyAll(entries.slice(0, applied), 3)
         const state = sender.store.beginExport(null, NOW + 1)
         receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
-        carry({ sender, state, receiver, rows: p.rows, bytes: p.bytes }, (n) => {
+        transfer({ sender, state, receiver, rows: p.rows, bytes: p.bytes }, (n) => {
           if (p.crash[n % 10]) receiver.crash()
           if (n % 3 === 0 && applied < entries.length - 1) {
             const next = entries.slice(applied, ++applied)
@@ -251,21 +256,23 @@ describe('a snapshot', () => {
             used++
           }
           if (n % 4 === 0) for (const r of [receiver, reference]) r.compactAll(p.rows)
-          expect(everything(receiver, entries.length)).toEqual(
-            everything(reference, entries.length),
+          expect(observableState(receiver, entries.length)).toEqual(
+            observableState(reference, entries.length),
           )
         })
         reference.applyAll(entries.slice(applied), 2)
         for (const crashes of [false, true]) {
           if (crashes) receiver.crash()
-          expect(everything(receiver, entries.length)).toEqual(
-            everything(reference, entries.length),
+          expect(observableState(receiver, entries.length)).toEqual(
+            observableState(reference, entries.length),
           )
         }
         while (!receiver.sql.transaction(() => receiver.store.removeSlice(p.rows))) receiver.crash()
         expect(receiver.store.hasTwoStates).toBe(false)
-        expect(rowsOf(receiver, '_spare')).toBe(0)
-        expect(everything(receiver, entries.length)).toEqual(everything(sender, entries.length))
+        expect(countRows(receiver, '_spare')).toBe(0)
+        expect(observableState(receiver, entries.length)).toEqual(
+          observableState(sender, entries.length),
+        )
       }),
       { numRuns: RUNS / 2 },
     )
@@ -303,7 +310,9 @@ describe('a snapshot', () => {
       // After a crash, the receiver no longer knows which keys arrived and must look them all up.
       if (n % 5 === 4) receiver.crash()
     }
-    expect(everything(receiver, entries.length)).toEqual(everything(sender, entries.length))
+    expect(observableState(receiver, entries.length)).toEqual(
+      observableState(sender, entries.length),
+    )
   })
 
   it('replaces the old state in place if there is no space for both', () => {
@@ -316,21 +325,21 @@ describe('a snapshot', () => {
     const state = sender.store.beginExport(null, NOW + 1)
     receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
     expect(receiver.store.revision).toBe(31)
-    let without = 0
-    carry({ sender, state, receiver, rows: 1, bytes: 1 }, () => {
+    let restoringSteps = 0
+    transfer({ sender, state, receiver, rows: 1, bytes: 1 }, () => {
       receiver.crash()
       const { store } = receiver
       if (!store.restoring) return
-      without++
-      expect(outcomeOf(() => store.read(range('a')))).toMatchObject({ code: 14 })
+      restoringSteps++
+      expect(catchEtcdError(() => store.read(range('a')))).toMatchObject({ code: 14 })
       expect(() => receiver.sql.transaction(() => store.abortImport(1))).toThrow(
         'no previous state',
       )
     })
-    expect(without).toBeGreaterThan(3)
+    expect(restoringSteps).toBeGreaterThan(3)
     const hash = ({ store }: Replica) => finish(store.hashKV(0)).hash
     expect(hash(receiver)).toBe(hash(sender))
-    expect(rowsOf(receiver, '_spare')).toBe(0)
+    expect(countRows(receiver, '_spare')).toBe(0)
   })
 
   it("is full if the receiver's revision was compacted, and removes all old data", () => {
@@ -352,14 +361,14 @@ describe('a snapshot', () => {
     )
     expect(state.header).toMatchObject({ fromRevision: 0, fromIndex: 0 })
     receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
-    carry({ sender, state, receiver, rows: 1, bytes: 1 }, () => receiver.crash())
+    transfer({ sender, state, receiver, rows: 1, bytes: 1 }, () => receiver.crash())
     expect(
       finish(receiver.store.read(range('\0', '\0'))).kvs.map((kv) =>
         Buffer.from(kv.key).toString(),
       ),
     ).toEqual(['a', 'b', 'c'])
     expect(receiver.store.physicalDone(5)).toBe(true)
-    expect(everything(receiver, 6)).toEqual(everything(sender, 6))
+    expect(observableState(receiver, 6)).toEqual(observableState(sender, 6))
   })
 
   it('is read only once for two members that fetch it in lockstep, even across compacted data', () => {
@@ -405,7 +414,7 @@ describe('a snapshot', () => {
     )
     const state = sender.store.beginExport(null, NOW + 1)
     receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
-    carry({ sender, state, receiver, rows: 2, bytes: 100 }, () => {})
+    transfer({ sender, state, receiver, rows: 2, bytes: 100 }, () => {})
     state.close()
     const rows = (r: Replica) => r.versions()
     expect([rows(sender).length, rows(receiver).length]).toEqual([6, 2])
@@ -433,9 +442,9 @@ it('every version stays reachable after a snapshot of a row whose end was compac
   sender.applyAll(numbered([put('a', '2'), compaction(4)], 2), 2)
   const state = sender.store.beginExport(null, NOW + 1)
   receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
-  carry({ sender, state, receiver, rows: 1000, bytes: 1_000_000 }, () => {})
+  transfer({ sender, state, receiver, rows: 1000, bytes: 1_000_000 }, () => {})
   state.close()
-  expect(everything(receiver, 4)).toEqual(everything(sender, 4))
+  expect(observableState(receiver, 4)).toEqual(observableState(sender, 4))
   for (const r of [sender, receiver]) {
     r.applyAll(numbered([del('b'), compaction(5)], 4), 1)
     r.compactAll()
@@ -457,7 +466,7 @@ describe('an interrupted or invalid snapshot', () => {
         const shared = Math.floor((p.shared / 100) * entries.length)
         sender.applyAll(entries, p.groups)
         receiver.applyAll(entries.slice(0, shared), 3)
-        const before = everything(receiver, entries.length)
+        const before = observableState(receiver, entries.length)
         const rows = () =>
           [
             // Exclude the skip links to older versions, which may differ.
@@ -468,15 +477,15 @@ describe('an interrupted or invalid snapshot', () => {
             'SELECT * FROM lease_stage',
           ].map((query) => [...receiver.sql.query(query)])
         const disk = rows()
-        const sending = sender.store.beginExport(
+        const exportState = sender.store.beginExport(
           { revision: receiver.store.revision, index: receiver.store.appliedIndex },
           NOW + 1,
         )
-        expect(sending.header.fromRevision).toBe(receiver.store.revision)
-        receiver.sql.transaction(() => receiver.store.beginImport(ID, sending.header))
+        expect(exportState.header.fromRevision).toBe(receiver.store.revision)
+        receiver.sql.transaction(() => receiver.store.beginImport(ID, exportState.header))
         while (!receiver.sql.transaction(() => receiver.store.importSlice(p.rows)));
         for (let n = 0; n < chunks; n++) {
-          const chunk = sending.chunk(
+          const chunk = exportState.chunk(
             receiver.store.importing?.cursor ?? new Uint8Array(0),
             2,
             p.bytes,
@@ -487,10 +496,12 @@ describe('an interrupted or invalid snapshot', () => {
         while (!receiver.sql.transaction(() => receiver.store.abortImport(p.rows))) receiver.crash()
         expect(receiver.store.importing).toBe(null)
         expect(rows()).toEqual(disk)
-        expect(everything(receiver, entries.length)).toEqual(before)
+        expect(observableState(receiver, entries.length)).toEqual(before)
         receiver.applyAll(entries.slice(shared), 2)
-        sending.close()
-        expect(everything(receiver, entries.length)).toEqual(everything(sender, entries.length))
+        exportState.close()
+        expect(observableState(receiver, entries.length)).toEqual(
+          observableState(sender, entries.length),
+        )
       }),
       { numRuns: RUNS },
     )
@@ -520,10 +531,10 @@ describe('an interrupted or invalid snapshot', () => {
     // The second sender has less data than the receiver has already imported.
     const second = other.store.beginExport(from, NOW + 1)
     receiver.sql.transaction(() => receiver.store.beginImport(new Uint8Array([2]), second.header))
-    carry({ sender: other, state: second, receiver, rows: 4, bytes: 1000 }, () => {})
-    expect(everything(receiver, 31)).toEqual(everything(other, 31))
+    transfer({ sender: other, state: second, receiver, rows: 4, bytes: 1000 }, () => {})
+    expect(observableState(receiver, 31)).toEqual(observableState(other, 31))
     receiver.applyAll(entries.slice(20), 1)
-    expect(everything(receiver, 31)).toEqual(everything(sender, 31))
+    expect(observableState(receiver, 31)).toEqual(observableState(sender, 31))
   })
 
   it('rejects chunks that are out of order or duplicated', () => {
@@ -536,14 +547,14 @@ describe('an interrupted or invalid snapshot', () => {
     const one = state.chunk(new Uint8Array(0), 10, 1000)
     if (one.next === null) throw new Error('too few chunks')
     const two = state.chunk(one.next, 10, 1000)
-    const take = (data: Uint8Array) =>
+    const importChunk = (data: Uint8Array) =>
       receiver.sql.transaction(() => receiver.store.importChunk(data))
-    expect(() => take(two.data)).toThrow('does not match the requested cursor')
-    take(one.data)
-    expect(() => take(one.data)).toThrow('does not match the requested cursor')
+    expect(() => importChunk(two.data)).toThrow('does not match the requested cursor')
+    importChunk(one.data)
+    expect(() => importChunk(one.data)).toThrow('does not match the requested cursor')
     receiver.crash()
-    expect(() => take(one.data)).toThrow('does not match the requested cursor')
-    take(two.data)
+    expect(() => importChunk(one.data)).toThrow('does not match the requested cursor')
+    importChunk(two.data)
   })
 
   it('is rejected if it starts from a different state', () => {
@@ -564,7 +575,7 @@ describe('an interrupted or invalid snapshot', () => {
     sender.applyAll(numbered([put('a', '1'), put('a', '2'), compaction(2)]), 1)
     const state = sender.store.beginExport(null, NOW)
     sender.compactAll()
-    expect(outcomeOf(() => state.chunk(new Uint8Array(0), 10, 10))).toMatchObject({ code: 11 })
+    expect(catchEtcdError(() => state.chunk(new Uint8Array(0), 10, 10))).toMatchObject({ code: 11 })
   })
 })
 
@@ -583,7 +594,7 @@ describe('a snapshot with concurrent writes', () => {
     const later = numbered([revoke(5n), revoke(6n), grant(5n, 99), grant(8n)], 4)
     sender.applyAll(later, 1)
     receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
-    carry({ sender, state, receiver, rows: 10, bytes: 1000 }, () => {})
+    transfer({ sender, state, receiver, rows: 10, bytes: 1000 }, () => {})
     expect(receiver.store.leases(null, 9).map((l) => [l.id, l.ttl])).toEqual([
       [5n, 60],
       [6n, 60],
@@ -592,7 +603,7 @@ describe('a snapshot with concurrent writes', () => {
       [Buffer.from('k')].map((b) => new Uint8Array(b)),
     )
     receiver.applyAll(later, 4)
-    expect(everything(receiver, 8)).toEqual(everything(sender, 8))
+    expect(observableState(receiver, 8)).toEqual(observableState(sender, 8))
   })
 
   it('still contains a lease whose long revocation is not yet visible', () => {
@@ -614,7 +625,7 @@ describe('a snapshot with concurrent writes', () => {
     const state = sender.store.beginExport(null, NOW + 1)
     const receiver = new Replica()
     receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
-    carry({ sender, state, receiver, rows: 500, bytes: 10_000 }, () => {})
+    transfer({ sender, state, receiver, rows: 500, bytes: 10_000 }, () => {})
     expect(receiver.store.appliedIndex).toBe(index - 1)
     expect(receiver.store.lease(5n as LeaseId)).not.toBe(null)
     expect([...receiver.store.leaseKeys(5n as LeaseId)]).toHaveLength(1100)
@@ -646,7 +657,7 @@ describe('a snapshot with concurrent writes', () => {
     )
     receiver.sql.transaction(() => receiver.store.beginImport(ID, state.header))
     expect(receiver.store.pendingJob).toBe(null)
-    carry({ sender, state, receiver, rows: 7, bytes: 500 }, () => receiver.crash())
-    expect(everything(receiver, 53)).toEqual(everything(sender, 53))
+    transfer({ sender, state, receiver, rows: 7, bytes: 500 }, () => receiver.crash())
+    expect(observableState(receiver, 53)).toEqual(observableState(sender, 53))
   })
 })

@@ -15,16 +15,17 @@ const compare = (key: string) => ({
   rangeEnd: bytes(''),
   operand: 0n,
 })
-const many = <T>(n: number, make: (i: number) => T) => Array.from({ length: n }, (_, i) => make(i))
+const many = <T>(n: number, create: (i: number) => T) =>
+  Array.from({ length: n }, (_, i) => create(i))
 const p = (i: number) => put(`k${i}`, '')
 const inner = (ops: RequestOp[], otherwise: RequestOp[] = []) => txn([], ops, otherwise)
-const over = () => ({ ...compare('a'), rangeEnd: bytes('b') })
+const rangeCompare = () => ({ ...compare('a'), rangeEnd: bytes('b') })
 /** Returns nested transactions with `size` operations in total and at most 128 on any path. */
 function tree(size: number): TxnRequest {
-  let left = size
+  let remaining = size
   const within = ([width = 0, ...inside]: readonly number[]): TxnRequest => {
     const ops: RequestOp[] = []
-    while (ops.length < width && left-- > 0)
+    while (ops.length < width && remaining-- > 0)
       ops.push(inside.length === 0 ? range('a') : within(inside))
     return inner(ops)
   }
@@ -83,8 +84,8 @@ const table: [string, Parameters<typeof checkRequest>[0], string | null][] = [
   ['128 ops outside and one inside', inner([...many(127, p), inner([put('x', '')])]), TOO_MANY],
   [`${MAX_NESTED_OPS} ops in total`, tree(MAX_NESTED_OPS), ok],
   [`more than ${MAX_NESTED_OPS} ops in total`, tree(MAX_NESTED_OPS + 1), TOO_MANY],
-  ['128 range compares in total', inner(many(2, () => txn(many(64, over), []))), ok],
-  ['129 range compares in total', inner(many(3, () => txn(many(43, over), []))), TOO_MANY],
+  ['128 range compares in total', inner(many(2, () => txn(many(64, rangeCompare), []))), ok],
+  ['129 range compares in total', inner(many(3, () => txn(many(43, rangeCompare), []))), TOO_MANY],
   ['the same key put twice', inner([put('a', ''), put('a', '')]), DUPLICATE],
   ['the same key put in both branches', txn([], [put('a', '')], [put('a', '')]), ok],
   ['the same key put and deleted', inner([put('a', ''), del('a')]), DUPLICATE],
@@ -131,8 +132,8 @@ const table: [string, Parameters<typeof checkRequest>[0], string | null][] = [
 ]
 
 describe('validation', () => {
-  for (const [what, request, error] of table) {
-    it(`${what}: ${error ?? 'passes'}`, () => {
+  for (const [name, request, error] of table) {
+    it(`${name}: ${error ?? 'passes'}`, () => {
       if (error === null) checkRequest(request)
       else expect(() => checkRequest(request)).toThrow(error)
     })
@@ -173,7 +174,7 @@ describe('DeleteSet', () => {
       fc.property(
         fc.array(fc.tuple(key, end), { maxLength: 40 }),
         fc.array(key, { maxLength: 10 }),
-        (intervals, asked) => {
+        (intervals, queries) => {
           const set = new DeleteSet()
           const parts = [new DeleteSet(), new DeleteSet()]
           intervals.forEach(([start, rangeEnd], i) => {
@@ -181,7 +182,7 @@ describe('DeleteSet', () => {
             else parts[i % 2]?.add(start, rangeEnd)
           })
           for (const part of parts) set.addAll(part)
-          for (const k of asked) {
+          for (const k of queries) {
             const covered = intervals.some(([start, rangeEnd]) =>
               rangeEnd.length === 0
                 ? Buffer.compare(k, start) === 0

@@ -9,7 +9,7 @@ import {
 } from '../../src/mvcc/index.ts'
 import type { Revision } from '../../src/types.ts'
 import { latin1Bytes as bytes } from '../harness/encoding.ts'
-import { outcomeOf, Replica } from './replica.ts'
+import { catchEtcdError, Replica } from './replica.ts'
 import { compaction, del, grant, put, txn } from './requests.ts'
 
 const show = (events: readonly Event[]) =>
@@ -82,7 +82,7 @@ describe('history', () => {
     replica.compactAll()
     const events = ['5.0 -a', '5.1 -b', '5.2 -c']
     expect(readHistory(replica, 5, 10)).toEqual([{ events, next: 6 }])
-    expect(outcomeOf(() => replica.store.history(4 as Revision))).toMatchObject({ code: 11 })
+    expect(catchEtcdError(() => replica.store.history(4 as Revision))).toMatchObject({ code: 11 })
   })
 
   it('tells what a key was before', () => {
