@@ -25,8 +25,8 @@ function visited(index: WatchIndex<Item>, k: string): Item[] {
   return hits
 }
 
-describe('the index of watchers', () => {
-  it('finds whom trying everybody finds, whoever comes and goes', () => {
+describe('WatchIndex', () => {
+  it('finds the same watchers as a linear scan, after any adds and deletes', () => {
     const step = fc.oneof(
       { weight: 3, arbitrary: item.map((added) => ({ added })) },
       { weight: 2, arbitrary: fc.nat().map((removed) => ({ removed })) },
@@ -63,7 +63,7 @@ describe('the index of watchers', () => {
     )
   })
 
-  it('orders keys as their bytes', () => {
+  it('orders keys by their bytes', () => {
     const index = new WatchIndex<Item>()
     const high = { span: { start: '\x7f', end: 'ÿ', single: false } }
     index.add(high)
@@ -71,7 +71,7 @@ describe('the index of watchers', () => {
     expect(visited(index, 'ÿ')).toEqual([])
   })
 
-  it('touches one of ten thousand watches of ten thousand keys', () => {
+  it('visits only the matching watch among 10,000 single-key watches', () => {
     const index = new WatchIndex<Item>()
     for (let i = 0; i < 10_000; i++)
       index.add({ span: { start: `k${i}`, end: `k${i}\0`, single: true } })
@@ -79,7 +79,7 @@ describe('the index of watchers', () => {
     expect(index.height).toBe(0)
   })
 
-  it('stays balanced and looks at few intervals, in whatever order they come and go', () => {
+  it('stays balanced when intervals are added and deleted in sorted order', () => {
     const name = (i: number) => `k${String(i).padStart(6, '0')}`
     for (const order of ['up', 'down']) {
       const index = new WatchIndex<Item>()

@@ -15,7 +15,7 @@ import { compaction, del, grant, put, txn } from './requests.ts'
 const show = (events: readonly Event[]) =>
   events.map((e) => `${e.kv.modRevision}.${e.sub} ${e.deleted ? '-' : '+'}${Buffer.from(e.kv.key)}`)
 
-/** Events of the past, a list for each step, and the revision that each step was to go on from. */
+/** Replays the history. Returns each step's events and the revision to continue from. */
 function readHistory(replica: Replica, from: number, rows: number) {
   const job = replica.store.history(from as Revision)
   const to = replica.store.revision
@@ -39,7 +39,7 @@ const writes: WriteRequest[] = [
 const want = ['2.0 +a', '3.0 +b', '3.1 -a', '3.2 +c', '4.0 +a', '5.0 -a', '5.1 -b', '5.2 -c']
 
 describe('history', () => {
-  it('is every event from a revision on, in order, and each step says which revisions are whole', () => {
+  it('returns every event from a revision in order, and reports which revisions are complete', () => {
     const more = [
       ...writes,
       ...Array.from({ length: 30 }, (_, i) => put(`e${i + 10}`, '')),
@@ -75,7 +75,7 @@ describe('history', () => {
     }
   })
 
-  it('begins at the compacted revision, tombstones included, and not before', () => {
+  it('can start at the compacted revision, including its tombstones, but no earlier', () => {
     const replica = new Replica()
     for (const request of writes) replica.apply(request)
     replica.apply(compaction(5))
@@ -85,7 +85,7 @@ describe('history', () => {
     expect(catchEtcdError(() => replica.store.history(4 as Revision))).toMatchObject({ code: 11 })
   })
 
-  it('tells what a key was before', () => {
+  it('returns the previous version of a key', () => {
     const replica = new Replica()
     for (const request of writes) replica.apply(request)
     const seen = (key: string, revision: number) =>
@@ -109,7 +109,7 @@ describe('history', () => {
 })
 
 describe('subscribers', () => {
-  it('hear of every batch that made a revision, with its events, and of no other', () => {
+  it('receive exactly the batches that created a revision, with their events', () => {
     const replica = new Replica()
     const seen: AppliedBatch[] = []
     const stop = replica.store.subscribe((batch) => seen.push(batch))
@@ -129,56 +129,63 @@ describe('subscribers', () => {
   })
 })
 
-it.each(['1', null])('prev_kv is of before the revision, live and from the past: %s', (before) => {
-  const replica = new Replica()
-  const hub = new WatchHub(replica.store)
-  const watch = (startRevision: number): unknown[] => {
-    const heard: unknown[] = []
-    const none = { from: 0 as Revision, last: 0 as Revision, revisions: 0, events: 0, bytes: 0 }
-    const response: WatchResponse = {
-      ...none,
-      add: (e) => {
-        heard.push([e.event.deleted, e.previous()?.value.toString() ?? null])
-        return 'added'
-      },
-      release: () => {},
-      finish: () => [],
+it.each(['1', null])(
+  'prev_kv is the value before the revision, for live and replayed events: %s',
+  (before) => {
+    const replica = new Replica()
+    const hub = new WatchHub(replica.store)
+    const watch = (startRevision: number): unknown[] => {
+      const heard: unknown[] = []
+      const none = { from: 0 as Revision, last: 0 as Revision, revisions: 0, events: 0, bytes: 0 }
+      const response: WatchResponse = {
+        ...none,
+        add: (e) => {
+          heard.push([e.event.deleted, e.previous()?.value.toString() ?? null])
+          return 'added'
+        },
+        release: () => {},
+        finish: () => [],
+      }
+      const spec = {
+        key: bytes('a'),
+        rangeEnd: bytes(''),
+        startRevision: startRevision as Revision,
+      }
+      hub.add(
+        new Watcher(
+          {
+            ...spec,
+            id: 1n,
+            noPut: false,
+            noDelete: false,
+            prevKv: true,
+            fragment: false,
+            progressNotify: false,
+          },
+          {
+            full: false,
+            respond: () => response,
+            send: () => {},
+            overflowed: () => {},
+            compacted: () => {},
+            moved: () => {},
+          },
+        ),
+      )
+      return heard
     }
-    const spec = { key: bytes('a'), rangeEnd: bytes(''), startRevision: startRevision as Revision }
-    hub.add(
-      new Watcher(
-        {
-          ...spec,
-          id: 1n,
-          noPut: false,
-          noDelete: false,
-          prevKv: true,
-          fragment: false,
-          progressNotify: false,
-        },
-        {
-          full: false,
-          respond: () => response,
-          send: () => {},
-          overflowed: () => {},
-          compacted: () => {},
-          moved: () => {},
-        },
-      ),
-    )
-    return heard
-  }
-  replica.apply(before === null ? put('other', '') : put('a', before))
-  while (hub.run(9)) {}
-  const live = watch(0)
-  // Nested transactions, as in etcd, may change a key twice.
-  replica.apply(txn([], [txn([], [put('a', '2')]), txn([], [del('a')])]))
-  const past = watch(replica.store.revision)
-  while (hub.run(9)) {}
-  const previous = before === null ? null : bytes(before).toString()
-  expect(live).toEqual([
-    [false, previous],
-    [true, previous],
-  ])
-  expect(past).toEqual(live)
-})
+    replica.apply(before === null ? put('other', '') : put('a', before))
+    while (hub.run(9)) {}
+    const live = watch(0)
+    // As in etcd, nested transactions can change a key twice.
+    replica.apply(txn([], [txn([], [put('a', '2')]), txn([], [del('a')])]))
+    const past = watch(replica.store.revision)
+    while (hub.run(9)) {}
+    const previous = before === null ? null : bytes(before).toString()
+    expect(live).toEqual([
+      [false, previous],
+      [true, previous],
+    ])
+    expect(past).toEqual(live)
+  },
+)

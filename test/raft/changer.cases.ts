@@ -1,7 +1,7 @@
 /**
- * Changes of membership by value: the cases of etcd-io/raft's confchange tables. Each list is one
- * history: what is done, the changes, and the configuration and progress after it (in the notation
- * of encode.ts), or why it is refused (!).
+ * The test cases from etcd-io/raft's confchange tables. Each list is one history. A step has the
+ * operation, the changes, and either the resulting configuration and progress (in the notation of
+ * encode.ts) or an error prefixed with "!".
  */
 export const histories: Readonly<
   Record<string, readonly (readonly [string, string, readonly string[]])[]>

@@ -48,7 +48,7 @@ function show({ conf, progress }: TrackedConfig): string[] {
   ]
 }
 
-describe('changes of membership by value', () => {
+describe('configuration changes', () => {
   for (const [name, history] of Object.entries(histories)) {
     test(name, () => {
       let now = empty
@@ -65,7 +65,7 @@ describe('changes of membership by value', () => {
         if (first?.startsWith('!')) {
           const before = show(now)
           expect(make, `${i}: ${verb} ${text}`).toThrow(first.slice(1))
-          expect(show(now), 'a refused change leaves nothing behind').toEqual(before)
+          expect(show(now), 'a rejected change has no effect').toEqual(before)
         } else {
           now = make()
           expect(show(now), `${i}: ${verb} ${text}`).toEqual(want)
@@ -73,7 +73,7 @@ describe('changes of membership by value', () => {
       })
     })
   }
-  test('the tables hold 58 steps', () => {
+  test('the tables contain 58 steps', () => {
     expect(Object.values(histories).flat().length).toBe(58)
   })
 })
@@ -81,9 +81,9 @@ describe('changes of membership by value', () => {
 const single = (types: readonly ConfChangeType[], min: number, max: number) =>
   fc.record({ type: fc.constantFrom(...types), id: fc.integer({ min, max }).map(id) })
 
-test('changes one by one and the same through a joint configuration arrive at the same membership', () => {
+test('simple changes and the equivalent joint change produce the same configuration', () => {
   const setup = fc.array(single([ConfChangeType.AddNode], 1, 5), { maxLength: 5 })
-  // Member 1 is never touched, so that there is always a voter.
+  // Never change member 1, so that there is always a voter.
   const changes = fc.array(single(Object.values(ConfChangeType), 2, 10), {
     minLength: 1,
     maxLength: 9,
@@ -103,7 +103,7 @@ test('changes one by one and the same through a joint configuration arrive at th
   )
 })
 
-describe('a membership is restored from what it is written down as', () => {
+describe('restoring a configuration from its ConfState', () => {
   const conf = (
     voters: number[],
     votersOutgoing: number[],
@@ -128,7 +128,7 @@ describe('a membership is restored from what it is written down as', () => {
     [conf([1, 2, 3], [1, 2, 4, 6], [5], [4])],
   ])('case %#', check)
 
-  test('any configuration, joint or not', () => {
+  test('round-trips any simple or joint configuration', () => {
     const any = fc
       .record({
         ids: fc.shuffledSubarray(
@@ -159,7 +159,7 @@ describe('a membership is restored from what it is written down as', () => {
   })
 })
 
-describe('a change of membership in the log', () => {
+describe('configuration change entries', () => {
   const any = fc
     .record({
       transition: fc.constantFrom(...Object.values(ConfChangeTransition)),
@@ -174,7 +174,7 @@ describe('a change of membership in the log', () => {
     })
     .map((c): ConfChange => c)
 
-  test('is read as it was written, and cut short it is refused', () => {
+  test('round-trip, and are rejected if truncated', () => {
     fc.assert(
       fc.property(any, (cc) => {
         const bytes = encodeConfChange(cc)
@@ -187,12 +187,12 @@ describe('a change of membership in the log', () => {
     )
   })
 
-  test('the way out of a joint configuration has no size', () => {
+  test('encode leaving a joint configuration as zero bytes', () => {
     expect(encodeConfChange(LEAVE_JOINT).length).toBe(0)
     expect(leavesJoint(decodeConfChange(new Uint8Array(0)))).toBe(true)
   })
 
-  test('of an unknown version, kind or transition is refused', () => {
+  test('are rejected if the version, type or transition is unknown', () => {
     const good = encodeConfChange(singleChange(ConfChangeType.AddNode, id(1)))
     for (const [at, value] of [
       [0, 2],
@@ -205,7 +205,7 @@ describe('a change of membership in the log', () => {
     }
   })
 
-  test('goes through a joint configuration where it must or shall', () => {
+  test('use a joint configuration if it is required or requested', () => {
     const two = changesOf('v1,v2')
     const one = changesOf('v1')
     expect(entersJoint(multiChange(one))).toBe(null)

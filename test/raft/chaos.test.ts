@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { seeds } from '../harness/seed.ts'
 import { Chaos, COUNTED, noCounts } from './chaos.ts'
 
-test('safety and progress of a group on a bad network', () => {
+test('a group stays safe and makes progress on an unreliable network', () => {
   const counts = noCounts()
   for (const seed of seeds(150, 1500)) {
     try {

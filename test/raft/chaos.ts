@@ -1,7 +1,7 @@
 /**
- * A whole group on a network that loses, doubles, delays and reorders, with crashes, compaction,
- * snapshots and changes of membership. One seed is one run. What must hold is checked wherever
- * something changes.
+ * Runs a Raft group on a network that drops, duplicates, delays and reorders messages, with
+ * crashes, compaction, snapshots and configuration changes. The seed determines the run. Invariants
+ * are checked after every state change.
  */
 
 import { ConfChangeTransition, LEAVE_JOINT } from '../../src/raft/confchange.ts'
@@ -24,17 +24,20 @@ import { showEntry } from './encode.ts'
 import { config, id, storageOf } from './group.ts'
 import type { MemoryStorage } from './memory-storage.ts'
 
-/** How often each thing really happened: a fault that never strikes proves nothing. */
+/**
+ * The events to count. The test requires each to occur, because a fault that never fires proves
+ * nothing.
+ */
 export const COUNTED = [
   'lost',
-  'doubled',
+  'duplicated',
   'reordered',
   'partitions',
   'crashesBeforeWrite',
   'crashesAfterWrite',
   'compactions',
   'snapshotsSent',
-  'snapshotsTaken',
+  'snapshotsApplied',
   'elections',
   'transfers',
   'forced',
@@ -42,7 +45,7 @@ export const COUNTED = [
   'jointConfs',
   'proposals',
   'dropped',
-  'readsAsked',
+  'readsRequested',
   'readsConfirmed',
   'truncations',
 ] as const
@@ -58,13 +61,13 @@ interface Node {
   raft: Raft
   applied: number
   conf: ConfState
-  /** Highest term and the vote in it that were ever durable. */
+  /** The highest term that was ever persisted, and the vote in that term. */
   term: number
   vote: MemberId
 }
 
 const NODES = 7
-// the log starts after a snapshot: newcomers must be sent one to know the membership
+// The log starts after a snapshot, so new nodes need a snapshot to learn the configuration.
 const FIRST = 2
 
 export class Chaos {
@@ -72,11 +75,11 @@ export class Chaos {
   private wire: Message[] = []
   private readonly counts: Counts
   private readonly leaders = new Map<number, MemberId>()
-  /** By index: what was committed, as the first that applied it saw it. */
+  /** The committed entry at each index, as seen by the first node that applied it. */
   private readonly committed: string[] = []
-  /** By index and term: that entry and the term before it. */
+  /** For each index and term, the entry and the term of the preceding entry. */
   private readonly written = new Map<string, string>()
-  /** Reads under way: the highest commit anywhere when they were asked for. */
+  /** For each read, the highest commit index on any node when the read was requested. */
   private readonly reads = new Map<string, number>()
   private maxCommit = FIRST
   private boots = 0
@@ -156,7 +159,7 @@ export class Chaos {
   }
   private pick<T>(list: readonly T[]): T {
     const item = list[this.int(list.length)]
-    if (item === undefined) throw new Error('nothing to pick from')
+    if (item === undefined) throw new Error('cannot pick from an empty list')
     return item
   }
 
@@ -191,7 +194,7 @@ export class Chaos {
 
   private deliver(): void {
     for (let i = this.int(6); i >= 0 && this.wire.length > 0; i--) {
-      // Mostly in order.
+      // Deliver in order most of the time.
       const at = this.chance(0.8) ? 0 : this.int(this.wire.length)
       if (at > 0) this.counts.reordered++
       const m = this.chance(0.04) ? this.wire[at] : this.wire.splice(at, 1)[0]
@@ -214,16 +217,16 @@ export class Chaos {
         return
       }
       if (this.chance(0.04)) {
-        this.counts.doubled++
+        this.counts.duplicated++
         this.wire.push(m)
       }
     }
     this.wire.push(m)
-    // A queue that overflows loses its oldest.
+    // Drop the oldest message when the queue overflows.
     if (this.wire.length > 400) this.wire.shift()
   }
 
-  /** Handles the Readys of a node, each as one turn of its host, and checks what came of it. */
+  /** Handles each of a node's Readys as one turn of its host, and checks the invariants. */
   private pump(node: Node): void {
     while (node.raft.hasReady()) {
       const before = node.storage.lastIndex()
@@ -252,7 +255,7 @@ export class Chaos {
     const { storage } = node
     const h = rd.hardState
     if (h !== null) {
-      this.check(h.term >= node.term, 'terms never go back')
+      this.check(h.term >= node.term, 'the term never decreases')
       this.check(
         h.term > node.term || node.vote === id(0) || node.vote === h.vote,
         'one vote per term',
@@ -263,15 +266,15 @@ export class Chaos {
       if (h.commit > this.maxCommit) this.maxCommit = h.commit
     }
     if (rd.snapshot !== null) {
-      this.counts.snapshotsTaken++
-      this.check(rd.snapshot.index > node.applied, 'a snapshot goes forward')
+      this.counts.snapshotsApplied++
+      this.check(rd.snapshot.index > node.applied, 'a snapshot is ahead of the applied index')
       storage.applySnapshot(rd.snapshot)
       node.applied = rd.snapshot.index
       node.conf = rd.snapshot.conf
     }
     for (const e of rd.entries) {
-      // Log matching (paper §5.3): the same index and term, the same entry and the same entry
-      // before it.
+      // Log matching (paper §5.3): entries with the same index and term are identical and have the
+      // same predecessor.
       const before = storage.term(logIndex(e.index - 1))
       const key = `${e.index}.${e.term}`
       const text = `${showEntry(e)} after term ${before}`
@@ -284,7 +287,7 @@ export class Chaos {
       const committed = this.committed[e.index]
       this.check(
         e.index > node.applied || committed === undefined || committed === showEntry(e),
-        'the applied is not rewritten',
+        'applied entries are never overwritten',
       )
       storage.append([e])
     }
@@ -311,7 +314,7 @@ export class Chaos {
     this.newest(node)
   }
 
-  /** What a host keeps with its state: the configuration, and a snapshot to send. */
+  /** Stores the configuration and the latest snapshot, as a host does with its state. */
   private newest(node: Node): void {
     node.storage.setConf(node.conf)
     const t = node.storage.term(logIndex(node.applied))
@@ -339,7 +342,7 @@ export class Chaos {
     if (known === undefined) {
       this.counts.elections++
       this.leaders.set(s.term, s.id)
-      // Leader completeness (paper §5.4): all that was ever committed is in its log.
+      // Leader completeness (paper §5.4): a new leader's log contains every committed entry.
       const { log } = node.raft.core
       for (let i = log.firstIndex as number; i < this.committed.length; i++) {
         const text = this.committed[i]
@@ -351,16 +354,17 @@ export class Chaos {
       }
     }
     for (const [peer, p] of s.progress) {
-      // What a leader counts on is really there, durably.
+      // Each peer must have persisted the log up to its match index.
       const holder = this.nodes.find((n) => n.id === peer)
-      // A peer that went on to a newer term may have given up what it acknowledged in this one.
+      // A peer that has moved to a newer term may have truncated entries it acknowledged in this
+      // one.
       if (holder === undefined || holder.term > s.term || p.match < holder.storage.firstIndex())
         continue
       const expected = node.raft.core.log.term(p.match)
       const there = typeof expected === 'string' || holder.storage.term(p.match) === expected
       this.check(
         peer === s.id || there,
-        `match: ${peer} does not hold ${p.match} as leader ${s.id} has it`,
+        `match: node ${peer} does not have entry ${p.match} of leader ${s.id}`,
       )
     }
   }
@@ -374,11 +378,12 @@ export class Chaos {
   }
 
   private read(node: Node): void {
-    // Now and then a request is tried again with the context it had.
+    // Occasionally retry a read with its original context.
     const old = this.pick([...this.reads.keys(), ''])
     const context = old !== '' && this.chance(0.3) ? old : `r${++this.serial}`
     if (!this.reads.has(context)) this.reads.set(context, this.maxCommit)
-    if (node.raft.readIndex(new TextEncoder().encode(context)) === null) this.counts.readsAsked++
+    if (node.raft.readIndex(new TextEncoder().encode(context)) === null)
+      this.counts.readsRequested++
   }
 
   private readConfirmed(context: string, index: number): void {
@@ -386,7 +391,7 @@ export class Chaos {
     const atLeast = this.reads.get(context) ?? 0
     this.check(
       index >= atLeast,
-      `a read is not older than its question: ${context} at ${index}, committed ${atLeast}`,
+      `stale read: ${context} at index ${index}, but ${atLeast} was already committed`,
     )
   }
 
@@ -432,7 +437,7 @@ export class Chaos {
       ])
     const single = { type: kind(), id: this.pick(this.nodes).id }
     const other = { type: kind(), id: this.pick(this.nodes).id }
-    // Never fewer than two voters, so that the changes are always possible.
+    // Keep at least two voters, so that the changes are always valid.
     if (
       conf.voters.length <= 3 &&
       [single, other].some((c) => c.type !== ConfChangeType.AddNode && conf.voters.includes(c.id))
@@ -446,7 +451,8 @@ export class Chaos {
   }
 
   /**
-   * A quiet network, and all nodes up: soon there is a leader, and what it is given everybody has.
+   * Stops injecting faults, then checks that a leader is elected and replicates its log to all
+   * members.
    */
   private heal(): void {
     this.calm = true
@@ -465,7 +471,10 @@ export class Chaos {
     )
   }
 
-  /** A snapshot's transfer is the host's own, and so is to notice that it came to nothing. */
+  /**
+   * Reports pending snapshots as failed. The host transfers snapshots, so it must also detect
+   * failures.
+   */
   private reportSnapshots(): void {
     for (const { raft } of this.nodes) {
       for (const [peer, p] of raft.status().progress)

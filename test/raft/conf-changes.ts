@@ -6,7 +6,7 @@ import {
 } from '../../src/raft/confchange.ts'
 import type { Entry } from '../../src/raft/index.ts'
 
-/** A change of several members at once (V2). */
+/** Returns a change to several members at once (etcd's ConfChangeV2). */
 export function multiChange(
   changes: readonly ConfChangeSingle[],
   transition: ConfChangeTransition = ConfChangeTransition.Auto,
@@ -15,7 +15,7 @@ export function multiChange(
   return { transition, changes, context }
 }
 
-/** The change in a ConfChange entry. */
+/** Decodes the change in a ConfChange entry. */
 export function confChangeOf(entry: Entry): ConfChange {
   return decodeConfChange(entry.data)
 }

@@ -1,4 +1,4 @@
-/** Votes, PreVote, CheckQuorum, the leader lease, transfer of leadership, learners. */
+/** Tests voting, PreVote, CheckQuorum, the leader lease, leadership transfer and learners. */
 import { describe, expect, test } from 'vitest'
 import { Role } from '../../src/raft/index.ts'
 import { readMessage } from './encode.ts'
@@ -21,21 +21,24 @@ describe.each([
     [3, [2, 3], undecided, undecidedTerm],
     [4, [2, 3], undecided, undecidedTerm],
     [5, [2, 3], 'leader', 1],
-  ] as const)('of %d voters, with %j dead: %s of term %d', (size, gone, role, term) => {
-    const group = Group.of(size, { preVote })
-    dead(...gone)(group)
-    group.elect(1)
-    expect(group.states()[0]).toMatch(`${role} t${term} `)
-  })
+  ] as const)(
+    'with %d voters and %j down, the node is a %s in term %d',
+    (size, gone, role, term) => {
+      const group = Group.of(size, { preVote })
+      dead(...gone)(group)
+      group.elect(1)
+      expect(group.states()[0]).toMatch(`${role} t${term} `)
+    },
+  )
 
-  test('a candidate with the shorter log is refused by a majority and follows', () => {
+  test('a candidate with a shorter log is rejected by a majority and becomes a follower', () => {
     const starts: Start[] = [{}, { log: [1] }, { log: [1] }, { log: [1, 1] }, {}]
     const group = Group.of(5, { preVote }, starts)
     group.elect(1)
     expect(group.states()[0]).toMatch('follower t1 ')
   })
 
-  test('everybody can be elected in turn', () => {
+  test('each node can be elected in turn', () => {
     const group = Group.of(3, { preVote })
     for (const n of [1, 2, 3]) {
       group.elect(n)
@@ -44,8 +47,8 @@ describe.each([
   })
 
   test('a leader may overwrite newer entries that were never committed', () => {
-    // 1 and 2 hold an entry of leader 1, term 1; 3 was elected in term 2 by 4 and 5, and wrote one
-    // entry that nobody else has.
+    // Nodes 1 and 2 have an entry from leader 1 in term 1. Node 3 was elected in term 2 by nodes 4
+    // and 5, and wrote one entry that it never replicated.
     const starts: Start[] = [
       { log: [1] },
       { log: [1] },
@@ -54,20 +57,20 @@ describe.each([
       { term: 2, vote: 3 },
     ]
     const group = Group.of(5, { preVote }, starts)
-    group.elect(1) // too many know of term 2
+    group.elect(1) // Fails, because a majority is already in term 2.
     expect(group.states()[0]).toBe('follower t2 @1')
     group.elect(1)
     expect(group.states()[0]).toBe('leader t3 @2')
     for (const n of [1, 2, 3, 4, 5]) expect(group.log(n)).toEqual(['1.1', '2.3'])
   })
 
-  test('one voter elects itself', () => {
+  test('a single voter elects itself', () => {
     const group = Group.of(1, { preVote })
     group.elect(1)
     expect(group.states()).toEqual(['leader t1 @1'])
   })
 
-  test('its own vote that comes after it lost does not count', () => {
+  test('a node ignores its own vote if it is persisted after the election was lost', () => {
     const n = new LoneNode({}, { preVote })
     n.raft.campaign()
     const term = n.raft.status().term
@@ -78,7 +81,7 @@ describe.each([
   })
 })
 
-test('dueling candidates: the one with the shorter log disturbs the leader and does not win', () => {
+test('dueling candidates: the one with the shorter log disrupts the leader but does not win', () => {
   const group = Group.of(3)
   group.cut(1, 3)
   group.elect(1)
@@ -89,7 +92,7 @@ test('dueling candidates: the one with the shorter log disturbs the leader and d
   expect(group.states()).toEqual(['follower t2 @1', 'follower t2 @1', 'follower t2 @0'])
 })
 
-test('dueling pre-candidates: with PreVote it does not even disturb', () => {
+test('dueling pre-candidates: the one with the shorter log does not disrupt the leader', () => {
   const group = Group.of(3, { preVote: true })
   group.cut(1, 3)
   group.elect(1)
@@ -113,7 +116,7 @@ test('a candidate concedes to the leader of its term', () => {
   for (const n of [1, 2, 3]) expect(group.log(n)).toEqual(['1.1', '2.1=x'])
 })
 
-test('a message of a leader of the past is ignored', () => {
+test('a message from an earlier leader is ignored', () => {
   const group = Group.of(3)
   for (const n of [1, 2, 1]) group.elect(n)
   group.raft(1).step(readMessage('2>1 App t2 at 2.2 + 3.2=old'))
@@ -121,19 +124,19 @@ test('a message of a leader of the past is ignored', () => {
   for (const n of [1, 2, 3]) expect(group.log(n)).toEqual(['1.1', '2.2', '3.3', '4.3=new'])
 })
 
-test('a pre-candidate that becomes a candidate does not take its pre-vote for a vote', () => {
+test('a pre-candidate that becomes a candidate does not count its pre-vote as a vote', () => {
   const n = new LoneNode({}, { preVote: true })
   n.raft.campaign()
   n.raft.step(readMessage('2>1 PreVoteResp t1'))
   n.raft.step(readMessage('3>1 PreVoteResp t1'))
-  expect(n.raft.status().role).toBe(Role.Candidate) // its own pre-vote is not durable yet
+  expect(n.raft.status().role).toBe(Role.Candidate) // Its own pre-vote is not durable yet.
   n.raft.step(readMessage('2>1 VoteResp t1'))
   expect(n.raft.status().role).toBe(Role.Candidate)
   n.out()
   expect(n.raft.status().role).toBe(Role.Leader)
 })
 
-test('a pre-candidate does not take a late vote for a pre-vote', () => {
+test('a pre-candidate does not count a late vote as a pre-vote', () => {
   const n = new LoneNode({}, { preVote: true })
   n.raft.campaign({ force: true })
   n.out()
@@ -143,7 +146,7 @@ test('a pre-candidate does not take a late vote for a pre-vote', () => {
   expect(n.state).toBe('precandidate of 0 t1')
 })
 
-test('who gave a vote waits an election timeout for what comes of it; a pre-vote binds nobody', () => {
+test('granting a vote resets the election timer, but granting a pre-vote does not', () => {
   const n = new LoneNode({ term: 1 })
   n.tick(9)
   n.hear('2>1 Vote t1')
@@ -152,7 +155,7 @@ test('who gave a vote waits an election timeout for what comes of it; a pre-vote
   expect(n.tick(1)).toEqual(['1>2 Vote t2', '1>3 Vote t2'])
 })
 
-test("a leader's acknowledgement of its own entries that comes after its term does not count", () => {
+test('a deposed leader ignores the late acknowledgment of its own entries', () => {
   const n = new LoneNode()
   n.leadInSync()
   n.raft.propose([new Uint8Array(1)])
@@ -164,7 +167,7 @@ test("a leader's acknowledgement of its own entries that comes after its term do
 
 describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
   test.each(['follower', 'candidate', 'precandidate', 'leader'])(
-    'of a newer term and a longer log is granted by a %s',
+    'with a newer term and a longer log is granted by a %s',
     (role) => {
       const n = new LoneNode({ term: 1 }, { preVote: role === 'precandidate' })
       if (role === 'follower') n.hear('3>1 Heartbeat t1')
@@ -187,14 +190,14 @@ describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
     },
   )
 
-  // The voter holds 1.2 and 2.2.
+  // The voter's log is 1.2, 2.2.
   test.each([
     [0, [3]],
     [1, [3]],
     [2, [2, 3]],
     [3, [2, 3]],
   ])(
-    'for a log that ends at index %d is granted only where its term is one of %j',
+    'for a log that ends at index %d is granted only if its last term is one of %j',
     (index, granted) => {
       for (const logTerm of [0, 1, 2, 3]) {
         const term = Math.max(2, logTerm)
@@ -210,7 +213,7 @@ describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
   test.each([
     [2, true],
     [1, false],
-  ])('of the term in which %d got the vote, from 2: %s', (vote, granted) => {
+  ])('from node 2, after a vote for node %d in the same term, is granted: %s', (vote, granted) => {
     const n = new LoneNode({ log: [2, 2], vote })
     expect(n.hear(`2>1 ${kind} t2 at 3.2`)).toEqual([
       `1>2 ${kind}Resp t2${granted ? '' : ' no, try 0'}`,
@@ -219,7 +222,7 @@ describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
 })
 
 test.each(['follower', 'candidate', 'precandidate', 'leader'])(
-  'a %s steps down before a vote or an append of a newer term',
+  'a %s steps down on a vote request or an append with a newer term',
   (role) => {
     const n = new LoneNode(
       { term: role === 'precandidate' ? 1 : 0 },
@@ -237,7 +240,7 @@ test.each(['follower', 'candidate', 'precandidate', 'leader'])(
 )
 
 describe('PreVote (thesis §9.6)', () => {
-  test('a node of an older term can complete an election', () => {
+  test('an election completes even if one node has an older term', () => {
     const group = Group.of(3, { preVote: true })
     group.isolate(3)
     group.elect(1)
@@ -251,7 +254,7 @@ describe('PreVote (thesis §9.6)', () => {
     expect(group.roles()[0] === 'leader' || group.roles()[2] === 'leader').toBe(true)
   })
 
-  test('after a split vote the next round elects', () => {
+  test('the round after a split vote elects a leader', () => {
     const group = Group.of(3, { preVote: true })
     group.elect(1)
     group.isolate(1)
@@ -263,8 +266,8 @@ describe('PreVote (thesis §9.6)', () => {
     expect(group.states().slice(1)).toEqual(['leader t3 @2', 'follower t3 @2'])
   })
 
-  test('a pre-candidate of a newer term with the shorter log is freed by disturbing the leader once', () => {
-    // 3 went to term 4 alone while it did not use PreVote yet.
+  test('a pre-candidate with a newer term and a shorter log rejoins after disrupting the leader once', () => {
+    // Node 3 reached term 4 on its own, before PreVote was enabled.
     const group = Group.of(3, { preVote: true }, [
       { log: [2], term: 2 },
       { log: [2], term: 2 },
@@ -283,7 +286,7 @@ describe('PreVote (thesis §9.6)', () => {
     expect(group.states()).toEqual(['leader t5 @3', 'follower t5 @3', 'follower t5 @3'])
   })
 
-  test('with the leader gone, one of the two others is elected even if the other is ahead in term', () => {
+  test('if the leader fails, a remaining node is elected even if the other has a newer term', () => {
     const group = Group.of(3, { preVote: true }, [
       { log: [2], term: 2 },
       { log: [2], term: 2 },
@@ -299,7 +302,7 @@ describe('PreVote (thesis §9.6)', () => {
 })
 
 describe('CheckQuorum (thesis §6.2)', () => {
-  test('a leader that hears from a quorum stays', () => {
+  test('a leader stays in office while a quorum responds', () => {
     const n = new LoneNode({}, { checkQuorum: true })
     n.lead()
     for (let i = 0; i < 11; i++) {
@@ -309,7 +312,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
     expect(n.state).toBe('leader of 1 t1')
   })
 
-  test('a leader that hears from no quorum steps down after an election timeout', () => {
+  test('a leader steps down if no quorum responds within an election timeout', () => {
     const n = new LoneNode({}, { checkQuorum: true })
     n.lead()
     n.tick(9)
@@ -318,7 +321,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
     expect(n.raft.status().role).toBe(Role.Follower)
   })
 
-  test('a vote is given only to who asks when the lease is over', () => {
+  test('a vote is granted only after the leader lease expires', () => {
     const group = Group.of(3, { checkQuorum: true, random: () => 9 })
     group.elect(1)
     group.elect(3)
@@ -328,7 +331,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
     expect(group.roles()[2]).toBe('leader')
   })
 
-  test('a forced campaign is answered inside the lease, and skips PreVote', () => {
+  test('a forced campaign bypasses the leader lease and PreVote', () => {
     const group = Group.of(3, { checkQuorum: true, preVote: true })
     group.elect(1)
     group.raft(3).campaign({ force: true })
@@ -336,7 +339,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
     expect(group.states()).toEqual(['follower t2 @2', 'follower t2 @2', 'leader t2 @2'])
   })
 
-  test('a forced campaign is refused by a longer log all the same', () => {
+  test('a forced campaign is still rejected by nodes with a longer log', () => {
     const group = Group.of(3, { checkQuorum: true })
     group.isolate(3)
     group.elect(1)
@@ -347,7 +350,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
     expect(group.roles()[2]).toBe('follower')
   })
 
-  test('a candidate that went ahead alone is freed: the leader takes its term', () => {
+  test('an isolated candidate with a newer term rejoins by making the leader adopt its term', () => {
     const group = Group.of(3, { checkQuorum: true })
     group.elect(1)
     group.isolate(3)
@@ -358,12 +361,12 @@ describe('CheckQuorum (thesis §6.2)', () => {
     group.tick(1, 1)
     group.settle([])
     expect(group.states()[0]).toBe('follower t3 @1')
-    group.tick(2, 10) // its lease ends
+    group.tick(2, 10) // Node 2's leader lease expires.
     group.elect(3)
     expect(group.roles()[2]).toBe('leader')
   })
 
-  test('a node that is no voter does not campaign, and follows', () => {
+  test('a non-voter does not campaign, but follows the leader', () => {
     const group = Group.of(2, { checkQuorum: true }, [{}, { voters: [1] }])
     group.tick(2, 30)
     expect(group.roles()[1]).toBe('follower')
@@ -371,7 +374,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
     expect(group.raft(2).status().leader).toBe(1n)
   })
 
-  test('a newcomer counts as heard of when it is added', () => {
+  test('a newly added node counts as recently active', () => {
     const n = new LoneNode({ voters: [1] }, { checkQuorum: true })
     n.lead()
     n.raft.core.electionElapsed = 9
@@ -391,7 +394,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
   })
 })
 
-describe('transfer of leadership (thesis §3.10)', () => {
+describe('leadership transfer (thesis §3.10)', () => {
   function group3(over = {}): Group {
     const group = Group.of(3, over)
     group.elect(1)
@@ -402,7 +405,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
     group.settle([])
   }
 
-  test('to an up-to-date node takes effect at once, and back', () => {
+  test('to an up-to-date node completes immediately and can be reversed', () => {
     const group = group3()
     transfer(group, 1, 2)
     expect(group.states()).toEqual(['follower t2 @2', 'leader t2 @2', 'follower t2 @2'])
@@ -411,13 +414,13 @@ describe('transfer of leadership (thesis §3.10)', () => {
     expect(group.roles()).toEqual(['leader', 'follower', 'follower'])
   })
 
-  test('asked of a follower is passed on to the leader', () => {
+  test('is forwarded from a follower to the leader', () => {
     const group = group3()
     transfer(group, 2, 2)
     expect(group.roles()).toEqual(['follower', 'leader', 'follower'])
   })
 
-  test('is not refused for the lease', () => {
+  test('bypasses the leader lease', () => {
     const group = group3({ checkQuorum: true, preVote: true })
     transfer(group, 1, 2)
     expect(group.roles()).toEqual(['follower', 'leader', 'follower'])
@@ -447,7 +450,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
 
   test.each([
     ['itself', 1],
-    ['a node that is not there', 4],
+    ['an unknown node', 4],
   ])('to %s does nothing', (_, to) => {
     const group = group3()
     transfer(group, 1, to)
@@ -466,7 +469,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
     expect(group.propose(1, 'x')).toBe(null)
   })
 
-  test('is given up after an election timeout; until then proposals are dropped', () => {
+  test('drops proposals until it is aborted after an election timeout', () => {
     const group = group3()
     group.isolate(3)
     transfer(group, 1, 3)
@@ -480,7 +483,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
     expect(group.propose(1, 'x')).toBe(null)
   })
 
-  test('ends when a newer term is heard of', () => {
+  test('is aborted when the leader sees a newer term', () => {
     const group = group3()
     group.isolate(3)
     transfer(group, 1, 3)
@@ -492,7 +495,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
   test.each([
     ['removed', 1],
     ['demoted', 3],
-  ] as const)('ends when its target is %s', (_, type) => {
+  ] as const)('is aborted when its target is %s', (_, type) => {
     const n = new LoneNode()
     n.leadInSync()
     n.raft.transferLeadership(id(3))
@@ -507,7 +510,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
     expect(n.raft.status().leadTransferee).toBe(0n)
   })
 
-  test('to another node replaces the first; to the same one it does not start over', () => {
+  test('is replaced by a transfer to another node, but not restarted by one to the same node', () => {
     const group = group3()
     group.isolate(3)
     transfer(group, 1, 3)
@@ -520,7 +523,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
     expect(group.roles()[1]).toBe('leader')
   })
 
-  test('a TimeoutNow to a node that is no member is ignored', () => {
+  test('ignores a TimeoutNow sent to a non-member', () => {
     const n = new LoneNode({ voters: [2, 3, 4] })
     expect(n.hear('2>1 TimeoutNow t1', '2>1 VoteResp t1', '3>1 VoteResp t1')).toEqual([])
     expect(n.raft.status().role).toBe(Role.Follower)
@@ -528,7 +531,7 @@ describe('transfer of leadership (thesis §3.10)', () => {
 })
 
 describe('learners', () => {
-  test('do not campaign, whatever they are told', () => {
+  test('never campaign, even if forced', () => {
     const n = new LoneNode({ voters: [2], learners: [1] })
     n.tick(30)
     n.raft.campaign()
@@ -537,12 +540,12 @@ describe('learners', () => {
     expect(n.raft.status().role).toBe(Role.Follower)
   })
 
-  test('vote when asked', () => {
+  test('respond to vote requests', () => {
     const n = new LoneNode({ voters: [2], learners: [1] })
     expect(n.hear('2>1 Vote t2 at 11.1')).toEqual(['1>2 VoteResp t2'])
   })
 
-  test('are sent the log, and do not count for a commit', () => {
+  test('receive the log but do not count toward a commit', () => {
     const n = new LoneNode({ voters: [1, 3], learners: [2] })
     n.lead()
     n.hear('2>1 AppResp t1 at 1.0')
@@ -551,7 +554,7 @@ describe('learners', () => {
     expect(n.commit).toBe(1)
   })
 
-  test('once promoted campaign and lead', () => {
+  test('can campaign and lead once promoted', () => {
     const start = { voters: [1], learners: [2] }
     const group = Group.of(2, {}, [start, start])
     group.elect(1)
@@ -566,20 +569,20 @@ describe('learners', () => {
   })
 })
 
-test('who has a leader in this term gives its vote in it to nobody else', () => {
+test('a node that has a leader does not vote for another node in the same term', () => {
   const n = new LoneNode()
   n.hear('2>1 Heartbeat t1')
   expect(n.hear('3>1 Vote t1')).toEqual(['1>3 VoteResp t1 no, try 0'])
 })
 
-test('a node with one change of membership to apply campaigns: majorities before and after it share a voter', () => {
+test('a node with one unapplied configuration change campaigns, because the quorums overlap', () => {
   const n = new LoneNode()
   n.raft.step(readMessage('2>1 App t1 commit 1 + 1.1~r2'))
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Candidate)
 })
 
-test('a node with two changes of membership to apply does not campaign, and knows by the second that the first is committed', () => {
+test('a node with two unapplied configuration changes infers that the first is committed, and applies it before campaigning', () => {
   const n = new LoneNode()
   n.raft.step(readMessage('2>1 App t1 commit 0 + 1.1~r2 2.1~r3'))
   n.raft.campaign()
@@ -590,7 +593,7 @@ test('a node with two changes of membership to apply does not campaign, and know
   expect(n.raft.status().role).toBe(Role.Candidate)
 })
 
-test('changes of membership that its host holds count too', () => {
+test('unapplied configuration changes held by the host also prevent a campaign', () => {
   let held = 2
   const n = new LoneNode({}, { unappliedConfChanges: () => held })
   n.raft.campaign()
@@ -604,7 +607,7 @@ test('changes of membership that its host holds count too', () => {
   expect(n.raft.status().role).toBe(Role.Candidate)
 })
 
-test('forgetLeader frees a follower to vote; others ignore it', () => {
+test('forgetLeader lets a follower grant pre-votes during the leader lease', () => {
   const n = new LoneNode({}, { checkQuorum: true })
   n.hear('2>1 Heartbeat t1')
   expect(n.hear('3>1 PreVote t2')).toEqual([])

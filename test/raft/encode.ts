@@ -1,11 +1,13 @@
 /**
- * A short notation for what Raft says and does, so that a test can be read as a conversation:
+ * A compact notation for Raft's state and messages, which keeps the tests readable:
  *
- *   12.3=foo entry of index 12 and term 3 with data foo; 12.3 alone: no data; 12.3~v2,r3: a change
- *   of membership v1,2,3 o1 l4 auto a configuration: voters, outgoing voters, learners, next
- *   learners (n), left by itself 1>2 App t3 at 11.2 commit 11 + 12.3=foo a message of term 3; `at`
- *   is its index and log term; `no, try 9` a refusal and its hint 2 replicate 14<17 paused window 3
- *   full a leader's progress of peer 2: match < next
+ * - `12.3=foo`: the entry with index 12, term 3 and data "foo". `12.3` has no data, and
+ *   `12.3~v2,r3` is a configuration change.
+ * - `v1,2,3 o1 l4 auto`: a configuration with voters (v), outgoing voters (o), learners (l), next
+ *   learners (n) and auto-leave.
+ * - `1>2 App t3 at 11.2 commit 11 + 12.3=foo`: a message from node 1 to node 2 in term 3. `at`
+ *   gives its index and log term, and `no, try 9` is a rejection with its hint.
+ * - `2 replicate 14<17 paused window 3 full`: the leader's progress for peer 2, with match < next.
  */
 
 import type { ConfChangeSingle } from '../../src/raft/confchange.ts'
@@ -40,7 +42,7 @@ export function showEntry(e: Entry): string {
     .join(',')}`
 }
 
-/** `v1,l2,r3` as changes; the inverse of what follows ~ in an entry. */
+/** Parses a list of changes such as `v1,l2,r3`, as it appears after the ~ in an entry. */
 export function changesOf(text: string): ConfChangeSingle[] {
   const types: Record<string, ConfChangeType> = {
     v: ConfChangeType.AddNode,
@@ -53,7 +55,7 @@ export function changesOf(text: string): ConfChangeSingle[] {
     .filter((t) => t !== '')
     .map((t) => {
       const type = types[t[0] ?? '']
-      if (type === undefined) throw new Error(`no such change: ${t}`)
+      if (type === undefined) throw new Error(`invalid change: ${t}`)
       return { type, id: memberId(BigInt(t.slice(1))) }
     })
 }
@@ -105,7 +107,7 @@ export function showProgress(id: MemberId, p: ProgressStatus, full: boolean): st
 
 export function readEntry(text: string): Entry {
   const m = /^(\d+)\.(\d+)(?:=(.*)|~(.*))?$/.exec(text)
-  if (m === null) throw new Error(`no entry: ${text}`)
+  if (m === null) throw new Error(`invalid entry: ${text}`)
   const change = m[4]
   return {
     index: logIndex(Number(m[1])),
@@ -118,7 +120,7 @@ export function readEntry(text: string): Entry {
   }
 }
 
-/** Entries of these terms, from index `first` on. */
+/** Returns entries with the given terms, starting at index `first`. */
 export function entriesOf(terms: readonly number[], first = 1): Entry[] {
   return terms.map((t, i) => readEntry(`${first + i}.${t}`))
 }
@@ -126,10 +128,10 @@ export function entriesOf(terms: readonly number[], first = 1): Entry[] {
 const MESSAGE =
   /^(\d+)>(\d+) (\w+) t(\d+)(?: at (\d+)\.(\d+))?( no)?(?:, try (\d+))?(?: commit (\d+))?(?: \+ (.*?))?(?: snapshot (\d+)\.(\d+) v([\d,]+))?$/
 
-/** The message that showMessage() writes so. */
+/** Parses a message in the format of showMessage(). */
 export function readMessage(text: string, context: Uint8Array = new Uint8Array(0)): Message {
   const m = MESSAGE.exec(text)
-  if (m === null) throw new Error(`no message: ${text}`)
+  if (m === null) throw new Error(`invalid message: ${text}`)
   const n = (i: number) => Number(m[i] ?? 0)
   const ids = (m[13] ?? '').split(',').map((s) => memberId(BigInt(s)))
   const conf = { voters: ids, votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
