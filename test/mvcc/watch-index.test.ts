@@ -37,25 +37,25 @@ describe('WatchIndex', () => {
         fc.array(key, { minLength: 1, maxLength: 8 }),
         (steps, keys) => {
           const index = new WatchIndex<Item>()
-          const there: Item[] = []
+          const items: Item[] = []
           for (const s of steps) {
             if ('added' in s) {
               const added = { ...s.added }
-              there.push(added)
+              items.push(added)
               index.add(added)
             } else {
-              const [removed] = there.splice(s.removed % Math.max(1, there.length), 1)
+              const [removed] = items.splice(s.removed % Math.max(1, items.length), 1)
               if (removed !== undefined) {
                 expect(index.delete(removed)).toBe(true)
                 expect(index.delete(removed)).toBe(false)
               }
             }
           }
-          expect([...index.members]).toEqual(there)
+          expect([...index.members]).toEqual(items)
           for (const k of keys) {
             const hits = visited(index, k)
             expect(new Set(hits).size).toBe(hits.length)
-            expect(new Set(hits)).toEqual(new Set(there.filter((i) => watches(i, k))))
+            expect(new Set(hits)).toEqual(new Set(items.filter((i) => watches(i, k))))
           }
         },
       ),

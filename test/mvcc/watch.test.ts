@@ -21,9 +21,9 @@ function readHistory(replica: Replica, from: number, rows: number) {
   const to = replica.store.revision
   const steps: { readonly events: string[]; readonly next: number }[] = []
   for (let next = from; next <= to; ) {
-    const some = job.step(rows, 1_000_000)
-    steps.push({ events: show(some.events), next: some.next })
-    next = some.next
+    const batch = job.step(rows, 1_000_000)
+    steps.push({ events: show(batch.events), next: batch.next })
+    next = batch.next
   }
   return steps
 }
@@ -60,15 +60,15 @@ describe('history', () => {
       for (const from of [1, 2, 3, 4, 5, 30, 36]) {
         for (const rows of [1, 2, 100]) {
           const steps = readHistory(replica, from, rows)
-          const heard: string[] = []
+          const received: string[] = []
           for (const { events, next } of steps) {
-            heard.push(...events)
-            const whole = heard.filter((event) => revisionOf(event) < next)
-            expect(whole).toEqual(
+            received.push(...events)
+            const complete = received.filter((event) => revisionOf(event) < next)
+            expect(complete).toEqual(
               all.filter((event) => revisionOf(event) >= from && revisionOf(event) < next),
             )
           }
-          expect(heard).toEqual(all.filter((event) => revisionOf(event) >= from))
+          expect(received).toEqual(all.filter((event) => revisionOf(event) >= from))
         }
       }
       expect(readHistory(replica, 37, 10)).toEqual([])
@@ -102,8 +102,8 @@ describe('history', () => {
     expect(events).toHaveLength(want.length)
     for (const { kv, before } of events) {
       expect(before).toBeDefined()
-      const told = replica.store.before(kv.key, kv.modRevision, before)
-      expect(told).toEqual(replica.store.before(kv.key, kv.modRevision))
+      const withHint = replica.store.before(kv.key, kv.modRevision, before)
+      expect(withHint).toEqual(replica.store.before(kv.key, kv.modRevision))
     }
   })
 })
@@ -135,12 +135,12 @@ it.each(['1', null])(
     const replica = new Replica()
     const hub = new WatchHub(replica.store)
     const watch = (startRevision: number): unknown[] => {
-      const heard: unknown[] = []
+      const received: unknown[] = []
       const none = { from: 0 as Revision, last: 0 as Revision, revisions: 0, events: 0, bytes: 0 }
       const response: WatchResponse = {
         ...none,
         add: (e) => {
-          heard.push([e.event.deleted, e.previous()?.value.toString() ?? null])
+          received.push([e.event.deleted, e.previous()?.value.toString() ?? null])
           return 'added'
         },
         release: () => {},
@@ -172,7 +172,7 @@ it.each(['1', null])(
           },
         ),
       )
-      return heard
+      return received
     }
     replica.apply(before === null ? put('other', '') : put('a', before))
     while (hub.run(9)) {}

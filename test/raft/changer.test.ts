@@ -26,7 +26,7 @@ import { logIndex, memberId } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { histories } from './changer.cases.ts'
 import { multiChange } from './conf-changes.ts'
-import { changesOf, showConf, showProgress } from './encode.ts'
+import { parseChanges, showConf, showProgress } from './encode.ts'
 import { id } from './group.ts'
 
 const tracker = new Tracker(10, 0)
@@ -51,11 +51,11 @@ function show({ conf, progress }: TrackedConfig): string[] {
 describe('configuration changes', () => {
   for (const [name, history] of Object.entries(histories)) {
     test(name, () => {
-      let now = empty
+      let current = empty
       history.forEach(([verb, text, want], i) => {
-        const at = base(now, i)
-        const changes = changesOf(text)
-        const make = () =>
+        const at = base(current, i)
+        const changes = parseChanges(text)
+        const applyChange = () =>
           verb === 'simple'
             ? simple(at, changes)
             : verb === 'leave'
@@ -63,12 +63,12 @@ describe('configuration changes', () => {
               : enterJoint(at, verb === 'enter auto', changes)
         const [first] = want
         if (first?.startsWith('!')) {
-          const before = show(now)
-          expect(make, `${i}: ${verb} ${text}`).toThrow(first.slice(1))
-          expect(show(now), 'a rejected change has no effect').toEqual(before)
+          const before = show(current)
+          expect(applyChange, `${i}: ${verb} ${text}`).toThrow(first.slice(1))
+          expect(show(current), 'a rejected change has no effect').toEqual(before)
         } else {
-          now = make()
-          expect(show(now), `${i}: ${verb} ${text}`).toEqual(want)
+          current = applyChange()
+          expect(show(current), `${i}: ${verb} ${text}`).toEqual(want)
         }
       })
     })
@@ -91,7 +91,7 @@ test('simple changes and the equivalent joint change produce the same configurat
   fc.assert(
     fc.property(setup, changes, (before, after) => {
       const oneByOne = (m: TrackedConfig, cs: readonly ConfChangeSingle[]) =>
-        cs.reduce((now, c) => simple(base(now, 10), [c]), m)
+        cs.reduce((current, c) => simple(base(current, 10), [c]), m)
       const start = oneByOne(empty, [{ type: ConfChangeType.AddNode, id: id(1) }, ...before])
       const joint = enterJoint(base(start, 10), false, after)
       const auto = enterJoint(base(start, 10), true, after)
@@ -206,8 +206,8 @@ describe('configuration change entries', () => {
   })
 
   test('use a joint configuration if it is required or requested', () => {
-    const two = changesOf('v1,v2')
-    const one = changesOf('v1')
+    const two = parseChanges('v1,v2')
+    const one = parseChanges('v1')
     expect(entersJoint(multiChange(one))).toBe(null)
     expect(entersJoint(multiChange(two))).toEqual({ autoLeave: true })
     expect(entersJoint(multiChange(one, ConfChangeTransition.JointImplicit))).toEqual({

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { seeds } from '../harness/seed.ts'
-import { Chaos, COUNTED, noCounts } from './chaos.ts'
+import { Chaos, COUNTED, zeroCounts } from './chaos.ts'
 
 test('a group stays safe and makes progress on an unreliable network', () => {
-  const counts = noCounts()
+  const counts = zeroCounts()
   for (const seed of seeds(150, 1500)) {
     try {
       new Chaos(seed, counts).run(1500)

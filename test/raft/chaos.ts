@@ -51,7 +51,7 @@ export const COUNTED = [
 ] as const
 export type Counts = Record<(typeof COUNTED)[number], number>
 
-export function noCounts(): Counts {
+export function zeroCounts(): Counts {
   return Object.fromEntries(COUNTED.map((k) => [k, 0])) as Counts
 }
 
@@ -68,11 +68,11 @@ interface Node {
 
 const NODES = 7
 // The log starts after a snapshot, so new nodes need a snapshot to learn the configuration.
-const FIRST = 2
+const SNAPSHOT_INDEX = 2
 
 export class Chaos {
   private readonly nodes: Node[] = []
-  private wire: Message[] = []
+  private inFlight: Message[] = []
   private readonly counts: Counts
   private readonly leaders = new Map<number, MemberId>()
   /** The committed entry at each index, as seen by the first node that applied it. */
@@ -81,11 +81,11 @@ export class Chaos {
   private readonly written = new Map<string, string>()
   /** For each read, the highest commit index on any node when the read was requested. */
   private readonly reads = new Map<string, number>()
-  private maxCommit = FIRST
+  private maxCommit = SNAPSHOT_INDEX
   private boots = 0
   private serial = 0
-  private side: ReadonlySet<MemberId> = new Set()
-  private calm = false
+  private partitioned: ReadonlySet<MemberId> = new Set()
+  private healed = false
   private seed: number
   private readonly options: {
     readonly preVote: boolean
@@ -113,11 +113,12 @@ export class Chaos {
     for (let n = 1; n <= NODES; n++) {
       const storage = storageOf({})
       const initialMember = n <= 3
-      if (initialMember) storage.applySnapshot({ index: logIndex(FIRST), term: term(1), conf })
+      if (initialMember)
+        storage.applySnapshot({ index: logIndex(SNAPSHOT_INDEX), term: term(1), conf })
       const node = {
         id: id(n),
         storage,
-        applied: initialMember ? FIRST : 0,
+        applied: initialMember ? SNAPSHOT_INDEX : 0,
         conf: storage.initialState().conf,
         term: 0,
         vote: id(0),
@@ -170,18 +171,18 @@ export class Chaos {
 
   private step(): void {
     const node = this.pick(this.nodes)
-    const dice = this.int(100)
-    if (dice < 45) this.deliver()
-    else if (dice < 72) node.raft.tick()
-    else if (dice < 84) this.propose(node)
-    else if (dice < 90) this.read(node)
-    else if (dice < 92) this.partition()
-    else if (dice < 93) this.compact(node)
-    else if (dice < 95) this.changeMembers(node)
-    else if (dice < 96) this.transfer(node)
-    else if (dice < 97) this.campaign(node)
-    else if (dice < 98) node.raft.forgetLeader()
-    else if (dice < 99) this.report(node)
+    const roll = this.int(100)
+    if (roll < 45) this.deliver()
+    else if (roll < 72) node.raft.tick()
+    else if (roll < 84) this.propose(node)
+    else if (roll < 90) this.read(node)
+    else if (roll < 92) this.partition()
+    else if (roll < 93) this.compact(node)
+    else if (roll < 95) this.proposeConfChange(node)
+    else if (roll < 96) this.transfer(node)
+    else if (roll < 97) this.campaign(node)
+    else if (roll < 98) node.raft.forgetLeader()
+    else if (roll < 99) this.report(node)
     else this.crash(node, 'crashesAfterWrite')
     this.pump(node)
   }
@@ -193,11 +194,11 @@ export class Chaos {
   }
 
   private deliver(): void {
-    for (let i = this.int(6); i >= 0 && this.wire.length > 0; i--) {
+    for (let i = this.int(6); i >= 0 && this.inFlight.length > 0; i--) {
       // Deliver in order most of the time.
-      const at = this.chance(0.8) ? 0 : this.int(this.wire.length)
+      const at = this.chance(0.8) ? 0 : this.int(this.inFlight.length)
       if (at > 0) this.counts.reordered++
-      const m = this.chance(0.04) ? this.wire[at] : this.wire.splice(at, 1)[0]
+      const m = this.chance(0.04) ? this.inFlight[at] : this.inFlight.splice(at, 1)[0]
       if (m !== undefined) this.receive(m)
     }
   }
@@ -211,19 +212,19 @@ export class Chaos {
 
   private send(m: Message): void {
     if (m.type === MessageType.Snap) this.counts.snapshotsSent++
-    if (!this.calm) {
-      if (this.side.has(m.from) !== this.side.has(m.to) || this.chance(0.06)) {
+    if (!this.healed) {
+      if (this.partitioned.has(m.from) !== this.partitioned.has(m.to) || this.chance(0.06)) {
         this.counts.lost++
         return
       }
       if (this.chance(0.04)) {
         this.counts.duplicated++
-        this.wire.push(m)
+        this.inFlight.push(m)
       }
     }
-    this.wire.push(m)
+    this.inFlight.push(m)
     // Drop the oldest message when the queue overflows.
-    if (this.wire.length > 400) this.wire.shift()
+    if (this.inFlight.length > 400) this.inFlight.shift()
   }
 
   /** Handles each of a node's Readys as one turn of its host, and checks the invariants. */
@@ -231,7 +232,7 @@ export class Chaos {
     while (node.raft.hasReady()) {
       const before = node.storage.lastIndex()
       const rd = node.raft.ready()
-      if (!this.calm && this.chance(0.004)) {
+      if (!this.healed && this.chance(0.004)) {
         this.crash(node, 'crashesBeforeWrite')
         continue
       }
@@ -240,13 +241,13 @@ export class Chaos {
       for (const e of rd.committedEntries) this.apply(node, e)
       for (const r of rd.readStates)
         this.readConfirmed(new TextDecoder().decode(r.context), r.index)
-      if (!this.calm && this.chance(0.004)) {
+      if (!this.healed && this.chance(0.004)) {
         this.crash(node, 'crashesAfterWrite')
         continue
       }
       for (const m of rd.messages) this.send(m)
       node.raft.advance()
-      this.newest(node)
+      this.saveSnapshot(node)
     }
     this.checkRole(node)
   }
@@ -311,11 +312,11 @@ export class Chaos {
       node.conf = node.raft.applyConfChange(confChangeOf(e))
       if (node.conf.votersOutgoing.length > 0) this.counts.jointConfs++
     }
-    this.newest(node)
+    this.saveSnapshot(node)
   }
 
   /** Stores the configuration and the latest snapshot, as a host does with its state. */
-  private newest(node: Node): void {
+  private saveSnapshot(node: Node): void {
     node.storage.setConf(node.conf)
     const t = node.storage.term(logIndex(node.applied))
     const snapshot: SnapshotMeta | 'unavailable' =
@@ -325,8 +326,8 @@ export class Chaos {
     node.storage.setSnapshot(snapshot)
   }
 
-  private crash(node: Node, how: 'crashesBeforeWrite' | 'crashesAfterWrite'): void {
-    this.counts[how]++
+  private crash(node: Node, kind: 'crashesBeforeWrite' | 'crashesAfterWrite'): void {
+    this.counts[kind]++
     node.raft = this.boot(node)
   }
 
@@ -361,9 +362,9 @@ export class Chaos {
       if (holder === undefined || holder.term > s.term || p.match < holder.storage.firstIndex())
         continue
       const expected = node.raft.core.log.term(p.match)
-      const there = typeof expected === 'string' || holder.storage.term(p.match) === expected
+      const matches = typeof expected === 'string' || holder.storage.term(p.match) === expected
       this.check(
-        peer === s.id || there,
+        peer === s.id || matches,
         `match: node ${peer} does not have entry ${p.match} of leader ${s.id}`,
       )
     }
@@ -397,7 +398,7 @@ export class Chaos {
 
   private partition(): void {
     this.counts.partitions++
-    this.side = new Set(
+    this.partitioned = new Set(
       this.chance(0.5) ? [] : this.nodes.filter(() => this.chance(0.4)).map((n) => n.id),
     )
   }
@@ -406,7 +407,7 @@ export class Chaos {
     if (node.applied > node.storage.firstIndex()) {
       this.counts.compactions++
       node.storage.compact(logIndex(node.applied - this.int(2)))
-      this.newest(node)
+      this.saveSnapshot(node)
     }
   }
 
@@ -421,7 +422,7 @@ export class Chaos {
     node.raft.campaign({ force })
   }
 
-  private changeMembers(node: Node): void {
+  private proposeConfChange(node: Node): void {
     const { role, conf } = node.raft.status()
     if (role !== Role.Leader) return
     if (conf.votersOutgoing.length > 0) {
@@ -455,15 +456,16 @@ export class Chaos {
    * members.
    */
   private heal(): void {
-    this.calm = true
-    this.side = new Set()
+    this.healed = true
+    this.partitioned = new Set()
     for (let round = 0; round < 400; round++) {
       for (const node of this.nodes) {
         node.raft.tick()
         this.pump(node)
       }
       if (round % 20 === 19) this.reportSnapshots()
-      for (let m = this.wire.shift(); m !== undefined; m = this.wire.shift()) this.receive(m)
+      for (let m = this.inFlight.shift(); m !== undefined; m = this.inFlight.shift())
+        this.receive(m)
       if (round > 100 && this.settled()) return
     }
     throw new Error(
@@ -501,7 +503,7 @@ export class Chaos {
     )
   }
 
-  private check(ok: boolean, what: string): void {
-    if (!ok) throw new Error(what)
+  private check(ok: boolean, message: string): void {
+    if (!ok) throw new Error(message)
   }
 }

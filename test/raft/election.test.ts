@@ -1,11 +1,11 @@
 /** Tests voting, PreVote, CheckQuorum, the leader lease, leadership transfer and learners. */
 import { describe, expect, test } from 'vitest'
 import { Role } from '../../src/raft/index.ts'
-import { readMessage } from './encode.ts'
+import { parseMessage } from './encode.ts'
 import { Group, id, type Start } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
-const dead =
+const isolateAll =
   (...ns: number[]) =>
   (group: Group) => {
     for (const n of ns) group.isolate(n)
@@ -23,9 +23,9 @@ describe.each([
     [5, [2, 3], 'leader', 1],
   ] as const)(
     'with %d voters and %j down, the node is a %s in term %d',
-    (size, gone, role, term) => {
+    (size, down, role, term) => {
       const group = Group.of(size, { preVote })
-      dead(...gone)(group)
+      isolateAll(...down)(group)
       group.elect(1)
       expect(group.states()[0]).toMatch(`${role} t${term} `)
     },
@@ -74,7 +74,7 @@ describe.each([
     const n = new LoneNode({}, { preVote })
     n.raft.campaign()
     const term = n.raft.status().term
-    n.raft.step(readMessage(`2>1 Heartbeat t${Math.max(term, 1)}`))
+    n.raft.step(parseMessage(`2>1 Heartbeat t${Math.max(term, 1)}`))
     n.out()
     expect(n.state).toMatch('follower of 2')
     expect(n.raft.core.tracker.votes.size).toBe(0)
@@ -119,7 +119,7 @@ test('a candidate concedes to the leader of its term', () => {
 test('a message from an earlier leader is ignored', () => {
   const group = Group.of(3)
   for (const n of [1, 2, 1]) group.elect(n)
-  group.raft(1).step(readMessage('2>1 App t2 at 2.2 + 3.2=old'))
+  group.raft(1).step(parseMessage('2>1 App t2 at 2.2 + 3.2=old'))
   group.propose(1, 'new')
   for (const n of [1, 2, 3]) expect(group.log(n)).toEqual(['1.1', '2.2', '3.3', '4.3=new'])
 })
@@ -127,10 +127,10 @@ test('a message from an earlier leader is ignored', () => {
 test('a pre-candidate that becomes a candidate does not count its pre-vote as a vote', () => {
   const n = new LoneNode({}, { preVote: true })
   n.raft.campaign()
-  n.raft.step(readMessage('2>1 PreVoteResp t1'))
-  n.raft.step(readMessage('3>1 PreVoteResp t1'))
+  n.raft.step(parseMessage('2>1 PreVoteResp t1'))
+  n.raft.step(parseMessage('3>1 PreVoteResp t1'))
   expect(n.raft.status().role).toBe(Role.Candidate) // Its own pre-vote is not durable yet.
-  n.raft.step(readMessage('2>1 VoteResp t1'))
+  n.raft.step(parseMessage('2>1 VoteResp t1'))
   expect(n.raft.status().role).toBe(Role.Candidate)
   n.out()
   expect(n.raft.status().role).toBe(Role.Leader)
@@ -159,7 +159,7 @@ test('a deposed leader ignores the late acknowledgment of its own entries', () =
   const n = new LoneNode()
   n.leadInSync()
   n.raft.propose([new Uint8Array(1)])
-  n.raft.step(readMessage('2>1 Heartbeat t2'))
+  n.raft.step(parseMessage('2>1 Heartbeat t2'))
   n.out()
   expect(n.state).toBe('follower of 2 t2')
   expect(n.commit).toBe(1)
@@ -202,9 +202,9 @@ describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
       for (const logTerm of [0, 1, 2, 3]) {
         const term = Math.max(2, logTerm)
         const n = new LoneNode({ log: [2, 2], term })
-        const no = granted.includes(logTerm) ? '' : ' no, try 0'
+        const rejection = granted.includes(logTerm) ? '' : ' no, try 0'
         expect(n.hear(`2>1 ${kind} t${term} at ${index}.${logTerm}`)).toEqual([
-          `1>2 ${kind}Resp t${term}${no}`,
+          `1>2 ${kind}Resp t${term}${rejection}`,
         ])
       }
     },
@@ -395,8 +395,8 @@ describe('CheckQuorum (thesis §6.2)', () => {
 })
 
 describe('leadership transfer (thesis §3.10)', () => {
-  function group3(over = {}): Group {
-    const group = Group.of(3, over)
+  function group3(overrides = {}): Group {
+    const group = Group.of(3, overrides)
     group.elect(1)
     return group
   }
@@ -577,14 +577,14 @@ test('a node that has a leader does not vote for another node in the same term',
 
 test('a node with one unapplied configuration change campaigns, because the quorums overlap', () => {
   const n = new LoneNode()
-  n.raft.step(readMessage('2>1 App t1 commit 1 + 1.1~r2'))
+  n.raft.step(parseMessage('2>1 App t1 commit 1 + 1.1~r2'))
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Candidate)
 })
 
 test('a node with two unapplied configuration changes infers that the first is committed, and applies it before campaigning', () => {
   const n = new LoneNode()
-  n.raft.step(readMessage('2>1 App t1 commit 0 + 1.1~r2 2.1~r3'))
+  n.raft.step(parseMessage('2>1 App t1 commit 0 + 1.1~r2 2.1~r3'))
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Follower)
   expect(n.raft.core.log.committed).toBe(1)
@@ -599,7 +599,7 @@ test('unapplied configuration changes held by the host also prevent a campaign',
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Follower)
   held = 1
-  n.raft.step(readMessage('2>1 App t1 commit 0 + 1.1~r2'))
+  n.raft.step(parseMessage('2>1 App t1 commit 0 + 1.1~r2'))
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Follower)
   held = 0

@@ -43,7 +43,7 @@ export function showEntry(e: Entry): string {
 }
 
 /** Parses a list of changes such as `v1,l2,r3`, as it appears after the ~ in an entry. */
-export function changesOf(text: string): ConfChangeSingle[] {
+export function parseChanges(text: string): ConfChangeSingle[] {
   const types: Record<string, ConfChangeType> = {
     v: ConfChangeType.AddNode,
     l: ConfChangeType.AddLearner,
@@ -105,7 +105,7 @@ export function showProgress(id: MemberId, p: ProgressStatus, full: boolean): st
   return s
 }
 
-export function readEntry(text: string): Entry {
+export function parseEntry(text: string): Entry {
   const m = /^(\d+)\.(\d+)(?:=(.*)|~(.*))?$/.exec(text)
   if (m === null) throw new Error(`invalid entry: ${text}`)
   const change = m[4]
@@ -116,20 +116,20 @@ export function readEntry(text: string): Entry {
     data:
       change === undefined
         ? new TextEncoder().encode(m[3] ?? '')
-        : encodeConfChange(multiChange(changesOf(change))),
+        : encodeConfChange(multiChange(parseChanges(change))),
   }
 }
 
 /** Returns entries with the given terms, starting at index `first`. */
 export function entriesOf(terms: readonly number[], first = 1): Entry[] {
-  return terms.map((t, i) => readEntry(`${first + i}.${t}`))
+  return terms.map((t, i) => parseEntry(`${first + i}.${t}`))
 }
 
 const MESSAGE =
   /^(\d+)>(\d+) (\w+) t(\d+)(?: at (\d+)\.(\d+))?( no)?(?:, try (\d+))?(?: commit (\d+))?(?: \+ (.*?))?(?: snapshot (\d+)\.(\d+) v([\d,]+))?$/
 
 /** Parses a message in the format of showMessage(). */
-export function readMessage(text: string, context: Uint8Array = new Uint8Array(0)): Message {
+export function parseMessage(text: string, context: Uint8Array = new Uint8Array(0)): Message {
   const m = MESSAGE.exec(text)
   if (m === null) throw new Error(`invalid message: ${text}`)
   const n = (i: number) => Number(m[i] ?? 0)
@@ -145,7 +145,7 @@ export function readMessage(text: string, context: Uint8Array = new Uint8Array(0
     reject: m[7] !== undefined,
     rejectHint: logIndex(n(8)),
     commit: logIndex(n(9)),
-    entries: m[10] === undefined ? [] : m[10].split(' ').map(readEntry),
+    entries: m[10] === undefined ? [] : m[10].split(' ').map(parseEntry),
     snapshot: m[11] === undefined ? null : { index: logIndex(n(11)), term: term(n(12)), conf },
     context,
   }

@@ -18,8 +18,8 @@ import { NO_CONF } from '../../src/raft/tracker.ts'
 import { logIndex, type MemberId, memberId, term } from '../../src/types.ts'
 import { confChangeOf, multiChange } from './conf-changes.ts'
 import {
-  changesOf,
   entriesOf,
+  parseChanges,
   showEntry,
   showHardState,
   showMessage,
@@ -263,7 +263,7 @@ export class Group {
           c
         ] as 'Auto'
         return rejection(
-          raft.proposeConfChange(multiChange(changesOf(b), ConfChangeTransition[transition])),
+          raft.proposeConfChange(multiChange(parseChanges(b), ConfChangeTransition[transition])),
         )
       }
       case 'ready':

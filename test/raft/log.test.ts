@@ -9,7 +9,7 @@ import { Tail } from '../../src/raft/tail.ts'
 import { NO_CONF } from '../../src/raft/tracker.ts'
 import { logIndex, term } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
-import { entriesOf, readEntry, showEntry } from './encode.ts'
+import { entriesOf, parseEntry, showEntry } from './encode.ts'
 import { MemoryStorage } from './memory-storage.ts'
 
 const MAX = Number.MAX_SAFE_INTEGER
@@ -153,7 +153,7 @@ describe('invariants of the log', () => {
     ['an append after a gap', (log: RaftLog) => log.append(entriesOf([4], 5)), 'contiguous'],
     [
       'an append with a gap inside',
-      (log: RaftLog) => log.append([readEntry('4.3'), readEntry('6.3')]),
+      (log: RaftLog) => log.append([parseEntry('4.3'), parseEntry('6.3')]),
       'contiguous',
     ],
     ['a commit beyond the end', (log: RaftLog) => log.commitTo(logIndex(4)), 'commit ≤ lastIndex'],
@@ -214,7 +214,7 @@ test('a log that starts anew after a snapshot knows that snapshot and what follo
 describe('a slice of a log, 101 to 149 stored and 150 to 199 in the tail, each with two bytes,', () => {
   const storage = new MemoryStorage()
   const entries = (from: number, to: number) =>
-    Array.from({ length: to - from }, (_, i) => readEntry(`${from + i}.1=xx`))
+    Array.from({ length: to - from }, (_, i) => parseEntry(`${from + i}.1=xx`))
   storage.applySnapshot(snapshot(100, 1))
   storage.append(entries(101, 150))
   const log = new RaftLog(storage, MAX)
@@ -326,13 +326,13 @@ describe('the tail', () => {
   test('keeps what is stable for readers, within bounds', () => {
     const tail = new Tail(logIndex(1))
     for (let i = 1; i <= 5000; i++) {
-      tail.append([readEntry(`${i}.1=x`)])
+      tail.append([parseEntry(`${i}.1=x`)])
       tail.accept()
       tail.stabilize()
     }
     expect(tail.end - tail.start).toBe(1024)
     expect(tail.at(logIndex(4000))?.index).toBe(4000)
-    tail.append([{ ...readEntry('5001.1'), data: new Uint8Array(2 ** 21) }])
+    tail.append([{ ...parseEntry('5001.1'), data: new Uint8Array(2 ** 21) }])
     expect(tail.end - tail.start).toBe(1025)
     tail.accept()
     tail.stabilize()
@@ -363,7 +363,7 @@ describe('the tail', () => {
             t++
             const keep = Math.max(0, model.length - o.back)
             const added = o.terms.map((_, i) => `${keep + 1 + i}.${t}=${'y'.repeat(i)}`)
-            tail.append(added.map(readEntry))
+            tail.append(added.map(parseEntry))
             model = [...model.slice(0, keep), ...added]
             handed = Math.min(handed, keep)
             stable = Math.min(stable, keep)

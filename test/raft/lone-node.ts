@@ -1,5 +1,5 @@
 import { type Config, type Message, Raft, Role } from '../../src/raft/index.ts'
-import { readMessage, showEntry, showMessage, showRole } from './encode.ts'
+import { parseMessage, showEntry, showMessage, showRole } from './encode.ts'
 import { config, id, type Start, storageOf } from './group.ts'
 import type { MemoryStorage } from './memory-storage.ts'
 
@@ -46,7 +46,7 @@ export class LoneNode {
 
   /** Takes in messages and returns what was sent in answer. */
   hear(...texts: string[]): string[] {
-    for (const text of texts) this.raft.step(readMessage(text))
+    for (const text of texts) this.raft.step(parseMessage(text))
     return this.out()
   }
 
@@ -69,7 +69,7 @@ export class LoneNode {
     this.drain()
     for (const peer of this.raft.status().conf.voters) {
       if (peer !== id(1))
-        this.raft.step(readMessage(`${peer}>1 VoteResp t${this.raft.status().term}`))
+        this.raft.step(parseMessage(`${peer}>1 VoteResp t${this.raft.status().term}`))
     }
     const out = this.out()
     if (this.raft.status().role !== Role.Leader) throw new Error('was not elected')

@@ -1,6 +1,6 @@
 /** What the Raft paper (extended version, 2014) promises, section by section. */
 import { describe, expect, test } from 'vitest'
-import { entriesOf, readMessage, showEntry, showMessage } from './encode.ts'
+import { entriesOf, parseMessage, showEntry, showMessage } from './encode.ts'
 import { Group } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
@@ -142,7 +142,7 @@ describe('§5.2 elections', () => {
     const group = Group.of(5, { random })
     for (let round = 1; round <= 1000; round++) {
       for (let i = 1; i <= 5; i++)
-        group.raft(i).step(readMessage(`${(i % 5) + 1}>${i} Heartbeat t${round * 2}`))
+        group.raft(i).step(parseMessage(`${(i % 5) + 1}>${i} Heartbeat t${round * 2}`))
       for (let i = 1; i <= 5; i++) group.ready(i)
       let campaigning = 0
       while (campaigning === 0) {
@@ -328,5 +328,5 @@ test('the notation reads what it writes', () => {
     '1>2 Snap t3 snapshot 7.2 v1,2',
     '1>3 Heartbeat t3 commit 4',
   ])
-    expect(showMessage(readMessage(text))).toBe(text)
+    expect(showMessage(parseMessage(text))).toBe(text)
 })

@@ -16,7 +16,7 @@ import {
 import { logIndex } from '../../src/types.ts'
 import { bytes } from '../harness/encoding.ts'
 import { multiChange } from './conf-changes.ts'
-import { changesOf, readMessage, showConf, showEntry } from './encode.ts'
+import { parseChanges, parseMessage, showConf, showEntry } from './encode.ts'
 import { config, Group, id, showReady, storageOf } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
@@ -63,14 +63,14 @@ describe('messages', () => {
       'CheckQuorum',
       'ForgetLeader',
     ]) {
-      expect(n.raft.step(readMessage(`2>1 ${type} t0`)), type).toBe('step local message')
+      expect(n.raft.step(parseMessage(`2>1 ${type} t0`)), type).toBe('step local message')
     }
   })
 
   test('that answer something are refused from strangers', () => {
     const n = new LoneNode()
     for (const type of ['AppResp', 'VoteResp', 'PreVoteResp', 'HeartbeatResp', 'ReadIndexResp']) {
-      expect(n.raft.step(readMessage(`9>1 ${type} t1`)), type).toBe('step peer not found')
+      expect(n.raft.step(parseMessage(`9>1 ${type} t1`)), type).toBe('step peer not found')
     }
     expect(n.raft.status().term).toBe(0)
     // A stranger's question is answered: it may be a voter that this node has not heard of yet.
@@ -81,7 +81,7 @@ describe('messages', () => {
     const n = new LoneNode()
     n.lead()
     for (const type of ['App', 'Heartbeat', 'Snap'])
-      expect(() => n.raft.step(readMessage(`2>1 ${type} t1`))).toThrow('one leader per term')
+      expect(() => n.raft.step(parseMessage(`2>1 ${type} t1`))).toThrow('one leader per term')
   })
 
   test('an acknowledgement of what the leader does not have stops the node', () => {
@@ -155,7 +155,7 @@ describe('Ready and advance', () => {
     n.leadInSync()
     n.raft.propose([bytes('x')])
     const rd = n.raft.ready()
-    n.raft.step(readMessage('2>1 AppResp t1 at 2.0')) // faster than this disk
+    n.raft.step(parseMessage('2>1 AppResp t1 at 2.0')) // faster than this disk
     expect(n.commit).toBe(1)
     n.storage.append(rd.entries)
     n.raft.advance()
@@ -164,9 +164,9 @@ describe('Ready and advance', () => {
 
   test('what comes between ready and advance is not lost', () => {
     const n = new LoneNode({ term: 1 })
-    n.raft.step(readMessage('2>1 App t1 + 1.1=a 2.1=b'))
+    n.raft.step(parseMessage('2>1 App t1 + 1.1=a 2.1=b'))
     const rd = n.raft.ready()
-    n.raft.step(readMessage('3>1 App t2 at 1.1 commit 2 + 2.2=c'))
+    n.raft.step(parseMessage('3>1 App t2 at 1.1 commit 2 + 2.2=c'))
     n.storage.append(rd.entries)
     n.raft.advance()
     const next = n.raft.ready()
@@ -193,22 +193,22 @@ describe('Ready and advance', () => {
 
   test('a term, a vote or an entry must be durable first; a commit need not', () => {
     const n = new LoneNode({ term: 1 })
-    n.raft.step(readMessage('2>1 Vote t1')) // no new term: the vote alone
+    n.raft.step(parseMessage('2>1 Vote t1')) // no new term: the vote alone
     expect(n.raft.ready().mustSync).toBe(true)
     n.raft.advance()
-    n.raft.step(readMessage('2>1 App t1 + 1.1'))
+    n.raft.step(parseMessage('2>1 App t1 + 1.1'))
     const rd = n.raft.ready()
     expect(rd.mustSync).toBe(true)
     n.storage.append(rd.entries)
     n.raft.advance()
-    n.raft.step(readMessage('2>1 Heartbeat t1 commit 1'))
+    n.raft.step(parseMessage('2>1 Heartbeat t1 commit 1'))
     expect(n.raft.ready().mustSync).toBe(false)
   })
 
   test('acknowledgements and votes come after everything else, so that a host may send the rest before it writes', () => {
     const n = new LoneNode()
     n.hear('2>1 Heartbeat t1')
-    n.raft.step(readMessage('2>1 App t1 + 1.1'))
+    n.raft.step(parseMessage('2>1 App t1 + 1.1'))
     n.raft.propose([bytes('x')])
     const types = n.raft.ready().messages.map((m) => m.type)
     expect(types).toEqual([MessageType.Prop, MessageType.AppResp])
@@ -257,7 +257,7 @@ describe('changes of membership', () => {
     n.out()
     expect(n.log().at(-1)).toBe('2.1')
     n.hear('2>1 AppResp t1 at 2.0')
-    expect(showConf(n.raft.applyConfChange(multiChange(changesOf('v4,r3'), 2)))).toBe(
+    expect(showConf(n.raft.applyConfChange(multiChange(parseChanges('v4,r3'), 2)))).toBe(
       'v1,2,4 o1,2,3',
     )
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(5)))
@@ -298,14 +298,14 @@ describe('changes of membership', () => {
   test('the way out of a joint configuration is proposed once', () => {
     const n = new LoneNode({ voters: [1, 2] })
     n.leadInSync()
-    n.raft.proposeConfChange(multiChange(changesOf('v3,v4')))
+    n.raft.proposeConfChange(multiChange(parseChanges('v3,v4')))
     n.propose('x')
-    n.raft.step(readMessage('2>1 AppResp t1 at 2.0'))
+    n.raft.step(parseMessage('2>1 AppResp t1 at 2.0'))
     while (n.raft.hasReady()) {
       const rd = n.raft.ready()
       n.storage.append(rd.entries)
       for (const e of rd.committedEntries)
-        if (e.type === 1) n.raft.applyConfChange(multiChange(changesOf('v3,v4')))
+        if (e.type === 1) n.raft.applyConfChange(multiChange(parseChanges('v3,v4')))
       n.raft.advance()
     }
     expect(n.log().slice(3)).toEqual(['4.1~'])
@@ -317,12 +317,12 @@ describe('changes of membership', () => {
   test('a joint configuration is left by itself, though a transfer may delay that', () => {
     const n = new LoneNode({ voters: [1] })
     n.lead()
-    n.raft.proposeConfChange(multiChange(changesOf('v2,v3')))
+    n.raft.proposeConfChange(multiChange(parseChanges('v2,v3')))
     while (n.raft.hasReady()) {
       const rd = n.raft.ready()
       n.storage.append(rd.entries)
       for (const e of rd.committedEntries)
-        if (e.type === 1) n.raft.applyConfChange(multiChange(changesOf('v2,v3')))
+        if (e.type === 1) n.raft.applyConfChange(multiChange(parseChanges('v2,v3')))
       if (rd.committedEntries.some((e) => e.type === 1)) n.raft.transferLeadership(id(2))
       n.raft.advance()
     }

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { type Message, MessageType, ReadOnlyOption } from '../../src/raft/index.ts'
 import { bytes } from '../harness/encoding.ts'
-import { readMessage } from './encode.ts'
+import { parseMessage } from './encode.ts'
 import { Group, id } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
@@ -81,7 +81,7 @@ test('a removed leader does not answer for the one voter that is left', () => {
   n.raft.readIndex(bytes('r'))
   const heartbeat = n.drain().find((m) => m.type === MessageType.Heartbeat)
   expect(n.reads).toEqual([])
-  n.raft.step(readMessage('2>1 HeartbeatResp t1', heartbeat?.context))
+  n.raft.step(parseMessage('2>1 HeartbeatResp t1', heartbeat?.context))
   n.out()
   expect(n.reads).toEqual(['r 1'])
 })
@@ -116,10 +116,10 @@ test('one answered round confirms all that came before it, and none that came la
     n.raft.readIndex(bytes(r))
     rounds.push(n.drain().find((m) => m.to === id(2)))
   }
-  n.raft.step(readMessage('2>1 HeartbeatResp t1', rounds[1]?.context))
+  n.raft.step(parseMessage('2>1 HeartbeatResp t1', rounds[1]?.context))
   n.out()
   expect(n.reads).toEqual(['a 1', 'b 1'])
-  n.raft.step(readMessage('2>1 HeartbeatResp t1', rounds[2]?.context))
+  n.raft.step(parseMessage('2>1 HeartbeatResp t1', rounds[2]?.context))
   n.out()
   expect(n.reads).toEqual(['a 1', 'b 1', 'c 1'])
   // And forgets them.
@@ -133,7 +133,7 @@ test('a lost round is made up for by the next heartbeat', () => {
   n.drain()
   n.raft.tick()
   const beat = n.drain().find((m) => m.to === id(3))
-  n.raft.step(readMessage('3>1 HeartbeatResp t1', beat?.context))
+  n.raft.step(parseMessage('3>1 HeartbeatResp t1', beat?.context))
   n.out()
   expect(n.reads).toEqual(['a 1'])
 })
@@ -146,7 +146,7 @@ test('a retried request and late answers to its first try do not confirm a read 
   group.elect(1)
   const late: Message[] = []
   group.lose = (m) => m.type === MessageType.HeartbeatResp && late.push(m) > 0
-  const ask = { ...readMessage('2>1 ReadIndex t0'), context: bytes('A') }
+  const ask = { ...parseMessage('2>1 ReadIndex t0'), context: bytes('A') }
   group.messages.push(ask)
   group.settle([])
   group.heal()
@@ -183,10 +183,10 @@ describe('nonces', () => {
     expect(n.raft.status().term).toBe(3)
     const second = nonceOf(n)
     expect(second).not.toEqual(first)
-    n.raft.step(readMessage('2>1 HeartbeatResp t3', first))
+    n.raft.step(parseMessage('2>1 HeartbeatResp t3', first))
     n.out()
     expect(n.reads).toEqual([])
-    n.raft.step(readMessage('2>1 HeartbeatResp t3', second))
+    n.raft.step(parseMessage('2>1 HeartbeatResp t3', second))
     n.out()
     expect(n.reads).toEqual(['x 2'])
   })
@@ -200,11 +200,11 @@ describe('nonces', () => {
     const [old, now] = [boot(1), boot(2)]
     const stale = nonceOf(old)
     const fresh = nonceOf(now)
-    now.raft.step(readMessage('2>1 HeartbeatResp t1', stale))
-    now.raft.step(readMessage('3>1 HeartbeatResp t1', bytes('nonsense')))
+    now.raft.step(parseMessage('2>1 HeartbeatResp t1', stale))
+    now.raft.step(parseMessage('3>1 HeartbeatResp t1', bytes('nonsense')))
     now.out()
     expect(now.reads).toEqual([])
-    now.raft.step(readMessage('2>1 HeartbeatResp t1', fresh))
+    now.raft.step(parseMessage('2>1 HeartbeatResp t1', fresh))
     now.out()
     expect(now.reads).toEqual(['x 1'])
   })
@@ -214,7 +214,7 @@ describe('nonces', () => {
     n.leadInSync()
     const nonce = nonceOf(n).slice()
     new DataView(nonce.buffer).setFloat64(8, 99, true)
-    expect(() => n.raft.step(readMessage('2>1 HeartbeatResp t1', nonce))).toThrow(
+    expect(() => n.raft.step(parseMessage('2>1 HeartbeatResp t1', nonce))).toThrow(
       'before it is requested',
     )
   })
@@ -255,10 +255,10 @@ test('a joint configuration confirms by both halves', () => {
   n.out()
   n.raft.readIndex(bytes('a'))
   const nonce = n.drain().find((m) => m.type === MessageType.Heartbeat)?.context
-  n.raft.step(readMessage('2>1 HeartbeatResp t1', nonce))
+  n.raft.step(parseMessage('2>1 HeartbeatResp t1', nonce))
   n.out()
   expect(n.reads).toEqual([])
-  n.raft.step(readMessage('4>1 HeartbeatResp t1', nonce))
+  n.raft.step(parseMessage('4>1 HeartbeatResp t1', nonce))
   n.out()
   expect(n.reads).toEqual(['a 1'])
 })

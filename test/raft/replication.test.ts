@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest'
 import { InvariantError } from '../../src/base/invariant.ts'
 import { Role } from '../../src/raft/index.ts'
-import { entriesOf, readMessage, showEntry } from './encode.ts'
+import { entriesOf, parseMessage, showEntry } from './encode.ts'
 import { Group, id } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
@@ -219,7 +219,7 @@ describe('probe, replicate, and windows', () => {
     expect(first.length).toBe(1) // the no-op and one proposal: it only probes
     let at = 2
     const ack = (...counts: number[]) => {
-      n.raft.step(readMessage(`2>1 AppResp t1 at ${at}.0`))
+      n.raft.step(parseMessage(`2>1 AppResp t1 at ${at}.0`))
       const sent = n.drain().filter((m) => m.entries.length > 0)
       expect(sent.map((m) => m.entries.length)).toEqual(counts)
       at = sent.at(-1)?.entries.at(-1)?.index ?? at
@@ -404,7 +404,7 @@ describe('snapshots', () => {
 
   test('until it has switched it does not campaign', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    n.raft.step(readMessage(`2>1 Snap t11 snapshot ${meta()}`))
+    n.raft.step(parseMessage(`2>1 Snap t11 snapshot ${meta()}`))
     for (let i = 0; i < 30; i++) n.raft.tick()
     expect(n.raft.status().role).toBe(Role.Follower)
   })
@@ -437,7 +437,7 @@ describe('snapshots', () => {
     const ids = Object.fromEntries(
       Object.entries({ ...base, ...conf }).map(([k, v]) => [k, Array.isArray(v) ? v.map(id) : v]),
     )
-    const m = readMessage('2>1 Snap t11 snapshot 11.11 v1')
+    const m = parseMessage('2>1 Snap t11 snapshot 11.11 v1')
     n.raft.step({ ...m, snapshot: { ...m.snapshot, conf: ids } as never })
     n.out()
     expect(n.commit).toBe(11)
