@@ -1,7 +1,7 @@
 /**
- * Goes through what can happen to a small group, shortest ways first: any message arrives next, or
- * never; members campaign, write and read. Everything is done by the core itself. What must hold is
- * looked at after each step.
+ * A breadth-first model checker for a small group, built on the real Raft core. At each step, any
+ * in-flight message may be delivered next (or never), or a member may campaign, write or read. The
+ * invariants are checked in every state.
  */
 import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { logIndex } from '../../src/types.ts'
@@ -9,25 +9,31 @@ import { bytes } from '../harness/encoding.ts'
 import { showEntry, showMessage } from './encode.ts'
 import { Group } from './group.ts'
 
-/** What may be done how often. */
+/** How many times each action may occur on one path. */
 const ELECTIONS = 1
 const WRITES = 2
 const READS = 1
 
 interface World {
   readonly group: Group
-  /** By index: the entry that was committed there, as the first that knew saw it. */
+  /** The committed entry at each index, as seen by the first member that committed it. */
   readonly committed: Map<number, string>
-  /** The highest commit index of any member when a read was asked for. */
+  /** For each read, the highest commit index on any member when the read was requested. */
   readonly asked: Map<string, number>
   readonly done: { elections: number; writes: number; reads: number }
-  /** Answers to heartbeats that have arrived: the core remembers them where nobody sees it. */
+  /**
+   * The heartbeat responses delivered so far. They are part of the state, but the core does not
+   * expose them.
+   */
   confirmations: string
-  /** A follower knew of a commit before its leader. */
+  /** True if a follower learned of a commit before its leader. */
   ahead: boolean
 }
 
-/** Holds no reference to the world that it was found in, so it can be replayed in another. */
+/**
+ * A state transition. It holds no reference to its original world, so it can be replayed in
+ * another.
+ */
 interface Step {
   readonly name: string
   readonly run: (world: World) => void
@@ -35,12 +41,16 @@ interface Step {
 
 export interface Explored {
   readonly states: number
-  /** States in which a follower knew of a commit before its leader. */
+  /** The number of states in which a follower learned of a commit before its leader. */
   readonly commitsAhead: number
   readonly reads: number
 }
 
-/** @throws Error with the way that led there, where something does not hold */
+/**
+ * Explores up to `states` distinct states.
+ *
+ * @throws Error with the path that led to the violation, if an invariant does not hold
+ */
 export function explore(voters: number, { states: most }: { readonly states: number }): Explored {
   const seen = new Set<string>()
   let frontier: (readonly Step[])[] = [[]]
@@ -79,7 +89,7 @@ function replay(voters: number, way: readonly Step[]): World {
       while (raft.hasReady()) group.ready(n + 1)
     })
   }
-  // No member forgets what is committed: so it is enough to look at the end of each way.
+  // A member never forgets a commit, so it is enough to check the end of each path.
   check(world, way)
   return world
 }
@@ -131,23 +141,23 @@ function check(world: World, way: readonly Step[]): void {
     for (const e of entries === 'compacted' ? [] : entries.slice(0, commit)) {
       const known = committed.get(e.index)
       if (known !== undefined && known !== showEntry(e))
-        fail(`${known} and ${showEntry(e)} are committed`)
+        fail(`both ${known} and ${showEntry(e)} are committed`)
       committed.set(e.index, showEntry(e))
     }
     if (role !== Role.Leader) continue
     for (const node of group.nodes)
       if (node.raft.status().term === term && node.raft.status().commit > commit) world.ahead = true
   }
-  // Whoever leads the latest term has all that was ever committed.
+  // The leader of the latest term must have every committed entry.
   const leaders = group.nodes.filter(({ raft }) => raft.status().role === Role.Leader)
   const newest = leaders.sort((a, b) => b.raft.status().term - a.raft.status().term)[0]
   for (const [index, entry] of newest === undefined ? [] : committed)
     if (!entry.startsWith(`${index}.${newest?.raft.core.log.term(logIndex(index))}`))
-      fail(`${entry} is committed, and the leader lacks it`)
+      fail(`${entry} is committed but missing from the leader's log`)
   for (const read of group.reads) {
     const [, name = '', index] = read.split(' ')
     if (Number(index) < (asked.get(name) ?? 0))
-      fail(`a read at ${index}, when ${asked.get(name)} was committed before it was asked for`)
+      fail(`stale read at index ${index}: ${asked.get(name)} was already committed`)
   }
 }
 

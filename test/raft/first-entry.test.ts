@@ -1,4 +1,7 @@
-/** Elections after a sleep: the first entry of a term may wait, and reads are confirmed by the votes. */
+/**
+ * Tests elections after a sleep, in which the leader may defer the first entry of its term and the
+ * votes confirm pending reads.
+ */
 import { describe, expect, test } from 'vitest'
 import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { bytes } from '../harness/encoding.ts'
@@ -6,12 +9,12 @@ import { seeds } from '../harness/seed.ts'
 import { Group, id, type Start } from './group.ts'
 import { NOTHING, Woken } from './woken.ts'
 
-/** All is committed, and everybody knows it. */
+/** Every entry is committed, and every member knows that. */
 const ASLEEP: Start = { log: [1], term: 1, commit: 1 }
 const MAY = { oneRound: true, mayDeferFirstEntry: () => true }
 
 describe('the first entry of a term', () => {
-  test('waits for the first proposal, and leaves with it in one append', () => {
+  test('is deferred until the first proposal and sent in the same append', () => {
     const group = Group.of(3, MAY, [ASLEEP, ASLEEP, ASLEEP])
     group.elect(1)
     expect(group.states()[0]).toBe('leader t2 @1')
@@ -26,14 +29,14 @@ describe('the first entry of a term', () => {
     expect(group.raft(3).status().commit).toBe(3)
   })
 
-  test('is written at once where the leader can’t know that all is committed', () => {
+  test('is written immediately if the leader cannot tell that its whole log is committed', () => {
     const unsure = { ...ASLEEP, commit: 0 }
     const group = Group.of(3, MAY, [unsure, ASLEEP, ASLEEP])
     group.elect(1)
     expect(group.log(2)).toEqual(['1.1', '2.2'])
   })
 
-  test('is written before a promise, unless all voters gave their votes', () => {
+  test('is written by settleTerm(), unless every voter voted for the leader', () => {
     for (const all of [true, false]) {
       const group = Group.of(3, MAY, [ASLEEP, ASLEEP, ASLEEP])
       if (!all) group.isolate(3)
@@ -44,7 +47,7 @@ describe('the first entry of a term', () => {
     }
   })
 
-  test('keeps out what a lost leader left, which comes back otherwise', () => {
+  test("prevents a former leader's uncommitted entry from reappearing", () => {
     for (const settled of [true, false]) {
       const left = { ...ASLEEP, log: [1, 1] }
       const group = Group.of(3, MAY, [ASLEEP, ASLEEP, left])
@@ -62,14 +65,14 @@ describe('the first entry of a term', () => {
 })
 
 describe('a read', () => {
-  test('that waited when the election began is confirmed by it, with no further round', () => {
+  test('that was pending when the election started is confirmed by it, with no extra round', () => {
     const group = Group.of(5, { ...MAY, onCampaign: () => bytes('waits') })
     group.lose = (m: Message) => m.type === MessageType.Heartbeat
     group.elect(1)
     expect(group.reads).toEqual(['1 waits 0'])
   })
 
-  test('is not confirmed by an election that began before it', () => {
+  test('is not confirmed by an election that started before it', () => {
     let elections = 0
     const group = Group.of(3, { ...MAY, onCampaign: () => bytes(`${++elections}`) })
     group.lose = () => true
@@ -80,7 +83,7 @@ describe('a read', () => {
     expect(group.reads).toEqual(['1 2 0'])
   })
 
-  test('that follows a vote is answered by who is elected with it', () => {
+  test('that is sent right after a vote is served by the newly elected leader', () => {
     const group = Group.of(3, MAY, [ASLEEP, ASLEEP, ASLEEP])
     group.isolate(3)
     group.raft(1).campaign()
@@ -94,7 +97,7 @@ describe('a read', () => {
   })
 })
 
-test('whatever happens to members that have slept, no read is stale and no promise is broken', () => {
+test('random faults after a sleep cause no stale reads and no broken promises', () => {
   const happened = { ...NOTHING }
   for (const seed of seeds(1500, 50_000)) new Woken(seed, seed % 4 === 0 ? 5 : 3, happened).run(60)
   for (const [what, times] of Object.entries(happened)) expect(times, what).toBeGreaterThan(10)

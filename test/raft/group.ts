@@ -1,5 +1,5 @@
 /**
- * A group of Raft nodes on memory storage, driven one call at a time: what the scenarios run on.
+ * A group of Raft nodes with in-memory storage, driven one call at a time. The scenarios run on it.
  */
 
 import { ConfChangeTransition } from '../../src/raft/confchange.ts'
@@ -33,7 +33,9 @@ export function id(n: number): MemberId {
   return memberId(BigInt(n))
 }
 
-/** Three ticks to an election, one to a heartbeat, and no limits. */
+/**
+ * Returns a config with an election timeout of three ticks, a heartbeat every tick, and no limits.
+ */
 export function config(over: Partial<Config> & Pick<Config, 'id' | 'storage'>): Config {
   return {
     electionTicks: 3,
@@ -57,7 +59,7 @@ export function config(over: Partial<Config> & Pick<Config, 'id' | 'storage'>): 
   }
 }
 
-/** As the scenario files name them. */
+/** The options of the `add` command in the scenario files. */
 export interface AddOptions {
   readonly voters?: readonly number[]
   readonly learners?: readonly number[]
@@ -77,15 +79,15 @@ export interface Node {
   raft: Raft
   readonly storage: MemoryStorage
   readonly config: Config
-  /** One snapshot per applied entry: a peer is sent the newest. */
+  /** The snapshot as of the last applied entry. It is sent to peers that need one. */
   snapshot: SnapshotMeta
 }
 
-/** What a node has on disk when it starts. */
+/** A node's persisted state at startup. */
 export interface Start {
   readonly voters?: readonly number[]
   readonly learners?: readonly number[]
-  /** Terms of the entries from 1 on. */
+  /** The term of each entry, starting at index 1. */
   readonly log?: readonly number[]
   readonly term?: number
   readonly vote?: number
@@ -108,18 +110,21 @@ export function storageOf(start: Start): MemoryStorage {
   return storage
 }
 
-/** A group of nodes and what is on the way between them. */
+/** A group of nodes and the messages in flight between them. */
 export class Group {
   readonly nodes: Node[] = []
-  /** On the way, in the order of sending. */
+  /** The messages in flight, in the order they were sent. */
   messages: Message[] = []
-  /** Messages for which this is true are lost when they are sent. */
+  /** A message is dropped at send time if this returns true. */
   lose: (m: Message) => boolean = () => false
-  /** Reads that were confirmed, as "member context index". */
+  /** The confirmed reads, formatted as "member context index". */
   readonly reads: string[] = []
   #restarts = 0
 
-  /** Voters 1 to `n`; node i starts with the i-th of `starts`. Ten ticks to an election. */
+  /**
+   * Creates voters 1 to `n`, each with the matching entry of `starts` and an election timeout of
+   * ten ticks.
+   */
   static of(n: number, over: Partial<Config> = {}, starts: readonly Start[] = []): Group {
     const group = new Group()
     const voters = Array.from({ length: n }, (_, i) => i + 1)
@@ -127,7 +132,7 @@ export class Group {
     return group
   }
 
-  /** Adds a node with this storage and configuration. */
+  /** Adds a node with the given persisted state and config overrides. */
   join(start: Start, over: Partial<Config> = {}): Node {
     const storage = storageOf(start)
     const settings = config({ id: id(this.nodes.length + 1), storage, ...over })
@@ -145,7 +150,7 @@ export class Group {
     return this.node(n).raft
   }
 
-  /** Node n loses its memory, and with it that anything after `commit` is committed. */
+  /** Restarts node n with its commit index reset to `commit`. */
   restart(n: number, commit: number): void {
     const node = this.node(n)
     const { hardState } = node.storage.initialState()
@@ -154,7 +159,7 @@ export class Group {
     node.raft = new Raft({ ...node.config, applied: logIndex(commit), bootNonce })
   }
 
-  /** Campaigns and lets everything play out. */
+  /** Makes node n campaign, and runs the group until it is idle. */
   elect(n: number): void {
     this.raft(n).campaign()
     this.settle([])
@@ -166,7 +171,7 @@ export class Group {
     return error
   }
 
-  /** Node n hears nothing and is not heard. Undone by heal(). */
+  /** Drops all messages to and from node n until heal() is called. */
   isolate(n: number): void {
     const before = this.lose
     this.lose = (m) => before(m) || m.from === id(n) || m.to === id(n)
@@ -186,7 +191,7 @@ export class Group {
     for (let i = 0; i < times; i++) this.raft(n).tick()
   }
 
-  /** Each node as role, term and last index: "leader t1 @1". */
+  /** Returns each node's role, term and last index, such as "leader t1 @1". */
   states(): string[] {
     return this.nodes.map(
       ({ raft }) =>
@@ -236,11 +241,11 @@ export class Group {
 
   node(n: number): Node {
     const node = this.nodes[n - 1]
-    if (node === undefined) throw new Error(`no node ${n}`)
+    if (node === undefined) throw new Error(`unknown node ${n}`)
     return node
   }
 
-  /** Does one command of a scenario and returns what it shows. */
+  /** Runs one scenario command and returns its output. */
   run(command: readonly unknown[]): unknown[] {
     const [verb, ...args] = command
     const [a, b, c] = args as [number, number & string & AddOptions, string]
@@ -320,7 +325,7 @@ export class Group {
         raft.reportUnreachable(id(b))
         return []
     }
-    throw new Error(`no such command: ${verb}`)
+    throw new Error(`unknown command: ${verb}`)
   }
 
   /** Handles one Ready of node n, as a host would. */
@@ -353,7 +358,7 @@ export class Group {
     node.storage.setSnapshot(node.snapshot)
   }
 
-  /** Takes what is on its way to n off the wire. */
+  /** Removes and returns the in-flight messages addressed to node n. */
   private take(n: number, only: MessageType | null): Message[] {
     const mine = (m: Message) => m.to === id(n) && (only === null || m.type === only)
     const taken = this.messages.filter(mine)
@@ -369,7 +374,8 @@ export class Group {
   }
 
   /**
-   * Handles Readys and delivers messages, of these nodes or of all, until nothing is left to do.
+   * Handles Readys and delivers messages until the given nodes are idle. An empty list means all
+   * nodes.
    */
   settle(ns: readonly number[]): object[] {
     const among = ns.length > 0 ? ns : this.nodes.map((_, i) => i + 1)

@@ -1,4 +1,4 @@
-/** The log and its tail in memory, progress and windows, by value. */
+/** Table-driven tests for the log, its in-memory tail, peer progress and the in-flight window. */
 
 import { describe, expect, test } from 'vitest'
 import type { ProgressState, SnapshotMeta } from '../../src/raft/index.ts'
@@ -18,7 +18,10 @@ const snapshot = (index: number, t: number): SnapshotMeta => ({ ...at(index, t),
 const show = (entries: ReturnType<RaftLog['slice']>) =>
   typeof entries === 'string' ? entries : entries.map(showEntry)
 
-/** A log of these terms from index 1 on, the first `stored` of them in storage. */
+/**
+ * Returns a log with the given terms, starting at index 1. The first `stored` entries are in
+ * storage.
+ */
 function logOf(terms: readonly number[], stored = 0): RaftLog {
   const storage = new MemoryStorage()
   storage.append(entriesOf(terms.slice(0, stored)))
@@ -27,7 +30,7 @@ function logOf(terms: readonly number[], stored = 0): RaftLog {
   return log
 }
 
-describe.each([0, 2, 3])('a log of terms 1 2 3, %d of them stored,', (stored) => {
+describe.each([0, 2, 3])('a log with terms 1 2 3 and %d stored entries', (stored) => {
   test.each([
     [1, [], null],
     [1, [1, 2, 3], null],
@@ -40,9 +43,12 @@ describe.each([0, 2, 3])('a log of terms 1 2 3, %d of them stored,', (stored) =>
     [1, [4, 4], 1],
     [2, [1, 4, 4], 2],
     [3, [1, 2, 4, 4], 3],
-  ])('lacks, of entries from %d with terms %j, those from %s on', (first, terms, want) => {
-    expect(logOf([1, 2, 3], stored).findConflict(entriesOf(terms, first))).toBe(want)
-  })
+  ])(
+    'given entries from index %d with terms %j, finds the first conflict at %s',
+    (first, terms, want) => {
+      expect(logOf([1, 2, 3], stored).findConflict(entriesOf(terms, first))).toBe(want)
+    },
+  )
 
   test.each([
     [2, 4, true],
@@ -54,12 +60,12 @@ describe.each([0, 2, 3])('a log of terms 1 2 3, %d of them stored,', (stored) =>
     [2, 3, false],
     [3, 3, true],
     [4, 3, true],
-  ])('is not ahead of one that ends at %d with term %d: %s', (index, t, want) => {
+  ])('considers a log that ends at index %d and term %d up to date: %s', (index, t, want) => {
     expect(logOf([1, 2, 3], stored).isUpToDate(at(index, t))).toBe(want)
   })
 
-  // prev index and term, leader's commit, terms appended; then the matched index or null, commit,
-  // and whether the node stops
+  // Columns: previous index, previous term, leader's commit index, appended terms, expected match
+  // index (or null), expected commit index, and whether the append throws.
   test.each([
     [3, 2, 3, [4], null, 1, false],
     [4, 3, 3, [4], null, 1, false],
@@ -77,7 +83,7 @@ describe.each([0, 2, 3])('a log of terms 1 2 3, %d of them stored,', (stored) =>
     [0, 0, 3, [4], 1, 1, true],
     [1, 1, 3, [4, 4], 3, 3, false],
   ])(
-    'after %d.%d, commit %d, is appended terms %j: matches %s, commit %d, stops %s',
+    'handles an append after %d.%d with commit %d and terms %j: match %s, commit %d, throws %s',
     (index, t, commit, terms, want, wantCommit, stops) => {
       const log = logOf([1, 2, 3], stored)
       log.commitTo(logIndex(1))
@@ -120,7 +126,7 @@ test.each([
   [[3, 3, 4, 4, 4], 10, 3, 4, 2, 4],
   [[3, 3, 4, 4, 4], 10, 3, 0, 0, 0],
 ])(
-  'terms %j after %d.%d: from %d with terms up to %d the logs may agree at %d',
+  'with terms %j after %d.%d, findConflictByTerm(%d, %d) returns index %d',
   (terms, base, baseTerm, index, bound, want) => {
     const storage = new MemoryStorage()
     if (base > 0) storage.applySnapshot(snapshot(base, baseTerm))
@@ -138,7 +144,7 @@ test.each([
   [[1, 2], 1, [2], 1],
   [[2, 3, 3], 3, [1, 3, 3], 2],
 ])(
-  'a stored log of terms 1 2, appended [first, terms…] %j: ends at %d with terms %j, stable below %d',
+  'appending [first, terms…] %j to stored terms 1 2 gives last index %d, terms %j, offset %d',
   ([first = 3, ...terms], last, want, offset) => {
     const log = logOf([1, 2], 2)
     log.append(entriesOf(terms, first))
@@ -148,30 +154,34 @@ test.each([
   },
 )
 
-describe('invariants of the log', () => {
+describe('log invariants', () => {
   test.each([
     ['an append after a gap', (log: RaftLog) => log.append(entriesOf([4], 5)), 'contiguous'],
     [
-      'an append with a gap inside',
+      'an append that contains a gap',
       (log: RaftLog) => log.append([parseEntry('4.3'), parseEntry('6.3')]),
       'contiguous',
     ],
     ['a commit beyond the end', (log: RaftLog) => log.commitTo(logIndex(4)), 'commit ≤ lastIndex'],
-    ['applied beyond the commit', (log: RaftLog) => log.appliedTo(logIndex(3)), 'applied ≤ commit'],
-    ['a slice beyond the end', (log: RaftLog) => log.slice(1, 5, MAX), 'within the log'],
-    ['a slice upside down', (log: RaftLog) => log.slice(3, 2, MAX), 'within the log'],
     [
-      'an older snapshot',
+      'applying beyond the commit index',
+      (log: RaftLog) => log.appliedTo(logIndex(3)),
+      'applied ≤ commit',
+    ],
+    ['a slice beyond the end', (log: RaftLog) => log.slice(1, 5, MAX), 'within the log'],
+    ['a slice with inverted bounds', (log: RaftLog) => log.slice(3, 2, MAX), 'within the log'],
+    [
+      'restoring an older snapshot',
       (log: RaftLog) => log.restore(snapshot(1, 1)),
       'decreases the commit index',
     ],
-  ] as const)('%s stops the node', (_, act, why) => {
+  ] as const)('%s throws', (_, act, why) => {
     const log = logOf([1, 2, 3])
     log.commitTo(logIndex(2))
     expect(() => act(log)).toThrow(why)
   })
 
-  test('the commit never goes back', () => {
+  test('the commit index never decreases', () => {
     const log = logOf([1, 2, 3])
     log.commitTo(logIndex(3))
     log.commitTo(logIndex(1))
@@ -179,7 +189,7 @@ describe('invariants of the log', () => {
   })
 })
 
-test('after a compaction everything that is left is still there', () => {
+test('compaction keeps all later entries', () => {
   const terms = Array.from({ length: 1000 }, (_, i) => i + 1)
   const storage = new MemoryStorage()
   storage.append(entriesOf(terms.slice(0, 750)))
@@ -197,7 +207,7 @@ test('after a compaction everything that is left is still there', () => {
   expect(show(log.entriesFrom(logIndex(1001), MAX))).toEqual(['1001.1001'])
 })
 
-test('a log that starts anew after a snapshot knows that snapshot and what follows', () => {
+test("a log restored from a snapshot has the snapshot's index and term, and accepts appends", () => {
   const log = logOf([1, 2], 2)
   log.restore(snapshot(100, 7))
   expect([log.firstIndex, log.lastIndex, log.lastTerm, log.committed]).toEqual([101, 100, 7, 100])
@@ -211,7 +221,7 @@ test('a log that starts anew after a snapshot knows that snapshot and what follo
   expect(show(log.entriesFrom(logIndex(101), MAX))).toEqual(['101.8'])
 })
 
-describe('a slice of a log, 101 to 149 stored and 150 to 199 in the tail, each with two bytes,', () => {
+describe('slicing a log of two-byte entries, with 101 to 149 stored and 150 to 199 in the tail,', () => {
   const storage = new MemoryStorage()
   const entries = (from: number, to: number) =>
     Array.from({ length: to - from }, (_, i) => parseEntry(`${from + i}.1=xx`))
@@ -244,13 +254,13 @@ describe('a slice of a log, 101 to 149 stored and 150 to 199 in the tail, each w
     [150, 200, 4, 2],
     [148, 151, 5, 2],
     [149, 152, 6, 3],
-  ])('from %d to %d within %d bytes has %d entries', (lo, hi, bytes, count) => {
+  ])('from %d to %d with a limit of %d bytes returns %d entries', (lo, hi, bytes, count) => {
     expect(show(log.slice(lo, hi, bytes))).toEqual(entries(lo, lo + count).map(showEntry))
   })
-  test('from before its first entry is compacted', () => {
+  test('before the first entry returns "compacted"', () => {
     expect(log.slice(100, 101, MAX)).toBe('compacted')
   })
-  test('is scanned page by page', () => {
+  test('with scan() returns one page at a time', () => {
     const seen: number[] = []
     log.scan(logIndex(101), logIndex(200), 14, (page) => {
       seen.push(page.length)
@@ -261,7 +271,10 @@ describe('a slice of a log, 101 to 149 stored and 150 to 199 in the tail, each w
 })
 
 describe('the tail', () => {
-  /** Entries from 5 on with these terms, the first `handed` of them handed out. */
+  /**
+   * Returns a tail with the given terms, starting at index 5. The first `accepted` entries have
+   * been handed to the host.
+   */
   function tailOf(terms: readonly number[], handed: number): Tail {
     const tail = new Tail(logIndex(5))
     tail.append(entriesOf(terms.slice(0, handed), 5))
@@ -281,7 +294,7 @@ describe('the tail', () => {
     [[1, 1, 1], 1, 6, [2], 5, 6, [1, 2]],
     [[1, 1, 1], 2, 6, [2], 5, 6, [1, 2]],
   ])(
-    'of terms %j from 5, %d handed out, from %d on replaced by %j: unstable from %d, to hand out from %d',
+    'with terms %j from index 5 and %d accepted, replaced from %d by %j, has offset %d and next %d',
     (terms, handed, from, by, offset, next, want) => {
       const tail = tailOf(terms, handed)
       tail.append(entriesOf(by, from))
@@ -293,14 +306,14 @@ describe('the tail', () => {
     },
   )
 
-  test('what was replaced while it was written is not stable', () => {
+  test('does not mark entries stable if they were replaced during the write', () => {
     const tail = tailOf([1, 1, 1], 3)
     tail.append(entriesOf([2, 2], 6))
     tail.stabilize()
     expect(tail.offset).toBe(6)
     expect(tail.next().map(showEntry)).toEqual(['6.2', '7.2'])
-    // Replaced by the very same again: still to be written, the first write may come after
-    // another's.
+    // Entries that are replaced and then restored must be written again, because the first write
+    // may be reordered with another.
     const back = tailOf([1, 1, 1], 3)
     back.append(entriesOf([2], 6))
     back.append(entriesOf([1, 1], 6))
@@ -308,7 +321,7 @@ describe('the tail', () => {
     expect(back.next().map(showEntry)).toEqual(['6.1', '7.1'])
   })
 
-  test('a snapshot is handed out once, and a newer one again', () => {
+  test('returns each snapshot once', () => {
     const tail = tailOf([1, 1], 2)
     tail.restore(snapshot(9, 2))
     expect([tail.nextSnapshot()?.index, tail.hasNext()]).toEqual([9, false])
@@ -323,7 +336,7 @@ describe('the tail', () => {
     expect([tail.start, tail.end]).toEqual([13, 13])
   })
 
-  test('keeps what is stable for readers, within bounds', () => {
+  test('caches a bounded number of stable entries for readers', () => {
     const tail = new Tail(logIndex(1))
     for (let i = 1; i <= 5000; i++) {
       tail.append([parseEntry(`${i}.1=x`)])
@@ -340,8 +353,8 @@ describe('the tail', () => {
     expect(tail.slice(5002, 5002)).toEqual([])
   })
 
-  test('whatever is done to it, it is the log it stands for', () => {
-    // The model: an array of terms, how far it is handed out, how far it is stable.
+  test('matches a simple model under any sequence of operations', () => {
+    // The model is an array of entries, plus the counts of accepted and stable entries.
     const op = fc.oneof(
       fc.record({
         op: fc.constant('append' as const),
@@ -408,7 +421,7 @@ describe('progress', () => {
     ['probe', 0, 10, 9, 2, true, 3],
     ['probe', 0, 10, 9, 0, true, 1],
   ] as const)(
-    '%s %d<%d, refused after %d with hint %d: moved %s, next %d',
+    'in %s at %d<%d, a rejection of %d with hint %d: changed %s, next %d',
     (state, match, next, rejected, hint, moved, want) => {
       const p = progress(state, match, next)
       expect(p.maybeDecrease(logIndex(rejected), logIndex(hint))).toBe(moved)
@@ -421,7 +434,7 @@ describe('progress', () => {
     [3, 3, 5, false],
     [4, 4, 5, true],
     [5, 5, 6, true],
-  ])('3<5, acknowledged %d: %d<%d, new %s', (index, match, next, news) => {
+  ])('at 3<5, an acknowledgment of %d gives %d<%d, updated %s', (index, match, next, news) => {
     const p = progress('probe', 3, 5)
     expect(p.maybeUpdate(logIndex(index))).toBe(news)
     expect([p.match, p.next]).toEqual([match, next])
@@ -431,11 +444,14 @@ describe('progress', () => {
     ['replicate', 0, 2],
     ['snapshot', 10, 11],
     ['snapshot', 0, 2],
-  ] as const)('%s with match 1 and snapshot %d is probed from %d', (state, pending, next) => {
-    const p = progress(state, 1, 5, pending)
-    p.becomeProbe()
-    expect([p.state, p.match, p.next, p.pendingSnapshot]).toEqual(['probe', 1, next, 0])
-  })
+  ] as const)(
+    'in %s with match 1 and pending snapshot %d, probes from %d',
+    (state, pending, next) => {
+      const p = progress(state, 1, 5, pending)
+      p.becomeProbe()
+      expect([p.state, p.match, p.next, p.pendingSnapshot]).toEqual(['probe', 1, next, 0])
+    },
+  )
 
   test.each([
     ['probe', false, false],
@@ -444,18 +460,18 @@ describe('progress', () => {
     ['replicate', true, true],
     ['snapshot', false, true],
     ['snapshot', true, true],
-  ] as const)('%s, paused %s: sent nothing: %s', (state, paused, want) => {
+  ] as const)('in %s with paused %s, isPaused() is %s', (state, paused, want) => {
     const p = progress(state, 1, 5)
     p.paused = paused
     expect(p.isPaused()).toBe(want)
   })
 
   test.each([
-    [10, 7, 8, false], // all that it could commit was sent
+    [10, 7, 8, false], // The peer has already been sent the highest commit index it can use.
     [10, 6, 8, true],
     [6, 6, 8, false],
   ])(
-    'with commit %d, %d of it sent and next %d, an empty append helps: %s',
+    'with commit %d, sent commit %d and next %d, an empty append advances the commit: %s',
     (commit, sent, next, want) => {
       const p = progress('replicate', 1, next)
       p.sentCommit = logIndex(sent)
@@ -463,7 +479,7 @@ describe('progress', () => {
     },
   )
 
-  test('any answer ends a pause', () => {
+  test('any response ends a pause', () => {
     const p = progress('probe', 0, 2)
     p.paused = true
     p.maybeDecrease(logIndex(1), logIndex(1))
@@ -473,7 +489,7 @@ describe('progress', () => {
     expect(p.paused).toBe(false)
   })
 
-  test('replicate starts after what is matched; a snapshot from what it holds', () => {
+  test('continues after the match index in replicate, and after the snapshot index in snapshot', () => {
     const p = progress('probe', 1, 5)
     p.becomeReplicate()
     expect(p.next).toBe(2)
@@ -482,12 +498,12 @@ describe('progress', () => {
     expect(() => p.sentEntries(1, 1)).toThrow('waits for a snapshot')
   })
 
-  test('a snapshot below what the peer holds stops the node', () => {
+  test('a snapshot below the match index throws', () => {
     expect(() => progress('probe', 20, 21).becomeSnapshot(logIndex(10))).toThrow('match < next')
   })
 })
 
-describe('the window of appends', () => {
+describe('the in-flight window', () => {
   test.each([
     [1, 0, 1, 1, 2],
     [1, 10, 1, 1, 2],
@@ -496,7 +512,7 @@ describe('the window of appends', () => {
     [8, 406, 4, 3, 8],
     [15, 408, 5, 1, 6],
   ])(
-    'of %d messages and %d bytes is full at %d, and freed to %d at %d again',
+    'with %d messages and %d bytes fills at %d, and after freeing up to %d fills again at %d',
     (size, bytes, fullAt, freed, again) => {
       const w = new Inflights(size, bytes)
       const fill = (from: number, to: number) => {
@@ -513,7 +529,7 @@ describe('the window of appends', () => {
     },
   )
 
-  test('goes round', () => {
+  test('wraps around', () => {
     const w = new Inflights(10, 0)
     const state = () => [w.count, w.bytes]
     for (let i = 0; i < 10; i++) w.add(logIndex(i), 100 + i)
@@ -529,7 +545,7 @@ describe('the window of appends', () => {
     expect(free(14)).toEqual([0, 0])
   })
 
-  test('is empty after a reset, and leaks nothing', () => {
+  test('is empty after a reset and does not leak capacity', () => {
     const w = new Inflights(10, 1000)
     let index = 0
     for (let epoch = 0; epoch < 100; epoch++) {
@@ -540,7 +556,7 @@ describe('the window of appends', () => {
     }
   })
 
-  test('whatever is added and freed, it counts as a plain list does', () => {
+  test('matches a plain list under any sequence of adds and frees', () => {
     const ops = fc.array(fc.oneof(fc.record({ add: fc.nat(50) }), fc.record({ free: fc.nat(3) })), {
       maxLength: 200,
     })

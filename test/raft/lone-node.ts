@@ -4,15 +4,15 @@ import { config, id, type Start, storageOf } from './group.ts'
 import type { MemoryStorage } from './memory-storage.ts'
 
 /**
- * One node whose peers are played by the test, in the notation of encode.ts. Voters 1, 2 and 3
- * unless said otherwise.
+ * A single node whose peers are simulated by the test, using the notation of encode.ts. The voters
+ * default to 1, 2 and 3.
  */
 export class LoneNode {
   readonly storage: MemoryStorage
   readonly raft: Raft
   readonly applied: string[] = []
   readonly saved: string[] = []
-  /** Confirmed reads as "context index". */
+  /** The confirmed reads, formatted as "context index". */
   readonly reads: string[] = []
   readonly sent: Message[] = []
 
@@ -21,7 +21,7 @@ export class LoneNode {
     this.raft = new Raft(config({ id: id(1), storage: this.storage, electionTicks: 10, ...over }))
   }
 
-  /** Handles every Ready and returns what was sent. */
+  /** Handles every Ready and returns the messages sent. */
   out(): string[] {
     return this.drain().map(showMessage)
   }
@@ -44,7 +44,7 @@ export class LoneNode {
     return messages
   }
 
-  /** Takes in messages and returns what was sent in answer. */
+  /** Delivers the messages and returns the messages sent in response. */
   hear(...texts: string[]): string[] {
     for (const text of texts) this.raft.step(parseMessage(text))
     return this.out()
@@ -61,8 +61,8 @@ export class LoneNode {
   }
 
   /**
-   * Has it elected by all its peers, and its messages so far handled. Its no-op is not acknowledged
-   * yet.
+   * Elects this node with the votes of all peers and returns the messages it sends. Its no-op entry
+   * is not yet acknowledged.
    */
   lead(): string[] {
     this.raft.campaign({ force: true })
@@ -72,11 +72,11 @@ export class LoneNode {
         this.raft.step(parseMessage(`${peer}>1 VoteResp t${this.raft.status().term}`))
     }
     const out = this.out()
-    if (this.raft.status().role !== Role.Leader) throw new Error('was not elected')
+    if (this.raft.status().role !== Role.Leader) throw new Error('the node was not elected')
     return out
   }
 
-  /** Elected, and everybody holds its log. */
+  /** Elects this node and has every peer acknowledge its whole log. */
   leadInSync(): void {
     this.lead()
     const { term } = this.raft.status()
@@ -102,7 +102,7 @@ export class LoneNode {
 
   progress(n: number) {
     const pr = this.raft.core.tracker.progress.get(id(n))
-    if (pr === undefined) throw new Error(`no progress of ${n}`)
+    if (pr === undefined) throw new Error(`no progress for node ${n}`)
     return pr
   }
 }

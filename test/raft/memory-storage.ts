@@ -3,14 +3,14 @@ import { NO_CONF } from '../../src/raft/tracker.ts'
 import type { ConfState, Entry, HardState, LogStorage, SnapshotMeta } from '../../src/raft/types.ts'
 import { type LogIndex, logIndex, NO_MEMBER, type Term, term } from '../../src/types.ts'
 
-/** A LogStorage in memory, on which the tests run Raft. */
+/** An in-memory LogStorage for tests. */
 export class MemoryStorage implements LogStorage {
   #hardState: HardState = { term: term(0), vote: NO_MEMBER, commit: logIndex(0) }
   #conf: ConfState = NO_CONF
-  /** Index and term of the entry before the first. */
+  /** The index and term of the entry before the first one in the log. */
   #base: { readonly index: LogIndex; readonly term: Term } = { index: logIndex(0), term: term(0) }
   #log: Entry[] = []
-  /** The newest snapshot, as the code that made it sets it. */
+  /** The latest snapshot, as set by the test. */
   #newest: SnapshotMeta | 'unavailable' = 'unavailable'
 
   initialState(): { hardState: HardState; conf: ConfState } {
@@ -50,7 +50,7 @@ export class MemoryStorage implements LogStorage {
     this.#hardState = hardState
   }
 
-  /** The configuration to start from next time. */
+  /** Sets the configuration to use at the next start. */
   setConf(conf: ConfState): void {
     this.#conf = conf
   }
@@ -59,7 +59,7 @@ export class MemoryStorage implements LogStorage {
     this.#newest = snapshot
   }
 
-  /** Replaces everything from the first of `entries` on. */
+  /** Appends entries, replacing any existing ones from the first new index on. */
   append(entries: readonly Entry[]): void {
     const live = entries.filter((e) => e.index > this.#base.index)
     const first = live[0]
@@ -70,7 +70,7 @@ export class MemoryStorage implements LogStorage {
     for (const e of live) this.#log.push(e)
   }
 
-  /** Switches to a leader's snapshot: the log starts after it. */
+  /** Replaces the log with a leader's snapshot. */
   applySnapshot(snapshot: SnapshotMeta): void {
     this.#base = { index: snapshot.index, term: snapshot.term }
     this.#log = []
@@ -78,7 +78,7 @@ export class MemoryStorage implements LogStorage {
     this.#newest = snapshot
   }
 
-  /** Forgets the entries up to and including `index`; its term is kept. */
+  /** Discards the entries up to and including `index`, but keeps the term at `index`. */
   compact(index: LogIndex): void {
     const t = this.term(index)
     if (index <= this.#base.index || typeof t === 'string')

@@ -1,4 +1,7 @@
-/** What a follower asks for in one round trip to its leader (src/raft/one-round.ts). */
+/**
+ * Tests writes and reads that take one round trip from a follower to the leader
+ * (src/raft/one-round.ts).
+ */
 import { describe, expect, test } from 'vitest'
 import { ConfChangeType, type Message, MessageType, singleChange } from '../../src/raft/index.ts'
 import { logIndex } from '../../src/types.ts'
@@ -8,7 +11,7 @@ import { Group, id, type Start } from './group.ts'
 
 const ONE_ROUND = { oneRound: true }
 
-/** The leader hears of nobody's entries. */
+/** Matches append responses. Dropping them keeps the leader from learning what was replicated. */
 const unheard = (m: Message) => m.type === MessageType.AppResp
 
 function commits(group: Group): number[] {
@@ -22,10 +25,20 @@ function read(group: Group, n: number, context: string): void {
 
 describe('writes', () => {
   test.each<[string, number, Start, number[]]>([
-    ['of three, a follower and the leader are a quorum', 3, {}, [1, 2, 2]],
-    ['of five they are not', 5, {}, [1, 1, 1, 1, 1]],
-    ['a learner adds nothing', 4, { voters: [1, 2, 3], learners: [4] }, [1, 2, 2, 1]],
-    ['a learner knows what the leader commits alone', 2, { voters: [1], learners: [2] }, [2, 2]],
+    ['with three voters, a follower and the leader form a quorum', 3, {}, [1, 2, 2]],
+    ['with five voters, a follower and the leader do not form a quorum', 5, {}, [1, 1, 1, 1, 1]],
+    [
+      'a learner does not count toward the quorum',
+      4,
+      { voters: [1, 2, 3], learners: [4] },
+      [1, 2, 2, 1],
+    ],
+    [
+      'a learner learns of entries that a single voter commits',
+      2,
+      { voters: [1], learners: [2] },
+      [2, 2],
+    ],
   ])('%s', (_, nodes, start, expected) => {
     const group = Group.of(nodes, ONE_ROUND, Array(nodes).fill(start))
     group.elect(1)
@@ -34,7 +47,7 @@ describe('writes', () => {
     expect(commits(group)).toEqual(expected)
   })
 
-  test('of five a follower knows with the copies that the leader has heard of', () => {
+  test('with five voters, a follower also counts the copies acknowledged to the leader', () => {
     const group = Group.of(5, ONE_ROUND)
     group.elect(1)
     group.isolate(3)
@@ -43,12 +56,13 @@ describe('writes', () => {
     expect(commits(group)).toEqual([1, 1, 1, 1, 1])
     group.lose = (m) => m.from === id(3) || m.to === id(3) || unheard(m)
     group.propose(1, 'y')
-    // 1 and 2 have x, 4 and 5 had it, too; nobody but 1 is known to have y.
+    // The leader knows that nodes 1 and 2 have x, so a copy on 4 or 5 commits it. Only node 1 is
+    // known to have y.
     expect(commits(group)).toEqual([1, 1, 1, 2, 2])
   })
 
-  test('an entry of an older term is committed by one of the present term alone', () => {
-    // Figure 8 of the paper: 1 leads again, and has an entry of its first term.
+  test('an entry from an older term is committed only by an entry from the current term', () => {
+    // Figure 8 of the paper: node 1 is reelected and still has an entry from its first term.
     const behind = { log: [1], term: 3, commit: 1 }
     const group = Group.of(3, ONE_ROUND, [{ log: [1, 2], term: 3, commit: 1 }, behind, behind])
     group.lose = (m) =>
@@ -59,7 +73,7 @@ describe('writes', () => {
     expect(commits(group)).toEqual([1, 1, 1])
   })
 
-  test('the leader is the first to know that its members change, and of all that follows', () => {
+  test('a follower does not commit a configuration change or later entries before the leader', () => {
     const group = Group.of(3, ONE_ROUND)
     group.elect(1)
     group.lose = unheard
@@ -72,7 +86,7 @@ describe('writes', () => {
     expect(commits(group)).toEqual([1, 2, 2])
   })
 
-  test('who knows is not told again', () => {
+  test('the leader does not send a commit index that the follower already knows', () => {
     const group = Group.of(3, ONE_ROUND)
     group.elect(1)
     const sent: Message[] = []
@@ -92,7 +106,7 @@ describe('writes', () => {
 })
 
 describe('reads', () => {
-  test('are at the last entry: a follower may have answered for it', () => {
+  test('use the last index, because a follower may have acknowledged that entry to a client', () => {
     const group = Group.of(3, ONE_ROUND)
     group.elect(1)
     group.lose = unheard
@@ -102,7 +116,7 @@ describe('reads', () => {
     expect(group.reads).toEqual(['1 a 2', '3 b 2'])
   })
 
-  test('a follower of three needs no heartbeat for them, one of five does', () => {
+  test('from a follower need no heartbeat with three voters, but do with five', () => {
     for (const [n, heartbeats] of [
       [3, 0],
       [5, 4],
@@ -119,11 +133,11 @@ describe('reads', () => {
     }
   })
 
-  test('a leader that was deposed answers nobody, however few it takes for a quorum', () => {
+  test('are never confirmed by a deposed leader, whatever the quorum size', () => {
     for (const n of [3, 5]) {
       const group = Group.of(n, ONE_ROUND)
       group.elect(1)
-      // 1 hears from 2 alone, and 2 sends its question to 1 only after the others have voted.
+      // Node 1 can receive only from node 2, which sends its request after the others have voted.
       group.lose = (m) => m.to === id(1) || m.from === id(1)
       group.elect(3)
       group.propose(3, 'newer')
@@ -134,7 +148,7 @@ describe('reads', () => {
     }
   })
 
-  test('a joint configuration needs both halves', () => {
+  test('need a quorum of both halves of a joint configuration', () => {
     const group = Group.of(4, ONE_ROUND)
     group.elect(1)
     const { tracker } = group.raft(1).core
@@ -147,7 +161,7 @@ describe('reads', () => {
   })
 })
 
-describe('all that can happen, up to a bound', () => {
+describe('bounded state exploration', () => {
   const more = rounds(1, 50)
 
   test('three voters', () => {
@@ -161,7 +175,7 @@ describe('all that can happen, up to a bound', () => {
   })
 })
 
-test('a copy that is replaced before it is durable commits nothing', () => {
+test('an entry that is replaced before it is durable is not committed', () => {
   const group = Group.of(3, ONE_ROUND)
   group.elect(1)
   const raft = group.raft(2)
@@ -171,9 +185,9 @@ test('a copy that is replaced before it is durable commits nothing', () => {
     .raft(1)
     .ready()
     .messages.filter((m) => m.to === id(2))
-  if (app === undefined) throw new Error('the leader sends its entry')
+  if (app === undefined) throw new Error('expected the leader to send its entry')
   raft.step(app)
-  // Before the host has written it, somebody of a later term puts another entry in its place.
+  // Before the host persists the entry, a leader of a later term replaces it.
   raft.ready()
   const later = { ...app, from: id(3), term: (app.term + 1) as typeof app.term }
   raft.step({

@@ -1,4 +1,4 @@
-/** What the Raft paper (extended version, 2014) promises, section by section. */
+/** Tests the guarantees of the Raft paper (extended version, 2014), section by section. */
 import { describe, expect, test } from 'vitest'
 import { entriesOf, parseMessage, showEntry, showMessage } from './encode.ts'
 import { Group } from './group.ts'
@@ -6,7 +6,7 @@ import { LoneNode } from './lone-node.ts'
 
 type Kind = 'follower' | 'candidate' | 'leader'
 
-/** Voter 1 of three, in term 1, in this role. */
+/** Returns node 1 of three voters, in term 1 with the given role. */
 function inRole(kind: Kind): LoneNode {
   const n = new LoneNode(kind === 'follower' ? { term: 1 } : {})
   if (kind === 'candidate') {
@@ -18,7 +18,7 @@ function inRole(kind: Kind): LoneNode {
 
 describe('§5.1 terms', () => {
   test.each<Kind>(['follower', 'candidate', 'leader'])(
-    'a %s that hears of a larger term takes it and follows',
+    'a %s that sees a higher term adopts it and becomes a follower',
     (kind) => {
       const n = inRole(kind)
       n.hear('2>1 App t2')
@@ -26,7 +26,7 @@ describe('§5.1 terms', () => {
     },
   )
 
-  test('a message of a stale term changes nothing', () => {
+  test('a message with a stale term is ignored', () => {
     const n = new LoneNode({ term: 2 })
     expect(n.hear('2>1 App t1 + 1.1=old')).toEqual([])
     expect(n.log()).toEqual([])
@@ -47,7 +47,7 @@ describe('§5.2 elections', () => {
   })
 
   test.each<Kind>(['follower', 'candidate'])(
-    'a %s that hears nothing for an election timeout asks all for their votes',
+    'a %s requests votes from all peers after an election timeout',
     (kind) => {
       const n = inRole(kind)
       expect(n.tick(9)).toEqual([])
@@ -71,22 +71,25 @@ describe('§5.2 elections', () => {
     [5, 'y', 'candidate'],
     [5, 'nn', 'candidate'],
     [5, '', 'candidate'],
-  ])('of %d voters, with its own vote and %j, it is a %s', (size, votes, want) => {
-    const n = new LoneNode({ voters: Array.from({ length: size }, (_, i) => i + 1) })
-    n.raft.campaign()
-    n.out()
-    for (const [i, v] of [...votes].entries())
-      n.hear(`${i + 2}>1 VoteResp t1${v === 'y' ? '' : ' no'}`)
-    expect(n.state.split(' ')[0]).toBe(want)
-    expect(n.raft.status().term).toBe(1)
-  })
+  ])(
+    'with %d voters, its own vote and votes %j, a candidate ends up as a %s',
+    (size, votes, want) => {
+      const n = new LoneNode({ voters: Array.from({ length: size }, (_, i) => i + 1) })
+      n.raft.campaign()
+      n.out()
+      for (const [i, v] of [...votes].entries())
+        n.hear(`${i + 2}>1 VoteResp t1${v === 'y' ? '' : ' no'}`)
+      expect(n.state.split(' ')[0]).toBe(want)
+      expect(n.raft.status().term).toBe(1)
+    },
+  )
 
-  test('a vote that comes twice counts once', () => {
+  test('a duplicate vote counts once', () => {
     const n = new LoneNode({ voters: [1, 2, 3, 4, 5] })
     n.raft.campaign()
     n.hear('2>1 VoteResp t1', '2>1 VoteResp t1')
     expect(n.state).toBe('candidate of 0 t1')
-    // Nor is it taken back.
+    // A later rejection does not withdraw the vote either.
     n.hear('2>1 VoteResp t1 no', '3>1 VoteResp t1')
     expect(n.state).toBe('leader of 1 t1')
   })
@@ -98,21 +101,27 @@ describe('§5.2 elections', () => {
     [3, 3, true],
     [2, 3, false],
     [3, 2, false],
-  ])('having voted for %d in this term, a vote for %d: %s', (vote, candidate, granted) => {
-    const n = new LoneNode({ term: 1, vote })
-    expect(n.hear(`${candidate}>1 Vote t1`)).toEqual([
-      `1>${candidate} VoteResp t1${granted ? '' : ' no, try 0'}`,
-    ])
-  })
+  ])(
+    'after voting for %d in this term, a node grants a vote to %d: %s',
+    (vote, candidate, granted) => {
+      const n = new LoneNode({ term: 1, vote })
+      expect(n.hear(`${candidate}>1 Vote t1`)).toEqual([
+        `1>${candidate} VoteResp t1${granted ? '' : ' no, try 0'}`,
+      ])
+    },
+  )
 
-  test.each([1, 2])('a candidate of term 1 that hears an append of term %d follows', (term) => {
-    const n = inRole('candidate')
-    n.hear(`2>1 App t${term}`)
-    expect(n.state).toBe(`follower of 2 t${term}`)
-  })
+  test.each([1, 2])(
+    'a candidate in term 1 becomes a follower on an append with term %d',
+    (term) => {
+      const n = inRole('candidate')
+      n.hear(`2>1 App t${term}`)
+      expect(n.state).toBe(`follower of 2 t${term}`)
+    },
+  )
 
   test.each<Kind>(['follower', 'candidate'])(
-    'the election timeout of a %s takes every value from one to two timeouts',
+    'a %s randomizes its election timeout between one and two base timeouts',
     (kind) => {
       const seen = new Set<number>()
       let next = 0
@@ -132,7 +141,7 @@ describe('§5.2 elections', () => {
     },
   )
 
-  test('five followers that lose their leader together rarely campaign together', () => {
+  test('five followers that lose their leader rarely campaign at the same time', () => {
     let seed = 1
     const random = (n: number) => {
       seed = (seed * 48271) % 2147483647
@@ -158,7 +167,7 @@ describe('§5.2 elections', () => {
 })
 
 describe('§5.3 log replication', () => {
-  test('a leader appends a proposal and sends it with the place of the entry before', () => {
+  test("a leader appends a proposal and sends it with the previous entry's index and term", () => {
     const n = new LoneNode()
     n.leadInSync()
     n.saved.length = 0
@@ -170,7 +179,7 @@ describe('§5.3 log replication', () => {
     expect(n.commit).toBe(1)
   })
 
-  test('a leader commits what a majority holds, applies it, and tells the others', () => {
+  test('a leader commits and applies an entry held by a majority, and notifies the followers', () => {
     const n = new LoneNode()
     n.leadInSync()
     n.propose('some data')
@@ -191,16 +200,19 @@ describe('§5.3 log replication', () => {
     [5, [2, 3], true],
     [5, [2, 3, 4], true],
     [5, [2, 3, 4, 5], true],
-  ])('of %d voters, held by the leader and %j: committed %s', (size, acks, committed) => {
-    const n = new LoneNode({ voters: Array.from({ length: size }, (_, i) => i + 1) })
-    n.leadInSync()
-    n.propose('some data')
-    for (const peer of acks) n.hear(`${peer}>1 AppResp t1 at 2.0`)
-    expect(n.commit === 2).toBe(committed)
-  })
+  ])(
+    'with %d voters, an entry held by the leader and %j is committed: %s',
+    (size, acks, committed) => {
+      const n = new LoneNode({ voters: Array.from({ length: size }, (_, i) => i + 1) })
+      n.leadInSync()
+      n.propose('some data')
+      for (const peer of acks) n.hear(`${peer}>1 AppResp t1 at 2.0`)
+      expect(n.commit === 2).toBe(committed)
+    },
+  )
 
   test.each([[[]], [[2]], [[1, 2]], [[1]]])(
-    'with an entry, those of earlier leaders before it are committed: %j',
+    'committing an entry also commits the preceding entries from earlier terms: %j',
     (log) => {
       const n = new LoneNode({ log, term: 2 })
       n.lead()
@@ -220,7 +232,7 @@ describe('§5.3 log replication', () => {
     [['1.1=a', '2.1=b'], 2],
     [['1.1=b', '2.1=a'], 2],
     [['1.1=a', '2.1=b'], 1],
-  ])('a follower applies %j up to the commit %d it hears of', (entries, commit) => {
+  ])("a follower applies %j up to the leader's commit index %d", (entries, commit) => {
     const n = new LoneNode({ term: 1 })
     n.hear(`2>1 App t1 commit ${commit} + ${entries.join(' ')}`)
     expect(n.commit).toBe(commit)
@@ -233,10 +245,13 @@ describe('§5.3 log replication', () => {
     ['2.2', '1>2 AppResp t2 at 2.0'],
     ['2.1', '1>2 AppResp t2 at 2.1 no, try 1'],
     ['3.2', '1>2 AppResp t2 at 3.2 no, try 2'],
-  ])('a follower with 1.1 (committed) and 2.2 answers an append after %s: %s', (prev, want) => {
-    const n = new LoneNode({ log: [1, 2], commit: 1 })
-    expect(n.hear(`2>1 App t2 at ${prev}`)).toEqual([want])
-  })
+  ])(
+    'a follower with 1.1 (committed) and 2.2 responds to an append after %s with %s',
+    (prev, want) => {
+      const n = new LoneNode({ log: [1, 2], commit: 1 })
+      expect(n.hear(`2>1 App t2 at ${prev}`)).toEqual([want])
+    },
+  )
 
   test.each([
     ['2.2', [3], [1, 2, 3], ['3.3']],
@@ -244,7 +259,7 @@ describe('§5.3 log replication', () => {
     ['0.0', [1], [1, 2], []],
     ['0.0', [3], [3], ['1.3']],
   ])(
-    'a follower with terms 1 2 that is sent, after %s, terms %j holds %j',
+    'a follower with terms 1 2 that receives an append after %s with terms %j has %j',
     (prev, terms, want, saved) => {
       const n = new LoneNode({ log: [1, 2] })
       const first = Number(prev.split('.')[0]) + 1
@@ -262,13 +277,13 @@ describe('§5.3 log replication', () => {
     ['d', [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 7, 7]],
     ['e', [1, 1, 1, 4, 4, 4, 4]],
     ['f', [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3]],
-  ])('the new leader of figure 7 repairs follower (%s)', (_, log) => {
+  ])('the new leader in figure 7 repairs follower (%s)', (_, log) => {
     const group = Group.of(3, {}, [
       { log: FIGURE_7, term: 8, commit: 10 },
       { log, term: 7 },
       { term: 8 },
     ])
-    group.elect(1) // by the vote of 3, if need be
+    group.elect(1) // Node 3's vote is enough if node 2 rejects.
     group.propose(1, 'x')
     expect(group.log(2)).toEqual(group.log(1))
     expect(group.log(1).slice(10)).toEqual(['11.9', '12.9=x'])
@@ -280,7 +295,7 @@ describe('§5.4 safety', () => {
     [['1.1'], 2, '1.1'],
     [['1.1', '2.2'], 3, '2.2'],
   ])(
-    'a candidate with %j asks for votes of term %d and says that its log ends with %s',
+    'a candidate with log %j requests votes in term %d with last entry %s',
     (entries, term, last) => {
       const n = new LoneNode()
       n.hear(`2>1 App t${term - 1} + ${entries.join(' ')}`)
@@ -299,19 +314,22 @@ describe('§5.4 safety', () => {
     [[2], '2.1', false],
     [[2, 2], '1.1', false],
     [[1, 1], '1.1', false],
-  ])('a voter with terms %j grants a candidate that ends with %s: %s', (log, last, granted) => {
-    const n = new LoneNode({ log })
-    expect(n.hear(`2>1 Vote t3 at ${last}`)).toEqual([
-      `1>2 VoteResp t3${granted ? '' : ' no, try 0'}`,
-    ])
-  })
+  ])(
+    'a voter with terms %j votes for a candidate whose log ends at %s: %s',
+    (log, last, granted) => {
+      const n = new LoneNode({ log })
+      expect(n.hear(`2>1 Vote t3 at ${last}`)).toEqual([
+        `1>2 VoteResp t3${granted ? '' : ' no, try 0'}`,
+      ])
+    },
+  )
 
   test.each([
     [1, 0],
     [2, 0],
     [3, 3],
   ])(
-    'figure 8: of 1.1 2.2 and its own 3.3 a leader whose follower holds up to %d has committed up to %d',
+    'figure 8: with 1.1, 2.2 and its own 3.3, a leader whose follower matches %d commits %d',
     (held, committed) => {
       const n = new LoneNode({ voters: [1, 2], log: [1, 2] })
       n.lead()
@@ -321,7 +339,7 @@ describe('§5.4 safety', () => {
   )
 })
 
-test('the notation reads what it writes', () => {
+test('the message notation round-trips', () => {
   for (const text of [
     '1>2 App t3 at 11.2 commit 11 + 12.3=foo 13.3 14.3~v2,r3',
     '2>1 AppResp t3 at 11.2 no, try 9',
