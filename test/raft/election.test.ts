@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { Role } from '../../src/raft/index.ts'
 import { parseMessage } from './encode.ts'
-import { Group, id, type Start } from './group.ts'
+import { Group, type InitialState, id } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
 const isolateAll =
@@ -32,7 +32,7 @@ describe.each([
   )
 
   test('a candidate with a shorter log is rejected by a majority and becomes a follower', () => {
-    const starts: Start[] = [{}, { log: [1] }, { log: [1] }, { log: [1, 1] }, {}]
+    const starts: InitialState[] = [{}, { log: [1] }, { log: [1] }, { log: [1, 1] }, {}]
     const group = Group.of(5, { preVote }, starts)
     group.elect(1)
     expect(group.states()[0]).toMatch('follower t1 ')
@@ -49,7 +49,7 @@ describe.each([
   test('a leader may overwrite newer entries that were never committed', () => {
     // Nodes 1 and 2 have an entry from leader 1 in term 1. Node 3 was elected in term 2 by nodes 4
     // and 5, and wrote one entry that it never replicated.
-    const starts: Start[] = [
+    const starts: InitialState[] = [
       { log: [1] },
       { log: [1] },
       { log: [2] },
@@ -75,7 +75,7 @@ describe.each([
     n.raft.campaign()
     const term = n.raft.status().term
     n.raft.step(parseMessage(`2>1 Heartbeat t${Math.max(term, 1)}`))
-    n.out()
+    n.flush()
     expect(n.state).toMatch('follower of 2')
     expect(n.raft.core.tracker.votes.size).toBe(0)
   })
@@ -132,35 +132,35 @@ test('a pre-candidate that becomes a candidate does not count its pre-vote as a 
   expect(n.raft.status().role).toBe(Role.Candidate) // Its own pre-vote is not durable yet.
   n.raft.step(parseMessage('2>1 VoteResp t1'))
   expect(n.raft.status().role).toBe(Role.Candidate)
-  n.out()
+  n.flush()
   expect(n.raft.status().role).toBe(Role.Leader)
 })
 
 test('a pre-candidate does not count a late vote as a pre-vote', () => {
   const n = new LoneNode({}, { preVote: true })
   n.raft.campaign({ force: true })
-  n.out()
+  n.flush()
   n.tick(10)
   expect(n.state).toBe('precandidate of 0 t1')
-  n.hear('2>1 VoteResp t1')
+  n.receive('2>1 VoteResp t1')
   expect(n.state).toBe('precandidate of 0 t1')
 })
 
 test('granting a vote resets the election timer, but granting a pre-vote does not', () => {
   const n = new LoneNode({ term: 1 })
   n.tick(9)
-  n.hear('2>1 Vote t1')
+  n.receive('2>1 Vote t1')
   expect(n.tick(9)).toEqual([])
-  n.hear('2>1 PreVote t9')
+  n.receive('2>1 PreVote t9')
   expect(n.tick(1)).toEqual(['1>2 Vote t2', '1>3 Vote t2'])
 })
 
 test('a deposed leader ignores the late acknowledgment of its own entries', () => {
   const n = new LoneNode()
-  n.leadInSync()
+  n.becomeSyncedLeader()
   n.raft.propose([new Uint8Array(1)])
   n.raft.step(parseMessage('2>1 Heartbeat t2'))
-  n.out()
+  n.flush()
   expect(n.state).toBe('follower of 2 t2')
   expect(n.commit).toBe(1)
 })
@@ -170,13 +170,13 @@ describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
     'with a newer term and a longer log is granted by a %s',
     (role) => {
       const n = new LoneNode({ term: 1 }, { preVote: role === 'precandidate' })
-      if (role === 'follower') n.hear('3>1 Heartbeat t1')
-      else if (role === 'leader') n.lead()
+      if (role === 'follower') n.receive('3>1 Heartbeat t1')
+      else if (role === 'leader') n.becomeLeader()
       else n.raft.campaign()
-      n.out()
+      n.flush()
       const before = n.raft.status()
       const next = before.term + 1
-      expect(n.hear(`2>1 ${kind} t${next} at 42.${next}`)).toEqual([`1>2 ${kind}Resp t${next}`])
+      expect(n.receive(`2>1 ${kind} t${next} at 42.${next}`)).toEqual([`1>2 ${kind}Resp t${next}`])
       const after = n.raft.status()
       if (kind === 'Vote') {
         expect([n.state, after.vote]).toEqual([`follower of 0 t${next}`, 2n])
@@ -203,7 +203,7 @@ describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
         const term = Math.max(2, logTerm)
         const n = new LoneNode({ log: [2, 2], term })
         const rejection = granted.includes(logTerm) ? '' : ' no, try 0'
-        expect(n.hear(`2>1 ${kind} t${term} at ${index}.${logTerm}`)).toEqual([
+        expect(n.receive(`2>1 ${kind} t${term} at ${index}.${logTerm}`)).toEqual([
           `1>2 ${kind}Resp t${term}${rejection}`,
         ])
       }
@@ -215,7 +215,7 @@ describe.each(['Vote', 'PreVote'])('a %s', (kind) => {
     [1, false],
   ])('from node 2, after a vote for node %d in the same term, is granted: %s', (vote, granted) => {
     const n = new LoneNode({ log: [2, 2], vote })
-    expect(n.hear(`2>1 ${kind} t2 at 3.2`)).toEqual([
+    expect(n.receive(`2>1 ${kind} t2 at 3.2`)).toEqual([
       `1>2 ${kind}Resp t2${granted ? '' : ' no, try 0'}`,
     ])
   })
@@ -228,13 +228,13 @@ test.each(['follower', 'candidate', 'precandidate', 'leader'])(
       { term: role === 'precandidate' ? 1 : 0 },
       { preVote: role === 'precandidate' },
     )
-    if (role === 'leader') n.lead()
+    if (role === 'leader') n.becomeLeader()
     else if (role !== 'follower') n.raft.campaign()
-    n.out()
+    n.flush()
     const length = role === 'leader' ? 1 : 0
-    n.hear('2>1 Vote t3 at 9.2')
+    n.receive('2>1 Vote t3 at 9.2')
     expect([n.state, n.log().length]).toEqual(['follower of 0 t3', length])
-    n.hear('2>1 App t3 at 9.2')
+    n.receive('2>1 App t3 at 9.2')
     expect([n.state, n.log().length]).toEqual(['follower of 2 t3', length])
   },
 )
@@ -304,9 +304,9 @@ describe('PreVote (thesis §9.6)', () => {
 describe('CheckQuorum (thesis §6.2)', () => {
   test('a leader stays in office while a quorum responds', () => {
     const n = new LoneNode({}, { checkQuorum: true })
-    n.lead()
+    n.becomeLeader()
     for (let i = 0; i < 11; i++) {
-      n.hear('2>1 HeartbeatResp t1')
+      n.receive('2>1 HeartbeatResp t1')
       n.tick(1)
     }
     expect(n.state).toBe('leader of 1 t1')
@@ -314,7 +314,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
 
   test('a leader steps down if no quorum responds within an election timeout', () => {
     const n = new LoneNode({}, { checkQuorum: true })
-    n.lead()
+    n.becomeLeader()
     n.tick(9)
     expect(n.raft.status().role).toBe(Role.Leader)
     n.tick(1)
@@ -376,7 +376,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
 
   test('a newly added node counts as recently active', () => {
     const n = new LoneNode({ voters: [1] }, { checkQuorum: true })
-    n.lead()
+    n.becomeLeader()
     n.raft.core.electionElapsed = 9
     n.raft.applyConfChange({
       transition: 0,
@@ -386,7 +386,7 @@ describe('CheckQuorum (thesis §6.2)', () => {
     n.tick(1)
     expect(n.raft.status().role).toBe(Role.Leader)
     n.tick(9)
-    n.hear('2>1 HeartbeatResp t1')
+    n.receive('2>1 HeartbeatResp t1')
     n.tick(1)
     expect(n.raft.status().role).toBe(Role.Leader)
     n.tick(10)
@@ -497,7 +497,7 @@ describe('leadership transfer (thesis §3.10)', () => {
     ['demoted', 3],
   ] as const)('is aborted when its target is %s', (_, type) => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.raft.transferLeadership(id(3))
     expect(n.raft.status().leadTransferee).toBe(3n)
     n.raft.applyConfChange({
@@ -525,7 +525,7 @@ describe('leadership transfer (thesis §3.10)', () => {
 
   test('ignores a TimeoutNow sent to a non-member', () => {
     const n = new LoneNode({ voters: [2, 3, 4] })
-    expect(n.hear('2>1 TimeoutNow t1', '2>1 VoteResp t1', '3>1 VoteResp t1')).toEqual([])
+    expect(n.receive('2>1 TimeoutNow t1', '2>1 VoteResp t1', '3>1 VoteResp t1')).toEqual([])
     expect(n.raft.status().role).toBe(Role.Follower)
   })
 })
@@ -536,21 +536,21 @@ describe('learners', () => {
     n.tick(30)
     n.raft.campaign()
     n.raft.campaign({ force: true })
-    expect(n.hear('2>1 TimeoutNow t1')).toEqual([])
+    expect(n.receive('2>1 TimeoutNow t1')).toEqual([])
     expect(n.raft.status().role).toBe(Role.Follower)
   })
 
   test('respond to vote requests', () => {
     const n = new LoneNode({ voters: [2], learners: [1] })
-    expect(n.hear('2>1 Vote t2 at 11.1')).toEqual(['1>2 VoteResp t2'])
+    expect(n.receive('2>1 Vote t2 at 11.1')).toEqual(['1>2 VoteResp t2'])
   })
 
   test('receive the log but do not count toward a commit', () => {
     const n = new LoneNode({ voters: [1, 3], learners: [2] })
-    n.lead()
-    n.hear('2>1 AppResp t1 at 1.0')
+    n.becomeLeader()
+    n.receive('2>1 AppResp t1 at 1.0')
     expect(n.commit).toBe(0)
-    n.hear('3>1 AppResp t1 at 1.0')
+    n.receive('3>1 AppResp t1 at 1.0')
     expect(n.commit).toBe(1)
   })
 
@@ -571,8 +571,8 @@ describe('learners', () => {
 
 test('a node that has a leader does not vote for another node in the same term', () => {
   const n = new LoneNode()
-  n.hear('2>1 Heartbeat t1')
-  expect(n.hear('3>1 Vote t1')).toEqual(['1>3 VoteResp t1 no, try 0'])
+  n.receive('2>1 Heartbeat t1')
+  expect(n.receive('3>1 Vote t1')).toEqual(['1>3 VoteResp t1 no, try 0'])
 })
 
 test('a node with one unapplied configuration change campaigns, because the quorums overlap', () => {
@@ -588,7 +588,7 @@ test('a node with two unapplied configuration changes infers that the first is c
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Follower)
   expect(n.raft.core.log.committed).toBe(1)
-  n.out()
+  n.flush()
   n.raft.campaign()
   expect(n.raft.status().role).toBe(Role.Candidate)
 })
@@ -609,9 +609,9 @@ test('unapplied configuration changes held by the host also prevent a campaign',
 
 test('forgetLeader lets a follower grant pre-votes during the leader lease', () => {
   const n = new LoneNode({}, { checkQuorum: true })
-  n.hear('2>1 Heartbeat t1')
-  expect(n.hear('3>1 PreVote t2')).toEqual([])
+  n.receive('2>1 Heartbeat t1')
+  expect(n.receive('3>1 PreVote t2')).toEqual([])
   n.raft.forgetLeader()
-  expect(n.hear('3>1 PreVote t2')).toEqual(['1>3 PreVoteResp t2'])
+  expect(n.receive('3>1 PreVote t2')).toEqual(['1>3 PreVoteResp t2'])
   expect(n.state).toBe('follower of 0 t1')
 })

@@ -10,16 +10,16 @@ import { showEntry, showMessage } from './encode.ts'
 import { Group } from './group.ts'
 
 /** How many times each action may occur on one path. */
-const ELECTIONS = 1
-const WRITES = 2
-const READS = 1
+const MAX_ELECTIONS = 1
+const MAX_WRITES = 2
+const MAX_READS = 1
 
 interface World {
   readonly group: Group
   /** The committed entry at each index, as seen by the first member that committed it. */
   readonly committed: Map<number, string>
   /** For each read, the highest commit index on any member when the read was requested. */
-  readonly asked: Map<string, number>
+  readonly commitAtRequest: Map<string, number>
   readonly done: { elections: number; writes: number; reads: number }
   /**
    * The heartbeat responses delivered so far. They are part of the state, but the core does not
@@ -39,7 +39,7 @@ interface Step {
   readonly run: (world: World) => void
 }
 
-export interface Explored {
+export interface ExploreResult {
   readonly states: number
   /** The number of states in which a follower learned of a commit before its leader. */
   readonly commitsAhead: number
@@ -51,88 +51,91 @@ export interface Explored {
  *
  * @throws Error with the path that led to the violation, if an invariant does not hold
  */
-export function explore(voters: number, { states: most }: { readonly states: number }): Explored {
+export function explore(
+  voters: number,
+  { states: maxStates }: { readonly states: number },
+): ExploreResult {
   const seen = new Set<string>()
   let frontier: (readonly Step[])[] = [[]]
   let [commitsAhead, reads] = [0, 0]
   while (frontier.length > 0) {
     const next: (readonly Step[])[] = []
-    for (const way of frontier) {
-      const world = replay(voters, way)
+    for (const path of frontier) {
+      const world = replay(voters, path)
       const key = keyOf(world)
       if (seen.has(key)) continue
       seen.add(key)
       if (world.ahead) commitsAhead++
       reads += world.group.reads.length
-      if (seen.size >= most) return { states: seen.size, commitsAhead, reads }
-      for (const step of stepsFrom(world)) next.push([...way, step])
+      if (seen.size >= maxStates) return { states: seen.size, commitsAhead, reads }
+      for (const step of stepsFrom(world)) next.push([...path, step])
     }
     frontier = next
   }
   return { states: seen.size, commitsAhead, reads }
 }
 
-function replay(voters: number, way: readonly Step[]): World {
+function replay(voters: number, path: readonly Step[]): World {
   const group = Group.of(voters, { oneRound: true })
   group.elect(1)
   const world: World = {
     group,
     committed: new Map(),
-    asked: new Map(),
+    commitAtRequest: new Map(),
     done: { elections: 0, writes: 0, reads: 0 },
     confirmations: '',
     ahead: false,
   }
-  for (const step of way) {
+  for (const step of path) {
     step.run(world)
     group.nodes.forEach(({ raft }, n) => {
       while (raft.hasReady()) group.ready(n + 1)
     })
   }
   // A member never forgets a commit, so it is enough to check the end of each path.
-  check(world, way)
+  check(world, path)
   return world
 }
 
 function stepsFrom({ group, done }: World): Step[] {
   const steps = new Map<string, Step['run']>()
   group.messages.forEach((m, i) => {
-    steps.set(showMessage(m), (world) => arrive(world, world.group.messages[i] as Message))
+    steps.set(showMessage(m), (world) => deliver(world, world.group.messages[i] as Message))
   })
   group.nodes.forEach(({ raft }, i) => {
     const n = i + 1
-    const leads = raft.status().role === Role.Leader
-    if (done.elections < ELECTIONS && !leads)
+    const isLeader = raft.status().role === Role.Leader
+    if (done.elections < MAX_ELECTIONS && !isLeader)
       steps.set(`${n} campaigns`, (world) => {
         world.done.elections++
         world.group.raft(n).campaign({ force: true })
       })
-    if (done.writes < WRITES && leads)
+    if (done.writes < MAX_WRITES && isLeader)
       steps.set(`${n} writes`, (world) => {
         world.group.raft(n).propose([bytes(`${++world.done.writes}`)])
       })
-    if (done.reads < READS) steps.set(`${n} reads`, (world) => startRead(world, n))
+    if (done.reads < MAX_READS) steps.set(`${n} reads`, (world) => startRead(world, n))
   })
   return [...steps].map(([name, run]) => ({ name, run }))
 }
 
-function startRead({ group, done, asked }: World, n: number): void {
+function startRead({ group, done, commitAtRequest }: World, n: number): void {
   const name = `${++done.reads}`
-  asked.set(name, Math.max(...group.nodes.map((node) => node.raft.status().commit)))
+  commitAtRequest.set(name, Math.max(...group.nodes.map((node) => node.raft.status().commit)))
   group.raft(n).readIndex(bytes(name))
 }
 
-function arrive(world: World, m: Message): void {
+function deliver(world: World, m: Message): void {
   const { group } = world
   group.messages = group.messages.filter((other) => other !== m)
   if (m.type === MessageType.HeartbeatResp) world.confirmations += `${m.from}>${m.to} `
   group.nodes[Number(m.to) - 1]?.raft.step(m)
 }
 
-function check(world: World, way: readonly Step[]): void {
-  const { group, committed, asked } = world
-  const fail = (what: string): never => {
-    throw new Error(`${what}:\n  ${way.map(({ name }) => name).join('\n  ')}`)
+function check(world: World, path: readonly Step[]): void {
+  const { group, committed, commitAtRequest } = world
+  const fail = (message: string): never => {
+    throw new Error(`${message}:\n  ${path.map(({ name }) => name).join('\n  ')}`)
   }
   for (const { raft } of group.nodes) {
     const { commit, role, term } = raft.status()
@@ -156,15 +159,17 @@ function check(world: World, way: readonly Step[]): void {
       fail(`${entry} is committed but missing from the leader's log`)
   for (const read of group.reads) {
     const [, name = '', index] = read.split(' ')
-    if (Number(index) < (asked.get(name) ?? 0))
-      fail(`stale read at index ${index}: ${asked.get(name)} was already committed`)
+    if (Number(index) < (commitAtRequest.get(name) ?? 0))
+      fail(`stale read at index ${index}: ${commitAtRequest.get(name)} was already committed`)
   }
 }
 
-function keyOf({ group, done, confirmations, asked }: World): string {
+function keyOf({ group, done, confirmations, commitAtRequest }: World): string {
   const nodes = group.nodes.map(({ raft }, i) => {
     const { term, vote, commit, role, leader, progress } = raft.status()
-    const of = [...progress].map(([peer, p]) => `${peer}:${p.match}<${p.next}${p.state}${p.paused}`)
+    const peers = [...progress].map(
+      ([peer, p]) => `${peer}:${p.match}<${p.next}${p.state}${p.paused}`,
+    )
     return [
       term,
       vote,
@@ -172,12 +177,17 @@ function keyOf({ group, done, confirmations, asked }: World): string {
       role,
       leader,
       group.log(i + 1),
-      of,
+      peers,
       [...raft.core.tracker.votes],
     ].join()
   })
   const messages = group.messages.map(showMessage).sort()
-  return [...nodes, ...messages, JSON.stringify(done), confirmations, [...asked], group.reads].join(
-    '|',
-  )
+  return [
+    ...nodes,
+    ...messages,
+    JSON.stringify(done),
+    confirmations,
+    [...commitAtRequest],
+    group.reads,
+  ].join('|')
 }

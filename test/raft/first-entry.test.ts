@@ -6,20 +6,20 @@ import { describe, expect, test } from 'vitest'
 import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { bytes } from '../harness/encoding.ts'
 import { seeds } from '../harness/seed.ts'
-import { Group, id, type Start } from './group.ts'
+import { Group, type InitialState, id } from './group.ts'
 import { NOTHING, Woken } from './woken.ts'
 
 /** Every entry is committed, and every member knows that. */
-const ASLEEP: Start = { log: [1], term: 1, commit: 1 }
-const MAY = { oneRound: true, mayDeferFirstEntry: () => true }
+const ASLEEP: InitialState = { log: [1], term: 1, commit: 1 }
+const DEFERRED = { oneRound: true, mayDeferFirstEntry: () => true }
 
 describe('the first entry of a term', () => {
   test('is deferred until the first proposal and sent in the same append', () => {
-    const group = Group.of(3, MAY, [ASLEEP, ASLEEP, ASLEEP])
+    const group = Group.of(3, DEFERRED, [ASLEEP, ASLEEP, ASLEEP])
     group.elect(1)
     expect(group.states()[0]).toBe('leader t2 @1')
     const appends: number[] = []
-    group.lose = (m) => {
+    group.drop = (m) => {
       if (m.entries.length > 0) appends.push(m.entries.length)
       return false
     }
@@ -31,14 +31,14 @@ describe('the first entry of a term', () => {
 
   test('is written immediately if the leader cannot tell that its whole log is committed', () => {
     const unsure = { ...ASLEEP, commit: 0 }
-    const group = Group.of(3, MAY, [unsure, ASLEEP, ASLEEP])
+    const group = Group.of(3, DEFERRED, [unsure, ASLEEP, ASLEEP])
     group.elect(1)
     expect(group.log(2)).toEqual(['1.1', '2.2'])
   })
 
   test('is written by settleTerm(), unless every voter voted for the leader', () => {
     for (const all of [true, false]) {
-      const group = Group.of(3, MAY, [ASLEEP, ASLEEP, ASLEEP])
+      const group = Group.of(3, DEFERRED, [ASLEEP, ASLEEP, ASLEEP])
       if (!all) group.isolate(3)
       group.elect(1)
       group.raft(1).settleTerm()
@@ -49,8 +49,8 @@ describe('the first entry of a term', () => {
 
   test("prevents a former leader's uncommitted entry from reappearing", () => {
     for (const settled of [true, false]) {
-      const left = { ...ASLEEP, log: [1, 1] }
-      const group = Group.of(3, MAY, [ASLEEP, ASLEEP, left])
+      const formerLeader = { ...ASLEEP, log: [1, 1] }
+      const group = Group.of(3, DEFERRED, [ASLEEP, ASLEEP, formerLeader])
       group.isolate(3)
       group.elect(1)
       if (settled) group.raft(1).settleTerm()
@@ -66,16 +66,16 @@ describe('the first entry of a term', () => {
 
 describe('a read', () => {
   test('that was pending when the election started is confirmed by it, with no extra round', () => {
-    const group = Group.of(5, { ...MAY, onCampaign: () => bytes('waits') })
-    group.lose = (m: Message) => m.type === MessageType.Heartbeat
+    const group = Group.of(5, { ...DEFERRED, onCampaign: () => bytes('waits') })
+    group.drop = (m: Message) => m.type === MessageType.Heartbeat
     group.elect(1)
     expect(group.reads).toEqual(['1 waits 0'])
   })
 
   test('is not confirmed by an election that started before it', () => {
     let elections = 0
-    const group = Group.of(3, { ...MAY, onCampaign: () => bytes(`${++elections}`) })
-    group.lose = () => true
+    const group = Group.of(3, { ...DEFERRED, onCampaign: () => bytes(`${++elections}`) })
+    group.drop = () => true
     group.elect(1)
     expect(group.raft(1).readIndex(bytes('late'))).toBe('proposal dropped')
     group.heal()
@@ -84,21 +84,21 @@ describe('a read', () => {
   })
 
   test('that is sent right after a vote is served by the newly elected leader', () => {
-    const group = Group.of(3, MAY, [ASLEEP, ASLEEP, ASLEEP])
+    const group = Group.of(3, DEFERRED, [ASLEEP, ASLEEP, ASLEEP])
     group.isolate(3)
     group.raft(1).campaign()
     group.ready(1)
     for (const m of group.messages.splice(0)) if (m.to === id(2)) group.raft(2).step(m)
     group.ready(2)
     expect(group.raft(2).readIndex(bytes('next'))).toBeNull()
-    group.lose = (m) => m.to === id(3) || m.type === MessageType.Heartbeat
+    group.drop = (m) => m.to === id(3) || m.type === MessageType.Heartbeat
     group.settle([])
     expect(group.reads).toEqual(['2 next 1'])
   })
 })
 
 test('random faults after a sleep cause no stale reads and no broken promises', () => {
-  const happened = { ...NOTHING }
-  for (const seed of seeds(1500, 50_000)) new Woken(seed, seed % 4 === 0 ? 5 : 3, happened).run(60)
-  for (const [what, times] of Object.entries(happened)) expect(times, what).toBeGreaterThan(10)
+  const coverage = { ...NOTHING }
+  for (const seed of seeds(1500, 50_000)) new Woken(seed, seed % 4 === 0 ? 5 : 3, coverage).run(60)
+  for (const [name, times] of Object.entries(coverage)) expect(times, name).toBeGreaterThan(10)
 })

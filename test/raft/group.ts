@@ -36,7 +36,7 @@ export function id(n: number): MemberId {
 /**
  * Returns a config with an election timeout of three ticks, a heartbeat every tick, and no limits.
  */
-export function config(over: Partial<Config> & Pick<Config, 'id' | 'storage'>): Config {
+export function config(overrides: Partial<Config> & Pick<Config, 'id' | 'storage'>): Config {
   return {
     electionTicks: 3,
     heartbeatTicks: 1,
@@ -55,7 +55,7 @@ export function config(over: Partial<Config> & Pick<Config, 'id' | 'storage'>): 
     disableConfChangeValidation: false,
     stepDownOnRemoval: false,
     oneRound: false,
-    ...over,
+    ...overrides,
   }
 }
 
@@ -84,7 +84,7 @@ export interface Node {
 }
 
 /** A node's persisted state at startup. */
-export interface Start {
+export interface InitialState {
   readonly voters?: readonly number[]
   readonly learners?: readonly number[]
   /** The term of each entry, starting at index 1. */
@@ -94,7 +94,7 @@ export interface Start {
   readonly commit?: number
 }
 
-export function storageOf(start: Start): MemoryStorage {
+export function storageOf(start: InitialState): MemoryStorage {
   const storage = new MemoryStorage()
   storage.setConf({
     ...NO_CONF,
@@ -116,7 +116,7 @@ export class Group {
   /** The messages in flight, in the order they were sent. */
   messages: Message[] = []
   /** A message is dropped at send time if this returns true. */
-  lose: (m: Message) => boolean = () => false
+  drop: (m: Message) => boolean = () => false
   /** The confirmed reads, formatted as "member context index". */
   readonly reads: string[] = []
   #restarts = 0
@@ -125,17 +125,22 @@ export class Group {
    * Creates voters 1 to `n`, each with the matching entry of `starts` and an election timeout of
    * ten ticks.
    */
-  static of(n: number, over: Partial<Config> = {}, starts: readonly Start[] = []): Group {
+  static of(
+    n: number,
+    overrides: Partial<Config> = {},
+    starts: readonly InitialState[] = [],
+  ): Group {
     const group = new Group()
     const voters = Array.from({ length: n }, (_, i) => i + 1)
-    for (let i = 0; i < n; i++) group.join({ voters, ...starts[i] }, { electionTicks: 10, ...over })
+    for (let i = 0; i < n; i++)
+      group.join({ voters, ...starts[i] }, { electionTicks: 10, ...overrides })
     return group
   }
 
   /** Adds a node with the given persisted state and config overrides. */
-  join(start: Start, over: Partial<Config> = {}): Node {
+  join(start: InitialState, overrides: Partial<Config> = {}): Node {
     const storage = storageOf(start)
-    const settings = config({ id: id(this.nodes.length + 1), storage, ...over })
+    const settings = config({ id: id(this.nodes.length + 1), storage, ...overrides })
     const node = {
       raft: new Raft(settings),
       storage,
@@ -173,18 +178,18 @@ export class Group {
 
   /** Drops all messages to and from node n until heal() is called. */
   isolate(n: number): void {
-    const before = this.lose
-    this.lose = (m) => before(m) || m.from === id(n) || m.to === id(n)
+    const before = this.drop
+    this.drop = (m) => before(m) || m.from === id(n) || m.to === id(n)
   }
 
   cut(a: number, b: number): void {
-    const before = this.lose
-    this.lose = (m) =>
+    const before = this.drop
+    this.drop = (m) =>
       before(m) || (m.from === id(a) && m.to === id(b)) || (m.from === id(b) && m.to === id(a))
   }
 
   heal(): void {
-    this.lose = () => false
+    this.drop = () => false
   }
 
   tick(n: number, times: number): void {
@@ -250,7 +255,7 @@ export class Group {
     const [verb, ...args] = command
     const [a, b, c] = args as [number, number & string & AddOptions, string]
     const { raft, storage } =
-      verb === 'add' || verb === 'settle' || verb === 'deliver' ? NOBODY : this.node(a || 1)
+      verb === 'add' || verb === 'settle' || verb === 'deliver' ? NO_NODE : this.node(a || 1)
     switch (verb) {
       case 'add':
         this.add(a, b ?? {})
@@ -262,12 +267,12 @@ export class Group {
         raft.forgetLeader()
         return []
       case 'propose':
-        return rejection(raft.propose([new TextEncoder().encode(b)]))
+        return showError(raft.propose([new TextEncoder().encode(b)]))
       case 'change': {
         const transition = { auto: 'Auto', implicit: 'JointImplicit', explicit: 'JointExplicit' }[
           c
         ] as 'Auto'
-        return rejection(
+        return showError(
           raft.proposeConfChange(multiChange(parseChanges(b), ConfChangeTransition[transition])),
         )
       }
@@ -276,14 +281,14 @@ export class Group {
       case 'settle':
         return this.settle(args as number[])
       case 'deliver': {
-        const { lose = [], type } = (b ?? {}) as {
-          lose?: number[]
+        const { drop: lose = [], type } = (b ?? {}) as {
+          drop?: number[]
           type?: keyof typeof MessageType
         }
         const only = type === undefined ? null : MessageType[type]
         return [
           ...(args[0] as number[]).flatMap((n) => this.deliver(n, only)),
-          ...lose.flatMap((n) => this.take(n, only).map((m) => `lost ${showMessage(m)}`)),
+          ...lose.flatMap((n) => this.takeMessages(n, only).map((m) => `lost ${showMessage(m)}`)),
         ]
       }
       case 'roles':
@@ -341,7 +346,7 @@ export class Group {
     storage.append(rd.entries)
     for (const e of rd.committedEntries) this.apply(node, e)
     storage.setSnapshot(node.snapshot)
-    this.messages.push(...rd.messages.filter((m) => !this.lose(m)))
+    this.messages.push(...rd.messages.filter((m) => !this.drop(m)))
     for (const r of rd.readStates)
       this.reads.push(`${n} ${new TextDecoder().decode(r.context)} ${r.index}`)
     node.raft.advance()
@@ -359,15 +364,15 @@ export class Group {
   }
 
   /** Removes and returns the in-flight messages addressed to node n. */
-  private take(n: number, only: MessageType | null): Message[] {
-    const mine = (m: Message) => m.to === id(n) && (only === null || m.type === only)
-    const taken = this.messages.filter(mine)
-    this.messages = this.messages.filter((m) => !mine(m))
+  private takeMessages(n: number, only: MessageType | null): Message[] {
+    const matches = (m: Message) => m.to === id(n) && (only === null || m.type === only)
+    const taken = this.messages.filter(matches)
+    this.messages = this.messages.filter((m) => !matches(m))
     return taken
   }
 
   private deliver(n: number, only: MessageType | null): string[] {
-    return this.take(n, only).map((m) => {
+    return this.takeMessages(n, only).map((m) => {
       const error = this.node(n).raft.step(m)
       return showMessage(m) + (error === null ? '' : ` !${error}`)
     })
@@ -378,16 +383,16 @@ export class Group {
    * nodes.
    */
   settle(ns: readonly number[]): object[] {
-    const among = ns.length > 0 ? ns : this.nodes.map((_, i) => i + 1)
+    const active = ns.length > 0 ? ns : this.nodes.map((_, i) => i + 1)
     const seen: object[] = []
     for (let busy = true; busy; ) {
       busy = false
-      for (const n of among) {
+      for (const n of active) {
         if (!this.node(n).raft.hasReady()) continue
         seen.push(this.ready(n))
         busy = true
       }
-      for (const n of among) {
+      for (const n of active) {
         const msgs = this.deliver(n, null)
         if (msgs.length === 0) continue
         seen.push({ recv: n, msgs })
@@ -398,7 +403,7 @@ export class Group {
   }
 }
 
-const NOBODY = {} as Node
+const NO_NODE = {} as Node
 const SNAP: Omit<Message, 'from' | 'to' | 'term' | 'snapshot'> = {
   type: MessageType.Snap,
   logTerm: term(0),
@@ -410,7 +415,7 @@ const SNAP: Omit<Message, 'from' | 'to' | 'term' | 'snapshot'> = {
   context: new Uint8Array(0),
 }
 
-function rejection(error: string | null): string[] {
+function showError(error: string | null): string[] {
   return error === null ? [] : [`!${error}`]
 }
 

@@ -84,12 +84,12 @@ describe.each([0, 2, 3])('a log with terms 1 2 3 and %d stored entries', (stored
     [1, 1, 3, [4, 4], 3, 3, false],
   ])(
     'handles an append after %d.%d with commit %d and terms %j: match %s, commit %d, throws %s',
-    (index, t, commit, terms, want, wantCommit, stops) => {
+    (index, t, commit, terms, want, wantCommit, throws) => {
       const log = logOf([1, 2, 3], stored)
       log.commitTo(logIndex(1))
       const append = () =>
         log.maybeAppend(at(index, t), entriesOf(terms, index + 1), logIndex(commit))
-      if (stops) {
+      if (throws) {
         expect(append).toThrow('committed')
         return
       }
@@ -175,10 +175,10 @@ describe('log invariants', () => {
       (log: RaftLog) => log.restore(snapshot(1, 1)),
       'decreases the commit index',
     ],
-  ] as const)('%s throws', (_, act, why) => {
+  ] as const)('%s throws', (_, act, message) => {
     const log = logOf([1, 2, 3])
     log.commitTo(logIndex(2))
-    expect(() => act(log)).toThrow(why)
+    expect(() => act(log)).toThrow(message)
   })
 
   test('the commit index never decreases', () => {
@@ -275,11 +275,11 @@ describe('the tail', () => {
    * Returns a tail with the given terms, starting at index 5. The first `accepted` entries have
    * been handed to the host.
    */
-  function tailOf(terms: readonly number[], handed: number): Tail {
+  function tailOf(terms: readonly number[], accepted: number): Tail {
     const tail = new Tail(logIndex(5))
-    tail.append(entriesOf(terms.slice(0, handed), 5))
+    tail.append(entriesOf(terms.slice(0, accepted), 5))
     tail.accept()
-    tail.append(entriesOf(terms.slice(handed), 5 + handed))
+    tail.append(entriesOf(terms.slice(accepted), 5 + accepted))
     return tail
   }
 
@@ -295,9 +295,9 @@ describe('the tail', () => {
     [[1, 1, 1], 2, 6, [2], 5, 6, [1, 2]],
   ])(
     'with terms %j from index 5 and %d accepted, replaced from %d by %j, has offset %d and next %d',
-    (terms, handed, from, by, offset, next, want) => {
-      const tail = tailOf(terms, handed)
-      tail.append(entriesOf(by, from))
+    (terms, accepted, from, replacement, offset, next, want) => {
+      const tail = tailOf(terms, accepted)
+      tail.append(entriesOf(replacement, from))
       expect(tail.offset).toBe(offset)
       expect(tail.next()[0]?.index ?? tail.end).toBe(next)
       expect(tail.slice(offset, tail.end).map(showEntry)).toEqual(
@@ -368,7 +368,7 @@ describe('the tail', () => {
       fc.property(fc.array(op, { maxLength: 60 }), (ops) => {
         const tail = new Tail(logIndex(1))
         let model: string[] = []
-        let handed = 0
+        let accepted = 0
         let stable = 0
         let t = 0
         for (const o of ops) {
@@ -378,15 +378,15 @@ describe('the tail', () => {
             const added = o.terms.map((_, i) => `${keep + 1 + i}.${t}=${'y'.repeat(i)}`)
             tail.append(added.map(parseEntry))
             model = [...model.slice(0, keep), ...added]
-            handed = Math.min(handed, keep)
+            accepted = Math.min(accepted, keep)
             stable = Math.min(stable, keep)
           } else if (o.op === 'accept') {
-            expect(tail.next().length).toBe(model.length - handed)
+            expect(tail.next().length).toBe(model.length - accepted)
             tail.accept()
-            handed = model.length
+            accepted = model.length
           } else {
             tail.stabilize()
-            stable = handed
+            stable = accepted
           }
           expect([tail.offset - 1, tail.end - 1]).toEqual([stable, model.length])
           const from = tail.start
@@ -434,9 +434,9 @@ describe('progress', () => {
     [3, 3, 5, false],
     [4, 4, 5, true],
     [5, 5, 6, true],
-  ])('at 3<5, an acknowledgment of %d gives %d<%d, updated %s', (index, match, next, news) => {
+  ])('at 3<5, an acknowledgment of %d gives %d<%d, updated %s', (index, match, next, updated) => {
     const p = progress('probe', 3, 5)
-    expect(p.maybeUpdate(logIndex(index))).toBe(news)
+    expect(p.maybeUpdate(logIndex(index))).toBe(updated)
     expect([p.match, p.next]).toEqual([match, next])
   })
 
@@ -513,7 +513,7 @@ describe('the in-flight window', () => {
     [15, 408, 5, 1, 6],
   ])(
     'with %d messages and %d bytes fills at %d, and after freeing up to %d fills again at %d',
-    (size, bytes, fullAt, freed, again) => {
+    (size, bytes, fullAt, freed, fullAgainAt) => {
       const w = new Inflights(size, bytes)
       const fill = (from: number, to: number) => {
         for (let i = from; i < to; i++) {
@@ -524,7 +524,7 @@ describe('the in-flight window', () => {
       }
       fill(0, fullAt)
       w.freeTo(logIndex(freed))
-      fill(fullAt, again)
+      fill(fullAt, fullAgainAt)
       expect(() => w.add(logIndex(100), 1024)).toThrow('full window')
     },
   )

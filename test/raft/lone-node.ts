@@ -1,6 +1,6 @@
 import { type Config, type Message, Raft, Role } from '../../src/raft/index.ts'
 import { parseMessage, showEntry, showMessage, showRole } from './encode.ts'
-import { config, id, type Start, storageOf } from './group.ts'
+import { config, type InitialState, id, storageOf } from './group.ts'
 import type { MemoryStorage } from './memory-storage.ts'
 
 /**
@@ -16,13 +16,15 @@ export class LoneNode {
   readonly reads: string[] = []
   readonly sent: Message[] = []
 
-  constructor(start: Start = {}, over: Partial<Config> = {}) {
+  constructor(start: InitialState = {}, overrides: Partial<Config> = {}) {
     this.storage = storageOf({ voters: [1, 2, 3], ...start })
-    this.raft = new Raft(config({ id: id(1), storage: this.storage, electionTicks: 10, ...over }))
+    this.raft = new Raft(
+      config({ id: id(1), storage: this.storage, electionTicks: 10, ...overrides }),
+    )
   }
 
   /** Handles every Ready and returns the messages sent. */
-  out(): string[] {
+  flush(): string[] {
     return this.drain().map(showMessage)
   }
 
@@ -45,44 +47,44 @@ export class LoneNode {
   }
 
   /** Delivers the messages and returns the messages sent in response. */
-  hear(...texts: string[]): string[] {
+  receive(...texts: string[]): string[] {
     for (const text of texts) this.raft.step(parseMessage(text))
-    return this.out()
+    return this.flush()
   }
 
   tick(times: number): string[] {
     for (let i = 0; i < times; i++) this.raft.tick()
-    return this.out()
+    return this.flush()
   }
 
   propose(...data: string[]): string[] {
     const error = this.raft.propose(data.map((d) => new TextEncoder().encode(d)))
-    return error === null ? this.out() : [`!${error}`]
+    return error === null ? this.flush() : [`!${error}`]
   }
 
   /**
    * Elects this node with the votes of all peers and returns the messages it sends. Its no-op entry
    * is not yet acknowledged.
    */
-  lead(): string[] {
+  becomeLeader(): string[] {
     this.raft.campaign({ force: true })
     this.drain()
     for (const peer of this.raft.status().conf.voters) {
       if (peer !== id(1))
         this.raft.step(parseMessage(`${peer}>1 VoteResp t${this.raft.status().term}`))
     }
-    const out = this.out()
+    const out = this.flush()
     if (this.raft.status().role !== Role.Leader) throw new Error('the node was not elected')
     return out
   }
 
   /** Elects this node and has every peer acknowledge its whole log. */
-  leadInSync(): void {
-    this.lead()
+  becomeSyncedLeader(): void {
+    this.becomeLeader()
     const { term } = this.raft.status()
     const last = this.raft.core.log.lastIndex
     for (const peer of this.raft.core.tracker.ids)
-      if (peer !== id(1)) this.hear(`${peer}>1 AppResp t${term} at ${last}.0`)
+      if (peer !== id(1)) this.receive(`${peer}>1 AppResp t${term} at ${last}.0`)
   }
 
   get state(): string {

@@ -7,12 +7,12 @@ import { ConfChangeType, type Message, MessageType, singleChange } from '../../s
 import { logIndex } from '../../src/types.ts'
 import { rounds } from '../harness/seed.ts'
 import { explore } from './explore.ts'
-import { Group, id, type Start } from './group.ts'
+import { Group, type InitialState, id } from './group.ts'
 
 const ONE_ROUND = { oneRound: true }
 
 /** Matches append responses. Dropping them keeps the leader from learning what was replicated. */
-const unheard = (m: Message) => m.type === MessageType.AppResp
+const isAppResp = (m: Message) => m.type === MessageType.AppResp
 
 function commits(group: Group): number[] {
   return group.nodes.map(({ raft }) => raft.status().commit)
@@ -24,7 +24,7 @@ function read(group: Group, n: number, context: string): void {
 }
 
 describe('writes', () => {
-  test.each<[string, number, Start, number[]]>([
+  test.each<[string, number, InitialState, number[]]>([
     ['with three voters, a follower and the leader form a quorum', 3, {}, [1, 2, 2]],
     ['with five voters, a follower and the leader do not form a quorum', 5, {}, [1, 1, 1, 1, 1]],
     [
@@ -42,7 +42,7 @@ describe('writes', () => {
   ])('%s', (_, nodes, start, expected) => {
     const group = Group.of(nodes, ONE_ROUND, Array(nodes).fill(start))
     group.elect(1)
-    group.lose = unheard
+    group.drop = isAppResp
     group.propose(1, 'x')
     expect(commits(group)).toEqual(expected)
   })
@@ -51,10 +51,10 @@ describe('writes', () => {
     const group = Group.of(5, ONE_ROUND)
     group.elect(1)
     group.isolate(3)
-    group.lose = (m) => m.to === id(3) || (unheard(m) && m.from !== id(2))
+    group.drop = (m) => m.to === id(3) || (isAppResp(m) && m.from !== id(2))
     group.propose(1, 'x')
     expect(commits(group)).toEqual([1, 1, 1, 1, 1])
-    group.lose = (m) => m.from === id(3) || m.to === id(3) || unheard(m)
+    group.drop = (m) => m.from === id(3) || m.to === id(3) || isAppResp(m)
     group.propose(1, 'y')
     // The leader knows that nodes 1 and 2 have x, so a copy on 4 or 5 commits it. Only node 1 is
     // known to have y.
@@ -65,8 +65,8 @@ describe('writes', () => {
     // Figure 8 of the paper: node 1 is reelected and still has an entry from its first term.
     const behind = { log: [1], term: 3, commit: 1 }
     const group = Group.of(3, ONE_ROUND, [{ log: [1, 2], term: 3, commit: 1 }, behind, behind])
-    group.lose = (m) =>
-      unheard(m) || (m.type === MessageType.App && m.entries.some((e) => e.term === 4))
+    group.drop = (m) =>
+      isAppResp(m) || (m.type === MessageType.App && m.entries.some((e) => e.term === 4))
     group.elect(1)
     const app = group.raft(1).core.tracker.progress.get(id(2))
     expect([group.roles()[0], app?.match]).toEqual(['leader', 0])
@@ -76,7 +76,7 @@ describe('writes', () => {
   test('a follower does not commit a configuration change or later entries before the leader', () => {
     const group = Group.of(3, ONE_ROUND)
     group.elect(1)
-    group.lose = unheard
+    group.drop = isAppResp
     group.propose(1, 'x')
     expect(
       group.raft(1).proposeConfChange(singleChange(ConfChangeType.RemoveNode, id(3))),
@@ -90,7 +90,7 @@ describe('writes', () => {
     const group = Group.of(3, ONE_ROUND)
     group.elect(1)
     const sent: Message[] = []
-    group.lose = (m) => {
+    group.drop = (m) => {
       sent.push(m)
       return false
     }
@@ -109,7 +109,7 @@ describe('reads', () => {
   test('use the last index, because a follower may have acknowledged that entry to a client', () => {
     const group = Group.of(3, ONE_ROUND)
     group.elect(1)
-    group.lose = unheard
+    group.drop = isAppResp
     group.propose(1, 'x')
     read(group, 1, 'a')
     read(group, 3, 'b')
@@ -124,7 +124,7 @@ describe('reads', () => {
       const group = Group.of(n, ONE_ROUND)
       group.elect(1)
       let count = 0
-      group.lose = (m) => {
+      group.drop = (m) => {
         if (m.type === MessageType.Heartbeat) count++
         return false
       }
@@ -138,10 +138,10 @@ describe('reads', () => {
       const group = Group.of(n, ONE_ROUND)
       group.elect(1)
       // Node 1 can receive only from node 2, which sends its request after the others have voted.
-      group.lose = (m) => m.to === id(1) || m.from === id(1)
+      group.drop = (m) => m.to === id(1) || m.from === id(1)
       group.elect(3)
       group.propose(3, 'newer')
-      group.lose = (m) => m.from !== id(1) && m.from !== id(2)
+      group.drop = (m) => m.from !== id(1) && m.from !== id(2)
       group.raft(2).core.leader = id(1)
       read(group, 2, 'r')
       expect([n, group.reads]).toEqual([n, []])
@@ -154,7 +154,7 @@ describe('reads', () => {
     const { tracker } = group.raft(1).core
     const conf = { ...tracker.conf, voters: [1, 2, 3].map(id), votersOutgoing: [1, 3, 4].map(id) }
     tracker.use(conf, tracker.progress)
-    group.lose = (m) => m.type === MessageType.Heartbeat
+    group.drop = (m) => m.type === MessageType.Heartbeat
     read(group, 2, 'half')
     read(group, 3, 'both')
     expect(group.reads).toEqual(['3 both 1'])
@@ -162,16 +162,16 @@ describe('reads', () => {
 })
 
 describe('bounded state exploration', () => {
-  const more = rounds(1, 50)
+  const scale = rounds(1, 50)
 
   test('three voters', () => {
-    const { states, commitsAhead, reads } = explore(3, { states: 8000 * more })
-    expect(states).toBe(8000 * more)
+    const { states, commitsAhead, reads } = explore(3, { states: 8000 * scale })
+    expect(states).toBe(8000 * scale)
     expect(Math.min(commitsAhead, reads)).toBeGreaterThan(100)
   })
 
   test('five voters', () => {
-    expect(explore(5, { states: 3000 * more }).states).toBe(3000 * more)
+    expect(explore(5, { states: 3000 * scale }).states).toBe(3000 * scale)
   })
 })
 
@@ -179,7 +179,7 @@ test('an entry that is replaced before it is durable is not committed', () => {
   const group = Group.of(3, ONE_ROUND)
   group.elect(1)
   const raft = group.raft(2)
-  group.lose = () => true
+  group.drop = () => true
   group.raft(1).propose([new TextEncoder().encode('x')])
   const [app] = group
     .raft(1)

@@ -4,31 +4,31 @@ import { entriesOf, parseMessage, showEntry, showMessage } from './encode.ts'
 import { Group } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
-type Kind = 'follower' | 'candidate' | 'leader'
+type RoleName = 'follower' | 'candidate' | 'leader'
 
 /** Returns node 1 of three voters, in term 1 with the given role. */
-function inRole(kind: Kind): LoneNode {
+function inRole(kind: RoleName): LoneNode {
   const n = new LoneNode(kind === 'follower' ? { term: 1 } : {})
   if (kind === 'candidate') {
     n.raft.campaign()
-    n.out()
-  } else if (kind === 'leader') n.lead()
+    n.flush()
+  } else if (kind === 'leader') n.becomeLeader()
   return n
 }
 
 describe('§5.1 terms', () => {
-  test.each<Kind>(['follower', 'candidate', 'leader'])(
+  test.each<RoleName>(['follower', 'candidate', 'leader'])(
     'a %s that sees a higher term adopts it and becomes a follower',
     (kind) => {
       const n = inRole(kind)
-      n.hear('2>1 App t2')
+      n.receive('2>1 App t2')
       expect(n.state).toBe('follower of 2 t2')
     },
   )
 
   test('a message with a stale term is ignored', () => {
     const n = new LoneNode({ term: 2 })
-    expect(n.hear('2>1 App t1 + 1.1=old')).toEqual([])
+    expect(n.receive('2>1 App t1 + 1.1=old')).toEqual([])
     expect(n.log()).toEqual([])
     expect(n.state).toBe('follower of 0 t2')
   })
@@ -41,12 +41,12 @@ describe('§5.2 elections', () => {
 
   test('a leader sends heartbeats without entries', () => {
     const n = new LoneNode()
-    n.lead()
+    n.becomeLeader()
     n.propose(...'abcdefghij')
     expect(n.tick(1)).toEqual(['1>2 Heartbeat t1', '1>3 Heartbeat t1'])
   })
 
-  test.each<Kind>(['follower', 'candidate'])(
+  test.each<RoleName>(['follower', 'candidate'])(
     'a %s requests votes from all peers after an election timeout',
     (kind) => {
       const n = inRole(kind)
@@ -76,9 +76,9 @@ describe('§5.2 elections', () => {
     (size, votes, want) => {
       const n = new LoneNode({ voters: Array.from({ length: size }, (_, i) => i + 1) })
       n.raft.campaign()
-      n.out()
+      n.flush()
       for (const [i, v] of [...votes].entries())
-        n.hear(`${i + 2}>1 VoteResp t1${v === 'y' ? '' : ' no'}`)
+        n.receive(`${i + 2}>1 VoteResp t1${v === 'y' ? '' : ' no'}`)
       expect(n.state.split(' ')[0]).toBe(want)
       expect(n.raft.status().term).toBe(1)
     },
@@ -87,10 +87,10 @@ describe('§5.2 elections', () => {
   test('a duplicate vote counts once', () => {
     const n = new LoneNode({ voters: [1, 2, 3, 4, 5] })
     n.raft.campaign()
-    n.hear('2>1 VoteResp t1', '2>1 VoteResp t1')
+    n.receive('2>1 VoteResp t1', '2>1 VoteResp t1')
     expect(n.state).toBe('candidate of 0 t1')
     // A later rejection does not withdraw the vote either.
-    n.hear('2>1 VoteResp t1 no', '3>1 VoteResp t1')
+    n.receive('2>1 VoteResp t1 no', '3>1 VoteResp t1')
     expect(n.state).toBe('leader of 1 t1')
   })
 
@@ -105,7 +105,7 @@ describe('§5.2 elections', () => {
     'after voting for %d in this term, a node grants a vote to %d: %s',
     (vote, candidate, granted) => {
       const n = new LoneNode({ term: 1, vote })
-      expect(n.hear(`${candidate}>1 Vote t1`)).toEqual([
+      expect(n.receive(`${candidate}>1 Vote t1`)).toEqual([
         `1>${candidate} VoteResp t1${granted ? '' : ' no, try 0'}`,
       ])
     },
@@ -115,22 +115,22 @@ describe('§5.2 elections', () => {
     'a candidate in term 1 becomes a follower on an append with term %d',
     (term) => {
       const n = inRole('candidate')
-      n.hear(`2>1 App t${term}`)
+      n.receive(`2>1 App t${term}`)
       expect(n.state).toBe(`follower of 2 t${term}`)
     },
   )
 
-  test.each<Kind>(['follower', 'candidate'])(
+  test.each<RoleName>(['follower', 'candidate'])(
     'a %s randomizes its election timeout between one and two base timeouts',
     (kind) => {
       const seen = new Set<number>()
       let next = 0
       for (let round = 0; round < 10; round++) {
         const n = new LoneNode({}, { random: (bound) => next++ % bound })
-        if (kind === 'follower') n.hear('2>1 Heartbeat t1')
+        if (kind === 'follower') n.receive('2>1 Heartbeat t1')
         else {
           n.raft.campaign()
-          n.out()
+          n.flush()
         }
         let ticks = 0
         while (n.tick(1).length === 0) ticks++
@@ -169,7 +169,7 @@ describe('§5.2 elections', () => {
 describe('§5.3 log replication', () => {
   test("a leader appends a proposal and sends it with the previous entry's index and term", () => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.saved.length = 0
     expect(n.propose('some data')).toEqual([
       '1>2 App t1 at 1.1 commit 1 + 2.1=some data',
@@ -181,9 +181,9 @@ describe('§5.3 log replication', () => {
 
   test('a leader commits and applies an entry held by a majority, and notifies the followers', () => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.propose('some data')
-    expect(n.hear('2>1 AppResp t1 at 2.0')).toEqual([
+    expect(n.receive('2>1 AppResp t1 at 2.0')).toEqual([
       '1>2 App t1 at 2.1 commit 2',
       '1>3 App t1 at 2.1 commit 2',
     ])
@@ -204,9 +204,9 @@ describe('§5.3 log replication', () => {
     'with %d voters, an entry held by the leader and %j is committed: %s',
     (size, acks, committed) => {
       const n = new LoneNode({ voters: Array.from({ length: size }, (_, i) => i + 1) })
-      n.leadInSync()
+      n.becomeSyncedLeader()
       n.propose('some data')
-      for (const peer of acks) n.hear(`${peer}>1 AppResp t1 at 2.0`)
+      for (const peer of acks) n.receive(`${peer}>1 AppResp t1 at 2.0`)
       expect(n.commit === 2).toBe(committed)
     },
   )
@@ -215,10 +215,10 @@ describe('§5.3 log replication', () => {
     'committing an entry also commits the preceding entries from earlier terms: %j',
     (log) => {
       const n = new LoneNode({ log, term: 2 })
-      n.lead()
+      n.becomeLeader()
       n.propose('some data')
       const last = log.length + 2
-      n.hear(`2>1 AppResp t3 at ${last}.0`)
+      n.receive(`2>1 AppResp t3 at ${last}.0`)
       expect(n.applied).toEqual([
         ...entriesOf(log).map(showEntry),
         `${last - 1}.3`,
@@ -234,7 +234,7 @@ describe('§5.3 log replication', () => {
     [['1.1=a', '2.1=b'], 1],
   ])("a follower applies %j up to the leader's commit index %d", (entries, commit) => {
     const n = new LoneNode({ term: 1 })
-    n.hear(`2>1 App t1 commit ${commit} + ${entries.join(' ')}`)
+    n.receive(`2>1 App t1 commit ${commit} + ${entries.join(' ')}`)
     expect(n.commit).toBe(commit)
     expect(n.applied).toEqual(entries.slice(0, commit))
   })
@@ -249,7 +249,7 @@ describe('§5.3 log replication', () => {
     'a follower with 1.1 (committed) and 2.2 responds to an append after %s with %s',
     (prev, want) => {
       const n = new LoneNode({ log: [1, 2], commit: 1 })
-      expect(n.hear(`2>1 App t2 at ${prev}`)).toEqual([want])
+      expect(n.receive(`2>1 App t2 at ${prev}`)).toEqual([want])
     },
   )
 
@@ -263,7 +263,7 @@ describe('§5.3 log replication', () => {
     (prev, terms, want, saved) => {
       const n = new LoneNode({ log: [1, 2] })
       const first = Number(prev.split('.')[0]) + 1
-      n.hear(`2>1 App t4 at ${prev} + ${entriesOf(terms, first).map(showEntry).join(' ')}`)
+      n.receive(`2>1 App t4 at ${prev} + ${entriesOf(terms, first).map(showEntry).join(' ')}`)
       expect(n.log()).toEqual(entriesOf(want).map(showEntry))
       expect(n.saved).toEqual(saved)
     },
@@ -298,7 +298,7 @@ describe('§5.4 safety', () => {
     'a candidate with log %j requests votes in term %d with last entry %s',
     (entries, term, last) => {
       const n = new LoneNode()
-      n.hear(`2>1 App t${term - 1} + ${entries.join(' ')}`)
+      n.receive(`2>1 App t${term - 1} + ${entries.join(' ')}`)
       expect(n.tick(10)).toEqual([`1>2 Vote t${term} at ${last}`, `1>3 Vote t${term} at ${last}`])
     },
   )
@@ -318,7 +318,7 @@ describe('§5.4 safety', () => {
     'a voter with terms %j votes for a candidate whose log ends at %s: %s',
     (log, last, granted) => {
       const n = new LoneNode({ log })
-      expect(n.hear(`2>1 Vote t3 at ${last}`)).toEqual([
+      expect(n.receive(`2>1 Vote t3 at ${last}`)).toEqual([
         `1>2 VoteResp t3${granted ? '' : ' no, try 0'}`,
       ])
     },
@@ -332,8 +332,8 @@ describe('§5.4 safety', () => {
     'figure 8: with 1.1, 2.2 and its own 3.3, a leader whose follower matches %d commits %d',
     (held, committed) => {
       const n = new LoneNode({ voters: [1, 2], log: [1, 2] })
-      n.lead()
-      n.hear(`2>1 AppResp t3 at ${held}.0`)
+      n.becomeLeader()
+      n.receive(`2>1 AppResp t3 at ${held}.0`)
       expect(n.commit).toBe(committed)
     },
   )

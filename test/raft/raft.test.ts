@@ -74,20 +74,22 @@ describe('messages', () => {
     }
     expect(n.raft.status().term).toBe(0)
     // A stranger's question is answered: it may be a voter that this node has not heard of yet.
-    expect(n.hear('9>1 Vote t1')).toEqual(['1>9 VoteResp t1'])
+    expect(n.receive('9>1 Vote t1')).toEqual(['1>9 VoteResp t1'])
   })
 
   test('a second leader of one term stops the node', () => {
     const n = new LoneNode()
-    n.lead()
+    n.becomeLeader()
     for (const type of ['App', 'Heartbeat', 'Snap'])
       expect(() => n.raft.step(parseMessage(`2>1 ${type} t1`))).toThrow('one leader per term')
   })
 
   test('an acknowledgement of what the leader does not have stops the node', () => {
     const n = new LoneNode()
-    n.lead()
-    expect(() => n.hear('2>1 AppResp t1 at 99.0')).toThrow("match index is within the leader's log")
+    n.becomeLeader()
+    expect(() => n.receive('2>1 AppResp t1 at 99.0')).toThrow(
+      "match index is within the leader's log",
+    )
   })
 })
 
@@ -107,14 +109,14 @@ describe('proposals', () => {
     n.raft.campaign()
     expect(n.propose('x')).toEqual(['!proposal dropped'])
     const f = new LoneNode({}, { disableProposalForwarding: true })
-    f.hear('2>1 Heartbeat t1')
+    f.receive('2>1 Heartbeat t1')
     expect(f.propose('x')).toEqual(['!proposal dropped'])
     expect(f.raft.proposeConfChange(LEAVE_JOINT)).toBe('proposal dropped')
   })
 
   test('of nothing are a mistake', () => {
     const n = new LoneNode({ voters: [1] })
-    n.lead()
+    n.becomeLeader()
     expect(() => n.raft.propose([])).toThrow('has entries')
   })
 })
@@ -135,7 +137,7 @@ describe('Ready and advance', () => {
 
   test('one voter: what is proposed is saved, committed and applied within one turn', () => {
     const n = new LoneNode({ voters: [1] })
-    n.lead()
+    n.becomeLeader()
     n.raft.propose([bytes('x')])
     const seen: object[] = []
     while (n.raft.hasReady()) {
@@ -152,7 +154,7 @@ describe('Ready and advance', () => {
 
   test('its own entries count for a commit only once they are durable', () => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.raft.propose([bytes('x')])
     const rd = n.raft.ready()
     n.raft.step(parseMessage('2>1 AppResp t1 at 2.0')) // faster than this disk
@@ -177,9 +179,9 @@ describe('Ready and advance', () => {
   test('a restart goes on where it was: no entry is applied twice', () => {
     const n = new LoneNode({ log: [1, 1, 1], commit: 2, vote: 2 }, { applied: logIndex(1) })
     expect(n.state).toBe('follower of 0 t1')
-    n.out()
+    n.flush()
     expect(n.applied).toEqual(['2.1'])
-    expect(n.hear('3>1 Vote t1 at 3.1')).toEqual(['1>3 VoteResp t1 no, try 0'])
+    expect(n.receive('3>1 Vote t1 at 3.1')).toEqual(['1>3 VoteResp t1 no, try 0'])
   })
 
   test('committed entries that are still in storage are handed out after a restart, page by page', () => {
@@ -187,7 +189,7 @@ describe('Ready and advance', () => {
       { log: Array.from({ length: 9 }, () => 1), commit: 9 },
       { maxCommittedBytesPerReady: 1 },
     )
-    n.out()
+    n.flush()
     expect(n.applied.length).toBe(9)
   })
 
@@ -207,7 +209,7 @@ describe('Ready and advance', () => {
 
   test('acknowledgements and votes come after everything else, so that a host may send the rest before it writes', () => {
     const n = new LoneNode()
-    n.hear('2>1 Heartbeat t1')
+    n.receive('2>1 Heartbeat t1')
     n.raft.step(parseMessage('2>1 App t1 + 1.1'))
     n.raft.propose([bytes('x')])
     const types = n.raft.ready().messages.map((m) => m.type)
@@ -219,7 +221,7 @@ describe('status', () => {
   test('shows progress on a leader only, by ascending id', () => {
     const n = new LoneNode({ voters: [1, 3, 2], learners: [4] })
     expect(n.raft.status().progress.size).toBe(0)
-    n.lead()
+    n.becomeLeader()
     const s = n.raft.status()
     expect([...s.progress.keys()]).toEqual([1n, 2n, 3n, 4n])
     expect(s.progress.get(id(4))).toMatchObject({ isLearner: true, state: 'probe', match: 0 })
@@ -231,37 +233,37 @@ describe('status', () => {
 describe('changes of membership', () => {
   test('a second one while the first is not applied becomes a no-op', () => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(4)))
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(5)))
-    n.out()
+    n.flush()
     expect(n.log()).toEqual(['1.1', '2.1~v4', '3.1'])
   })
 
   test('a new leader allows one only once what it found is applied', () => {
     const n = new LoneNode({ log: [1, 1] })
-    n.lead()
+    n.becomeLeader()
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(4)))
-    n.out()
+    n.flush()
     expect(n.log().at(-1)).toBe('4.2')
-    n.hear('2>1 AppResp t2 at 4.0')
+    n.receive('2>1 AppResp t2 at 4.0')
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(4)))
-    n.out()
+    n.flush()
     expect(n.log().at(-1)).toBe('5.2~v4')
   })
 
   test('the way out of a joint configuration is only there inside, and nothing else is', () => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.raft.proposeConfChange(LEAVE_JOINT)
-    n.out()
+    n.flush()
     expect(n.log().at(-1)).toBe('2.1')
-    n.hear('2>1 AppResp t1 at 2.0')
+    n.receive('2>1 AppResp t1 at 2.0')
     expect(showConf(n.raft.applyConfChange(multiChange(parseChanges('v4,r3'), 2)))).toBe(
       'v1,2,4 o1,2,3',
     )
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(5)))
-    n.out()
+    n.flush()
     expect(n.log().at(-1)).toBe('3.1')
     expect(() => n.raft.applyConfChange(singleChange(ConfChangeType.AddNode, id(5)))).toThrow(
       'rejected',
@@ -271,13 +273,13 @@ describe('changes of membership', () => {
 
   test('with fewer voters what waits may be committed', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.raft.proposeConfChange(singleChange(ConfChangeType.RemoveNode, id(2)))
     n.propose('hello')
-    n.hear('2>1 AppResp t1 at 2.0')
+    n.receive('2>1 AppResp t1 at 2.0')
     expect(n.applied).toEqual(['1.1', '2.1~r2'])
     n.raft.applyConfChange(singleChange(ConfChangeType.RemoveNode, id(2)))
-    n.out()
+    n.flush()
     expect(n.applied.at(-1)).toBe('3.1=hello')
   })
 
@@ -288,7 +290,7 @@ describe('changes of membership', () => {
     'a leader that is removed, with stepDownOnRemoval %s, is %s and takes no proposals',
     (stepDownOnRemoval, state) => {
       const n = new LoneNode({}, { stepDownOnRemoval })
-      n.leadInSync()
+      n.becomeSyncedLeader()
       n.raft.applyConfChange(singleChange(ConfChangeType.RemoveNode, id(1)))
       expect(n.state).toBe(state)
       expect(n.propose('x')).toEqual(['!proposal dropped'])
@@ -297,7 +299,7 @@ describe('changes of membership', () => {
 
   test('the way out of a joint configuration is proposed once', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.raft.proposeConfChange(multiChange(parseChanges('v3,v4')))
     n.propose('x')
     n.raft.step(parseMessage('2>1 AppResp t1 at 2.0'))
@@ -309,14 +311,14 @@ describe('changes of membership', () => {
       n.raft.advance()
     }
     expect(n.log().slice(3)).toEqual(['4.1~'])
-    n.hear('2>1 AppResp t1 at 3.0', '3>1 AppResp t1 at 3.0') // applies x
+    n.receive('2>1 AppResp t1 at 3.0', '3>1 AppResp t1 at 3.0') // applies x
     expect(n.commit).toBe(3)
     expect(n.log().slice(3)).toEqual(['4.1~'])
   })
 
   test('a joint configuration is left by itself, though a transfer may delay that', () => {
     const n = new LoneNode({ voters: [1] })
-    n.lead()
+    n.becomeLeader()
     n.raft.proposeConfChange(multiChange(parseChanges('v2,v3')))
     while (n.raft.hasReady()) {
       const rd = n.raft.ready()
@@ -328,9 +330,9 @@ describe('changes of membership', () => {
     }
     expect(n.log()).toEqual(['1.1', '2.1~v2,v3'])
     n.raft.core.leadTransferee = id(0)
-    n.hear('2>1 AppResp t1 at 2.0')
+    n.receive('2>1 AppResp t1 at 2.0')
     n.propose('x')
-    n.hear('2>1 AppResp t1 at 3.0')
+    n.receive('2>1 AppResp t1 at 3.0')
     expect(n.log().at(-1)).toBe('4.1~')
   })
 })

@@ -44,7 +44,7 @@ test('a new leader answers only once it has committed an entry of its own term',
     { log: [1, 1], commit: 2 },
   ]
   const group = Group.of(3, {}, starts)
-  group.lose = (m) => m.type === MessageType.App
+  group.drop = (m) => m.type === MessageType.App
   group.elect(1)
   read(group, 1, 'ctx')
   expect(group.reads).toEqual([])
@@ -66,13 +66,13 @@ test('a leader alone answers only once it has committed an entry of its own term
     n.raft.advance()
   }
   n.raft.readIndex(bytes('r'))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual(['r 3'])
 })
 
 test('a removed leader does not answer for the one voter that is left', () => {
   const n = new LoneNode({ voters: [1, 2] })
-  n.leadInSync()
+  n.becomeSyncedLeader()
   n.raft.applyConfChange({
     transition: 0,
     changes: [{ type: 1, id: id(1) }],
@@ -82,22 +82,22 @@ test('a removed leader does not answer for the one voter that is left', () => {
   const heartbeat = n.drain().find((m) => m.type === MessageType.Heartbeat)
   expect(n.reads).toEqual([])
   n.raft.step(parseMessage('2>1 HeartbeatResp t1', heartbeat?.context))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual(['r 1'])
 })
 
 test('reads that wait when the leader is alone all at once are answered', () => {
   const n = new LoneNode({ voters: [1, 2] })
-  n.leadInSync()
+  n.becomeSyncedLeader()
   n.raft.readIndex(bytes('r'))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual([])
   n.raft.applyConfChange({
     transition: 0,
     changes: [{ type: 1, id: id(2) }],
     context: new Uint8Array(0),
   })
-  n.out()
+  n.flush()
   expect(n.reads).toEqual(['r 1'])
 })
 
@@ -110,17 +110,17 @@ test('without a leader a read is refused at once', () => {
 
 test('one answered round confirms all that came before it, and none that came later', () => {
   const n = new LoneNode()
-  n.leadInSync()
+  n.becomeSyncedLeader()
   const rounds: (Message | undefined)[] = []
   for (const r of ['a', 'b', 'c']) {
     n.raft.readIndex(bytes(r))
     rounds.push(n.drain().find((m) => m.to === id(2)))
   }
   n.raft.step(parseMessage('2>1 HeartbeatResp t1', rounds[1]?.context))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual(['a 1', 'b 1'])
   n.raft.step(parseMessage('2>1 HeartbeatResp t1', rounds[2]?.context))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual(['a 1', 'b 1', 'c 1'])
   // And forgets them.
   expect(n.raft.core.readOnly.nonce()).toBe(null)
@@ -128,13 +128,13 @@ test('one answered round confirms all that came before it, and none that came la
 
 test('a lost round is made up for by the next heartbeat', () => {
   const n = new LoneNode()
-  n.leadInSync()
+  n.becomeSyncedLeader()
   n.raft.readIndex(bytes('a'))
   n.drain()
   n.raft.tick()
   const beat = n.drain().find((m) => m.to === id(3))
   n.raft.step(parseMessage('3>1 HeartbeatResp t1', beat?.context))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual(['a 1'])
 })
 
@@ -145,7 +145,7 @@ test('a retried request and late answers to its first try do not confirm a read 
   const group = Group.of(3)
   group.elect(1)
   const late: Message[] = []
-  group.lose = (m) => m.type === MessageType.HeartbeatResp && late.push(m) > 0
+  group.drop = (m) => m.type === MessageType.HeartbeatResp && late.push(m) > 0
   const ask = { ...parseMessage('2>1 ReadIndex t0'), context: bytes('A') }
   group.messages.push(ask)
   group.settle([])
@@ -176,25 +176,25 @@ describe('nonces', () => {
 
   test('do not repeat over the terms of one boot', () => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     const first = nonceOf(n)
-    n.hear('2>1 Heartbeat t2')
-    n.leadInSync()
+    n.receive('2>1 Heartbeat t2')
+    n.becomeSyncedLeader()
     expect(n.raft.status().term).toBe(3)
     const second = nonceOf(n)
     expect(second).not.toEqual(first)
     n.raft.step(parseMessage('2>1 HeartbeatResp t3', first))
-    n.out()
+    n.flush()
     expect(n.reads).toEqual([])
     n.raft.step(parseMessage('2>1 HeartbeatResp t3', second))
-    n.out()
+    n.flush()
     expect(n.reads).toEqual(['x 2'])
   })
 
   test('of another boot confirm nothing, though term and number are the same', () => {
     const boot = (b: number) => {
       const n = new LoneNode({}, { bootNonce: new Uint8Array(8).fill(b) })
-      n.leadInSync()
+      n.becomeSyncedLeader()
       return n
     }
     const [old, now] = [boot(1), boot(2)]
@@ -202,16 +202,16 @@ describe('nonces', () => {
     const fresh = nonceOf(now)
     now.raft.step(parseMessage('2>1 HeartbeatResp t1', stale))
     now.raft.step(parseMessage('3>1 HeartbeatResp t1', bytes('nonsense')))
-    now.out()
+    now.flush()
     expect(now.reads).toEqual([])
     now.raft.step(parseMessage('2>1 HeartbeatResp t1', fresh))
-    now.out()
+    now.flush()
     expect(now.reads).toEqual(['x 1'])
   })
 
   test('that were never given out stop the node', () => {
     const n = new LoneNode()
-    n.leadInSync()
+    n.becomeSyncedLeader()
     const nonce = nonceOf(n).slice()
     new DataView(nonce.buffer).setFloat64(8, 99, true)
     expect(() => n.raft.step(parseMessage('2>1 HeartbeatResp t1', nonce))).toThrow(
@@ -222,21 +222,21 @@ describe('nonces', () => {
 
 test('a leader that steps down forgets the reads that wait', () => {
   const n = new LoneNode()
-  n.leadInSync()
+  n.becomeSyncedLeader()
   n.raft.readIndex(bytes('a'))
-  n.out()
-  n.hear('2>1 Heartbeat t2')
-  n.leadInSync()
+  n.flush()
+  n.receive('2>1 Heartbeat t2')
+  n.becomeSyncedLeader()
   expect(n.raft.core.readOnly.nonce()).toBe(null)
   expect(n.reads).toEqual([])
 })
 
 test('a leader deposed before it committed anything forgets them, too', () => {
   const n = new LoneNode()
-  n.lead()
+  n.becomeLeader()
   n.raft.readIndex(bytes('a'))
-  n.hear('2>1 Heartbeat t2')
-  n.leadInSync()
+  n.receive('2>1 Heartbeat t2')
+  n.becomeSyncedLeader()
   n.tick(1)
   expect(n.raft.core.pendingReads).toEqual([])
   expect(n.raft.core.readOnly.nonce()).toBe(null)
@@ -244,7 +244,7 @@ test('a leader deposed before it committed anything forgets them, too', () => {
 
 test('a joint configuration confirms by both halves', () => {
   const n = new LoneNode({ voters: [1, 2, 3] })
-  n.leadInSync()
+  n.becomeSyncedLeader()
   const changes = [4, 5].map((i) => ({ type: 0 as const, id: id(i) }))
   const removals = [2, 3].map((i) => ({ type: 1 as const, id: id(i) }))
   n.raft.applyConfChange({
@@ -252,13 +252,13 @@ test('a joint configuration confirms by both halves', () => {
     changes: [...changes, ...removals],
     context: new Uint8Array(0),
   })
-  n.out()
+  n.flush()
   n.raft.readIndex(bytes('a'))
   const nonce = n.drain().find((m) => m.type === MessageType.Heartbeat)?.context
   n.raft.step(parseMessage('2>1 HeartbeatResp t1', nonce))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual([])
   n.raft.step(parseMessage('4>1 HeartbeatResp t1', nonce))
-  n.out()
+  n.flush()
   expect(n.reads).toEqual(['a 1'])
 })

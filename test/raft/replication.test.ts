@@ -28,15 +28,15 @@ describe('fast backtracking: after one refusal the leader probes where the logs 
       const follower = new LoneNode({ log: followerLog, term: 5 }, { id: id(2) })
       // Behind its commit: does not happen, and must do no harm if it does.
       if (compacted > 0) follower.storage.compact(compacted as never)
-      const probe = lead.lead().find((m) => m.startsWith('1>2 App')) ?? ''
+      const probe = lead.becomeLeader().find((m) => m.startsWith('1>2 App')) ?? ''
       const last = leaderLog.length
       expect(probe).toMatch(`at ${last}.${leaderLog[last - 1]} `)
-      const [rejection = ''] = follower.hear(probe)
+      const [rejection = ''] = follower.receive(probe)
       const [hintIndex, hintTerm] = hint.split('.')
       expect(rejection).toMatch(
         new RegExp(`^2>1 AppResp t6 at ${last}.${hintTerm} no, try ${hintIndex}$`),
       )
-      expect(lead.hear(rejection)[0]).toMatch(`1>2 App t6 at ${next} `)
+      expect(lead.receive(rejection)[0]).toMatch(`1>2 App t6 at ${next} `)
     },
   )
 })
@@ -55,7 +55,7 @@ describe('what a follower does with an append (it holds 1.1 2.2)', () => {
     ['at 2.2 commit 4', 2, 2, true],
   ])('%s: its log ends at %d, commit %d, accepted %s', (text, last, commit, accepted) => {
     const n = new LoneNode({ log: [1, 2] })
-    const [response = ''] = n.hear(`2>1 App t3 ${text}`)
+    const [response = ''] = n.receive(`2>1 App t3 ${text}`)
     expect([n.raft.core.log.lastIndex, n.commit, !response.includes(' no')]).toEqual([
       last,
       commit,
@@ -65,22 +65,22 @@ describe('what a follower does with an append (it holds 1.1 2.2)', () => {
 
   test('a heartbeat moves the commit forward, never back', () => {
     const n = new LoneNode({ log: [1, 2, 3], commit: 2 })
-    expect(n.hear('2>1 Heartbeat t3 commit 3')).toEqual(['1>2 HeartbeatResp t3'])
+    expect(n.receive('2>1 Heartbeat t3 commit 3')).toEqual(['1>2 HeartbeatResp t3'])
     expect(n.commit).toBe(3)
-    n.hear('2>1 Heartbeat t3 commit 1')
+    n.receive('2>1 Heartbeat t3 commit 1')
     expect(n.commit).toBe(3)
   })
 
   test('a late append does not cut off what came after it', () => {
     const n = new LoneNode({ term: 1 })
-    n.hear('2>1 App t1 + 1.1 2.1 3.1')
-    expect(n.hear('2>1 App t1 + 1.1')).toEqual(['1>2 AppResp t1 at 1.0'])
+    n.receive('2>1 App t1 + 1.1 2.1 3.1')
+    expect(n.receive('2>1 App t1 + 1.1')).toEqual(['1>2 AppResp t1 at 1.0'])
     expect(n.log().length).toBe(3)
   })
 
   test('an append before the commit is answered with the commit', () => {
     const n = new LoneNode({ log: [1, 1, 1], commit: 3 })
-    expect(n.hear('2>1 App t2 at 1.1 + 2.2')).toEqual(['1>2 AppResp t2 at 3.0'])
+    expect(n.receive('2>1 App t2 at 1.1 + 2.2')).toEqual(['1>2 AppResp t2 at 3.0'])
   })
 
   test.each([
@@ -89,7 +89,7 @@ describe('what a follower does with an append (it holds 1.1 2.2)', () => {
     ['a term newer than the leader', '2>1 App t3 at 2.2 + 3.4'],
   ])('an append with %s is no piece of a log: the node stops', (_, text) => {
     const n = new LoneNode({ log: [1, 2] })
-    expect(() => n.hear(text)).toThrow(InvariantError)
+    expect(() => n.receive(text)).toThrow(InvariantError)
   })
 
   test('a leader that contradicts what is committed stops the node', () => {
@@ -138,7 +138,7 @@ describe('commits by quorum and term', () => {
     group.propose(1, 'b')
     expect(group.raft(1).status().commit).toBe(1)
     group.heal()
-    group.lose = (m) => m.type === 3
+    group.drop = (m) => m.type === 3
     group.elect(2)
     expect(group.raft(2).status().commit).toBe(1)
     group.heal()
@@ -162,17 +162,17 @@ describe('commits by quorum and term', () => {
 describe('probe, replicate, and windows', () => {
   test('a peer in probe gets one append until it answers anything', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    n.lead()
+    n.becomeLeader()
     expect(n.propose('a')).toEqual([])
     expect(n.propose('b')).toEqual([])
     expect(n.tick(1)).toEqual(['1>2 Heartbeat t1'])
-    expect(n.hear('2>1 HeartbeatResp t1')).toEqual(['1>2 App t1 + 1.1 2.1=a 3.1=b'])
+    expect(n.receive('2>1 HeartbeatResp t1')).toEqual(['1>2 App t1 + 1.1 2.1=a 3.1=b'])
     expect(n.progress(2).paused).toBe(true)
   })
 
   test('a peer in replicate is sent ahead of its answers', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     for (let i = 2; i < 12; i++)
       expect(n.propose('x')).toEqual([`1>2 App t1 at ${i - 1}.1 commit 1 + ${i}.1=x`])
     expect(n.progress(2).next).toBe(12)
@@ -180,17 +180,17 @@ describe('probe, replicate, and windows', () => {
 
   test('a full window stops appends, and moves with every acknowledgement of the newest', () => {
     const n = new LoneNode({ voters: [1, 2] }, { maxInflightAppends: 4 })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     for (let i = 0; i < 4; i++) expect(n.propose('x').length).toBe(1)
     for (let acked = 2; acked < 8; acked++) {
       expect(n.progress(2).isPaused()).toBe(true)
-      expect(n.hear(`2>1 AppResp t1 at ${acked}.0`)).toEqual([
+      expect(n.receive(`2>1 AppResp t1 at ${acked}.0`)).toEqual([
         `1>2 App t1 at ${acked + 3}.1 commit ${acked}`,
       ]) // the commit
       expect(n.propose('x').length).toBe(1)
       expect(n.progress(2).isPaused()).toBe(true)
       // What was acknowledged before frees nothing.
-      for (let old = 1; old <= acked; old++) n.hear(`2>1 AppResp t1 at ${old}.0`)
+      for (let old = 1; old <= acked; old++) n.receive(`2>1 AppResp t1 at ${old}.0`)
       expect([n.progress(2).match, n.progress(2).isPaused()]).toEqual([acked, true])
     }
     expect(n.propose('y')).toEqual([])
@@ -198,10 +198,10 @@ describe('probe, replicate, and windows', () => {
 
   test('a heartbeat answer lets one empty append through a full window', () => {
     const n = new LoneNode({ voters: [1, 2] }, { maxInflightAppends: 4 })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     for (let i = 0; i < 4; i++) n.propose('x')
     for (let i = 0; i < 3; i++) {
-      expect(n.hear('2>1 HeartbeatResp t1')).toEqual(['1>2 App t1 at 5.1 commit 1'])
+      expect(n.receive('2>1 HeartbeatResp t1')).toEqual(['1>2 App t1 at 5.1 commit 1'])
       expect(n.propose('y')).toEqual([])
     }
   })
@@ -211,7 +211,7 @@ describe('probe, replicate, and windows', () => {
       { voters: [1, 2] },
       { maxInflightAppends: 3, maxAppendBytes: 2048, maxInflightBytes: 9000 },
     )
-    n.lead()
+    n.becomeLeader()
     const [small, large] = ['a'.repeat(1000), 'b'.repeat(5000)]
     n.progress(2).becomeProbe()
     const first = []
@@ -241,8 +241,8 @@ describe('probe, replicate, and windows', () => {
     'a new leader with 1.1 2.1 and its no-op that hears AppResp at %s',
     (text, match, next, count, at) => {
       const n = new LoneNode({ log: [1, 1], term: 0 })
-      n.lead()
-      const out = n.hear(`2>1 AppResp t${n.raft.status().term} at ${text}`)
+      n.becomeLeader()
+      const out = n.receive(`2>1 AppResp t${n.raft.status().term} at ${text}`)
       expect([n.progress(2).match, n.progress(2).next]).toEqual([match, next])
       if (at === '') expect(out).toEqual([])
       else if (at === '0.0') expect(out[0]).toMatch(/App t\d \+ 1\.1/)
@@ -253,7 +253,7 @@ describe('probe, replicate, and windows', () => {
 
   test('an unreachable peer in replicate is probed from what it is known to hold', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.propose('x')
     n.raft.reportUnreachable(id(2))
     expect([n.progress(2).state, n.progress(2).next]).toEqual(['probe', 2])
@@ -263,7 +263,7 @@ describe('probe, replicate, and windows', () => {
     const group = Group.of(2)
     group.elect(1)
     const late: typeof group.messages = []
-    group.lose = (m) => m.type === 3 && m.entries.length > 0 && late.push(m) > 0
+    group.drop = (m) => m.type === 3 && m.entries.length > 0 && late.push(m) > 0
     group.propose(1, 'a')
     group.propose(1, 'b')
     group.heal()
@@ -280,10 +280,10 @@ describe('limits on what is not applied yet', () => {
 
   test('beyond the limit proposals are dropped, until something is applied', () => {
     const n = new LoneNode({}, { maxUncommittedBytes: full * one.length })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     for (let i = 0; i < full; i++) expect(n.propose(one)).not.toContain('!proposal dropped')
     expect(n.propose(one)).toEqual(['!proposal dropped'])
-    n.hear(`2>1 AppResp t1 at ${full + 1}.0`)
+    n.receive(`2>1 AppResp t1 at ${full + 1}.0`)
     expect(n.raft.core.uncommittedBytes).toBe(0)
     // One that is larger than the limit alone, when nothing else is there.
     expect(n.propose(...Array.from({ length: 2 * full }, () => one))).not.toContain(
@@ -291,22 +291,22 @@ describe('limits on what is not applied yet', () => {
     )
     expect(n.propose(one)).toEqual(['!proposal dropped'])
     expect(n.propose('')).not.toContain('!proposal dropped') // of no size
-    n.hear(`2>1 AppResp t1 at ${3 * full + 2}.0`)
+    n.receive(`2>1 AppResp t1 at ${3 * full + 2}.0`)
     expect(n.raft.core.uncommittedBytes).toBe(0)
   })
 
   test('a new term starts counting anew', () => {
     const n = new LoneNode({}, { maxUncommittedBytes: 10 })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.propose('1234567890')
-    n.hear('2>1 Heartbeat t2')
-    n.lead()
+    n.receive('2>1 Heartbeat t2')
+    n.becomeLeader()
     expect(n.raft.core.uncommittedBytes).toBe(0)
   })
 
   test('all entries of one call are appended, or none', () => {
     const n = new LoneNode({}, { maxUncommittedBytes: 10 })
-    n.leadInSync()
+    n.becomeSyncedLeader()
     n.propose('12345')
     const last = n.raft.core.log.lastIndex
     expect(n.propose('123', '456')).toEqual(['!proposal dropped'])
@@ -315,7 +315,7 @@ describe('limits on what is not applied yet', () => {
 
   test('a Ready hands out committed entries up to its limit, at least one, and the next one the rest', () => {
     const n = new LoneNode({ voters: [1] }, { maxCommittedBytesPerReady: 10 })
-    n.lead()
+    n.becomeLeader()
     n.raft.propose(['12345', '12345', '1', '1234567890123'].map((s) => new TextEncoder().encode(s)))
     const pages: string[][] = []
     while (n.raft.hasReady()) {
@@ -333,20 +333,20 @@ describe('snapshots', () => {
   /** Leader of term 12 whose log starts after a snapshot at 11, with peer 2 in need of it. */
   function leader(): LoneNode {
     const n = new LoneNode({ voters: [1, 2] })
-    n.hear(`2>1 Snap t11 snapshot ${meta()}`)
-    n.lead()
+    n.receive(`2>1 Snap t11 snapshot ${meta()}`)
+    n.becomeLeader()
     return n
   }
 
   test('a peer whose next entries are compacted is sent the snapshot, and nothing else meanwhile', () => {
     const n = leader()
-    n.hear('2>1 HeartbeatResp t12')
-    expect(n.hear('2>1 AppResp t12 at 11.0 no, try 0')).toEqual([
+    n.receive('2>1 HeartbeatResp t12')
+    expect(n.receive('2>1 AppResp t12 at 11.0 no, try 0')).toEqual([
       '1>2 Snap t12 snapshot 11.11 v1,2',
     ])
     expect(n.progress(2).pendingSnapshot).toBe(11)
     expect(n.propose('x')).toEqual([])
-    expect(n.hear('2>1 HeartbeatResp t12')).toEqual([])
+    expect(n.receive('2>1 HeartbeatResp t12')).toEqual([])
   })
 
   test('not while it is away, nor while there is none to send', () => {
@@ -357,7 +357,7 @@ describe('snapshots', () => {
     expect(n.propose('x')).toEqual([])
     expect(n.progress(2).state).toBe('probe')
     n.storage.setSnapshot('unavailable')
-    expect(n.hear('2>1 HeartbeatResp t12')).toEqual([])
+    expect(n.receive('2>1 HeartbeatResp t12')).toEqual([])
     expect(n.progress(2).state).toBe('probe')
   })
 
@@ -378,7 +378,7 @@ describe('snapshots', () => {
   test('an acknowledgement that connects to the log ends the wait, and appends follow', () => {
     const n = leader()
     n.progress(2).becomeSnapshot(11 as never)
-    expect(n.hear('2>1 AppResp t12 at 11.0')).toEqual(['1>2 App t12 at 11.11 commit 11 + 12.12'])
+    expect(n.receive('2>1 AppResp t12 at 11.0')).toEqual(['1>2 App t12 at 11.11 commit 11 + 12.12'])
     expect([n.progress(2).state, n.progress(2).next, n.progress(2).inflights.count]).toEqual([
       'replicate',
       13,
@@ -388,7 +388,7 @@ describe('snapshots', () => {
 
   test('a follower switches to a snapshot, with its configuration', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    expect(n.hear('2>1 Snap t11 snapshot 11.11 v1,2,3')).toEqual(['1>2 AppResp t11 at 11.0'])
+    expect(n.receive('2>1 Snap t11 snapshot 11.11 v1,2,3')).toEqual(['1>2 AppResp t11 at 11.0'])
     expect([
       n.commit,
       n.raft.status().applied,
@@ -397,8 +397,10 @@ describe('snapshots', () => {
     ]).toEqual([11, 11, 11, 11])
     expect(n.raft.status().conf.voters).toEqual([1n, 2n, 3n])
     // again: known
-    expect(n.hear('2>1 Snap t11 snapshot 11.11 v1,2,3')).toEqual(['1>2 AppResp t11 at 11.0'])
-    expect(n.hear('2>1 App t11 at 11.11 commit 12 + 12.11=x')).toEqual(['1>2 AppResp t11 at 12.0'])
+    expect(n.receive('2>1 Snap t11 snapshot 11.11 v1,2,3')).toEqual(['1>2 AppResp t11 at 11.0'])
+    expect(n.receive('2>1 App t11 at 11.11 commit 12 + 12.11=x')).toEqual([
+      '1>2 AppResp t11 at 12.0',
+    ])
     expect(n.applied).toEqual(['12.11=x'])
   })
 
@@ -411,14 +413,14 @@ describe('snapshots', () => {
 
   test('a snapshot of what is committed is ignored, one of what is in the log commits it', () => {
     const n = new LoneNode({ voters: [1, 2], log: [1, 1, 1], commit: 1 })
-    expect(n.hear('2>1 Snap t1 snapshot 1.1 v1,2')).toEqual(['1>2 AppResp t1 at 1.0'])
-    expect(n.hear('2>1 Snap t1 snapshot 2.1 v1,2')).toEqual(['1>2 AppResp t1 at 2.0'])
+    expect(n.receive('2>1 Snap t1 snapshot 1.1 v1,2')).toEqual(['1>2 AppResp t1 at 1.0'])
+    expect(n.receive('2>1 Snap t1 snapshot 2.1 v1,2')).toEqual(['1>2 AppResp t1 at 2.0'])
     expect([n.commit, n.log().length]).toEqual([2, 3])
   })
 
   test('a snapshot that does not know this node is ignored', () => {
     const n = new LoneNode({ voters: [1, 2] })
-    expect(n.hear('2>1 Snap t1 snapshot 11.1 v2,3')).toEqual(['1>2 AppResp t1'])
+    expect(n.receive('2>1 Snap t1 snapshot 11.1 v2,3')).toEqual(['1>2 AppResp t1'])
   })
 
   test.each([
@@ -439,7 +441,7 @@ describe('snapshots', () => {
     )
     const m = parseMessage('2>1 Snap t11 snapshot 11.11 v1')
     n.raft.step({ ...m, snapshot: { ...m.snapshot, conf: ids } as never })
-    n.out()
+    n.flush()
     expect(n.commit).toBe(11)
     expect(n.raft.core.isLearner).toBe(learner)
   })

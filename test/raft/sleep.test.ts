@@ -8,7 +8,7 @@ test('who slept refuses no candidate for having heard from a leader', () => {
     const group = Group.of(3, { checkQuorum: true, preVote: true })
     group.elect(1)
     if (slept) for (const n of [2, 3]) group.raft(n).sleep()
-    group.lose = (m) => m.from === id(1) || m.to === id(1)
+    group.drop = (m) => m.from === id(1) || m.to === id(1)
     group.raft(2).campaign()
     group.settle([])
     expect(group.raft(2).status().role === Role.Leader).toBe(slept)
@@ -32,7 +32,7 @@ test('what waits at an election is sent with the first append of the term', () =
   const waiting = [new TextEncoder().encode('x'), new TextEncoder().encode('y')]
   const group = Group.of(3, { onElected: () => waiting })
   const appends: number[] = []
-  group.lose = (m) => {
+  group.drop = (m) => {
     if (m.type === MessageType.App && m.entries.length > 0) appends.push(m.entries.length)
     return false
   }

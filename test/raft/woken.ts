@@ -6,7 +6,7 @@
 import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { logIndex, type Term } from '../../src/types.ts'
 import { Prng } from '../harness/prng.ts'
-import { Group, type Start } from './group.ts'
+import { Group, type InitialState } from './group.ts'
 
 /** What happened, over all walks: each must have. */
 export interface Happened {
@@ -30,8 +30,8 @@ export const NOTHING: Readonly<Happened> = {
 }
 
 /** How the members fell asleep: an entry of the last leader, the third, reached nobody. */
-const ASLEEP: Start = { log: [1], term: 1, vote: 3, commit: 1 }
-const AHEAD: Start = { ...ASLEEP, log: [1, 1] }
+const ASLEEP: InitialState = { log: [1], term: 1, vote: 3, commit: 1 }
+const AHEAD: InitialState = { ...ASLEEP, log: [1, 1] }
 
 interface Promised {
   readonly term: Term
