@@ -120,9 +120,9 @@ export class Writer {
 
   /** Returns the chunks completed since the last call, in file order. */
   drain(): Uint8Array[] {
-    const drain = this.#ready
+    const ready = this.#ready
     this.#ready = []
-    return drain
+    return ready
   }
 
   #write(node: Node<Uint8Array>, page: number): void {

@@ -24,7 +24,7 @@ function bug(name: string, within: number, file: string, find: string, replace: 
  */
 const UNBOUND: Mutation = {
   file: 'member/api/dispatch.ts',
-  find: 'if (!call.named) return call',
+  find: 'if (!call.clientAssignedId) return call',
   replace: 'if (call) return call',
 }
 
@@ -34,7 +34,7 @@ const UNBOUND: Mutation = {
  */
 const NO_EARLY_DENIAL: Mutation = {
   file: 'member/api/dispatch.ts',
-  find: 'const denial = this.#denialOf(call, id, who, request)',
+  find: 'const denial = this.#checkPermission(call, id, principal, request)',
   replace: 'const denial = null',
 }
 
@@ -110,13 +110,15 @@ export const BUGS: readonly Bug[] = [
     mutations: [
       {
         file: 'raft/readonly.ts',
-        find: 'this.#boot.length,\n      this.#confirmed + this.#waiting.length,\n',
+        find: `this.#boot.length,
+      this.#confirmed + this.#pending.length,
+`,
         replace: 'this.#boot.length,\n      0,\n',
       },
       {
         file: 'raft/readonly.ts',
         find: 'const number = new DataView(nonce.buffer, nonce.byteOffset, nonce.byteLength).getFloat64(\n      n,\n      true,\n    )',
-        replace: 'const number = this.#confirmed + this.#waiting.length',
+        replace: 'const number = this.#confirmed + this.#pending.length',
       },
     ],
   },
@@ -145,8 +147,9 @@ export const BUGS: readonly Bug[] = [
     'respond to a put before it is applied',
     20,
     'member/api/dispatch.ts',
-    '    const request = this.#timed(decodeWrite(method, body))\n',
-    `    const request = this.#timed(decodeWrite(method, body))
+    `    const request = this.#withTime(decodeWrite(method, body))
+`,
+    `    const request = this.#withTime(decodeWrite(method, body))
     if (method === Method.PUT) {
       const at = revision(replica.store.revision + 1)
       reply({ body: convert.encodePutResponse(this.#header(at), { kind: 'put', prevKv: null }) })
@@ -177,7 +180,11 @@ export const BUGS: readonly Bug[] = [
         find: '      return\n    }\n    if (!replica.identity.creator || peer.incarnation !== 0n || this.#introducing.has(peer.id))\n',
         replace: '    }\n    if (this.#introducing.has(peer.id))\n',
       },
-      { file: 'member/bootstrap/bootstrap.ts', find: 'if (named !== own)', replace: 'if (false)' },
+      {
+        file: 'member/bootstrap/bootstrap.ts',
+        find: 'if (expected !== actual)',
+        replace: 'if (false)',
+      },
     ],
   },
   bug(
@@ -199,7 +206,7 @@ export const BUGS: readonly Bug[] = [
     400,
     'mvcc/snapshot/export.ts',
     'revisionBefore(first), entries, keys)',
-    'revisionBefore(first), entries.map((e) => ({ ...e, requestId: NOTHING })), keys)',
+    'revisionBefore(first), entries.map((e) => ({ ...e, requestId: EMPTY })), keys)',
   ),
   bug(
     'skip a row when resuming a snapshot',
@@ -212,8 +219,8 @@ export const BUGS: readonly Bug[] = [
     'write the applied index and the data in separate transactions',
     200,
     'mvcc/write/batch.ts',
-    'const flushes = store.wroteRows || store.unwrittenMuch',
-    'const flushes = (store.wroteRows && store.appliedIndex % 8 !== 3) || store.unwrittenMuch',
+    'const flushes = store.wroteRows || store.shouldFlush',
+    'const flushes = (store.wroteRows && store.appliedIndex % 8 !== 3) || store.shouldFlush',
   ),
   bug(
     'ignore the minimum revision of a read',
@@ -256,8 +263,9 @@ export const BUGS: readonly Bug[] = [
     mutations: [
       {
         file: 'member/sleep/sleep-protocol.ts',
-        find: '    this.stop()\n    this.#owner.beforeSleep(why)',
-        replace: '    this.#owner.beforeSleep(why)',
+        find: `    this.stop()
+    this.#owner.beforeSleep(reason)`,
+        replace: '    this.#owner.beforeSleep(reason)',
       },
       {
         file: 'member/sleep/sleep-protocol.ts',
@@ -270,14 +278,15 @@ export const BUGS: readonly Bug[] = [
     'never time out a silent peer stream',
     300,
     'member/peer/channel.ts',
-    'if (this.#isWithin(STREAM_SILENCE_MS, this.#unheardSince)) return stream',
+    'if (this.#isWithin(STREAM_SILENCE_MS, this.#silentSince)) return stream',
     'if (now > 0) return stream',
   ),
   bug(
     'keep a stream open while asleep',
     20,
     'member/sleep/sleeper.ts',
-    '    this.#mustLetGo = true\n',
+    `    this.#releasePending = true
+`,
     '',
   ),
   bug(
@@ -445,15 +454,18 @@ export const BUGS: readonly Bug[] = [
     'do not persist a member’s removal',
     60,
     'member/bootstrap/removed-member.ts',
-    'why: RemovalReason,\n): void {',
-    "why: RemovalReason,\n): void {\n  if (why !== 'deleted' && why.index !== undefined) return",
+    `reason: RemovalReason,
+): void {`,
+    `reason: RemovalReason,
+): void {
+  if (reason !== 'deleted' && reason.index !== undefined) return`,
   ),
   bug(
     'acknowledge a rejected membership change',
     60,
     'member/membership/conf-changes.ts',
-    'for (const one of this.#take(id)) one.done(refusalOf(reason), false)',
-    'for (const one of this.#take(id)) one.done(reason < 0 ? refusalOf(reason) : null, false)',
+    'for (const attempt of this.#take(id)) attempt.done(changeErrorFromCode(reason), false)',
+    'for (const attempt of this.#take(id)) attempt.done(reason < 0 ? changeErrorFromCode(reason) : null, false)',
   ),
   {
     name: 'deduplicate by idempotency key alone, across callers and requests',
@@ -463,8 +475,10 @@ export const BUGS: readonly Bug[] = [
       NO_EARLY_DENIAL,
       {
         file: 'member/apply/applier.ts',
-        find: 'const may = isStateRequest(request) ? AuthResult.Ok : permitsWrite(this.#store, who, request)',
-        replace: 'const may = AuthResult.Ok',
+        find: `const permission = isStateRequest(request)
+        ? AuthResult.Ok
+        : permitsWrite(this.#store, principal, request)`,
+        replace: 'const permission = AuthResult.Ok',
       },
     ],
   },
@@ -475,10 +489,10 @@ export const BUGS: readonly Bug[] = [
       UNBOUND,
       {
         file: 'member/apply/applier.ts',
-        find: 'const { id, who, request, since } = logged',
+        find: 'const { id, principal, request, since } = logged',
         replace:
-          'const { id, who, request: said, since } = logged; const mine = this.#state.writes.get(id)?.request; ' +
-          "const request = mine === undefined || ['auth', 'leaseGrant'].includes(mine.kind) ? said : mine",
+          'const { id, principal, request: original, since } = logged; const mine = this.#state.writes.get(id)?.request; ' +
+          "const request = mine === undefined || ['auth', 'leaseGrant'].includes(mine.kind) ? original : mine",
       },
     ],
   },
@@ -489,8 +503,10 @@ export const BUGS: readonly Bug[] = [
       NO_EARLY_DENIAL,
       {
         file: 'member/apply/applier.ts',
-        find: 'const may = isStateRequest(request) ? AuthResult.Ok : permitsWrite(this.#store, who, request)',
-        replace: 'const may = AuthResult.Ok',
+        find: `const permission = isStateRequest(request)
+        ? AuthResult.Ok
+        : permitsWrite(this.#store, principal, request)`,
+        replace: 'const permission = AuthResult.Ok',
       },
     ],
   },
@@ -498,36 +514,44 @@ export const BUGS: readonly Bug[] = [
     'record a stale auth revision as the result of a request ID',
     100,
     'member/apply/applier.ts',
-    'may === AuthResult.OldRevision ? null : id',
+    'permission === AuthResult.OldRevision ? null : id',
     'id',
   ),
   bug(
     'bind a request ID to the request but not the caller',
     20,
     'member/api/request-id.ts',
-    '[idOfWrite(call), who, method, content,',
-    '[idOfWrite(call), method, content,',
+    `[
+    requireRequestId(call),
+    identity,
+    method,
+    content,`,
+    '[requireRequestId(call), method, content,',
   ),
   bug(
     'bind a request ID to the caller but not the request',
     20,
     'member/api/request-id.ts',
-    '[idOfWrite(call), who, method, content,',
-    '[idOfWrite(call), who, method,',
+    `[
+    requireRequestId(call),
+    identity,
+    method,
+    content,`,
+    '[requireRequestId(call), identity, method,',
   ),
   bug(
     'bind request IDs on only one member',
     20,
     'member/api/dispatch.ts',
-    'if (!call.named) return call',
-    "if (!call.named || this.#replica.nameOf(this.#replica.identity.id) !== 'm1') return call",
+    'if (!call.clientAssignedId) return call',
+    "if (!call.clientAssignedId || this.#replica.nameOf(this.#replica.identity.id) !== 'm1') return call",
   ),
   bug(
     'bind a request ID to the member that receives it',
     20,
     'member/api/dispatch.ts',
-    'this.#replica.access.nameIn(call)',
-    '[this.#replica.access.nameIn(call), this.#replica.identity.id].join()',
+    'this.#replica.access.userName(call)',
+    '[this.#replica.access.userName(call), this.#replica.identity.id].join()',
   ),
   bug(
     'compact the revision that a backup is reading',
@@ -540,7 +564,7 @@ export const BUGS: readonly Bug[] = [
     'skip the version that is visible at a revision',
     100,
     'mvcc/tables/versions.ts',
-    'from = jump === null || seen(jump) ? prev : jump',
+    'from = jump === null || isVisible(jump) ? prev : jump',
     'from = jump ?? prev',
   ),
   bug(
@@ -583,7 +607,7 @@ export const BUGS: readonly Bug[] = [
     150,
     'mvcc/snapshot/backup.ts',
     'const row = this.#auth[auth] as AuthRow',
-    'const row = (readRows(this.#store.sql).filter(isLasting)[auth] ?? this.#auth[auth]) as AuthRow',
+    'const row = (readAuthRows(this.#store.sql).filter(isPermanentRow)[auth] ?? this.#auth[auth]) as AuthRow',
   ),
   bug(
     'resume a backup from a different state after a restart',
@@ -618,17 +642,17 @@ export const BUGS: readonly Bug[] = [
     60,
     'member/bootstrap/bootstrap.ts',
     '    return this.#staging.step(body)\n',
-    `    const answer = this.#staging.step(body)
-    const founders = [{ name: 'm1', object: this.#config.object }]
+    `    const response = this.#staging.step(body)
+    const initialMembers = [{ name: 'm1', object: this.#config.object }]
     if (decodeMessage(quorate.member.RestoreStep, body).header.length > 0)
-      initRestoredStorage(this.#ports, drawIdentities(this.#ports, { cluster: 'again', founders }, 1), {})
-    return answer
+      initRestoredStorage(this.#ports, generateIdentities(this.#ports, { cluster: 'again', initialMembers }, 1), {})
+    return response
 `,
   ),
   bug(
     'let a member of a restored cluster vote before it has the state',
     60,
-    'member/bootstrap/founding.ts',
+    'member/bootstrap/initial-state.ts',
     'if (identity.incarnation !== 0n || (identity.restored && !identity.creator)) store.awaitSnapshot()',
     'if (identity.incarnation !== 0n) store.awaitSnapshot()',
   ),
@@ -638,9 +662,11 @@ export const BUGS: readonly Bug[] = [
     mutations: [
       {
         file: 'member/bootstrap/restore-staging.ts',
-        find: '      if (this.#is(id)) return false\n',
-        replace:
-          "      sql.run('UPDATE restore SET id = ?', id)\n      if (this.#is(id)) return false\n",
+        find: `      if (this.#isCurrent(id)) return false
+`,
+        replace: `      sql.run('UPDATE restore SET id = ?', id)
+      if (this.#isCurrent(id)) return false
+`,
       },
       {
         file: 'member/bootstrap/restore-staging.ts',
@@ -653,8 +679,9 @@ export const BUGS: readonly Bug[] = [
     'restart a restore when its first step arrives late',
     150,
     'member/bootstrap/restore-staging.ts',
-    'if (this.#is(id)) return false\n      others = [',
-    'if (!this.#is(id) && this.#id.length > 0) others = [',
+    `if (this.#isCurrent(id)) return false
+      otherIds = [`,
+    'if (!this.#isCurrent(id) && this.#id.length > 0) otherIds = [',
   ),
   bug(
     'never clean up an abandoned restore',
@@ -693,7 +720,8 @@ export const BUGS: readonly Bug[] = [
     'send only the first page of a large response in a session',
     200,
     'worker/session/serve.ts',
-    '      if (call.isOver) return\n',
+    `      if (call.isEnded) return
+`,
     '      break\n',
   ),
   bug(
@@ -706,7 +734,7 @@ export const BUGS: readonly Bug[] = [
   bug(
     'report an unknown outcome in a session as a failure',
     300,
-    'worker/session/open-call.ts',
+    'worker/session/session-call.ts',
     'unknown: error instanceof UnknownOutcome',
     'unknown: false',
   ),
@@ -748,7 +776,7 @@ export const BUGS: readonly Bug[] = [
   bug(
     'retain one backup fewer than configured',
     300,
-    'worker/owner/backups.ts',
+    'worker/admin/backups.ts',
     'all.slice(0, Math.max(0, all.length - keep))',
     'all.slice(0, Math.max(0, all.length - keep + 1))',
   ),
@@ -769,9 +797,9 @@ export const BUGS: readonly Bug[] = [
   bug(
     'create members without a location hint',
     60,
-    'member/bootstrap/founding.ts',
-    "const address = { object: founder.object ?? '', region: founder.region ?? '' }",
-    "const address = { object: founder.object ?? '', region: '' }",
+    'member/bootstrap/initial-state.ts',
+    "const address = { object: initialMember.object ?? '', region: initialMember.region ?? '' }",
+    "const address = { object: initialMember.object ?? '', region: '' }",
   ),
   bug(
     'force a new cluster without notifying the former members',
@@ -784,8 +812,8 @@ export const BUGS: readonly Bug[] = [
     'apply a retry after its deduplication record has expired',
     100,
     'member/apply/applier.ts',
-    'if (!goesOn && since > 0 && !this.#store.remembers(since)) {',
-    'if (!goesOn && since < 0) {',
+    'if (!isContinuation && since > 0 && !this.#store.canDeduplicate(since)) {',
+    'if (!isContinuation && since < 0) {',
   ),
   bug(
     'ignore the age of a retry',

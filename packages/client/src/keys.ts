@@ -76,11 +76,11 @@ export class KeySpace {
 
   /** Returns the full key, including the prefix. */
   key(key: Bytes): Uint8Array {
-    const [prefix, strip] = [this.#prefix, toBytes(key)]
-    if (prefix.length === 0) return strip
-    const fullKey = new Uint8Array(prefix.length + strip.length)
+    const [prefix, suffix] = [this.#prefix, toBytes(key)]
+    if (prefix.length === 0) return suffix
+    const fullKey = new Uint8Array(prefix.length + suffix.length)
     fullKey.set(prefix)
-    fullKey.set(strip, prefix.length)
+    fullKey.set(suffix, prefix.length)
     return fullKey
   }
 

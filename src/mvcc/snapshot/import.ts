@@ -193,7 +193,7 @@ function finish(store: StoreState, state: ImportRow): void {
     for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
   installStagedLeases(sql)
   commitStagedAuth(sql)
-  const { compacted, fromRevision, unpurged, revision: currentImport, index } = state.header
+  const { compacted, fromRevision, unpurged, revision: current, index } = state.header
   if (fromRevision === 0) {
     store.compact = {
       compacted,
@@ -206,9 +206,9 @@ function finish(store: StoreState, state: ImportRow): void {
   } else compact.compacted = higher(compact.compacted, compacted)
   writeCompact(sql, store.compact)
   // The newest row must record the revision and the applied index.
-  const newest = newestRow(sql, currentImport)
-  if (newest === null || newest.key.rev < currentImport || newest.idx < index)
-    store.history.add(currentImport, { sub: 0, idx: index, entries: null, versions: null })
+  const newest = newestRow(sql, current)
+  if (newest === null || newest.key.rev < current || newest.idx < index)
+    store.history.add(current, { sub: 0, idx: index, entries: null, versions: null })
   removeImport(sql)
   store.importing = null
   store.reload()
