@@ -1,13 +1,10 @@
-/**
- * Quorum decisions by value: the cases of etcd-io/raft's quorum tables. `_`: nothing heard from
- * that voter.
- */
+/** The test cases from etcd-io/raft's quorum tables. `_` means that the voter has not responded. */
 const _ = undefined
 const INF = Number.POSITIVE_INFINITY
 
 type Acks = readonly (number | undefined)[]
 
-/** voters, what each acknowledged, what is committed. */
+/** Columns: voters, each voter's acknowledged index, and the expected commit index. */
 export const majorityCommit: readonly (readonly [readonly number[], Acks, number])[] = [
   [[], [], INF],
   [[1], [_], 0],
@@ -28,8 +25,8 @@ export const majorityCommit: readonly (readonly [readonly number[], Acks, number
 ]
 
 /**
- * incoming voters, outgoing voters, what each acknowledged (each voter once, in order of first
- * mention), what is committed.
+ * Columns: incoming voters, outgoing voters, acknowledged indexes (one per distinct voter, in order
+ * of first appearance), and the expected commit index.
  */
 export const jointCommit: readonly (readonly [
   readonly number[],
@@ -89,7 +86,7 @@ export const jointCommit: readonly (readonly [
   [[1, 2, 3], [1, 2, 3], [50, 45, _], 45],
 ]
 
-/** voters, their votes (y, n or _), the outcome. */
+/** Columns: voters, their votes (y, n or _), and the expected result. */
 export const majorityVotes: readonly (readonly [readonly number[], string, string])[] = [
   [[], '', 'won'],
   [[1], '_', 'pending'],
@@ -115,7 +112,7 @@ export const majorityVotes: readonly (readonly [readonly number[], string, strin
   [[1, 2, 3, 4, 5, 6, 7], 'yynynnn', 'lost'],
 ]
 
-/** incoming voters, outgoing voters, votes, the outcome. */
+/** Columns: incoming voters, outgoing voters, their votes, and the expected result. */
 export const jointVotes: readonly (readonly [
   readonly number[],
   readonly number[],

@@ -1,6 +1,6 @@
 /**
- * The door: configuration, messages that may come in, Ready and advance, restarts, changes of
- * membership as the host makes them.
+ * Tests the public API: config validation, incoming messages, Ready and advance, restarts, and
+ * configuration changes applied by the host.
  */
 import { describe, expect, test } from 'vitest'
 import { InvariantError } from '../../src/base/invariant.ts'
@@ -20,15 +20,15 @@ import { parseChanges, parseMessage, showConf, showEntry } from './encode.ts'
 import { config, Group, id, showReady, storageOf } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
-describe('a configuration is refused', () => {
+describe('a config is rejected', () => {
   test.each([
-    ['without an id', { id: id(0) }],
+    ['without an ID', { id: id(0) }],
     ['without heartbeats', { heartbeatTicks: 0 }],
-    ['with elections as often as heartbeats', { electionTicks: 1 }],
+    ['with an election timeout equal to the heartbeat interval', { electionTicks: 1 }],
     ['with an empty window', { maxInflightAppends: 0 }],
     ['with a window smaller than an append', { maxAppendBytes: 100, maxInflightBytes: 99 }],
     ['with a short boot nonce', { bootNonce: new Uint8Array(7) }],
-    ['with leases and no CheckQuorum', { readOnly: ReadOnlyOption.LeaseBased }],
+    ['with lease-based reads but no CheckQuorum', { readOnly: ReadOnlyOption.LeaseBased }],
   ])('%s', (_, over) => {
     expect(
       () => new Raft(config({ id: id(1), storage: storageOf({ voters: [1] }), ...over })),
@@ -36,10 +36,10 @@ describe('a configuration is refused', () => {
   })
 
   test.each([
-    ['a commit beyond the log', { log: [1], commit: 2 }, 0],
+    ['a commit index beyond the log', { log: [1], commit: 2 }, 0],
     ['a term older than the log', { log: [3], term: 2 }, 0],
-    ['applied beyond the commit', { log: [1, 1], commit: 1 }, 2],
-  ])('a stored state with %s stops the node', (_, start, applied) => {
+    ['an applied index beyond the commit index', { log: [1, 1], commit: 1 }, 2],
+  ])('a stored state with %s throws', (_, start, applied) => {
     const make = () =>
       new Raft(
         config({
@@ -53,7 +53,7 @@ describe('a configuration is refused', () => {
 })
 
 describe('messages', () => {
-  test('that are local are refused from outside', () => {
+  test('of local types are rejected from the network', () => {
     const n = new LoneNode()
     for (const type of [
       'Hup',
@@ -67,24 +67,24 @@ describe('messages', () => {
     }
   })
 
-  test('that answer something are refused from strangers', () => {
+  test('that are responses are rejected from unknown nodes', () => {
     const n = new LoneNode()
     for (const type of ['AppResp', 'VoteResp', 'PreVoteResp', 'HeartbeatResp', 'ReadIndexResp']) {
       expect(n.raft.step(parseMessage(`9>1 ${type} t1`)), type).toBe('step peer not found')
     }
     expect(n.raft.status().term).toBe(0)
-    // A stranger's question is answered: it may be a voter that this node has not heard of yet.
+    // A request from an unknown node gets a response, because it may come from a newly added voter.
     expect(n.receive('9>1 Vote t1')).toEqual(['1>9 VoteResp t1'])
   })
 
-  test('a second leader of one term stops the node', () => {
+  test('from a second leader in the same term throw', () => {
     const n = new LoneNode()
     n.becomeLeader()
     for (const type of ['App', 'Heartbeat', 'Snap'])
       expect(() => n.raft.step(parseMessage(`2>1 ${type} t1`))).toThrow('one leader per term')
   })
 
-  test('an acknowledgement of what the leader does not have stops the node', () => {
+  test("that acknowledge an index beyond the leader's log throw", () => {
     const n = new LoneNode()
     n.becomeLeader()
     expect(() => n.receive('2>1 AppResp t1 at 99.0')).toThrow(
@@ -94,7 +94,7 @@ describe('messages', () => {
 })
 
 describe('proposals', () => {
-  test('of a follower go to its leader, as one message', () => {
+  test('are forwarded from a follower to the leader in one message', () => {
     const group = Group.of(3)
     group.elect(1)
     group.raft(2).propose([bytes('a'), bytes('b')])
@@ -103,7 +103,7 @@ describe('proposals', () => {
     for (const n of [1, 2, 3]) expect(group.log(n)).toEqual(['1.1', '2.1=a', '3.1=b'])
   })
 
-  test('are dropped without a leader, by a candidate, and by a follower that may not forward', () => {
+  test('are dropped without a leader, by a candidate, and if forwarding is disabled', () => {
     const n = new LoneNode()
     expect(n.propose('x')).toEqual(['!proposal dropped'])
     n.raft.campaign()
@@ -114,7 +114,7 @@ describe('proposals', () => {
     expect(f.raft.proposeConfChange(LEAVE_JOINT)).toBe('proposal dropped')
   })
 
-  test('of nothing are a mistake', () => {
+  test('must not be empty', () => {
     const n = new LoneNode({ voters: [1] })
     n.becomeLeader()
     expect(() => n.raft.propose([])).toThrow('has entries')
@@ -122,7 +122,7 @@ describe('proposals', () => {
 })
 
 describe('Ready and advance', () => {
-  test('alternate', () => {
+  test('must alternate', () => {
     const n = new LoneNode()
     expect(() => n.raft.advance()).toThrow('follows ready')
     n.raft.ready()
@@ -130,12 +130,12 @@ describe('Ready and advance', () => {
     n.raft.advance()
   })
 
-  test('without news there is no Ready', () => {
+  test('there is no Ready if nothing has changed', () => {
     const n = new LoneNode({ log: [1], commit: 1 }, { applied: logIndex(1) })
     expect(n.raft.hasReady()).toBe(false)
   })
 
-  test('one voter: what is proposed is saved, committed and applied within one turn', () => {
+  test('a single voter persists, commits and applies a proposal in one turn', () => {
     const n = new LoneNode({ voters: [1] })
     n.becomeLeader()
     n.raft.propose([bytes('x')])
@@ -152,19 +152,19 @@ describe('Ready and advance', () => {
     ])
   })
 
-  test('its own entries count for a commit only once they are durable', () => {
+  test('a leader counts its own entries toward a commit only once they are durable', () => {
     const n = new LoneNode()
     n.becomeSyncedLeader()
     n.raft.propose([bytes('x')])
     const rd = n.raft.ready()
-    n.raft.step(parseMessage('2>1 AppResp t1 at 2.0')) // faster than this disk
+    n.raft.step(parseMessage('2>1 AppResp t1 at 2.0')) // Arrives before the local write completes.
     expect(n.commit).toBe(1)
     n.storage.append(rd.entries)
     n.raft.advance()
     expect(n.commit).toBe(2)
   })
 
-  test('what comes between ready and advance is not lost', () => {
+  test('messages received between ready and advance are not lost', () => {
     const n = new LoneNode({ term: 1 })
     n.raft.step(parseMessage('2>1 App t1 + 1.1=a 2.1=b'))
     const rd = n.raft.ready()
@@ -176,7 +176,7 @@ describe('Ready and advance', () => {
     expect(next.committedEntries.map(showEntry)).toEqual(['1.1=a', '2.2=c'])
   })
 
-  test('a restart goes on where it was: no entry is applied twice', () => {
+  test('a restarted node resumes without applying any entry twice', () => {
     const n = new LoneNode({ log: [1, 1, 1], commit: 2, vote: 2 }, { applied: logIndex(1) })
     expect(n.state).toBe('follower of 0 t1')
     n.flush()
@@ -184,7 +184,7 @@ describe('Ready and advance', () => {
     expect(n.receive('3>1 Vote t1 at 3.1')).toEqual(['1>3 VoteResp t1 no, try 0'])
   })
 
-  test('committed entries that are still in storage are handed out after a restart, page by page', () => {
+  test('committed entries in storage are returned in pages after a restart', () => {
     const n = new LoneNode(
       { log: Array.from({ length: 9 }, () => 1), commit: 9 },
       { maxCommittedBytesPerReady: 1 },
@@ -193,9 +193,9 @@ describe('Ready and advance', () => {
     expect(n.applied.length).toBe(9)
   })
 
-  test('a term, a vote or an entry must be durable first; a commit need not', () => {
+  test('mustSync is set for a new term, vote or entry, but not for a new commit index', () => {
     const n = new LoneNode({ term: 1 })
-    n.raft.step(parseMessage('2>1 Vote t1')) // no new term: the vote alone
+    n.raft.step(parseMessage('2>1 Vote t1')) // Changes the vote but not the term.
     expect(n.raft.ready().mustSync).toBe(true)
     n.raft.advance()
     n.raft.step(parseMessage('2>1 App t1 + 1.1'))
@@ -207,7 +207,7 @@ describe('Ready and advance', () => {
     expect(n.raft.ready().mustSync).toBe(false)
   })
 
-  test('acknowledgements and votes come after everything else, so that a host may send the rest before it writes', () => {
+  test('acknowledgments and votes come last, so a host can send the other messages before it writes', () => {
     const n = new LoneNode()
     n.receive('2>1 Heartbeat t1')
     n.raft.step(parseMessage('2>1 App t1 + 1.1'))
@@ -218,7 +218,7 @@ describe('Ready and advance', () => {
 })
 
 describe('status', () => {
-  test('shows progress on a leader only, by ascending id', () => {
+  test('reports progress only on a leader, in ascending ID order', () => {
     const n = new LoneNode({ voters: [1, 3, 2], learners: [4] })
     expect(n.raft.status().progress.size).toBe(0)
     n.becomeLeader()
@@ -230,8 +230,8 @@ describe('status', () => {
   })
 })
 
-describe('changes of membership', () => {
-  test('a second one while the first is not applied becomes a no-op', () => {
+describe('configuration changes', () => {
+  test('a second change becomes a no-op while the first is unapplied', () => {
     const n = new LoneNode()
     n.becomeSyncedLeader()
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(4)))
@@ -240,7 +240,7 @@ describe('changes of membership', () => {
     expect(n.log()).toEqual(['1.1', '2.1~v4', '3.1'])
   })
 
-  test('a new leader allows one only once what it found is applied', () => {
+  test('a new leader accepts a change only after applying the entries it inherited', () => {
     const n = new LoneNode({ log: [1, 1] })
     n.becomeLeader()
     n.raft.proposeConfChange(singleChange(ConfChangeType.AddNode, id(4)))
@@ -252,7 +252,7 @@ describe('changes of membership', () => {
     expect(n.log().at(-1)).toBe('5.2~v4')
   })
 
-  test('the way out of a joint configuration is only there inside, and nothing else is', () => {
+  test('leaving is valid only in a joint configuration, where no other change is valid', () => {
     const n = new LoneNode()
     n.becomeSyncedLeader()
     n.raft.proposeConfChange(LEAVE_JOINT)
@@ -271,7 +271,7 @@ describe('changes of membership', () => {
     expect(showConf(n.raft.applyConfChange(LEAVE_JOINT))).toBe('v1,2,4')
   })
 
-  test('with fewer voters what waits may be committed', () => {
+  test('removing a voter can commit pending entries', () => {
     const n = new LoneNode({ voters: [1, 2] })
     n.becomeSyncedLeader()
     n.raft.proposeConfChange(singleChange(ConfChangeType.RemoveNode, id(2)))
@@ -287,7 +287,7 @@ describe('changes of membership', () => {
     [true, 'follower of 0 t1'],
     [false, 'leader of 1 t1'],
   ])(
-    'a leader that is removed, with stepDownOnRemoval %s, is %s and takes no proposals',
+    'a removed leader with stepDownOnRemoval %s is %s and drops proposals',
     (stepDownOnRemoval, state) => {
       const n = new LoneNode({}, { stepDownOnRemoval })
       n.becomeSyncedLeader()
@@ -297,7 +297,7 @@ describe('changes of membership', () => {
     },
   )
 
-  test('the way out of a joint configuration is proposed once', () => {
+  test('leaving a joint configuration is proposed only once', () => {
     const n = new LoneNode({ voters: [1, 2] })
     n.becomeSyncedLeader()
     n.raft.proposeConfChange(multiChange(parseChanges('v3,v4')))
@@ -311,12 +311,12 @@ describe('changes of membership', () => {
       n.raft.advance()
     }
     expect(n.log().slice(3)).toEqual(['4.1~'])
-    n.receive('2>1 AppResp t1 at 3.0', '3>1 AppResp t1 at 3.0') // applies x
+    n.receive('2>1 AppResp t1 at 3.0', '3>1 AppResp t1 at 3.0') // Applies x.
     expect(n.commit).toBe(3)
     expect(n.log().slice(3)).toEqual(['4.1~'])
   })
 
-  test('a joint configuration is left by itself, though a transfer may delay that', () => {
+  test('a joint configuration is left automatically, although a transfer can delay that', () => {
     const n = new LoneNode({ voters: [1] })
     n.becomeLeader()
     n.raft.proposeConfChange(multiChange(parseChanges('v2,v3')))

@@ -1,4 +1,4 @@
-/** Linearizable reads without a log entry (thesis §6.4). */
+/** Tests linearizable reads that do not append a log entry (thesis §6.4). */
 import { describe, expect, test } from 'vitest'
 import { type Message, MessageType, ReadOnlyOption } from '../../src/raft/index.ts'
 import { bytes } from '../harness/encoding.ts'
@@ -15,7 +15,7 @@ describe.each([
   ['Safe', { readOnly: ReadOnlyOption.Safe }],
   ['LeaseBased', { readOnly: ReadOnlyOption.LeaseBased, checkQuorum: true }],
 ])('%s', (_, over) => {
-  test('leader and followers read at the commit index', () => {
+  test('the leader and followers read at the commit index', () => {
     const group = Group.of(3, over)
     group.elect(1)
     for (const [i, n] of [1, 2, 3, 1, 2, 3].entries()) {
@@ -25,7 +25,7 @@ describe.each([
     }
   })
 
-  test('learners too', () => {
+  test('learners read at the commit index', () => {
     const start = { voters: [1], learners: [2] }
     const group = Group.of(2, over, [start, start])
     group.elect(1)
@@ -37,7 +37,7 @@ describe.each([
   })
 })
 
-test('a new leader answers only once it has committed an entry of its own term', () => {
+test('a new leader confirms reads only after committing an entry in its own term', () => {
   const starts = [
     { log: [1, 1], commit: 1 },
     { log: [1, 1], commit: 2 },
@@ -57,8 +57,8 @@ test('a new leader answers only once it has committed an entry of its own term',
   expect(group.reads).toEqual(['1 ctx 3', '1 again 4'])
 })
 
-test('a leader alone answers only once it has committed an entry of its own term, too', () => {
-  // Its last write was acknowledged; that it was committed is not on disk.
+test('a single voter also confirms reads only after committing an entry in its own term', () => {
+  // Its last write was acknowledged, but the commit index was not persisted.
   const n = new LoneNode({ voters: [1], log: [1, 1], commit: 1 })
   n.raft.campaign()
   while (n.raft.status().leader !== id(1)) {
@@ -70,7 +70,7 @@ test('a leader alone answers only once it has committed an entry of its own term
   expect(n.reads).toEqual(['r 3'])
 })
 
-test('a removed leader does not answer for the one voter that is left', () => {
+test('a removed leader does not confirm reads without the one remaining voter', () => {
   const n = new LoneNode({ voters: [1, 2] })
   n.becomeSyncedLeader()
   n.raft.applyConfChange({
@@ -86,7 +86,7 @@ test('a removed leader does not answer for the one voter that is left', () => {
   expect(n.reads).toEqual(['r 1'])
 })
 
-test('reads that wait when the leader is alone all at once are answered', () => {
+test('pending reads are confirmed when the leader becomes the only voter', () => {
   const n = new LoneNode({ voters: [1, 2] })
   n.becomeSyncedLeader()
   n.raft.readIndex(bytes('r'))
@@ -101,14 +101,14 @@ test('reads that wait when the leader is alone all at once are answered', () => 
   expect(n.reads).toEqual(['r 1'])
 })
 
-test('without a leader a read is refused at once', () => {
+test('a read is rejected immediately if there is no leader', () => {
   const n = new LoneNode()
   expect(n.raft.readIndex(bytes('r'))).toBe('proposal dropped')
   n.raft.campaign()
   expect(n.raft.readIndex(bytes('r'))).toBe('proposal dropped')
 })
 
-test('one answered round confirms all that came before it, and none that came later', () => {
+test('a heartbeat round confirms all earlier reads and no later ones', () => {
   const n = new LoneNode()
   n.becomeSyncedLeader()
   const rounds: (Message | undefined)[] = []
@@ -122,11 +122,11 @@ test('one answered round confirms all that came before it, and none that came la
   n.raft.step(parseMessage('2>1 HeartbeatResp t1', rounds[2]?.context))
   n.flush()
   expect(n.reads).toEqual(['a 1', 'b 1', 'c 1'])
-  // And forgets them.
+  // No reads remain pending.
   expect(n.raft.core.readOnly.nonce()).toBe(null)
 })
 
-test('a lost round is made up for by the next heartbeat', () => {
+test('the next heartbeat retries a lost round', () => {
   const n = new LoneNode()
   n.becomeSyncedLeader()
   n.raft.readIndex(bytes('a'))
@@ -138,10 +138,10 @@ test('a lost round is made up for by the next heartbeat', () => {
   expect(n.reads).toEqual(['a 1'])
 })
 
-test('a retried request and late answers to its first try do not confirm a read of a deposed leader', () => {
-  // The course of etcd #20418: 1 leads; 2 asks for A; the answers to that round are late; 2 is
-  // elected and commits more; 1, cut off, is asked for B by its own host, and then gets the retry
-  // of A and the late answers.
+test("a retried request and late heartbeat responses do not confirm a deposed leader's read", () => {
+  // Reproduces etcd #20418. Node 1 leads, node 2 requests read A, and the heartbeat responses for A
+  // are delayed. Node 2 is then elected and commits more entries. Node 1, now isolated, gets read B
+  // from its own host, followed by the retry of A and the delayed responses.
   const group = Group.of(3)
   group.elect(1)
   const late: Message[] = []
@@ -174,7 +174,7 @@ describe('nonces', () => {
     return n.drain().find((m) => m.type === MessageType.Heartbeat)?.context ?? new Uint8Array(0)
   }
 
-  test('do not repeat over the terms of one boot', () => {
+  test('do not repeat across terms within one incarnation', () => {
     const n = new LoneNode()
     n.becomeSyncedLeader()
     const first = nonceOf(n)
@@ -191,7 +191,7 @@ describe('nonces', () => {
     expect(n.reads).toEqual(['x 2'])
   })
 
-  test('of another boot confirm nothing, though term and number are the same', () => {
+  test('from another incarnation confirm nothing, even with the same term and counter', () => {
     const boot = (b: number) => {
       const n = new LoneNode({}, { bootNonce: new Uint8Array(8).fill(b) })
       n.becomeSyncedLeader()
@@ -209,7 +209,7 @@ describe('nonces', () => {
     expect(now.reads).toEqual(['x 1'])
   })
 
-  test('that were never given out stop the node', () => {
+  test('that were never issued throw', () => {
     const n = new LoneNode()
     n.becomeSyncedLeader()
     const nonce = nonceOf(n).slice()
@@ -220,7 +220,7 @@ describe('nonces', () => {
   })
 })
 
-test('a leader that steps down forgets the reads that wait', () => {
+test('a leader that steps down discards its pending reads', () => {
   const n = new LoneNode()
   n.becomeSyncedLeader()
   n.raft.readIndex(bytes('a'))
@@ -231,7 +231,7 @@ test('a leader that steps down forgets the reads that wait', () => {
   expect(n.reads).toEqual([])
 })
 
-test('a leader deposed before it committed anything forgets them, too', () => {
+test('a leader deposed before its first commit also discards its pending reads', () => {
   const n = new LoneNode()
   n.becomeLeader()
   n.raft.readIndex(bytes('a'))
@@ -242,7 +242,7 @@ test('a leader deposed before it committed anything forgets them, too', () => {
   expect(n.raft.core.readOnly.nonce()).toBe(null)
 })
 
-test('a joint configuration confirms by both halves', () => {
+test('a joint configuration needs a quorum of both halves to confirm a read', () => {
   const n = new LoneNode({ voters: [1, 2, 3] })
   n.becomeSyncedLeader()
   const changes = [4, 5].map((i) => ({ type: 0 as const, id: id(i) }))

@@ -1,5 +1,6 @@
 /**
- * How a leader feeds its followers: probing, windows, limits, snapshots, and what followers accept.
+ * Tests log replication: probing, flow control, size limits, snapshots, and how followers handle
+ * appends.
  */
 import { describe, expect, test } from 'vitest'
 import { InvariantError } from '../../src/base/invariant.ts'
@@ -8,9 +9,9 @@ import { entriesOf, parseMessage, showEntry } from './encode.ts'
 import { Group, id } from './group.ts'
 import { LoneNode } from './lone-node.ts'
 
-describe('fast backtracking: after one refusal the leader probes where the logs can agree', () => {
-  // leader's terms, follower's terms, compacted on the follower up to, hint of the refusal, next
-  // probe; each as index.term
+describe('fast backtracking: after one rejection, the leader probes the last index that can match', () => {
+  // Columns: the leader's terms, the follower's terms, the follower's compacted index, the
+  // rejection hint, and the next probe. The last two are written as index.term.
   test.each([
     [[1, 2, 2, 4, 4, 4, 4], [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3], 0, '7.3', '3.2'],
     [[1, 2, 2, 3, 4, 4, 4, 5], [1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3], 0, '8.3', '4.3'],
@@ -26,7 +27,7 @@ describe('fast backtracking: after one refusal the leader probes where the logs 
     (leaderLog, followerLog, compacted, hint, next) => {
       const lead = new LoneNode({ log: leaderLog, term: 5, commit: leaderLog.length })
       const follower = new LoneNode({ log: followerLog, term: 5 }, { id: id(2) })
-      // Behind its commit: does not happen, and must do no harm if it does.
+      // Compacting past the commit index should never happen, but must be harmless if it does.
       if (compacted > 0) follower.storage.compact(compacted as never)
       const probe = lead.becomeLeader().find((m) => m.startsWith('1>2 App')) ?? ''
       const last = leaderLog.length
@@ -41,7 +42,7 @@ describe('fast backtracking: after one refusal the leader probes where the logs 
   )
 })
 
-describe('what a follower does with an append (it holds 1.1 2.2)', () => {
+describe('a follower with log 1.1 2.2', () => {
   test.each([
     ['at 2.3 commit 3', 2, 0, false],
     ['at 3.3 commit 3', 2, 0, false],
@@ -53,17 +54,20 @@ describe('what a follower does with an append (it holds 1.1 2.2)', () => {
     ['at 1.1 commit 3', 2, 1, true],
     ['at 2.2 commit 3', 2, 2, true],
     ['at 2.2 commit 4', 2, 2, true],
-  ])('%s: its log ends at %d, commit %d, accepted %s', (text, last, commit, accepted) => {
-    const n = new LoneNode({ log: [1, 2] })
-    const [response = ''] = n.receive(`2>1 App t3 ${text}`)
-    expect([n.raft.core.log.lastIndex, n.commit, !response.includes(' no')]).toEqual([
-      last,
-      commit,
-      accepted,
-    ])
-  })
+  ])(
+    'handles an append "%s": last index %d, commit %d, accepted %s',
+    (text, last, commit, accepted) => {
+      const n = new LoneNode({ log: [1, 2] })
+      const [response = ''] = n.receive(`2>1 App t3 ${text}`)
+      expect([n.raft.core.log.lastIndex, n.commit, !response.includes(' no')]).toEqual([
+        last,
+        commit,
+        accepted,
+      ])
+    },
+  )
 
-  test('a heartbeat moves the commit forward, never back', () => {
+  test('lets a heartbeat advance the commit index but never lower it', () => {
     const n = new LoneNode({ log: [1, 2, 3], commit: 2 })
     expect(n.receive('2>1 Heartbeat t3 commit 3')).toEqual(['1>2 HeartbeatResp t3'])
     expect(n.commit).toBe(3)
@@ -71,28 +75,28 @@ describe('what a follower does with an append (it holds 1.1 2.2)', () => {
     expect(n.commit).toBe(3)
   })
 
-  test('a late append does not cut off what came after it', () => {
+  test('does not truncate later entries on a delayed append', () => {
     const n = new LoneNode({ term: 1 })
     n.receive('2>1 App t1 + 1.1 2.1 3.1')
     expect(n.receive('2>1 App t1 + 1.1')).toEqual(['1>2 AppResp t1 at 1.0'])
     expect(n.log().length).toBe(3)
   })
 
-  test('an append before the commit is answered with the commit', () => {
+  test('responds with its commit index to an append below it', () => {
     const n = new LoneNode({ log: [1, 1, 1], commit: 3 })
     expect(n.receive('2>1 App t2 at 1.1 + 2.2')).toEqual(['1>2 AppResp t2 at 3.0'])
   })
 
   test.each([
     ['a gap', '2>1 App t3 at 2.2 + 4.3'],
-    ['a falling term', '2>1 App t3 at 2.2 + 3.1'],
-    ['a term newer than the leader', '2>1 App t3 at 2.2 + 3.4'],
-  ])('an append with %s is no piece of a log: the node stops', (_, text) => {
+    ['a decreasing term', '2>1 App t3 at 2.2 + 3.1'],
+    ["a term newer than the leader's", '2>1 App t3 at 2.2 + 3.4'],
+  ])('throws on an append with %s', (_, text) => {
     const n = new LoneNode({ log: [1, 2] })
     expect(() => n.receive(text)).toThrow(InvariantError)
   })
 
-  test('a leader that contradicts what is committed stops the node', () => {
+  test('throws on an append that conflicts with a committed entry', () => {
     const n = new LoneNode({ log: [1, 2], commit: 2 })
     expect(() =>
       n.raft.core.log.maybeAppend({ term: 1, index: 1 } as never, entriesOf([3], 2), 0 as never),
@@ -100,7 +104,7 @@ describe('what a follower does with an append (it holds 1.1 2.2)', () => {
   })
 })
 
-describe('commits by quorum and term', () => {
+describe('committing by quorum and term', () => {
   test.each([
     [[1], [1], 1, 1],
     [[1], [1], 2, 0],
@@ -116,21 +120,24 @@ describe('commits by quorum and term', () => {
     [[2, 1, 1, 2], [1, 1], 2, 0],
     [[2, 1, 2, 2], [1, 2], 2, 2],
     [[2, 1, 2, 2], [1, 1], 2, 0],
-  ])('held up to %j, terms %j, in term %d: %d', (matches, log, term, want) => {
-    const n = new LoneNode({
-      voters: matches.map((_, i) => i + 1),
-      log,
-      term: Math.max(term, log.at(-1) ?? 0),
-    })
-    matches.forEach((m, i) => {
-      n.progress(i + 1).match = m as never
-    })
-    const { log: raftLog, tracker } = n.raft.core
-    raftLog.maybeCommit(tracker.committed(), term as never)
-    expect(raftLog.committed).toBe(want)
-  })
+  ])(
+    'with match indexes %j and log terms %j, a leader in term %d commits %d',
+    (matches, log, term, want) => {
+      const n = new LoneNode({
+        voters: matches.map((_, i) => i + 1),
+        log,
+        term: Math.max(term, log.at(-1) ?? 0),
+      })
+      matches.forEach((m, i) => {
+        n.progress(i + 1).match = m as never
+      })
+      const { log: raftLog, tracker } = n.raft.core
+      raftLog.maybeCommit(tracker.committed(), term as never)
+      expect(raftLog.committed).toBe(want)
+    },
+  )
 
-  test('what a deposed leader left is not committed until the new one commits something of its own', () => {
+  test("a deposed leader's entries are not committed until the new leader commits its own entry", () => {
     const group = Group.of(5)
     group.elect(1)
     for (const n of [3, 4, 5]) group.cut(1, n)
@@ -148,7 +155,7 @@ describe('commits by quorum and term', () => {
     expect(group.raft(2).status().commit).toBe(5)
   })
 
-  test('its no-op is enough', () => {
+  test("the new leader's no-op is enough to commit earlier entries", () => {
     const group = Group.of(5)
     group.elect(1)
     for (const n of [3, 4, 5]) group.cut(1, n)
@@ -159,8 +166,8 @@ describe('commits by quorum and term', () => {
   })
 })
 
-describe('probe, replicate, and windows', () => {
-  test('a peer in probe gets one append until it answers anything', () => {
+describe('flow control', () => {
+  test('a peer in probe state gets only one append until it responds', () => {
     const n = new LoneNode({ voters: [1, 2] })
     n.becomeLeader()
     expect(n.propose('a')).toEqual([])
@@ -170,7 +177,7 @@ describe('probe, replicate, and windows', () => {
     expect(n.progress(2).paused).toBe(true)
   })
 
-  test('a peer in replicate is sent ahead of its answers', () => {
+  test('appends to a peer in replicate state are pipelined', () => {
     const n = new LoneNode({ voters: [1, 2] })
     n.becomeSyncedLeader()
     for (let i = 2; i < 12; i++)
@@ -178,7 +185,7 @@ describe('probe, replicate, and windows', () => {
     expect(n.progress(2).next).toBe(12)
   })
 
-  test('a full window stops appends, and moves with every acknowledgement of the newest', () => {
+  test('a full window pauses appends, and each new acknowledgment frees one slot', () => {
     const n = new LoneNode({ voters: [1, 2] }, { maxInflightAppends: 4 })
     n.becomeSyncedLeader()
     for (let i = 0; i < 4; i++) expect(n.propose('x').length).toBe(1)
@@ -186,17 +193,17 @@ describe('probe, replicate, and windows', () => {
       expect(n.progress(2).isPaused()).toBe(true)
       expect(n.receive(`2>1 AppResp t1 at ${acked}.0`)).toEqual([
         `1>2 App t1 at ${acked + 3}.1 commit ${acked}`,
-      ]) // the commit
+      ]) // Sends only the new commit index.
       expect(n.propose('x').length).toBe(1)
       expect(n.progress(2).isPaused()).toBe(true)
-      // What was acknowledged before frees nothing.
+      // Duplicate acknowledgments free nothing.
       for (let old = 1; old <= acked; old++) n.receive(`2>1 AppResp t1 at ${old}.0`)
       expect([n.progress(2).match, n.progress(2).isPaused()]).toEqual([acked, true])
     }
     expect(n.propose('y')).toEqual([])
   })
 
-  test('a heartbeat answer lets one empty append through a full window', () => {
+  test('a heartbeat response lets one empty append through a full window', () => {
     const n = new LoneNode({ voters: [1, 2] }, { maxInflightAppends: 4 })
     n.becomeSyncedLeader()
     for (let i = 0; i < 4; i++) n.propose('x')
@@ -206,7 +213,7 @@ describe('probe, replicate, and windows', () => {
     }
   })
 
-  test('appends are bounded in bytes, windows in messages and in bytes', () => {
+  test('appends are limited by bytes, and the window by both messages and bytes', () => {
     const n = new LoneNode(
       { voters: [1, 2] },
       { maxInflightAppends: 3, maxAppendBytes: 2048, maxInflightBytes: 9000 },
@@ -216,7 +223,7 @@ describe('probe, replicate, and windows', () => {
     n.progress(2).becomeProbe()
     const first = []
     for (let i = 0; i < 22; i++) first.push(...n.propose(i >= 10 && i < 16 ? large : small))
-    expect(first.length).toBe(1) // the no-op and one proposal: it only probes
+    expect(first.length).toBe(1) // Only the probe, with the no-op and one proposal.
     let at = 2
     const ack = (...counts: number[]) => {
       n.raft.step(parseMessage(`2>1 AppResp t1 at ${at}.0`))
@@ -238,7 +245,7 @@ describe('probe, replicate, and windows', () => {
     ['2.0', 2, 4, 3, '2.1'],
     ['0.0', 0, 4, 1, '0.0'],
   ])(
-    'a new leader with 1.1 2.1 and its no-op that hears AppResp at %s',
+    'a new leader with 1.1, 2.1 and its no-op handles AppResp at %s',
     (text, match, next, count, at) => {
       const n = new LoneNode({ log: [1, 1], term: 0 })
       n.becomeLeader()
@@ -251,7 +258,7 @@ describe('probe, replicate, and windows', () => {
     },
   )
 
-  test('an unreachable peer in replicate is probed from what it is known to hold', () => {
+  test('an unreachable peer in replicate state is probed from its match index', () => {
     const n = new LoneNode({ voters: [1, 2] })
     n.becomeSyncedLeader()
     n.propose('x')
@@ -259,7 +266,7 @@ describe('probe, replicate, and windows', () => {
     expect([n.progress(2).state, n.progress(2).next]).toEqual(['probe', 2])
   })
 
-  test('a reordered append is refused and repaired', () => {
+  test('a reordered append is rejected and the log is repaired', () => {
     const group = Group.of(2)
     group.elect(1)
     const late: typeof group.messages = []
@@ -274,28 +281,28 @@ describe('probe, replicate, and windows', () => {
   })
 })
 
-describe('limits on what is not applied yet', () => {
+describe('limits on unapplied entries', () => {
   const one = 'testdata'
   const full = 1024
 
-  test('beyond the limit proposals are dropped, until something is applied', () => {
+  test('proposals over the limit are dropped until entries are applied', () => {
     const n = new LoneNode({}, { maxUncommittedBytes: full * one.length })
     n.becomeSyncedLeader()
     for (let i = 0; i < full; i++) expect(n.propose(one)).not.toContain('!proposal dropped')
     expect(n.propose(one)).toEqual(['!proposal dropped'])
     n.receive(`2>1 AppResp t1 at ${full + 1}.0`)
     expect(n.raft.core.uncommittedBytes).toBe(0)
-    // One that is larger than the limit alone, when nothing else is there.
+    // A proposal that exceeds the limit is accepted if nothing else is pending.
     expect(n.propose(...Array.from({ length: 2 * full }, () => one))).not.toContain(
       '!proposal dropped',
     )
     expect(n.propose(one)).toEqual(['!proposal dropped'])
-    expect(n.propose('')).not.toContain('!proposal dropped') // of no size
+    expect(n.propose('')).not.toContain('!proposal dropped') // An empty proposal always fits.
     n.receive(`2>1 AppResp t1 at ${3 * full + 2}.0`)
     expect(n.raft.core.uncommittedBytes).toBe(0)
   })
 
-  test('a new term starts counting anew', () => {
+  test('a new term resets the count', () => {
     const n = new LoneNode({}, { maxUncommittedBytes: 10 })
     n.becomeSyncedLeader()
     n.propose('1234567890')
@@ -304,7 +311,7 @@ describe('limits on what is not applied yet', () => {
     expect(n.raft.core.uncommittedBytes).toBe(0)
   })
 
-  test('all entries of one call are appended, or none', () => {
+  test('the entries of one proposal are appended atomically', () => {
     const n = new LoneNode({}, { maxUncommittedBytes: 10 })
     n.becomeSyncedLeader()
     n.propose('12345')
@@ -313,7 +320,7 @@ describe('limits on what is not applied yet', () => {
     expect(n.raft.core.log.lastIndex).toBe(last)
   })
 
-  test('a Ready hands out committed entries up to its limit, at least one, and the next one the rest', () => {
+  test('a Ready returns committed entries up to its limit, but always at least one', () => {
     const n = new LoneNode({ voters: [1] }, { maxCommittedBytesPerReady: 10 })
     n.becomeLeader()
     n.raft.propose(['12345', '12345', '1', '1234567890123'].map((s) => new TextEncoder().encode(s)))
@@ -330,7 +337,9 @@ describe('limits on what is not applied yet', () => {
 
 describe('snapshots', () => {
   const meta = (voters = '1,2') => `11.11 v${voters}`
-  /** Leader of term 12 whose log starts after a snapshot at 11, with peer 2 in need of it. */
+  /**
+   * Returns a leader in term 12 whose log starts after a snapshot at index 11, which peer 2 needs.
+   */
   function leader(): LoneNode {
     const n = new LoneNode({ voters: [1, 2] })
     n.receive(`2>1 Snap t11 snapshot ${meta()}`)
@@ -338,7 +347,7 @@ describe('snapshots', () => {
     return n
   }
 
-  test('a peer whose next entries are compacted is sent the snapshot, and nothing else meanwhile', () => {
+  test('a peer whose next entries are compacted is sent a snapshot, and appends pause', () => {
     const n = leader()
     n.receive('2>1 HeartbeatResp t12')
     expect(n.receive('2>1 AppResp t12 at 11.0 no, try 0')).toEqual([
@@ -349,7 +358,7 @@ describe('snapshots', () => {
     expect(n.receive('2>1 HeartbeatResp t12')).toEqual([])
   })
 
-  test('not while it is away, nor while there is none to send', () => {
+  test('no snapshot is sent if the peer is inactive or the snapshot is unavailable', () => {
     const n = leader()
     n.progress(2).next = 5 as never
     n.progress(2).paused = false
@@ -364,7 +373,7 @@ describe('snapshots', () => {
   test.each([
     ['failed', false, 1],
     ['arrived', true, 12],
-  ])('when its transfer has %s the peer is probed, once it has spoken', (_, ok, next) => {
+  ])('after the snapshot has %s, probing resumes once the peer responds', (_, ok, next) => {
     const n = leader()
     n.progress(2).becomeSnapshot(11 as never)
     n.raft.reportSnapshot(id(2), ok)
@@ -375,7 +384,7 @@ describe('snapshots', () => {
     ])
   })
 
-  test('an acknowledgement that connects to the log ends the wait, and appends follow', () => {
+  test('an acknowledgment within the log ends the snapshot state, and appends resume', () => {
     const n = leader()
     n.progress(2).becomeSnapshot(11 as never)
     expect(n.receive('2>1 AppResp t12 at 11.0')).toEqual(['1>2 App t12 at 11.11 commit 11 + 12.12'])
@@ -386,7 +395,7 @@ describe('snapshots', () => {
     ])
   })
 
-  test('a follower switches to a snapshot, with its configuration', () => {
+  test('a follower restores a snapshot, including its configuration', () => {
     const n = new LoneNode({ voters: [1, 2] })
     expect(n.receive('2>1 Snap t11 snapshot 11.11 v1,2,3')).toEqual(['1>2 AppResp t11 at 11.0'])
     expect([
@@ -396,7 +405,7 @@ describe('snapshots', () => {
       n.raft.core.log.lastTerm,
     ]).toEqual([11, 11, 11, 11])
     expect(n.raft.status().conf.voters).toEqual([1n, 2n, 3n])
-    // again: known
+    // A duplicate snapshot is only acknowledged.
     expect(n.receive('2>1 Snap t11 snapshot 11.11 v1,2,3')).toEqual(['1>2 AppResp t11 at 11.0'])
     expect(n.receive('2>1 App t11 at 11.11 commit 12 + 12.11=x')).toEqual([
       '1>2 AppResp t11 at 12.0',
@@ -404,21 +413,21 @@ describe('snapshots', () => {
     expect(n.applied).toEqual(['12.11=x'])
   })
 
-  test('until it has switched it does not campaign', () => {
+  test('a follower does not campaign while a snapshot is pending', () => {
     const n = new LoneNode({ voters: [1, 2] })
     n.raft.step(parseMessage(`2>1 Snap t11 snapshot ${meta()}`))
     for (let i = 0; i < 30; i++) n.raft.tick()
     expect(n.raft.status().role).toBe(Role.Follower)
   })
 
-  test('a snapshot of what is committed is ignored, one of what is in the log commits it', () => {
+  test('a snapshot at a committed index is ignored, and one within the log advances the commit index', () => {
     const n = new LoneNode({ voters: [1, 2], log: [1, 1, 1], commit: 1 })
     expect(n.receive('2>1 Snap t1 snapshot 1.1 v1,2')).toEqual(['1>2 AppResp t1 at 1.0'])
     expect(n.receive('2>1 Snap t1 snapshot 2.1 v1,2')).toEqual(['1>2 AppResp t1 at 2.0'])
     expect([n.commit, n.log().length]).toEqual([2, 3])
   })
 
-  test('a snapshot that does not know this node is ignored', () => {
+  test('a snapshot whose configuration excludes this node is ignored', () => {
     const n = new LoneNode({ voters: [1, 2] })
     expect(n.receive('2>1 Snap t1 snapshot 11.1 v2,3')).toEqual(['1>2 AppResp t1'])
   })
@@ -426,8 +435,8 @@ describe('snapshots', () => {
   test.each([
     ['a voter that became a learner', [1, 2, 3], [], { learners: [1] }, true],
     ['a learner that became a voter', [2, 3], [1], { voters: [1, 2, 3] }, false],
-    ['a voter on its way out', [1, 2], [], { votersOutgoing: [1, 2, 3] }, false],
-  ])('is taken by %s', (_, voters, learners, conf, learner) => {
+    ['an outgoing voter', [1, 2], [], { votersOutgoing: [1, 2, 3] }, false],
+  ])('a snapshot is accepted by %s', (_, voters, learners, conf, learner) => {
     const n = new LoneNode({ voters, learners })
     const base = {
       voters: [2, 3],
@@ -446,7 +455,7 @@ describe('snapshots', () => {
     expect(n.raft.core.isLearner).toBe(learner)
   })
 
-  test('a follower that was away while the log was compacted comes back by a snapshot', () => {
+  test('a follower that was offline during log compaction catches up with a snapshot', () => {
     const group = Group.of(3)
     group.elect(1)
     group.isolate(3)

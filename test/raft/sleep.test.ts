@@ -1,9 +1,9 @@
-/** Time that stands still: sleep() and wake(), and what is appended at an election. */
+/** Tests sleep() and wake(), and the entries that a leader appends when it is elected. */
 import { expect, test } from 'vitest'
 import { MessageType, Role } from '../../src/raft/index.ts'
 import { Group, id } from './group.ts'
 
-test('who slept refuses no candidate for having heard from a leader', () => {
+test('a node that has slept does not reject candidates because of the leader lease', () => {
   for (const slept of [false, true]) {
     const group = Group.of(3, { checkQuorum: true, preVote: true })
     group.elect(1)
@@ -15,7 +15,7 @@ test('who slept refuses no candidate for having heard from a leader', () => {
   }
 })
 
-test('a leader that wakes is heard of at once, and then nobody is elected beside it', () => {
+test('a leader sends heartbeats as soon as it wakes, which prevents another election', () => {
   const group = Group.of(3, { checkQuorum: true, preVote: true })
   group.elect(1)
   for (const n of [1, 2, 3]) group.raft(n).sleep()
@@ -28,7 +28,7 @@ test('a leader that wakes is heard of at once, and then nobody is elected beside
   expect(group.raft(2).status().term).toBe(1)
 })
 
-test('what waits at an election is sent with the first append of the term', () => {
+test('proposals pending at an election are sent with the first append of the term', () => {
   const waiting = [new TextEncoder().encode('x'), new TextEncoder().encode('y')]
   const group = Group.of(3, { onElected: () => waiting })
   const appends: number[] = []

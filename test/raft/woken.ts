@@ -1,23 +1,24 @@
 /**
- * Members that have slept and lost their memory, and then live on a bad network, by chance: elections
- * that write no entry, reads that an election confirms, promises, and more losses of memory. What
- * must hold is looked at after each step.
+ * A randomized test of members that have slept and been evicted, and then wake on an unreliable
+ * network. It covers elections that write no entry, reads confirmed by an election, further
+ * restarts, and promises. A promise is a leader's guarantee that no more entries from earlier terms
+ * will be committed. The invariants are checked after every step.
  */
 import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { logIndex, type Term } from '../../src/types.ts'
 import { Prng } from '../harness/prng.ts'
 import { Group, type InitialState } from './group.ts'
 
-/** What happened, over all walks: each must have. */
+/** Event counts across all runs. The test requires each event to occur. */
 export interface Happened {
-  /** Terms in which a leader served reads, and no entry was written. */
+  /** Terms in which a leader served reads without writing an entry. */
   emptyTerms: number
   /** Reads that an election confirmed. */
   electionReads: number
-  /** Reads that a follower asked of a candidate. */
+  /** Reads that a follower sent to a candidate. */
   askedCandidates: number
   promises: number
-  /** Entries of an earlier term that came back, where nothing was promised. */
+  /** Entries from an earlier term that were committed later, with no promise against it. */
   cameBack: number
 }
 
@@ -29,7 +30,7 @@ export const NOTHING: Readonly<Happened> = {
   cameBack: 0,
 }
 
-/** How the members fell asleep: an entry of the last leader, the third, reached nobody. */
+/** The state before the sleep. Node 3 was the leader, and its last entry was never replicated. */
 const ASLEEP: InitialState = { log: [1], term: 1, vote: 3, commit: 1 }
 const AHEAD: InitialState = { ...ASLEEP, log: [1, 1] }
 
@@ -38,16 +39,16 @@ interface Promised {
   readonly index: number
 }
 
-/** Guards one walk: what was committed, asked and promised in it. */
+/** One random run. Tracks the commits, reads and promises made during it. */
 export class Woken {
   readonly #random: Prng
   readonly #happened: Happened
   readonly #group: Group
   readonly #way: string[] = []
   readonly #committed = new Map<number, string>()
-  /** The highest commit index of any member when a read was asked for. */
+  /** For each read, the highest commit index on any member when the read was requested. */
   readonly #asked = new Map<string, number>()
-  /** Promises that wait for their round, by the name of its read. */
+  /** The terms of promises that are waiting for confirmation, keyed by the name of their read. */
   readonly #open = new Map<string, Term>()
   readonly #promised: Promised[] = []
   #names = 0
@@ -69,7 +70,11 @@ export class Woken {
     this.#commits()
   }
 
-  /** @throws Error with the way that led there, where something does not hold */
+  /**
+   * Runs `steps` random steps.
+   *
+   * @throws Error with the trace that led to the violation, if an invariant does not hold
+   */
   run(steps: number): void {
     for (let i = 0; i < steps; i++) {
       this.#step()
@@ -94,7 +99,7 @@ export class Woken {
     if (m !== undefined && dice < 75) this.#arrive(m, dice < 8)
     else if (dice < 82) this.#does(i, 'campaigns', () => raft.campaign({ force: true }))
     else if (dice < 88) this.#does(i, 'reads', () => raft.readIndex(this.#ask('r')))
-    else if (dice < 90) this.#does(i, 'forgets', () => this.#group.restart(i + 1, 1))
+    else if (dice < 90) this.#does(i, 'restarts', () => this.#group.restart(i + 1, 1))
     else if (raft.role !== Role.Leader) return
     else if (dice < 93)
       this.#does(i, 'writes', () => raft.propose([new TextEncoder().encode(`w${++this.#names}`)]))
@@ -145,7 +150,8 @@ export class Woken {
         const at = log.term(logIndex(i))
         const known = this.#committed.get(i)
         if (known === undefined) this.#onCommitted(i, Number(at))
-        else if (known !== `${at}`) this.#fail(`entries of terms ${known} and ${at} at ${i}`)
+        else if (known !== `${at}`)
+          this.#fail(`conflicting entries with terms ${known} and ${at} committed at index ${i}`)
         this.#committed.set(i, `${at}`)
       }
     }
@@ -154,7 +160,9 @@ export class Woken {
   #onCommitted(index: number, term: number): void {
     const broken = this.#promised.find((p) => p.index < index && p.term > term)
     if (broken !== undefined)
-      this.#fail(`entry ${index} of term ${term} came back after a promise of term ${broken.term}`)
+      this.#fail(
+        `entry ${index} of term ${term} was committed after a promise in term ${broken.term}`,
+      )
     if (term === 1 && index === 2) this.#happened.cameBack++
   }
 
@@ -164,10 +172,11 @@ export class Woken {
       const [node, name = '', at] = (reads[this.#seen] ?? '').split(' ')
       const index = Number(at)
       const asked = this.#asked.get(name) ?? 0
-      if (index < asked) this.#fail(`read ${name} at ${index}, when ${asked} was committed`)
+      if (index < asked)
+        this.#fail(`stale read ${name} at index ${index}: ${asked} was already committed`)
       if (name.startsWith('e')) this.#happened.electionReads++
       const term = this.#open.get(name)
-      // A promise is made once the index of its round is applied, by who may make it.
+      // The leader of that term makes the promise once it has committed the read index.
       const raft = nodes[Number(node) - 1]?.raft
       const leader = raft?.status()
       if (term === undefined || leader?.term !== term || leader.commit < index) continue
