@@ -7,7 +7,7 @@ import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { bytes } from '../harness/encoding.ts'
 import { seeds } from '../harness/seed.ts'
 import { Group, type InitialState, id } from './group.ts'
-import { NOTHING, Woken } from './woken.ts'
+import { WakeFuzzer, ZERO_COVERAGE } from './woken.ts'
 
 /** Every entry is committed, and every member knows that. */
 const ASLEEP: InitialState = { log: [1], term: 1, commit: 1 }
@@ -98,7 +98,8 @@ describe('a read', () => {
 })
 
 test('random faults after a sleep cause no stale reads and no broken promises', () => {
-  const coverage = { ...NOTHING }
-  for (const seed of seeds(1500, 50_000)) new Woken(seed, seed % 4 === 0 ? 5 : 3, coverage).run(60)
+  const coverage = { ...ZERO_COVERAGE }
+  for (const seed of seeds(1500, 50_000))
+    new WakeFuzzer(seed, seed % 4 === 0 ? 5 : 3, coverage).run(60)
   for (const [name, times] of Object.entries(coverage)) expect(times, name).toBeGreaterThan(10)
 })

@@ -29,9 +29,9 @@ describe('a config is rejected', () => {
     ['with a window smaller than an append', { maxAppendBytes: 100, maxInflightBytes: 99 }],
     ['with a short boot nonce', { bootNonce: new Uint8Array(7) }],
     ['with lease-based reads but no CheckQuorum', { readOnly: ReadOnlyOption.LeaseBased }],
-  ])('%s', (_, over) => {
+  ])('%s', (_, overrides) => {
     expect(
-      () => new Raft(config({ id: id(1), storage: storageOf({ voters: [1] }), ...over })),
+      () => new Raft(config({ id: id(1), storage: storageOf({ voters: [1] }), ...overrides })),
     ).toThrow('raft config')
   })
 
@@ -40,7 +40,7 @@ describe('a config is rejected', () => {
     ['a term older than the log', { log: [3], term: 2 }, 0],
     ['an applied index beyond the commit index', { log: [1, 1], commit: 1 }, 2],
   ])('a stored state with %s throws', (_, start, applied) => {
-    const make = () =>
+    const create = () =>
       new Raft(
         config({
           id: id(1),
@@ -48,7 +48,7 @@ describe('a config is rejected', () => {
           applied: logIndex(applied),
         }),
       )
-    expect(make).toThrow(InvariantError)
+    expect(create).toThrow(InvariantError)
   })
 })
 

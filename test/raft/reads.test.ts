@@ -14,9 +14,9 @@ function read(group: Group, n: number, context: string): void {
 describe.each([
   ['Safe', { readOnly: ReadOnlyOption.Safe }],
   ['LeaseBased', { readOnly: ReadOnlyOption.LeaseBased, checkQuorum: true }],
-])('%s', (_, over) => {
+])('%s', (_, overrides) => {
   test('the leader and followers read at the commit index', () => {
-    const group = Group.of(3, over)
+    const group = Group.of(3, overrides)
     group.elect(1)
     for (const [i, n] of [1, 2, 3, 1, 2, 3].entries()) {
       for (let k = 0; k < 10; k++) group.propose(1, '')
@@ -27,7 +27,7 @@ describe.each([
 
   test('learners read at the commit index', () => {
     const start = { voters: [1], learners: [2] }
-    const group = Group.of(2, over, [start, start])
+    const group = Group.of(2, overrides, [start, start])
     group.elect(1)
     for (const [i, n] of [1, 2, 1, 2].entries()) {
       for (let k = 0; k < 10; k++) group.propose(1, '')
@@ -146,8 +146,8 @@ test("a retried request and late heartbeat responses do not confirm a deposed le
   group.elect(1)
   const late: Message[] = []
   group.drop = (m) => m.type === MessageType.HeartbeatResp && late.push(m) > 0
-  const ask = { ...parseMessage('2>1 ReadIndex t0'), context: bytes('A') }
-  group.messages.push(ask)
+  const request = { ...parseMessage('2>1 ReadIndex t0'), context: bytes('A') }
+  group.messages.push(request)
   group.settle([])
   group.heal()
   group.tick(1, 1)
@@ -158,7 +158,7 @@ test("a retried request and late heartbeat responses do not confirm a deposed le
   group.propose(2, 'x')
   group.raft(1).readIndex(bytes('B'))
   group.settle([])
-  group.messages.push(ask, ...late)
+  group.messages.push(request, ...late)
   group.settle([])
   expect(group.reads).toEqual(['2 A 1'])
   group.heal()

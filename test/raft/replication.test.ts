@@ -25,11 +25,11 @@ describe('fast backtracking: after one rejection, the leader probes the last ind
   ])(
     'leader %j, follower %j (compacted to %d): hint %s, then %s',
     (leaderLog, followerLog, compacted, hint, next) => {
-      const lead = new LoneNode({ log: leaderLog, term: 5, commit: leaderLog.length })
+      const leaderNode = new LoneNode({ log: leaderLog, term: 5, commit: leaderLog.length })
       const follower = new LoneNode({ log: followerLog, term: 5 }, { id: id(2) })
       // Compacting past the commit index should never happen, but must be harmless if it does.
       if (compacted > 0) follower.storage.compact(compacted as never)
-      const probe = lead.becomeLeader().find((m) => m.startsWith('1>2 App')) ?? ''
+      const probe = leaderNode.becomeLeader().find((m) => m.startsWith('1>2 App')) ?? ''
       const last = leaderLog.length
       expect(probe).toMatch(`at ${last}.${leaderLog[last - 1]} `)
       const [rejection = ''] = follower.receive(probe)
@@ -37,7 +37,7 @@ describe('fast backtracking: after one rejection, the leader probes the last ind
       expect(rejection).toMatch(
         new RegExp(`^2>1 AppResp t6 at ${last}.${hintTerm} no, try ${hintIndex}$`),
       )
-      expect(lead.receive(rejection)[0]).toMatch(`1>2 App t6 at ${next} `)
+      expect(leaderNode.receive(rejection)[0]).toMatch(`1>2 App t6 at ${next} `)
     },
   )
 })
@@ -282,21 +282,21 @@ describe('flow control', () => {
 })
 
 describe('limits on unapplied entries', () => {
-  const one = 'testdata'
+  const payload = 'testdata'
   const full = 1024
 
   test('proposals over the limit are dropped until entries are applied', () => {
-    const n = new LoneNode({}, { maxUncommittedBytes: full * one.length })
+    const n = new LoneNode({}, { maxUncommittedBytes: full * payload.length })
     n.becomeSyncedLeader()
-    for (let i = 0; i < full; i++) expect(n.propose(one)).not.toContain('!proposal dropped')
-    expect(n.propose(one)).toEqual(['!proposal dropped'])
+    for (let i = 0; i < full; i++) expect(n.propose(payload)).not.toContain('!proposal dropped')
+    expect(n.propose(payload)).toEqual(['!proposal dropped'])
     n.receive(`2>1 AppResp t1 at ${full + 1}.0`)
     expect(n.raft.core.uncommittedBytes).toBe(0)
     // A proposal that exceeds the limit is accepted if nothing else is pending.
-    expect(n.propose(...Array.from({ length: 2 * full }, () => one))).not.toContain(
+    expect(n.propose(...Array.from({ length: 2 * full }, () => payload))).not.toContain(
       '!proposal dropped',
     )
-    expect(n.propose(one)).toEqual(['!proposal dropped'])
+    expect(n.propose(payload)).toEqual(['!proposal dropped'])
     expect(n.propose('')).not.toContain('!proposal dropped') // An empty proposal always fits.
     n.receive(`2>1 AppResp t1 at ${3 * full + 2}.0`)
     expect(n.raft.core.uncommittedBytes).toBe(0)

@@ -51,8 +51,8 @@ const SCENARIOS = {
 }
 
 describe('scenarios', () => {
-  for (const [name, promise] of Object.entries(SCENARIOS)) {
-    test(`${name}: ${promise}`, () => {
+  for (const [name, description] of Object.entries(SCENARIOS)) {
+    test(`${name}: ${description}`, () => {
       const steps = JSON.parse(
         String(readFileSync(new URL(`scenarios/${name}.json`, import.meta.url))),
       ) as Step[]

@@ -10,24 +10,24 @@ import { Prng } from '../harness/prng.ts'
 import { Group, type InitialState } from './group.ts'
 
 /** Event counts across all runs. The test requires each event to occur. */
-export interface Happened {
+export interface WakeCoverage {
   /** Terms in which a leader served reads without writing an entry. */
   emptyTerms: number
   /** Reads that an election confirmed. */
   electionReads: number
   /** Reads that a follower sent to a candidate. */
-  askedCandidates: number
+  readsSentToCandidates: number
   promises: number
   /** Entries from an earlier term that were committed later, with no promise against it. */
-  cameBack: number
+  resurrectedEntries: number
 }
 
-export const NOTHING: Readonly<Happened> = {
+export const ZERO_COVERAGE: Readonly<WakeCoverage> = {
   emptyTerms: 0,
   electionReads: 0,
-  askedCandidates: 0,
+  readsSentToCandidates: 0,
   promises: 0,
-  cameBack: 0,
+  resurrectedEntries: 0,
 }
 
 /** The state before the sleep. Node 3 was the leader, and its last entry was never replicated. */
@@ -40,34 +40,34 @@ interface Promised {
 }
 
 /** One random run. Tracks the commits, reads and promises made during it. */
-export class Woken {
+export class WakeFuzzer {
   readonly #random: Prng
-  readonly #happened: Happened
+  readonly #coverage: WakeCoverage
   readonly #group: Group
-  readonly #way: string[] = []
+  readonly #trace: string[] = []
   readonly #committed = new Map<number, string>()
   /** For each read, the highest commit index on any member when the read was requested. */
-  readonly #asked = new Map<string, number>()
+  readonly #commitAtRequest = new Map<string, number>()
   /** The terms of promises that are waiting for confirmation, keyed by the name of their read. */
-  readonly #open = new Map<string, Term>()
+  readonly #pendingPromises = new Map<string, Term>()
   readonly #promised: Promised[] = []
-  #names = 0
-  #seen = 0
+  #nextId = 0
+  #checkedReads = 0
 
-  constructor(seed: number, voters: number, happened: Happened) {
+  constructor(seed: number, voters: number, coverage: WakeCoverage) {
     this.#random = new Prng(BigInt(seed), 'woken')
-    this.#happened = happened
+    this.#coverage = coverage
     const starts = Array.from({ length: voters }, (_, i) => (i === 2 ? AHEAD : ASLEEP))
     this.#group = Group.of(
       voters,
       {
         oneRound: this.#random.chance(0.5),
         mayDeferFirstEntry: () => true,
-        onCampaign: () => this.#ask('e'),
+        onCampaign: () => this.#startRead('e'),
       },
       starts,
     )
-    this.#commits()
+    this.#checkCommits()
   }
 
   /**
@@ -81,11 +81,11 @@ export class Woken {
       this.#group.nodes.forEach(({ raft }, n) => {
         while (raft.hasReady()) this.#group.ready(n + 1)
       })
-      this.#commits()
-      this.#reads()
+      this.#checkCommits()
+      this.#checkReads()
     }
     for (const { raft } of this.#group.nodes)
-      if (raft.core.firstEntryDeferred) this.#happened.emptyTerms++
+      if (raft.core.firstEntryDeferred) this.#coverage.emptyTerms++
   }
 
   #step(): void {
@@ -95,55 +95,55 @@ export class Woken {
     const raft = nodes[i]?.raft
     if (raft === undefined) return
     const m = messages[random.int(Math.max(messages.length, 1))]
-    const dice = random.int(100)
-    if (m !== undefined && dice < 75) this.#arrive(m, dice < 8)
-    else if (dice < 82) this.#does(i, 'campaigns', () => raft.campaign({ force: true }))
-    else if (dice < 88) this.#does(i, 'reads', () => raft.readIndex(this.#ask('r')))
-    else if (dice < 90) this.#does(i, 'restarts', () => this.#group.restart(i + 1, 1))
+    const roll = random.int(100)
+    if (m !== undefined && roll < 75) this.#deliver(m, roll < 8)
+    else if (roll < 82) this.#act(i, 'campaigns', () => raft.campaign({ force: true }))
+    else if (roll < 88) this.#act(i, 'reads', () => raft.readIndex(this.#startRead('r')))
+    else if (roll < 90) this.#act(i, 'restarts', () => this.#group.restart(i + 1, 1))
     else if (raft.role !== Role.Leader) return
-    else if (dice < 93)
-      this.#does(i, 'writes', () => raft.propose([new TextEncoder().encode(`w${++this.#names}`)]))
+    else if (roll < 93)
+      this.#act(i, 'writes', () => raft.propose([new TextEncoder().encode(`w${++this.#nextId}`)]))
     else
-      this.#does(i, 'promises', () => {
-        const read = this.#ask('p')
-        this.#open.set(new TextDecoder().decode(read), raft.status().term)
+      this.#act(i, 'promises', () => {
+        const read = this.#startRead('p')
+        this.#pendingPromises.set(new TextDecoder().decode(read), raft.status().term)
         raft.readIndex(read)
       })
   }
 
-  #does(i: number, what: string, run: () => void): void {
-    this.#way.push(`${i + 1} ${what}`)
+  #act(i: number, description: string, run: () => void): void {
+    this.#trace.push(`${i + 1} ${description}`)
     run()
   }
 
-  #arrive(m: Message, lost: boolean): void {
+  #deliver(m: Message, lost: boolean): void {
     const group = this.#group
     group.messages = group.messages.filter((other) => other !== m)
     const type = Object.entries(MessageType).find(([, value]) => value === m.type)?.[0]
-    this.#way.push(`${type} ${m.from}>${m.to} t${m.term}${lost ? ' lost' : ''}`)
+    this.#trace.push(`${type} ${m.from}>${m.to} t${m.term}${lost ? ' lost' : ''}`)
     if (lost) return
     const raft = group.node(Number(m.to)).raft
-    const asker = group.node(Number(m.from)).raft
+    const sender = group.node(Number(m.from)).raft
     if (
       m.type === MessageType.ReadIndex &&
       raft.role === Role.Leader &&
-      asker.status().leader === 0n
+      sender.status().leader === 0n
     )
-      this.#happened.askedCandidates++
+      this.#coverage.readsSentToCandidates++
     raft.step(m)
   }
 
-  #ask(kind: string): Uint8Array {
-    const name = `${kind}${++this.#names}`
-    this.#asked.set(name, Math.max(...this.#committed.keys(), 0))
+  #startRead(kind: string): Uint8Array {
+    const name = `${kind}${++this.#nextId}`
+    this.#commitAtRequest.set(name, Math.max(...this.#committed.keys(), 0))
     return new TextEncoder().encode(name)
   }
 
-  #fail(what: string): never {
-    throw new Error(`${what}:\n  ${this.#way.join('\n  ')}`)
+  #fail(description: string): never {
+    throw new Error(`${description}:\n  ${this.#trace.join('\n  ')}`)
   }
 
-  #commits(): void {
+  #checkCommits(): void {
     for (const { raft } of this.#group.nodes) {
       const { log } = raft.core
       for (let i = 1; i <= log.committed; i++) {
@@ -163,26 +163,26 @@ export class Woken {
       this.#fail(
         `entry ${index} of term ${term} was committed after a promise in term ${broken.term}`,
       )
-    if (term === 1 && index === 2) this.#happened.cameBack++
+    if (term === 1 && index === 2) this.#coverage.resurrectedEntries++
   }
 
-  #reads(): void {
+  #checkReads(): void {
     const { reads, nodes } = this.#group
-    for (; this.#seen < reads.length; this.#seen++) {
-      const [node, name = '', at] = (reads[this.#seen] ?? '').split(' ')
+    for (; this.#checkedReads < reads.length; this.#checkedReads++) {
+      const [node, name = '', at] = (reads[this.#checkedReads] ?? '').split(' ')
       const index = Number(at)
-      const asked = this.#asked.get(name) ?? 0
-      if (index < asked)
-        this.#fail(`stale read ${name} at index ${index}: ${asked} was already committed`)
-      if (name.startsWith('e')) this.#happened.electionReads++
-      const term = this.#open.get(name)
+      const minIndex = this.#commitAtRequest.get(name) ?? 0
+      if (index < minIndex)
+        this.#fail(`stale read ${name} at index ${index}: ${minIndex} was already committed`)
+      if (name.startsWith('e')) this.#coverage.electionReads++
+      const term = this.#pendingPromises.get(name)
       // The leader of that term makes the promise once it has committed the read index.
       const raft = nodes[Number(node) - 1]?.raft
       const leader = raft?.status()
       if (term === undefined || leader?.term !== term || leader.commit < index) continue
       if (raft?.role !== Role.Leader || !raft.settleTerm()) continue
       this.#promised.push({ term, index })
-      this.#happened.promises++
+      this.#coverage.promises++
     }
   }
 }
