@@ -7,7 +7,7 @@ import { type Message, MessageType, Role } from '../../src/raft/index.ts'
 import { bytes } from '../harness/encoding.ts'
 import { seeds } from '../harness/seed.ts'
 import { Group, type InitialState, id } from './group.ts'
-import { WakeFuzzer, ZERO_COVERAGE } from './woken.ts'
+import { WakeFuzzer, ZERO_COVERAGE } from './wake-fuzzer.ts'
 
 /** Every entry is committed, and every member knows that. */
 const ASLEEP: InitialState = { log: [1], term: 1, commit: 1 }
