@@ -654,13 +654,13 @@ describe('keepalive over WebSocket', () => {
         return pause(50)
       },
     }
-    return { socket, said: received, calls }
+    return { socket, received, calls }
   }
   const result = (ID: string) => ({ result: { header: HEADER_JSON, ID, TTL: '60' } })
 
   it('responds to each message in order', async () => {
     let running = 0
-    const { socket, said: received } = open(async (call) => {
+    const { socket, received } = open(async (call) => {
       expect(++running).toBe(1)
       await pause(2)
       running--
@@ -674,7 +674,7 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('joins a request that spans several messages, with a newline between them', async () => {
-    const { socket, said: received } = open()
+    const { socket, received } = open()
     for (const chunk of ['{"ID"', ' ', ':1}{"ID":2}{', '"ID":3}']) await socket.message(chunk)
     expect(received).toEqual(['1', '2', '3'].map(result))
     await socket.message('{"I')
@@ -685,7 +685,7 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('closes the socket if an incomplete request grows too large', async () => {
-    const { socket, said: received } = open()
+    const { socket, received } = open()
     for (let i = 0; i < 64 && received.length === 0; i++)
       await socket.message('{'.padEnd(KEEPALIVE_SOCKET_BYTES / 32))
     expect(received).toMatchObject([
@@ -695,7 +695,7 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('sends an error, closes the socket and makes no more calls after a malformed request', async () => {
-    const { socket, said: received, calls } = open()
+    const { socket, received, calls } = open()
     socket.message('{"ID":1}')
     socket.message('{"ID":"x"}')
     await socket.message('{"ID":2}')
@@ -718,7 +718,7 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('closes the socket if requests arrive faster than they complete', async () => {
-    const { socket, said: received } = open(healthy, testBudget(100_000))
+    const { socket, received } = open(healthy, testBudget(100_000))
     await socket.message('{"ID":1}'.repeat(1000))
     expect(received.length).toBeLessThan(1000)
     expect(received.slice(-2)).toMatchObject([
@@ -728,7 +728,7 @@ describe('keepalive over WebSocket', () => {
   })
 
   it('makes no more calls after the client disconnects', async () => {
-    const { socket, said: received, calls } = open()
+    const { socket, received, calls } = open()
     socket.end()
     await socket.message('{"ID":1}')
     expect([received, calls]).toEqual([[[1008, 'context canceled']], []])
