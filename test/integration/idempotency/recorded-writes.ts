@@ -25,7 +25,7 @@ const range = (key: string, end: string): object => ({
 const MEMBER = '/v3/cluster/member'
 
 /** `record` adds the writes that change members and clusters. */
-const WRITES: readonly (readonly [who: Caller, path: string, body: object, status: number])[] = [
+const WRITES: readonly (readonly [caller: Caller, path: string, body: object, status: number])[] = [
   ['alice', '/v3/kv/put', put('a/put'), 200],
   ['alice', '/v3/kv/put', put('a/put', { prev_kv: true }), 200],
   ['alice', '/v3/kv/put', put('a/leased', { lease: 77 }), 404],

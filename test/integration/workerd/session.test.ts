@@ -51,7 +51,7 @@ const lock = (name: string, lease: unknown) =>
 
 async function ok(call: Promise<SessionCallResult>): Promise<Uint8Array> {
   const { code, text: error, messages } = await call
-  expect({ code, why: error }).toEqual({ code: 0, why: '' })
+  expect({ code, error }).toEqual({ code: 0, error: '' })
   return new Uint8Array(Buffer.concat(messages))
 }
 
