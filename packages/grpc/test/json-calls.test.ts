@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events'
-import { connect, type Socket } from 'node:net'
+import { connect, type Server, type Socket } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { settle, stopTimers, turns } from '../../../test/harness/event-loop.ts'
 import { RPCS } from '../src/generated/rpcs.ts'
@@ -281,11 +281,25 @@ test.each(['JSON', 'gRPC'])(
   },
 )
 
-test('responds to a client that half-closes or sends Connection: close', async () => {
-  const port = await startProxy()
-  const { socket, received } = dial(port)
-  // Otherwise the port would give up on this client if the process stalled.
+/**
+ * Stops the timers, including the timeouts of the sockets that `server` accepts. Fake timers do not
+ * control `socket.setTimeout`, so the proxy would drop a half-closed client whenever the process
+ * stalled for `HALF_CLOSED_MS`.
+ */
+function stopSocketTimers(server: Server): void {
   stopTimers()
+  server.on('connection', (socket) => {
+    socket.setTimeout = (ms) => {
+      if (ms > 0) setTimeout(() => socket.emit('timeout'), ms)
+      return socket
+    }
+  })
+}
+
+test('responds to a client that half-closes or sends Connection: close', async () => {
+  const { server, port } = await fakeProxy(createScript())
+  stopSocketTimers(server)
+  const { socket, received } = dial(port)
   await once(socket.end(request('last')), 'end')
   expect(received()).toMatch(/session: 1 {2}last$/)
   const closing = dial(port)
@@ -313,18 +327,23 @@ test('stops forwarding pipelined requests while the client does not read respons
 
 test('a client that half-closes and reads late has each request executed once', async () => {
   const message = Buffer.alloc(1_000_000, 'x')
-  const { port, calls, requests, until } = await fakeProxy(createScript(() => [{ message }]))
-  stopTimers()
+  const { server, port, calls, requests } = await fakeProxy(createScript(() => [{ message }]))
+  stopSocketTimers(server)
   const socket = connect(port, '127.0.0.1').pause()
   onTestFinished(() => void socket.destroy())
+  const [accepted] = (await once(server, 'connection')) as [Socket]
+  const onTimeout = vi.fn()
+  accepted.on('timeout', onTimeout)
   const bodies = Array.from({ length: 20 }, (_, i) => String(i))
-  socket.write(bodies.map((name) => request(name, '', '/v3/kv/put')).join(''))
-  await until(() => calls[0])
-  await settle(() => calls.length)
+  socket.end(bodies.map((name) => request(name, '', '/v3/kv/put')).join(''))
+  await once(accepted, 'end')
+  // The responses do not fit in the socket buffers, so the proxy ends up waiting for the client.
+  do await settle(() => calls.length)
+  while (accepted.writableLength === 0)
   expect(calls.length).toBeLessThan(bodies.length)
-  socket.end()
-  await settle()
-  await vi.advanceTimersByTimeAsync(2 * HALF_CLOSED_MS)
+  vi.advanceTimersByTime(HALF_CLOSED_MS)
+  expect(onTimeout).toHaveBeenCalledOnce()
+  expect(accepted.destroyed).toBe(false)
   await once(socket.resume(), 'end')
   expect(calls.map((call) => String(Buffer.from(call.request ?? [])))).toEqual(bodies)
   expect(requests).toEqual([])
