@@ -40,7 +40,7 @@ function fakeClient(keys: readonly string[]) {
     count: async ({ prefix }: { prefix: Uint8Array }) =>
       sorted.filter((key) => Buffer.compare(key.subarray(0, prefix.length), prefix) === 0).length,
   }
-  return { client: client as unknown as Client, told: returned }
+  return { client: client as unknown as Client, returned }
 }
 
 async function drawTree(
@@ -84,7 +84,7 @@ test('a tree shows folders with their key counts, and keys as leaves', async () 
 
 test('a tree counts the keys that it omits without reading them', async () => {
   const many = Array.from({ length: 5000 }, (_, i) => `users/${String(i).padStart(4, '0')}`)
-  const { client, told: returned } = fakeClient([...many, 'a/1', 'zoo/1'])
+  const { client, returned } = fakeClient([...many, 'a/1', 'zoo/1'])
   expect(await drawTree(client, '', 1)).toEqual(['5002', '│a/ 1', '│users/ 5000', '└zoo/ 1'])
   expect((await drawTree(client, '', 2, 2)).slice(3, 7)).toEqual([
     ...['│users/ 5000', '││0000', '││0001', '│└+4998'],

@@ -277,17 +277,17 @@ test('the --auto-tls certificate covers the client hosts, and is reused until th
   }
   const certificateFor = (...hosts: string[]) => {
     const { cert } = tlsOptions(path, flags, hosts).files
-    return { cert, made: new X509Certificate(readFileSync(cert)) }
+    return { cert, x509: new X509Certificate(readFileSync(cert)) }
   }
   const hosts = ['10.1.0.1', '2001:db8::1:0:2', 'm1.example']
-  const { cert, made: x509 } = certificateFor(...hosts)
+  const { cert, x509 } = certificateFor(...hosts)
   for (const address of ['127.0.0.1', '10.1.0.1', '2001:db8::1:0:2'])
     expect(x509.checkIP(address)).toBe(address)
   for (const name of ['localhost', 'm1.example']) expect(x509.checkHost(name)).toBe(name)
-  expect(certificateFor(...hosts).made.raw).toEqual(x509.raw)
-  expect(certificateFor('10.1.0.2').made.checkIP('10.1.0.2')).toBe('10.1.0.2')
+  expect(certificateFor(...hosts).x509.raw).toEqual(x509.raw)
+  expect(certificateFor('10.1.0.2').x509.checkIP('10.1.0.2')).toBe('10.1.0.2')
   writeFileSync(cert, '')
-  expect(certificateFor('10.1.0.2').made.checkIP('10.1.0.2')).toBe('10.1.0.2')
+  expect(certificateFor('10.1.0.2').x509.checkIP('10.1.0.2')).toBe('10.1.0.2')
 })
 
 test('configures JWT signing from --auth-token, and rejects invalid options', () => {
