@@ -248,7 +248,7 @@ export const BUGS: readonly Bug[] = [
     200,
     'raft/log.ts',
     'if (!this.matches(prev)) return null',
-    'if (prev.index > this.lastIndex_) return null',
+    'if (prev.index > this.lastIndex) return null',
   ),
   bug(
     'lose a wake-up',

@@ -267,8 +267,14 @@ export class MemberChanges {
     pauseClients()
     loop.run(loop.now + DRAIN_MS)
     const until = loop.now + SETTLE_TIMEOUT_MS
+    // Only the creator introduces initial members. One that was unreachable until the creator was
+    // removed never starts, so it is removed too, as the troubleshooting guide advises.
+    const isStranded = ({ id, name }: ListedMember): boolean =>
+      name !== '' &&
+      checker.nodeOf(id) === undefined &&
+      !members.some((m) => checker.nodeOf(m.id) === world.nodes[0])
     const settled = (): boolean =>
-      members.length > 0 && members.every((m) => m.name !== '' && !m.learner)
+      members.length > 0 && members.every((m) => m.name !== '' && !m.learner && !isStranded(m))
     while (!settled()) {
       if (loop.now > until)
         violated(
@@ -277,6 +283,7 @@ export class MemberChanges {
       // With such short logs, a learner may never catch up while the leader is under load.
       pauseClients()
       members = this.list(members)
+      for (const { id } of members.filter(isStranded)) this.remove(id)
       for (const m of members)
         if (m.learner && m.name !== '')
           this.requestOnce(
