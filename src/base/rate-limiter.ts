@@ -72,7 +72,7 @@ export class RateLimiter {
     if (bucket !== undefined) bucket.pending = Math.max(0, bucket.pending - 1)
   }
 
-  /** Returns the token of an attempt that succeeded. */
+  /** Refunds the token of an attempt that succeeded. */
   refund(name: string): void {
     const bucket = this.#buckets.get(name)
     if (bucket === undefined) return
@@ -116,7 +116,10 @@ export class RateLimiter {
   }
 }
 
-/** Results may never be reported, for example if the platform cancels the request. */
+/**
+ * Returns the number of pending attempts. They expire, because a result may never be reported, for
+ * example if the platform cancels the request.
+ */
 function pendingIn({ pending, pendingAt }: Bucket, now: number): number {
   return now - pendingAt < AUTH_CHECK_MS ? pending : 0
 }
