@@ -1,8 +1,8 @@
 /**
- * The interfaces through which a member uses the platform. All code below `src/durable/` depends
- * only on these. In a Durable Object they are thin wrappers, and in the simulator they run on
- * virtual time and inject faults. They use callbacks instead of promises because each event is one
- * synchronous turn.
+ * The interfaces through which a member uses the platform. Only `src/durable/` calls the Durable
+ * Object APIs on a member's behalf. In a Durable Object the ports are thin wrappers, and in the
+ * simulator they run on virtual time and inject faults. They use callbacks instead of promises
+ * because each event is one synchronous turn.
  */
 
 import { LONG_KEY_BYTES, SLICE_BYTES } from './limits.ts'

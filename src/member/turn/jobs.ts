@@ -33,13 +33,16 @@ const POLL_MS = 25
 /** A job and the receiver of its result. `done` or `fail` is called once. */
 export interface JobRequest<T> {
   /**
-   * Creates the job, possibly more than once. `short`: other jobs are waiting, so a paged response
-   * should start with a short page.
+   * Creates the job, possibly more than once. If `short` is set, other jobs are waiting, so a paged
+   * response should start with a short page.
    */
   readonly make: (short: boolean) => Job<T>
   readonly done: (result: T) => void
   readonly fail: (error: EtcdError) => void
-  /** The caller's deadline on the member's clock. The job waits for MEMORY_WAIT_SHARE of it. */
+  /**
+   * The caller's deadline on the member's clock. The job may wait for MEMORY_WAIT_SHARE of the
+   * remaining time.
+   */
   readonly deadline: number
   /** Reports that the job is running. From then on, the deadline does not apply. */
   readonly working?: (() => void) | undefined
