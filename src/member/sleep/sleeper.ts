@@ -165,7 +165,7 @@ export class Sleeper {
     this.#host.leases.onLeaderContact()
   }
 
-  /** Called after Raft has processed a message. */
+  /** Called for each Raft message from a peer, before the core processes it. */
   onMessage(m: Message): void {
     if (m.from === this.#host.leader) this.onLeaderContact()
     if (m.entries.length > 0 || !ROUTINE_TYPES.has(m.type)) this.#sleep.resetIdle()

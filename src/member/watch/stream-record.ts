@@ -89,7 +89,7 @@ export class StreamRecord {
   #logBytes = 0
   #rows = 0
   #tail: Uint8Array[] = []
-  /** Null if there are unsaved changes. */
+  /** The cached attachment, or null if there are unsaved changes. */
   #attachment: Uint8Array | null = null
 
   constructor(sql: Sql, identity: StreamIdentity) {

@@ -193,7 +193,8 @@ export class WatchStream implements WatchOutlet {
     const inbox = this.#inbox
     let work = 0
     try {
-      // The last step is not counted yet, so a message with one large request ends in its turn.
+      // Exclude the last step from the count, so that a message with a single large request is
+      // finished in one turn.
       for (let last = 0; work - last < allowance; work += last) {
         if (inbox.oldestAt === null || !this.outbound.canRespond()) break
         const { bytes } = inbox
