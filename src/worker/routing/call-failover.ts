@@ -1,6 +1,7 @@
 /**
  * Fails a call over from one member to the next. A write is resent with the same request ID and
- * marked as a retry, so it is applied at most once. The response reports an unknown outcome.
+ * marked as a retry, so it is applied at most once. If an attempt may have been applied and none
+ * has a definite result, the response reports an unknown outcome.
  */
 import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
