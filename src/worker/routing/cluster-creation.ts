@@ -28,7 +28,7 @@ const NO_INITIAL_MEMBERS: CallResponse = {
 const TIMEOUT: CallResponse = Errors.timeout().fields
 
 /**
- * Until when a request in this isolate is creating the default cluster, in milliseconds since the
+ * The deadline of this isolate's attempt to create the default cluster, in milliseconds since the
  * epoch.
  */
 let creatingUntil = 0

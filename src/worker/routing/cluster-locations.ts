@@ -37,7 +37,8 @@ export const DEFAULT_REGION = 'wnam'
 /** Locations by cluster name. */
 const locations = new Map<string, ClusterLocation>()
 /**
- * A negative cache: until when each name is assumed not to exist, in milliseconds since the epoch.
+ * A negative cache. Maps the name of a nonexistent cluster to the entry's expiry, in milliseconds
+ * since the epoch.
  */
 const absent = new Map<string, number>()
 /** The default cluster's location, by configuration. */

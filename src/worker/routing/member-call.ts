@@ -30,7 +30,10 @@ export const MIN_ATTEMPT_MS = 2000
 const batchers = new Map<string, CallBatcher>()
 /** The last known leader of each cluster. */
 const leaders = new Map<string, string>()
-/** By object: see `Sender.clockOffset`. Until a member has responded, its clock is trusted. */
+/**
+ * The clock offset of each object (see `BatchSender.clockOffset`). It is assumed to be 0 until the
+ * member responds.
+ */
 const clockOffsets = new Map<string, number>()
 /** Keyed by object, and by object and lane. */
 const breaker = new CircuitBreaker()

@@ -82,7 +82,7 @@ interface LoginAttempt {
   readonly client: MemberClient
   readonly options: CallOptions
   readonly network: string | null
-  /** Until when it may wait for the results of other logins, in milliseconds since the epoch. */
+  /** The deadline for waiting on the results of other logins, in milliseconds since the epoch. */
   readonly waitUntil: number
 }
 
