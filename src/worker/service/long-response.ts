@@ -1,4 +1,7 @@
-/** Streams a large response at the pace of its client. It ends complete or with an error. */
+/**
+ * Streams a large response at the pace of its client. The stream either completes or fails, and is
+ * never silently truncated.
+ */
 import { STALLED_MS } from '../../base/memory-budget.ts'
 import { Errors } from '../../errors.ts'
 import {

@@ -1,4 +1,4 @@
-/** What the service layer returns to an adapter. */
+/** The response types that the service layer returns to an adapter. */
 import { Errors } from '../../errors.ts'
 import type { RunningCall } from './running-call.ts'
 

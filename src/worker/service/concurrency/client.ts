@@ -53,7 +53,7 @@ export class ConcurrencyClient {
   /** The caller's position in a queue, or null if it has none. */
   #position: QueuePosition | null = null
   #supersededTimer: ReturnType<typeof setInterval> | null = null
-  /** The call that was to join the queue, if its outcome is unknown. */
+  /** The call that joins the queue. Set only while its outcome is unknown. */
   #unresolvedJoin: ClientCall | null = null
   /** Whether the position belongs to the caller's own lease, so that a retry can find it. */
   #hasOwnLease = false
@@ -84,7 +84,7 @@ export class ConcurrencyClient {
     this.#signal.throwIfAborted()
     if (this.#context.subrequests.isExhausted) throw Errors.streamExpired()
     const timeoutMs = this.#timeLeft(this.#options.timeoutMs)
-    // The caller's request ID belongs to its one write. Granting a lease is an extra one.
+    // The caller's request ID applies only to the RPC's main write, not to the lease grant.
     const requestId =
       write && method !== Method.LEASE_GRANT ? this.#context.options.requestId : null
     const call = buildCall(method, body, write, { ...this.#options, timeoutMs, requestId })
@@ -221,8 +221,9 @@ export class ConcurrencyClient {
   }
 
   /**
-   * Ends the call's part in the queue. If the response was not `delivered`, its key is deleted. The
-   * key stays if the caller's session expired, because the caller then retries with its lease.
+   * Gives up the call's claim on its queue position. If the response was not `delivered`, its key
+   * is deleted. The key stays if the caller's session expired, because the caller then retries with
+   * its lease.
    */
   async settle(delivered: boolean): Promise<void> {
     const reason: EtcdError | undefined = this.#signal.reason

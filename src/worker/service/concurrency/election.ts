@@ -122,7 +122,7 @@ export async function* observe(requests: MessageStream, call: RunningCall): Mess
       const found = await findLeader(client, keys)
       const { header, kv } = found
       from = found.revision + 1
-      // After a compaction, the search may find what was sent last.
+      // After a compaction, the search may find the leader that was already sent.
       if (kv.modRevision !== sent.modRevision || !equalBytes(kv.key, sent.key))
         yield [encodeLeaderResponse(header, kv)]
       sent = kv
