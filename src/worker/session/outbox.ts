@@ -121,7 +121,8 @@ export class Outbox {
   /** Charges the buffered bytes that the session's fixed reservation does not cover. */
   #charge(): number {
     const bytes = Math.max(0, this.#buffered - SOCKET_IDLE_BYTES)
-    // Shrinking always succeeds. The outbox is within its share again only when it may grow.
+    // Shrinking always succeeds, so request one extra byte to test whether the outbox is back
+    // within its share.
     const isBehind = this.#isOverBudget && bytes > 0
     if (isBehind) this.#reservation.resize(bytes)
     this.#isOverBudget = !this.#reservation.tryResize(isBehind ? bytes + 1 : bytes)

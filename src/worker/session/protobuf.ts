@@ -33,7 +33,10 @@ type OptionFields = Pick<
   'timeoutMs' | 'requestId' | 'ageMs' | 'minRevision' | 'requireLeader'
 >
 
-/** Converts the fields of a session's `Call` to an anonymous caller's options. May throw. */
+/**
+ * Converts the fields of a session's `Call` to an anonymous caller's options. Throws an EtcdError
+ * if the request ID is invalid.
+ */
 export function optionsOfCall(call: OptionFields): CallOptions {
   const { timeoutMs, requestId } = call
   if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES)

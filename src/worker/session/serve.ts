@@ -56,7 +56,8 @@ async function sendLarge(
     call.finish()
   } catch (e) {
     const error = e instanceof EtcdError ? e : new EtcdError(Code.Unavailable, `quorate: ${e}`)
-    // The response is incomplete, but a write was applied: the error must not say otherwise.
+    // The response is incomplete, but a write was applied, so the error must not imply that it
+    // failed.
     throw isWrite ? unknownOutcome(error) : error
   }
 }

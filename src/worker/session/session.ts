@@ -195,7 +195,7 @@ export class Session implements ClientMessageReader, CallSession {
       if (rpc === undefined)
         throw new EtcdError(Code.Unimplemented, `quorate: unknown method ${method}`)
       this.#calls.set(id, call)
-      // Without `fields`, which would keep the request in memory for as long as the call lasts.
+      // Do not pass `fields`, which would keep the request in memory for as long as the call lasts.
       this.#serve(rpc, call, fields.login, optionsOf(rpc, fields)).catch((e: unknown) =>
         call.fail(e),
       )

@@ -123,7 +123,7 @@ export const LOST: SendOutcome = { kind: 'lost' }
 export class CallBatcher {
   #queue: Waiter[] = []
   readonly #inFlight = new Set<InFlightBatch>()
-  /** The number of calls expected in the next batch, and until when it waits for them. */
+  /** The number of calls expected in the next batch, and the deadline for gathering them. */
   #expected = 1
   #gatherUntil = 0
   /** Whether a batch will be sent as soon as the current event has queued all of its calls. */
