@@ -53,7 +53,7 @@ async function createCorruptCluster(d: Deployment, authRequired: boolean) {
   expect(await d.errorMessage(`${prefix}/v3/kv/range`, key, token)).toBe(
     'etcdserver: invalid auth token',
   )
-  return { at: prefix, third }
+  return { prefix, third }
 }
 
 async function members(d: Deployment, prefix: string, token: Record<string, string>) {
@@ -69,7 +69,7 @@ describe.each([
   (_, authRequired, env, host) => {
     test('can be repaired by the steps in docs/guides/operations.md', async () => {
       const d = new Deployment(env, host)
-      const { at: prefix, third } = await createCorruptCluster(d, authRequired)
+      const { prefix, third } = await createCorruptCluster(d, authRequired)
       const root = await login(d, prefix)
       expect(await d.ok(`${prefix}/v3/maintenance/alarm`, { action: 'GET' }, root)).toMatchObject({
         alarms: [{ memberID: third, alarm: 'CORRUPT' }],
@@ -95,7 +95,7 @@ describe.each([
 
     test('still allows logins and auth changes', async () => {
       const d = new Deployment(env, host)
-      const { at: prefix } = await createCorruptCluster(d, authRequired)
+      const { prefix } = await createCorruptCluster(d, authRequired)
       const root = await login(d, prefix)
       const calls: readonly (readonly [string, Json])[] = [
         ['user/add', { name: 'ann', password: 'p' }],

@@ -59,7 +59,7 @@ async function protectedDeployment(extra: object = {}) {
   const login = async (prefix = '', name = 'root', password = PASSWORD, address = knownAddress) =>
     String((await d.ok(`${prefix}/v3/auth/authenticate`, { name, password }, from(address))).token)
   const root = await login()
-  return { d, other, home: knownAddress, login, root }
+  return { d, other, knownAddress, login, root }
 }
 
 const status = async (
@@ -132,7 +132,7 @@ describe('a user name that is too long', () => {
   })
 
   it('cannot be added', async () => {
-    const { d, root, home: knownAddress } = await protectedDeployment()
+    const { d, root, knownAddress } = await protectedDeployment()
     const add = (bytes: number) =>
       d.errorMessage(
         '/v3/auth/user/add',
@@ -165,7 +165,7 @@ describe('a user name that is too long', () => {
 
 describe('password guessing against real members', () => {
   it('does not lock a user out of a network that they have logged in from', async () => {
-    const { d, login, home: knownAddress } = await protectedDeployment()
+    const { d, login, knownAddress } = await protectedDeployment()
     const guess = () =>
       status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network()))
     let attempts = 0
@@ -198,14 +198,14 @@ describe('password guessing against real members', () => {
     ['simple tokens', {}],
     ['JWT', JWT],
   ])('does not count successful logins, at the edge or the member: %s', async (_, extra) => {
-    const { d, login, root, home: knownAddress } = await protectedDeployment(extra)
+    const { d, login, root, knownAddress } = await protectedDeployment(extra)
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(knownAddress, root))
     for (let i = 0; i < USER_LOGIN_BURST * 2; i++) await login('', name, 'right', network())
   })
 
   it('shares one limit across all ways of guessing the root password', async () => {
-    const { d, other, home: knownAddress, login } = await protectedDeployment()
+    const { d, other, knownAddress, login } = await protectedDeployment()
     const guesses = [
       () => status(d, '/v3/auth/authenticate', { name: 'root', password: 'x' }, from(network())),
       () =>
@@ -308,7 +308,7 @@ describe('a JWT', () => {
   ]
 
   test.each(changes)('is rejected by every call after %s', async (_, change) => {
-    const { d, login, home: knownAddress } = await protectedDeployment(JWT)
+    const { d, login, knownAddress } = await protectedDeployment(JWT)
     const ok = async (path: string, body: object) =>
       d.ok(path, body, from(knownAddress, await login()))
     await ok('/v3/auth/user/add', { name: 'ann', password: 'old' })
@@ -329,7 +329,7 @@ describe('a JWT', () => {
   })
 
   it('is rejected unless it carries the current auth revision', async () => {
-    const { d, home: knownAddress } = await protectedDeployment(JWT)
+    const { d, knownAddress } = await protectedDeployment(JWT)
     const { SignJWT } = await import('jose')
     const sign = (claims: object) =>
       new SignJWT({ username: 'root', ...claims })
@@ -407,7 +407,7 @@ describe('an invalid token', () => {
   )
 
   it('is rate limited per network, without affecting valid tokens or other networks', async () => {
-    const { d, root, home: knownAddress } = await protectedDeployment()
+    const { d, root, knownAddress } = await protectedDeployment()
     await d.ok('/v3/kv/put', KEY, from(knownAddress, root))
     const attempts = async (address: () => string, n: number) => {
       const statuses: number[] = []
@@ -455,7 +455,7 @@ describe('an invalid token', () => {
   })
 
   it('triggers no hashing, and neither does a user who may not set passwords', async () => {
-    const { d, login, root, home: knownAddress } = await protectedDeployment()
+    const { d, login, root, knownAddress } = await protectedDeployment()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'right' }, from(knownAddress, root))
     const token = await login('', name, 'right')
@@ -469,7 +469,7 @@ describe('an invalid token', () => {
   })
 
   it('cannot flood the log', async () => {
-    const { d, login, home: knownAddress } = await protectedDeployment()
+    const { d, login, knownAddress } = await protectedDeployment()
     const address = network()
     lines = []
     for (let i = 0; i < NETWORK_TOKEN_BURST; i++) {
@@ -565,7 +565,7 @@ describe('an unauthenticated client cannot learn', () => {
   })
 
   test('which users exist, from the error or from the hashing work', async () => {
-    const { d, root, home: knownAddress } = await protectedDeployment()
+    const { d, root, knownAddress } = await protectedDeployment()
     const names = { hashed: uniqueName(), bare: uniqueName(), missing: uniqueName() }
     await d.ok(
       '/v3/auth/user/add',
@@ -621,7 +621,7 @@ describe('an unauthenticated client cannot learn', () => {
   })
 
   test('anything from Server-Timing, which has durations only for authenticated calls', async () => {
-    const { d, root, home: knownAddress, other } = await protectedDeployment()
+    const { d, root, knownAddress, other } = await protectedDeployment()
     for (const path of [
       '/v3/kv/put',
       `/clusters/${other}/v3/kv/put`,
@@ -647,7 +647,7 @@ describe('an unauthenticated client cannot learn', () => {
   })
 
   test('that a member is missing, but an authenticated client can', async () => {
-    const { d, root, home: knownAddress, login, other } = await protectedDeployment()
+    const { d, root, knownAddress, login, other } = await protectedDeployment()
     const response = await d.json('POST', '/members/zz/v3/kv/put', KEY, from(knownAddress, root))
     expect(response).toEqual([
       404,
@@ -685,7 +685,7 @@ describe('a missing cluster', () => {
   })
 
   it('is reachable as soon as it is created', async () => {
-    const { d, home: knownAddress } = await protectedDeployment()
+    const { d, knownAddress } = await protectedDeployment()
     const name = uniqueName()
     await status(d, `/clusters/${name}/v3/kv/put`, KEY, from(network(), forgedToken()))
     await d.ok(`/clusters/${name}`, {}, { ...ADMIN, ...from(knownAddress) })
@@ -700,7 +700,7 @@ describe('a missing cluster', () => {
 
 describe('a password hash', () => {
   it("is rejected if it is too long to fit in a row with the user's roles", async () => {
-    const { d, root, home: knownAddress } = await protectedDeployment()
+    const { d, root, knownAddress } = await protectedDeployment()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(knownAddress, root))
     const hashedPassword = 'aaaa'.repeat(MAX_HASH_CHARS / 4 + 1)
@@ -718,7 +718,7 @@ describe('a bcrypt hash', () => {
   const hash = (cost: number) => b64(`$2a$${String(cost).padStart(2, '0')}$${'a'.repeat(53)}`)
 
   it('is accepted only up to MAX_BCRYPT_COST', async () => {
-    const { d, root, home: knownAddress, login } = await protectedDeployment()
+    const { d, root, knownAddress, login } = await protectedDeployment()
     const name = uniqueName()
     await d.ok('/v3/auth/user/add', { name, password: 'x' }, from(knownAddress, root))
     const change = async (cost: number) =>
