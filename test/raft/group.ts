@@ -281,8 +281,8 @@ export class Group {
       case 'settle':
         return this.settle(args as number[])
       case 'deliver': {
-        const { drop: lose = [], type } = (b ?? {}) as {
-          drop?: number[]
+        const { lose = [], type } = (b ?? {}) as {
+          lose?: number[]
           type?: keyof typeof MessageType
         }
         const only = type === undefined ? null : MessageType[type]
