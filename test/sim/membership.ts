@@ -283,7 +283,11 @@ export class MemberChanges {
       // With such short logs, a learner may never catch up while the leader is under load.
       pauseClients()
       members = this.list(members)
-      for (const { id } of members.filter(isStranded)) this.remove(id)
+      for (const { id } of members.filter(isStranded))
+        this.requestOnce(
+          Method.MEMBER_REMOVE,
+          etcd.MemberRemoveRequest.encode({ ID: fromU64(id) }).finish(),
+        )
       for (const m of members)
         if (m.learner && m.name !== '')
           this.requestOnce(
