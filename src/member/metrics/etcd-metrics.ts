@@ -331,7 +331,7 @@ function leaseFamilies({ counters }: Replica): Family[] {
 }
 
 function bySuccess(
-  histograms: ReadonlyMap<string, readonly [done: Histogram, refused: Histogram]>,
+  histograms: ReadonlyMap<string, readonly [succeeded: Histogram, failed: Histogram]>,
   labels: (name: string, success: string) => Labels,
 ): { readonly labels: Labels; readonly histogram: Histogram }[] {
   return [...histograms].flatMap(([name, [done, refused]]) => [

@@ -52,7 +52,7 @@ export class Counters {
     min_revision: new Histogram(WAIT_SECONDS),
   }
   /** The latency from commit to apply, by operation. */
-  readonly applySeconds = new Map<string, readonly [done: Histogram, refused: Histogram]>()
+  readonly applySeconds = new Map<string, readonly [succeeded: Histogram, failed: Histogram]>()
   slowApplies = 0
   /** The total size of request and response bodies. */
   receivedBytes = 0
