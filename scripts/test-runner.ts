@@ -72,13 +72,13 @@ async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> 
   })
   const output = lines.join('\n')
   const seconds = (performance.now() - started) / 1000
-  const result = { ...countOf(part, output, succeeded), name, seconds }
+  const result = { ...countResults(part, output, succeeded), name, seconds }
   if (result.failed > 0) print(`\n${output}\n`)
-  log(`${verdictOf(result)} in ${seconds.toFixed(1)} s`)
+  log(`${formatCounts(result)} in ${seconds.toFixed(1)} s`)
   return result
 }
 
-function countOf({ count }: Part, output: string, succeeded: boolean): Count {
+function countResults({ count }: Part, output: string, succeeded: boolean): Count {
   const whole = { passed: succeeded ? 1 : 0, failed: 0 }
   const counted = count === undefined ? whole : (count(output) ?? { passed: 0, failed: 0 })
   // A part that exits with an error or runs no test has failed, whatever it counted.
@@ -86,17 +86,17 @@ function countOf({ count }: Part, output: string, succeeded: boolean): Count {
   return { ...counted, failed: Math.max(counted.failed, isBroken ? 1 : 0) }
 }
 
-function verdictOf({ passed, failed, skipped = 0 }: Count): string {
+function formatCounts({ passed, failed, skipped = 0 }: Count): string {
   return `${passed} passed${failed > 0 ? `, ${failed} FAILED` : ''}${skipped > 0 ? `, ${skipped} skipped` : ''}`
 }
 
 /** Returns the lines of the summary: the failures, then the counts and duration of each part. */
-export function summaryOf(results: readonly Result[]): string[] {
+export function formatSummary(results: readonly Result[]): string[] {
   return [
     ...results.flatMap(({ name, failures = [] }) => failures.map((f) => `FAILED ${name}: ${f}`)),
     ...results.map(
       (result) =>
-        `  ${result.name.padEnd(14)}${verdictOf(result).padEnd(32)}${result.seconds.toFixed(1).padStart(7)} s`,
+        `  ${result.name.padEnd(14)}${formatCounts(result).padEnd(32)}${result.seconds.toFixed(1).padStart(7)} s`,
     ),
   ]
 }

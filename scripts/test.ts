@@ -14,7 +14,7 @@ import { join, relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { JsonTestResults } from 'vitest/node'
 import { NODE_FLAGS } from '../test/sim/jobs.ts'
-import { type Count, type Part, runStages, type Stage, summaryOf } from './test-runner.ts'
+import { type Count, formatSummary, type Part, runStages, type Stage } from './test-runner.ts'
 
 const { values, positionals } = parseArgs({
   options: { only: { type: 'string' }, seed: { type: 'string' } },
@@ -96,7 +96,7 @@ const env = {
   NO_COLOR: '1',
 }
 const results = await runStages(chosen, { env, print: console.log })
-console.log(['', ...summaryOf(results)].join('\n'))
+console.log(['', ...formatSummary(results)].join('\n'))
 const failing = results.filter(({ failed }) => failed > 0)
 if (failing.length > 0) {
   const command = suite === 'quick' ? 'npm test' : `npm run test:${suite}`
@@ -159,11 +159,11 @@ function vitest(name: string, ...args: string[]): Part {
     command: ['vitest', 'run', ...args, ...reporters],
     progress: /\.test\.ts \(\d+ tests?\b/,
     count: () =>
-      existsSync(report) ? countOf(JSON.parse(readFileSync(report, 'utf8'))) : undefined,
+      existsSync(report) ? countFromReport(JSON.parse(readFileSync(report, 'utf8'))) : undefined,
   }
 }
 
-function countOf(report: JsonTestResults): Count {
+function countFromReport(report: JsonTestResults): Count {
   const firstLine = (text = '') => text.split('\n')[0]
   const failures = report.testResults.flatMap(({ name, message, assertionResults }) => {
     const file = relative(process.cwd(), name)

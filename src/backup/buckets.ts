@@ -12,7 +12,7 @@ import {
 import { compareBytes, textOf } from '../base/bytes.ts'
 import type { MemberInfo, Membership } from '../cluster/membership.ts'
 import { writePermissions } from '../etcd/auth.ts'
-import type { Alarm } from '../etcd/maintenance.ts'
+import type { ClusterAlarm } from '../etcd/maintenance.ts'
 import { leaseBytes } from '../lease/index.ts'
 import { ReverseWriter } from '../proto/wire.ts'
 import type { LeaseId, LogIndex, Revision, Term } from '../types.ts'
@@ -111,7 +111,7 @@ export interface ClusterState {
   readonly membership: Membership
   readonly voters: readonly bigint[]
   readonly learners: readonly bigint[]
-  readonly alarms: readonly Alarm[]
+  readonly alarms: readonly ClusterAlarm[]
   /** The target version of a downgrade in progress, or empty if there is none. */
   readonly downgrade: string
   readonly index: LogIndex
@@ -164,7 +164,7 @@ function authState(row: AuthRow | null): BucketEntry[] {
 }
 
 /** etcd encodes an alarm entirely in the key and leaves the value empty. */
-function alarmEntry({ member, type }: Alarm): BucketEntry {
+function alarmEntry({ member, type }: ClusterAlarm): BucketEntry {
   const w = new ReverseWriter(32)
   w.number(2, type)
   w.bigint(1, member)

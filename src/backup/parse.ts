@@ -5,7 +5,7 @@
 
 import { type AuthRow, encodeRoleRow, encodeUserRow } from '../auth/index.ts'
 import { textOf } from '../base/bytes.ts'
-import type { Entry } from '../bbolt/index.ts'
+import type { BucketEntry } from '../bbolt/index.ts'
 import { EtcdError } from '../errors.ts'
 import { decodePermission } from '../etcd/auth.ts'
 import { Fields } from '../etcd/fields.ts'
@@ -80,7 +80,7 @@ function toSafeNumber(n: bigint): number {
  * Decodes an entry of the `key` bucket. An entry with an empty key is the marker left by `etcdutl
  * snapshot restore --bump-revision`.
  */
-export function parseVersion({ key, value }: Entry): SnapshotVersion {
+export function parseVersion({ key, value }: BucketEntry): SnapshotVersion {
   const tombstone = key.length === 18 && key[17] === TOMBSTONE
   if ((key.length !== 17 && !tombstone) || key[8] !== 0x5f)
     throw new SnapshotError('malformed revision in the key bucket')
@@ -149,7 +149,7 @@ export function parseUint64(value: Uint8Array | undefined): number {
 }
 
 /** Decodes a leasepb.Lease. `remaining` is in seconds, and is the full TTL if none was recorded. */
-export function parseLease({ value }: Entry): {
+export function parseLease({ value }: BucketEntry): {
   readonly id: LeaseId
   readonly ttl: number
   readonly remaining: number
@@ -165,7 +165,7 @@ export function parseLease({ value }: Entry): {
 }
 
 /** Converts an authpb.User to an auth row. Tokens issued up to log index `since` are invalid. */
-export function parseUser({ value }: Entry, since: LogIndex): AuthRow {
+export function parseUser({ value }: BucketEntry, since: LogIndex): AuthRow {
   checkRow('a user', value.length)
   const f = decodeOrThrow(() => new Fields(value))
   const noPassword = decodeOrThrow(() => new Fields(f.bytes(4))).bigint(1) !== 0n
@@ -174,13 +174,13 @@ export function parseUser({ value }: Entry, since: LogIndex): AuthRow {
 }
 
 /** Converts an authpb.Role to an auth row. */
-export function parseRole({ value }: Entry): AuthRow {
+export function parseRole({ value }: BucketEntry): AuthRow {
   checkRow('a role', value.length)
   const f = decodeOrThrow(() => new Fields(value))
   return decodeOrThrow(() => encodeRoleRow(f.text(1), f.list(2).map(decodePermission)))
 }
 
-export function parseAlarm({ key }: Entry): quorate.member.IAlarm {
+export function parseAlarm({ key }: BucketEntry): quorate.member.IAlarm {
   const f = decodeOrThrow(() => new Fields(key))
   return { member: fromU64(f.uint64(1)), type: f.int32(2) }
 }

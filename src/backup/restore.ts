@@ -5,7 +5,7 @@
 
 import { type AuthRow, encodeAuthStateRow } from '../auth/index.ts'
 import { textOf } from '../base/bytes.ts'
-import type { Entry, Reader } from '../bbolt/index.ts'
+import type { BucketEntry, Reader } from '../bbolt/index.ts'
 import { MAX_ALARMS } from '../limits.ts'
 import {
   encodeEntries,
@@ -159,7 +159,7 @@ export async function* restoreChunks(
     if (chunks.full) yield { data: chunks.encode(false), last: false }
   }
   for (const [bucket, parseRow] of [
-    ['authUsers', (entry: Entry) => parseUser(entry, INDEX)],
+    ['authUsers', (entry: BucketEntry) => parseUser(entry, INDEX)],
     ['authRoles', parseRole],
   ] as const) {
     for await (const entry of reader.entries(bucket)) {

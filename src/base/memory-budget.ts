@@ -65,7 +65,7 @@ export class MemoryBudget implements Memory {
   constructor(limit: number, clock: BudgetClock) {
     this.limit = limit
     this.#ledger = new Ledger(limit, clock)
-    this.#edge = this.#memoryOf(null)
+    this.#edge = this.#createMemory(null)
   }
 
   get used(): number {
@@ -86,10 +86,10 @@ export class MemoryBudget implements Memory {
     for (const entry of this.#ledger.entries) if (entry.holder.object === object) entry.release()
     // An object's name is `<cluster>[.<generation>]/<member>`.
     const cluster = `${object.split(/[./]/, 1)[0]}/members`
-    return Object.assign(this.#memoryOf(object), { cluster })
+    return Object.assign(this.#createMemory(object), { cluster })
   }
 
-  #memoryOf(object: string | null): Memory {
+  #createMemory(object: string | null): Memory {
     const ledger = this.#ledger
     const callbacks: Callbacks = new WeakMap()
     const holder = { object, callbacks: new WeakRef(callbacks) }

@@ -80,8 +80,8 @@ export class RateLimiter {
     bucket.pending = Math.max(0, bucket.pending - 1)
   }
 
-  #tokensIn({ tokens: left, updatedAt: at }: Bucket, now: number): number {
-    return Math.min(this.#burst, left + (Math.max(0, now - at) / 1000) * this.#perSecond)
+  #tokensIn({ tokens, updatedAt }: Bucket, now: number): number {
+    return Math.min(this.#burst, tokens + (Math.max(0, now - updatedAt) / 1000) * this.#perSecond)
   }
 
   #add(name: string, now: number): Bucket {
@@ -105,10 +105,10 @@ export class RateLimiter {
     let fullest = ''
     let maxTokens = -1
     for (const [name, bucket] of this.#buckets) {
-      const left = this.#tokensIn(bucket, now)
-      if (left <= maxTokens) continue
+      const tokens = this.#tokensIn(bucket, now)
+      if (tokens <= maxTokens) continue
       fullest = name
-      maxTokens = left
+      maxTokens = tokens
       if (maxTokens >= this.#burst) break
     }
     this.#buckets.delete(fullest)

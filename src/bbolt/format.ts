@@ -13,7 +13,7 @@ export class FormatError extends Error {
 }
 
 /** The page size used for writing. Files that are read may use a different size. */
-export const PAGE_BYTES = 4096
+export const BBOLT_PAGE_BYTES = 4096
 export const PAGE_HEADER_BYTES = 16
 /** The size of an element header, in both leaf and branch pages. */
 export const ELEMENT_BYTES = 16
@@ -59,7 +59,7 @@ export interface PageHeader {
   readonly overflow: number
 }
 
-export function writeHeader(
+export function writePageHeader(
   view: DataView,
   at: number,
   { id, flags, count, overflow }: PageHeader,
@@ -81,15 +81,15 @@ export function readHeader(view: DataView, at = 0): PageHeader {
 
 /** Encodes both meta pages of a newly written file. */
 export function encodeMetaPages(root: number, highWater: number): Uint8Array {
-  const pages = new Uint8Array(META_PAGES * PAGE_BYTES)
+  const pages = new Uint8Array(META_PAGES * BBOLT_PAGE_BYTES)
   const view = new DataView(pages.buffer)
   for (let id = 0; id < META_PAGES; id++) {
-    const page = id * PAGE_BYTES
-    writeHeader(view, page, { id, flags: PageFlag.Meta, count: 0, overflow: 0 })
+    const page = id * BBOLT_PAGE_BYTES
+    writePageHeader(view, page, { id, flags: PageFlag.Meta, count: 0, overflow: 0 })
     const at = page + PAGE_HEADER_BYTES
     view.setUint32(at, MAGIC, true)
     view.setUint32(at + 4, VERSION, true)
-    view.setUint32(at + 8, PAGE_BYTES, true)
+    view.setUint32(at + 8, BBOLT_PAGE_BYTES, true)
     view.setBigUint64(at + 16, BigInt(root), true)
     view.setBigUint64(at + 32, NO_FREELIST, true)
     view.setBigUint64(at + 40, BigInt(highWater), true)

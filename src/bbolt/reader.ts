@@ -23,12 +23,12 @@ export type ReadAt = (offset: number, length: number) => Promise<Uint8Array>
 /** No valid file has a tree this deep. */
 const MAX_DEPTH = 64
 
-export interface Entry {
+export interface BucketEntry {
   readonly key: Uint8Array
   readonly value: Uint8Array
 }
 
-interface Item extends Entry {
+interface Item extends BucketEntry {
   readonly flags: number
   readonly child: number
 }
@@ -69,7 +69,7 @@ export class Reader {
   }
 
   /** Returns the last entry of a bucket, or null if it is empty. */
-  async last(bucket: string): Promise<Entry | null> {
+  async last(bucket: string): Promise<BucketEntry | null> {
     let at = this.#buckets.get(bucket)
     if (at === undefined) return null
     for (let depth = 0; depth < MAX_DEPTH; depth++) {
@@ -87,12 +87,12 @@ export class Reader {
    * Yields a bucket's entries in order, skipping nested buckets. Yields nothing if the bucket does
    * not exist.
    */
-  async *entries(bucket: string): AsyncGenerator<Entry> {
+  async *entries(bucket: string): AsyncGenerator<BucketEntry> {
     for await (const page of this.pages(bucket)) yield* page
   }
 
   /** Like `entries`, but yields a page at a time, which avoids an await for each entry. */
-  async *pages(bucket: string): AsyncGenerator<readonly Entry[]> {
+  async *pages(bucket: string): AsyncGenerator<readonly BucketEntry[]> {
     const at = this.#buckets.get(bucket)
     if (at === undefined) return
     const isEntry = ({ flags }: Item) => (flags & IS_BUCKET) === 0

@@ -2,7 +2,7 @@
  * Builds a B+tree by bulk loading. A leaf is emitted as soon as it is full, and a branch right
  * after its last child. Only one open page per level is in memory, and no page is revisited.
  */
-import { ELEMENT_BYTES, FormatError, PAGE_BYTES, PAGE_HEADER_BYTES } from './format.ts'
+import { BBOLT_PAGE_BYTES, ELEMENT_BYTES, FormatError, PAGE_HEADER_BYTES } from './format.ts'
 
 /** Anything with a length. Computing the layout needs only sizes, not the bytes. */
 export interface Sized {
@@ -32,7 +32,7 @@ export interface NodeSink<B extends Sized> {
 }
 
 /** The bytes available for elements. A page this small cannot overflow the 16-bit element count. */
-const PAGE_CAPACITY = PAGE_BYTES - PAGE_HEADER_BYTES
+const PAGE_CAPACITY = BBOLT_PAGE_BYTES - PAGE_HEADER_BYTES
 
 /** Builds one tree and holds its unfinished nodes. */
 export class Tree<B extends Sized> {
@@ -78,7 +78,7 @@ export class Tree<B extends Sized> {
     return this.#sink.emit({
       leaf,
       elements,
-      pages: Math.max(1, Math.ceil((PAGE_HEADER_BYTES + bytes) / PAGE_BYTES)),
+      pages: Math.max(1, Math.ceil((PAGE_HEADER_BYTES + bytes) / BBOLT_PAGE_BYTES)),
     })
   }
 

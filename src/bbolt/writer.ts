@@ -4,15 +4,15 @@
  * same sizes in the same order produce the same pages.
  */
 import {
+  BBOLT_PAGE_BYTES,
   BUCKET_BYTES,
   ELEMENT_BYTES,
   encodeMetaPages,
   IS_BUCKET,
   META_PAGES,
-  PAGE_BYTES,
   PAGE_HEADER_BYTES,
   PageFlag,
-  writeHeader,
+  writePageHeader,
 } from './format.ts'
 import { type Node, type NodeSink, type Sized, Tree } from './tree.ts'
 
@@ -126,7 +126,7 @@ export class Writer {
   }
 
   #write(node: Node<Uint8Array>, page: number): void {
-    const bytes = node.pages * PAGE_BYTES
+    const bytes = node.pages * BBOLT_PAGE_BYTES
     const end = this.#filled + bytes
     if (end <= this.#chunk.length) {
       writePages(this.#chunk.subarray(this.#filled, end), node, page)
@@ -176,7 +176,7 @@ function writePages(
 ): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const flags = leaf ? PageFlag.Leaf : PageFlag.Branch
-  writeHeader(view, 0, { id, flags, count: elements.length, overflow: pages - 1 })
+  writePageHeader(view, 0, { id, flags, count: elements.length, overflow: pages - 1 })
   let at = PAGE_HEADER_BYTES
   let data = PAGE_HEADER_BYTES + elements.length * ELEMENT_BYTES
   for (const { key, value, flags, child } of elements) {

@@ -145,7 +145,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     return ms ?? 0
   }
 
-  #get(object: string): { readonly member: Member; readonly server: CallServer } {
+  #getIncarnation(object: string): { readonly member: Member; readonly server: CallServer } {
     if (this.#incarnation === null) {
       const ports = this.ports(object)
       const member = new Member(ports, this.config(object))
@@ -156,7 +156,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
 
   override async fetch(request: Request): Promise<Response> {
     const url = new URL(request.url)
-    const { member, server } = this.#get(decodeURIComponent(url.pathname.slice(1)))
+    const { member, server } = this.#getIncarnation(decodeURIComponent(url.pathname.slice(1)))
     const upgrade = request.headers.get('upgrade') === 'websocket'
     if (url.origin === EDGE_ORIGIN) {
       if (upgrade) return this.#acceptClient(member, url.searchParams, request.headers)
@@ -205,7 +205,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
   }
 
   override webSocketMessage(socket: WebSocket, data: string | ArrayBuffer): void {
-    const { member } = this.#get(this.ctx.id.name ?? '')
+    const { member } = this.#getIncarnation(this.ctx.id.name ?? '')
     if (member.ended) return
     member.onSocketMessage(
       this.#sockets.wrap(socket),
@@ -223,12 +223,12 @@ export class QuorateMember extends DurableObject<MemberEnv> {
 
   #onSocketEnd(socket: WebSocket, code: number, reason: string): void {
     const ended = this.#sockets.end(socket, code, reason)
-    const { member } = this.#get(this.ctx.id.name ?? '')
+    const { member } = this.#getIncarnation(this.ctx.id.name ?? '')
     if (ended !== null && !member.ended) member.onSocketClose(ended)
   }
 
   override async alarm(): Promise<void> {
     this.#alarm.onFired()
-    this.#get(this.ctx.id.name ?? '').member.alarm()
+    this.#getIncarnation(this.ctx.id.name ?? '').member.alarm()
   }
 }

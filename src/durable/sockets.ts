@@ -68,13 +68,13 @@ export class ClientSockets implements Sockets {
   }
 
   #check(holder: SocketHolder, now: number): EtcdError | null {
-    const open = this.#counted(now)
+    const open = this.#openSockets(now)
     const tag = tagOf(holder)
     const error = open.checkLimit('network' in holder ? tag : null)
     return error ?? (open.hasUsedShare(tag) ? Errors.tooManyRequests() : null)
   }
 
-  #counted(now: number): OpenSockets {
+  #openSockets(now: number): OpenSockets {
     if (this.#count === null) {
       const open = new OpenSockets(MAX_CLIENT_SOCKETS, MAX_NETWORK_SOCKETS)
       for (const socket of this.#ctx.getWebSockets())

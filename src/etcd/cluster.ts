@@ -2,7 +2,7 @@
 
 import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
 import { type MemberId, memberId } from '../types.ts'
-import { type Header, type MemberInfo, writeHeader, writeMember } from './responses.ts'
+import { type EtcdMember, type Header, writeHeader, writeMember } from './responses.ts'
 
 /** The combined fields of the requests that add, update, remove or promote a member. */
 export interface MemberCall {
@@ -42,12 +42,12 @@ export function decodeMemberChange(message: Uint8Array): MemberCall {
 /** Encodes the response to a membership change. `added` is set only for MemberAdd. */
 export function encodeMemberChangeResponse(
   h: Header,
-  members: readonly MemberInfo[],
-  added: MemberInfo | null,
+  members: readonly EtcdMember[],
+  added: EtcdMember | null,
 ): Uint8Array {
   const w = new ReverseWriter(512)
   for (let i = members.length - 1; i >= 0; i--)
-    writeMember(w, added === null ? 2 : 3, members[i] as MemberInfo)
+    writeMember(w, added === null ? 2 : 3, members[i] as EtcdMember)
   if (added !== null) writeMember(w, 2, added)
   writeHeader(w, h)
   return w.finish()

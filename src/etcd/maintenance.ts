@@ -24,7 +24,7 @@ export interface DowngradeRequest {
 }
 
 /** An alarm raised by a member or on its behalf. */
-export interface Alarm {
+export interface ClusterAlarm {
   readonly member: MemberId
   readonly type: number
 }
@@ -47,7 +47,7 @@ export function encodeAlarm({ action, member, alarm }: AlarmRequest): Uint8Array
   return w.finish()
 }
 
-export function encodeAlarmResponse(header: Header, alarms: readonly Alarm[]): Uint8Array {
+export function encodeAlarmResponse(header: Header, alarms: readonly ClusterAlarm[]): Uint8Array {
   const w = new ReverseWriter(96)
   for (const { member, type } of alarms.toReversed()) {
     const { mark } = w

@@ -274,7 +274,7 @@ export function encodeHashKVResponse(h: Header, response: HashKVResponse): Uint8
 }
 
 /** A member as reported by etcd's Cluster service. */
-export interface MemberInfo {
+export interface EtcdMember {
   readonly id: MemberId
   readonly name: string
   readonly peerUrls: readonly string[]
@@ -283,7 +283,7 @@ export interface MemberInfo {
 }
 
 /** Writes a Member as field `field`. */
-export function writeMember(w: ReverseWriter, field: number, m: MemberInfo): void {
+export function writeMember(w: ReverseWriter, field: number, m: EtcdMember): void {
   const mark = w.mark
   w.bool(5, m.isLearner)
   for (let k = m.clientUrls.length - 1; k >= 0; k--) w.stringPresent(4, m.clientUrls[k] as string)
@@ -294,9 +294,9 @@ export function writeMember(w: ReverseWriter, field: number, m: MemberInfo): voi
 }
 
 /** Pass a header with revision 0, because etcd omits the revision from this response. */
-export function encodeMemberListResponse(h: Header, members: readonly MemberInfo[]): Uint8Array {
+export function encodeMemberListResponse(h: Header, members: readonly EtcdMember[]): Uint8Array {
   const w = new ReverseWriter(512)
-  for (let i = members.length - 1; i >= 0; i--) writeMember(w, 2, members[i] as MemberInfo)
+  for (let i = members.length - 1; i >= 0; i--) writeMember(w, 2, members[i] as EtcdMember)
   writeHeader(w, h)
   return w.finish()
 }

@@ -150,7 +150,7 @@ export function joinEvents(events: readonly Encoded[]): Encoded {
 }
 
 /** Encodes the start of a response, up to the end of its header. */
-export function encodeHeader(encoding: WatchEncoding, header: Header): Encoded {
+export function encodeWatchHeader(encoding: WatchEncoding, header: Header): Encoded {
   const w = new ReverseWriter(64)
   writeHeader(w, header)
   if (encoding === 'protobuf') return w.finish()

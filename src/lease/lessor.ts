@@ -287,7 +287,7 @@ export class Lessor {
     // A row at or before the cursor would never be loaded again, so its lease must stay in memory.
     const cursorDue = this.#cursor?.due ?? 0
     const alive = [...this.#tracked.values()].filter(
-      (h) => h.state === 'alive' && h.deadline > cursorDue,
+      (tracked) => tracked.state === 'alive' && tracked.deadline > cursorDue,
     )
     alive.sort((a, b) => b.deadline - a.deadline)
     const evicted = alive.slice(

@@ -24,7 +24,7 @@ import { toU64 } from '../proto/int64.ts'
 import { type LogIndex, memberId, type Term } from '../types.ts'
 import { CallDispatcher } from './api/dispatch.ts'
 import { Bootstrap } from './bootstrap/bootstrap.ts'
-import { prepareRecovery, recover, recoveredToWire } from './bootstrap/force-new-cluster.ts'
+import { forceNewCluster, prepareRecovery, recoveredToWire } from './bootstrap/force-new-cluster.ts'
 import { RemovedMember, writeDeletion, writeRemoval } from './bootstrap/removed-member.ts'
 import { type Inspection, inspect } from './inspection.ts'
 import { OpenCalls } from './open-calls.ts'
@@ -83,7 +83,7 @@ export class Member {
       get replica() {
         return self.replica
       },
-      get removedMember() {
+      get removalError() {
         return self.#state.kind === 'removed' ? self.#state.removed.error : null
       },
       turn: (fn) => this.#run(fn),
@@ -146,7 +146,7 @@ export class Member {
           // recovery.
           if (this.replica === replica) this.#run(fn)
         },
-        uninitializedPeer: (peer, known) => this.#bootstrap.uninitializedPeer(peer, known),
+        onUninitializedPeer: (peer, known) => this.#bootstrap.onUninitializedPeer(peer, known),
         onRemoved: (reason) => this.#onRemoved(reason),
       },
       this.#config,
@@ -173,15 +173,17 @@ export class Member {
     calls.respond(proposeAndApply(replica))
     serveAndSchedule(replica, this.#ports.clock.now())
     // This must come last, because it overwrites the turn's other writes.
-    const { ending: end } = active
-    if (end?.kind === 'removed') {
+    const { ending } = active
+    if (ending?.kind === 'removed') {
       const identity = {
         ...replica.identity,
         formerClusters: replica.removalNotices.formerClusters,
       }
-      writeRemoval(this.#ports, identity, replica.membership, end.reason)
-    } else if (end?.kind === 'recover')
-      end.reply({ body: recoveredToWire(recover(replica, this.#ports, this.#config.object)) })
+      writeRemoval(this.#ports, identity, replica.membership, ending.reason)
+    } else if (ending?.kind === 'recover')
+      ending.reply({
+        body: recoveredToWire(forceNewCluster(replica, this.#ports, this.#config.object)),
+      })
   }
 
   #onTransactionDone(): void {
@@ -192,9 +194,9 @@ export class Member {
 
   #onFlushed(): void {
     this.replica?.flush()
-    const end = this.#active?.ending
-    if (end?.kind === 'removed') this.#finishRemoval()
-    else if (end?.kind === 'recover') this.#restartAsNewCluster()
+    const ending = this.#active?.ending
+    if (ending?.kind === 'removed') this.#finishRemoval()
+    else if (ending?.kind === 'recover') this.#restartAsNewCluster()
   }
 
   // ---- removal and shutdown ----
@@ -265,13 +267,13 @@ export class Member {
    * wait for memory or behind other large responses.
    */
   calls(
-    list: readonly Call[],
+    batch: readonly Call[],
     reply: (i: number, response: CallResponse, owner: Owner) => void,
     working?: (i: number) => void,
     queued?: (i: number) => void,
   ): void {
     this.#run(() => {
-      list.forEach((call, i) => {
+      batch.forEach((call, i) => {
         const user = this.replica?.access.principalOf(call) ?? ''
         const open = this.#openCalls.add(call, user, (response, owner) => reply(i, response, owner))
         if (working !== undefined) open.working = () => working(i)

@@ -22,7 +22,7 @@ export interface PeerRequestHost {
   /** Called within a turn when the member is removed or its cluster is deleted. */
   onRemoved(reason: RemovalReason): void
   /** Called when the cluster is deleted before this object has joined it. */
-  onWipedUninitialized(wipe: quorate.member.IWipe): void
+  onWipedUninitialized(handleWipe: quorate.member.IWipe): void
 }
 
 function respondWith(fields: PeerResponse): () => Uint8Array {
@@ -37,7 +37,7 @@ export function handlePeerRequest(host: PeerRequestHost, batch: PeerBatch): () =
     return respondWith({ uninitialized: state.kind !== 'active' && !bootstrap.creating, maxFormat })
   if (state.kind === 'active' && state.ending?.kind === 'removed')
     return respondWith({ rejection: 'being removed' })
-  if (batch.wipe) return wipe(host, batch.wipe)
+  if (batch.wipe) return handleWipe(host, batch.wipe)
   if (batch.introduce) return respondWith(bootstrap.onIntroduction(batch.introduce))
   if (state.kind !== 'active') {
     // An initial member that is removed before it was initialized must leave no billable storage.
@@ -56,7 +56,7 @@ export function handlePeerRequest(host: PeerRequestHost, batch: PeerBatch): () =
  * Handles the deletion of the object's cluster. Whatever its state, the object keeps only a record
  * of the deletion.
  */
-function wipe(host: PeerRequestHost, deletion: quorate.member.IWipe): () => Uint8Array {
+function handleWipe(host: PeerRequestHost, deletion: quorate.member.IWipe): () => Uint8Array {
   const { state, sql } = host
   if (state.kind !== 'active') host.onWipedUninitialized(deletion)
   else if (toU64(deletion.cluster) === state.replica.identity.origin) host.onRemoved('deleted')

@@ -10,7 +10,7 @@ export const VERSION = 1
 const EMPTY: Uint8Array = new Uint8Array(0)
 
 /** A call, as described in session.proto. Its bytes are copied, because it outlives the message. */
-export interface Call {
+export interface SessionRequest {
   id: number
   method: number
   request: Uint8Array
@@ -29,7 +29,7 @@ export interface Call {
 export interface ClientMessageReader {
   hello(version: number, window: number): void
   login(login: number, token: string, client: string): void
-  call(call: Call): void
+  call(call: SessionRequest): void
   request(call: number, request: Uint8Array, last: boolean): void
   acks(call: number, bytes: number): void
   cancel(call: number): void
@@ -68,8 +68,8 @@ function checkEnd(r: WireReader, end: number): void {
   if (r.pos !== end) throw malformed()
 }
 
-function readCall(r: WireReader): Call {
-  const call: Call = {
+function readCall(r: WireReader): SessionRequest {
+  const call: SessionRequest = {
     id: 0,
     method: 0,
     request: EMPTY,
@@ -173,7 +173,7 @@ function readRequest(r: WireReader, parts: ClientMessageReader): void {
 }
 
 /** A part of a call's response, as described in session.proto. */
-export interface CallResponse {
+export interface SessionResponse {
   readonly call: number
   readonly message?: Uint8Array
   readonly partial?: boolean
@@ -189,10 +189,10 @@ export interface CallResponse {
 const RESPONSE_BYTES = 16
 
 /** Encodes a ServerMessage of responses. `bytes` is the total size of their messages. */
-export function encodeResponses(responses: readonly CallResponse[], bytes: number): Uint8Array {
+export function encodeResponses(responses: readonly SessionResponse[], bytes: number): Uint8Array {
   const w = new ReverseWriter(bytes + responses.length * RESPONSE_BYTES + RESPONSE_BYTES)
   for (let i = responses.length - 1; i >= 0; i--) {
-    const response = responses[i] as CallResponse
+    const response = responses[i] as SessionResponse
     const { mark } = w
     if (response.reason !== undefined) w.string(9, response.reason)
     if (response.timing !== undefined) w.string(8, response.timing)

@@ -93,7 +93,11 @@ export function simple(base: ChangeBase, changes: readonly ConfChangeSingle[]): 
  * Rebuilds the configuration described by a ConfState. Starting from an empty one, it adds the
  * outgoing voters and then enters the joint state.
  */
-export function restore(tracker: Tracker, lastIndex: LogIndex, target: ConfState): TrackedConfig {
+export function restoreConfig(
+  tracker: Tracker,
+  lastIndex: LogIndex,
+  target: ConfState,
+): TrackedConfig {
   let current: ChangeBase = { conf: NO_CONF, progress: new Map(), tracker, lastIndex }
   const step = (m: TrackedConfig) => {
     current = { ...m, tracker, lastIndex }

@@ -1,6 +1,6 @@
 import { invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex, type MemberId, NO_MEMBER, type Term, term } from '../types.ts'
-import { restore } from './changer.ts'
+import { restoreConfig } from './changer.ts'
 import { RaftLog } from './log.ts'
 import { ReadOnly } from './readonly.ts'
 import { Tracker } from './tracker.ts'
@@ -99,13 +99,13 @@ export class Core {
     this.readOnly = new ReadOnly(config.bootNonce)
 
     const { hardState, conf } = config.storage.initialState()
-    const membership = restore(this.tracker, this.log.lastIndex, conf)
+    const membership = restoreConfig(this.tracker, this.log.lastIndex, conf)
     this.tracker.use(membership.conf, membership.progress)
     this.isLearner = membership.progress.get(this.id)?.isLearner ?? false
 
-    const uninitialized =
+    const isEmptyState =
       hardState.term === 0 && hardState.vote === NO_MEMBER && hardState.commit === 0
-    if (!uninitialized) {
+    if (!isEmptyState) {
       const { committed, lastIndex } = this.log
       invariant(
         hardState.commit >= committed && hardState.commit <= lastIndex,
@@ -117,7 +117,7 @@ export class Core {
       this.vote = hardState.vote
     }
     invariant(
-      uninitialized || this.term >= this.log.lastTerm,
+      isEmptyState || this.term >= this.log.lastTerm,
       'the stored term is at least the last log term',
       this.term,
       this.log.lastTerm,

@@ -34,7 +34,7 @@ export function isForced(m: Message): boolean {
 export function hup(r: Core, kind: Campaign): void {
   if (r.role === Role.Leader || !promotable(r) || hasMultipleUnappliedChanges(r)) return
   if (r.config.mayCampaign?.() === false) return
-  campaign(r, kind)
+  startCampaign(r, kind)
 }
 
 /**
@@ -61,7 +61,7 @@ function hasMultipleUnappliedChanges(r: Core): boolean {
   return previous > 0 || unapplied + (last > 0 ? 1 : 0) > 1
 }
 
-export function campaign(r: Core, kind: Campaign): void {
+export function startCampaign(r: Core, kind: Campaign): void {
   const pre = kind === 'pre-election'
   if (pre) becomePreCandidate(r)
   else {

@@ -23,18 +23,18 @@ export class RaftLog {
   readonly #storage: LogStorage
   readonly #maxApplyBytes: number
   /** The cached end of the log. Only this object changes it, so storage is read just once. */
-  #lastIndex_: LogIndex
-  #lastTerm_: Term
+  #lastIndex: LogIndex
+  #lastTerm: Term
 
   constructor(storage: LogStorage, maxApplyBytes: number) {
     this.#storage = storage
     this.#maxApplyBytes = maxApplyBytes
-    this.#lastIndex_ = storage.lastIndex()
-    const lastTerm = storage.term(this.#lastIndex_)
+    this.#lastIndex = storage.lastIndex()
+    const lastTerm = storage.term(this.#lastIndex)
     if (typeof lastTerm === 'string')
-      failInvariant('the last entry of the stored log has a term', this.#lastIndex_, lastTerm)
-    this.#lastTerm_ = lastTerm
-    this.tail = new Tail(logIndex(this.#lastIndex_ + 1))
+      failInvariant('the last entry of the stored log has a term', this.#lastIndex, lastTerm)
+    this.#lastTerm = lastTerm
+    this.tail = new Tail(logIndex(this.#lastIndex + 1))
     // Compacted entries were applied, so they are committed.
     this.committed = logIndex(storage.firstIndex() - 1)
     this.applying = this.committed
@@ -42,10 +42,10 @@ export class RaftLog {
   }
 
   get lastIndex(): LogIndex {
-    return this.#lastIndex_
+    return this.#lastIndex
   }
   get lastTerm(): Term {
-    return this.#lastTerm_
+    return this.#lastTerm
   }
   get firstIndex(): LogIndex {
     const snapshot = this.tail.snapshot
@@ -57,8 +57,8 @@ export class RaftLog {
    * entry is retained for log matching.
    */
   term(i: LogIndex): Term | 'compacted' | 'unavailable' {
-    if (i === this.#lastIndex_) return this.#lastTerm_
-    if (i > this.#lastIndex_) return 'unavailable'
+    if (i === this.#lastIndex) return this.#lastTerm
+    if (i > this.#lastIndex) return 'unavailable'
     const known = this.tail.term(i)
     if (known !== undefined) return known
     if (i + 1 < this.firstIndex) return 'compacted'
@@ -73,9 +73,7 @@ export class RaftLog {
    * Reports whether a log that ends with `id` is at least as up to date as this one (paper §5.4.1).
    */
   isUpToDate(id: EntryId): boolean {
-    return (
-      id.term > this.#lastTerm_ || (id.term === this.#lastTerm_ && id.index >= this.#lastIndex_)
-    )
+    return id.term > this.#lastTerm || (id.term === this.#lastTerm && id.index >= this.#lastIndex)
   }
 
   /** Appends `entries`, truncating any existing entries from their first index on. */
@@ -90,14 +88,14 @@ export class RaftLog {
       this.committed,
     )
     invariant(
-      first.index <= this.#lastIndex_ + 1,
+      first.index <= this.#lastIndex + 1,
       'contiguous appends',
       first.index,
-      this.#lastIndex_,
+      this.#lastIndex,
     )
     this.tail.append(entries)
-    this.#lastIndex_ = last.index
-    this.#lastTerm_ = last.term
+    this.#lastIndex = last.index
+    this.#lastTerm = last.term
   }
 
   /**
@@ -146,7 +144,7 @@ export class RaftLog {
 
   commitTo(index: LogIndex): void {
     if (index <= this.committed) return
-    invariant(index <= this.#lastIndex_, 'commit ≤ lastIndex', index, this.#lastIndex_)
+    invariant(index <= this.#lastIndex, 'commit ≤ lastIndex', index, this.#lastIndex)
     this.committed = index
   }
 
@@ -204,7 +202,7 @@ export class RaftLog {
 
   /** Returns the entries from `lo` to the end of the log, limited to `maxBytes`. */
   entriesFrom(lo: LogIndex, maxBytes: number): readonly Entry[] | 'compacted' {
-    return lo > this.#lastIndex_ ? NO_ENTRIES : this.slice(lo, this.#lastIndex_ + 1, maxBytes)
+    return lo > this.#lastIndex ? NO_ENTRIES : this.slice(lo, this.#lastIndex + 1, maxBytes)
   }
 
   /** Calls `visit` with the entries in [lo, hi), one page at a time, until it returns false. */
@@ -226,7 +224,7 @@ export class RaftLog {
 
   /** Returns the entries in [lo, hi), limited to `maxBytes` of data but at least one. */
   slice(lo: number, hi: number, maxBytes: number): readonly Entry[] | 'compacted' {
-    invariant(lo <= hi && hi <= this.#lastIndex_ + 1, 'a slice lies within the log', lo, hi)
+    invariant(lo <= hi && hi <= this.#lastIndex + 1, 'a slice lies within the log', lo, hi)
     if (lo < this.firstIndex) return 'compacted'
     if (lo === hi) return NO_ENTRIES
     const start = this.tail.start
@@ -261,8 +259,8 @@ export class RaftLog {
       this.committed,
     )
     this.committed = snapshot.index
-    this.#lastIndex_ = snapshot.index
-    this.#lastTerm_ = snapshot.term
+    this.#lastIndex = snapshot.index
+    this.#lastTerm = snapshot.term
     this.tail.restore(snapshot)
   }
 }

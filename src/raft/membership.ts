@@ -1,6 +1,6 @@
 /** Applies committed configuration changes (thesis chapter 4). */
 import { NO_MEMBER } from '../types.ts'
-import { applyChange, restore, type TrackedConfig } from './changer.ts'
+import { applyChange, restoreConfig, type TrackedConfig } from './changer.ts'
 import type { ConfChange } from './confchange.ts'
 import { becomeFollower, type Core } from './core.ts'
 import { releasePendingReads, respondToConfirmedReads } from './reads.ts'
@@ -17,7 +17,7 @@ export function applyConfChange(r: Core, cc: ConfChange): ConfState {
 
 /** Switches to the configuration of a snapshot whose index is within this log. */
 export function restoreConf(r: Core, conf: ConfState): void {
-  switchToConfig(r, restore(r.tracker, r.log.lastIndex, conf))
+  switchToConfig(r, restoreConfig(r.tracker, r.log.lastIndex, conf))
 }
 
 function switchToConfig(r: Core, { conf, progress }: TrackedConfig): ConfState {

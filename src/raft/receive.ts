@@ -2,7 +2,7 @@
 
 import { invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex, lower } from '../types.ts'
-import { restore } from './changer.ts'
+import { restoreConfig } from './changer.ts'
 import { type Core, send } from './core.ts'
 import { recordCommittable } from './one-round.ts'
 import { type Message, MessageType, Role, type SnapshotMeta } from './types.ts'
@@ -74,7 +74,7 @@ function restoreSnapshot(r: Core, s: SnapshotMeta): boolean {
     return false
   }
   r.log.restore(s)
-  const membership = restore(r.tracker, r.log.lastIndex, s.conf)
+  const membership = restoreConfig(r.tracker, r.log.lastIndex, s.conf)
   r.tracker.use(membership.conf, membership.progress)
   r.isLearner = membership.progress.get(r.id)?.isLearner ?? false
   return true

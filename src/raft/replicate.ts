@@ -29,18 +29,20 @@ export function writeFirstEntry(r: Core): void {
  * they count toward a quorum only once they are durable. Returns false if the uncommitted size
  * limit would be exceeded.
  */
-export function appendEntries(r: Core, drafts: readonly ProposedEntry[]): boolean {
-  if (!reserveUncommitted(r, dataBytesOf(drafts))) return false
+export function appendEntries(r: Core, proposed: readonly ProposedEntry[]): boolean {
+  if (!reserveUncommitted(r, dataBytesOf(proposed))) return false
   const { term } = r
   const next = r.log.lastIndex + 1
-  r.log.append(drafts.map(({ type, data }, i) => ({ term, index: logIndex(next + i), type, data })))
+  r.log.append(
+    proposed.map(({ type, data }, i) => ({ term, index: logIndex(next + i), type, data })),
+  )
   send(r, MessageType.AppResp, r.id, { index: r.log.lastIndex })
   return true
 }
 
-function dataBytesOf(drafts: readonly ProposedEntry[]): number {
+function dataBytesOf(proposed: readonly ProposedEntry[]): number {
   let bytes = 0
-  for (const d of drafts) bytes += d.data.length
+  for (const d of proposed) bytes += d.data.length
   return bytes
 }
 

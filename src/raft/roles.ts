@@ -1,7 +1,7 @@
 /** Message handling on candidates and followers. */
 import { type MemberId, NO_MEMBER } from '../types.ts'
 import { becomeFollower, type Core, send, ZERO_TERM } from './core.ts'
-import { becomeLeader, campaign, hup, poll } from './election.ts'
+import { becomeLeader, hup, poll, startCampaign } from './election.ts'
 import { handleAppend, handleHeartbeat, handleSnapshot } from './receive.ts'
 import { appendEntries, broadcastAppend, writeFirstEntry } from './replicate.ts'
 import {
@@ -46,7 +46,7 @@ function handleVoteResponse(r: Core, m: Message): void {
     becomeFollower(r, r.term, NO_MEMBER)
   } else if (result === 'won') {
     if (r.role === Role.PreCandidate) {
-      campaign(r, 'election')
+      startCampaign(r, 'election')
     } else {
       becomeLeader(r)
       // Each peer gets a single append until its probe succeeds. Include the pending proposals in

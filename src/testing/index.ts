@@ -7,13 +7,13 @@ import {
   type BindingCallOptions,
   type BindingProps,
   type BindingResponse,
-  callByBinding,
-  scopeOfBinding,
-  sessionByBinding,
+  bindingScope,
+  callViaBinding,
+  openBindingSession,
 } from '../worker/binding/binding.ts'
 import { type Env, edge, ports } from '../worker/edge.ts'
 import { checkHostAccess } from '../worker/http/gate.ts'
-import { errorResponse } from '../worker/http/response.ts'
+import { httpErrorResponse } from '../worker/http/response.ts'
 import { type Command, type CommandResponse, Commands } from './commands.ts'
 
 import { withFaults } from './faults.ts'
@@ -33,15 +33,15 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
     request: Uint8Array,
     options?: BindingCallOptions,
   ): Promise<BindingResponse> {
-    return callByBinding(this.#binding, method, request, options)
+    return callViaBinding(this.#binding, method, request, options)
   }
 
   scope(): string | null {
-    return scopeOfBinding(this.#binding)
+    return bindingScope(this.#binding)
   }
 
   override fetch({ cf }: Request): Promise<Response> {
-    return sessionByBinding(this.#binding, cf)
+    return openBindingSession(this.#binding, cf)
   }
 
   /** Runs a command on this binding's current cluster. */
@@ -79,7 +79,7 @@ export default {
       host,
       {},
     )
-    if (rejection !== null) return errorResponse(rejection)
+    if (rejection !== null) return httpErrorResponse(rejection)
     const command = (await request.json()) as Command
     const cluster = searchParams.get('cluster') ?? ''
     const response = await new Commands(env, ctx).run(cluster, command)

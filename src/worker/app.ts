@@ -19,7 +19,13 @@ import type { Pages } from './http/pages.ts'
 import { remoteAddress } from './http/remote-address.ts'
 import type { RequestContext } from './http/request-context.ts'
 import { RequestHeaders } from './http/request-headers.ts'
-import { errorResponse, exposeHeaders, pageNotFound, preflight, redirect } from './http/response.ts'
+import {
+  exposeHeaders,
+  httpErrorResponse,
+  pageNotFound,
+  preflight,
+  redirect,
+} from './http/response.ts'
 import { resolveTarget, splitURL } from './http/target.ts'
 import { checkRootPasswordLength, isAuthRequired } from './identity/access-mode.ts'
 import type { ClientAddress } from './identity/client-address.ts'
@@ -55,7 +61,7 @@ export class App<E extends EdgeEnv> {
         response = await this.#router.route(context)
       }
     } catch (e) {
-      response = errorResponse(toEtcdError(e, trace))
+      response = httpErrorResponse(toEtcdError(e, trace))
     }
     const path = context !== null && PATHS.has(context.path) ? context.path : 'other'
     countRequest(context?.target.cluster ?? DEFAULT_CLUSTER, path, response.status)
@@ -80,7 +86,7 @@ export class App<E extends EdgeEnv> {
     const { authority, path } = splitURL(url)
     const incoming = { method, headers, request }
     const rejection = checkHostAccess(incoming, authority, env) ?? checkRootPasswordLength(env)
-    if (rejection !== null) return errorResponse(rejection)
+    if (rejection !== null) return httpErrorResponse(rejection)
     const challengeUrl = needsRedirectChallenge(incoming, authority, env)
       ? challengeRedirect(url)
       : null
@@ -88,7 +94,9 @@ export class App<E extends EdgeEnv> {
     if (method === 'OPTIONS') return preflight()
     const resolved = resolveTarget(path, headers.get('quorate-cluster'))
     if (resolved === null)
-      return /^\/clusters\/[^/]+$/.test(path) ? errorResponse(invalidClusterName()) : pageNotFound()
+      return /^\/clusters\/[^/]+$/.test(path)
+        ? httpErrorResponse(invalidClusterName())
+        : pageNotFound()
     const { target } = resolved
     const authRequired = isAuthRequired(env)
     const isLocal = isLoopback(authority)

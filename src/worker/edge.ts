@@ -36,8 +36,8 @@ export function createEdge(pages?: Pages) {
         cf: undefined,
         autoCreate: false,
       }
-      const clientOf = (target: Target): MemberClient => clusterClient(target, caller)
-      return scheduledBackups(env, clientOf, new Date(controller.scheduledTime))
+      const clientFor = (target: Target): MemberClient => clusterClient(target, caller)
+      return scheduledBackups(env, clientFor, new Date(controller.scheduledTime))
     },
   } satisfies ExportedHandler<Env>
 }

@@ -8,9 +8,9 @@ import {
   type BindingCallOptions,
   type BindingProps,
   type BindingResponse,
-  callByBinding,
-  scopeOfBinding,
-  sessionByBinding,
+  bindingScope,
+  callViaBinding,
+  openBindingSession,
 } from './binding/binding.ts'
 import { validateProps } from './binding/props.ts'
 import { type Env, edge, ports } from './edge.ts'
@@ -58,9 +58,9 @@ export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
   const binding = { ports, env, ctx, props }
   return {
     binding: {
-      call: (method, request, options) => callByBinding(binding, method, request, options),
-      scope: () => Promise.resolve(scopeOfBinding(binding)),
-      fetch: (_, init) => sessionByBinding(binding, init?.cf),
+      call: (method, request, options) => callViaBinding(binding, method, request, options),
+      scope: () => Promise.resolve(bindingScope(binding)),
+      fetch: (_, init) => openBindingSession(binding, init?.cf),
     },
     fetch: async (request) => {
       const url = new URL(request.url)

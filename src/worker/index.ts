@@ -7,9 +7,9 @@ import {
   type BindingCallOptions,
   type BindingProps,
   type BindingResponse,
-  callByBinding,
-  scopeOfBinding,
-  sessionByBinding,
+  bindingScope,
+  callViaBinding,
+  openBindingSession,
 } from './binding/binding.ts'
 import { type Env, edge, ports } from './edge.ts'
 
@@ -26,15 +26,15 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
     request: Uint8Array,
     options?: BindingCallOptions,
   ): Promise<BindingResponse> {
-    return callByBinding(this.#binding, method, request, options)
+    return callViaBinding(this.#binding, method, request, options)
   }
 
   scope(): string | null {
-    return scopeOfBinding(this.#binding)
+    return bindingScope(this.#binding)
   }
 
   override fetch({ cf }: Request): Promise<Response> {
-    return sessionByBinding(this.#binding, cf)
+    return openBindingSession(this.#binding, cf)
   }
 
   get #binding() {

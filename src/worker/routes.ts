@@ -31,8 +31,8 @@ import type { Pages } from './http/pages.ts'
 import { pageResponse } from './http/pages.ts'
 import type { RequestContext } from './http/request-context.ts'
 import {
-  errorResponse,
   gatewayError,
+  httpErrorResponse,
   jsonResponse,
   methodNotAllowed,
   pageNotFound,
@@ -99,7 +99,7 @@ export class Router {
     for (const [path, serve] of Object.entries(GET_ROUTES))
       hono.all(path, ({ env }) => (env.request.method === 'GET' ? serve(env) : methodNotAllowed()))
     hono.notFound(({ env }) => noRoute(env, pages))
-    hono.onError((e, { env }) => errorResponse(toEtcdError(e, env.trace)))
+    hono.onError((e, { env }) => httpErrorResponse(toEtcdError(e, env.trace)))
   }
 
   /** Serves a request. Rejects with an EtcdError if an RPC fails. */

@@ -11,7 +11,7 @@ import {
   SnapshotError,
 } from '../../src/backup/index.ts'
 import { concat } from '../../src/base/bytes.ts'
-import { FormatError, layout, PAGE_BYTES, Reader, Writer } from '../../src/bbolt/index.ts'
+import { BBOLT_PAGE_BYTES, FormatError, layout, Reader, Writer } from '../../src/bbolt/index.ts'
 import {
   MAX_ALARMS,
   MAX_LEASE_TTL,
@@ -77,7 +77,7 @@ function buildFile(buckets: Buckets): Uint8Array {
     sizes.bucket(name)
     for (const [k, v] of pairs) sizes.put({ length: k.length }, { length: v.length })
   }
-  const writer = new Writer(sizes.finish(), PAGE_BYTES)
+  const writer = new Writer(sizes.finish(), BBOLT_PAGE_BYTES)
   for (const [name, pairs] of all) {
     writer.database.bucket(name)
     for (const [k, v] of pairs) writer.database.put(k, v)
@@ -220,7 +220,7 @@ describe('a restore rejects', () => {
     const file = buildFile({ key: [2, 3].map((main) => key({ main, value })) })
     expect((await readChunks(file)).length).toBeGreaterThan(0)
     // Empty the second of the two leaves, each of which holds one version.
-    new DataView(file.buffer).setUint16(3 * PAGE_BYTES + 10, 0, true)
+    new DataView(file.buffer).setUint16(3 * BBOLT_PAGE_BYTES + 10, 0, true)
     await expect(readChunks(file)).rejects.toThrow(SnapshotError)
   })
 
@@ -243,5 +243,5 @@ it('users and roles are restored in chunks, like keys', async () => {
   const chunks = await readChunks(buildFile({ authUsers: users, authRoles: roles }))
   expect(chunks.length).toBeGreaterThan(6000 / OPTIONS.chunkRows)
   for (const chunk of chunks)
-    expect(chunk.length).toBeLessThan(RESTORE_CHUNK_BYTES + 2 * PAGE_BYTES)
+    expect(chunk.length).toBeLessThan(RESTORE_CHUNK_BYTES + 2 * BBOLT_PAGE_BYTES)
 })

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { compareBytes, concat } from '../../src/base/bytes.ts'
-import { FormatError, layout, PAGE_BYTES, Reader, Writer } from '../../src/bbolt/index.ts'
+import { BBOLT_PAGE_BYTES, FormatError, layout, Reader, Writer } from '../../src/bbolt/index.ts'
 import fc from '../harness/fast-check.ts'
 
 type Pairs = readonly (readonly [Uint8Array, Uint8Array])[]
@@ -14,14 +14,14 @@ function buildFile(buckets: Readonly<Record<string, Pairs>>): Uint8Array {
     for (const [key, value] of pairs) sizes.put({ length: key.length }, { length: value.length })
   }
   const plan = sizes.finish()
-  const writer = new Writer(plan, PAGE_BYTES)
+  const writer = new Writer(plan, BBOLT_PAGE_BYTES)
   for (const [name, pairs] of Object.entries(buckets)) {
     writer.database.bucket(name)
     for (const [key, value] of pairs) writer.database.put(key, value)
   }
   writer.finish()
   const file = concat(writer.drain())
-  expect(file.length).toBe(plan.pages * PAGE_BYTES)
+  expect(file.length).toBe(plan.pages * BBOLT_PAGE_BYTES)
   return file
 }
 
@@ -93,7 +93,7 @@ describe('writing and reading a file', () => {
   ]
   test.each(cases)('%s', async (_, list, pages) => {
     const file = buildFile({ key: list })
-    expect(file.length / PAGE_BYTES).toBe(2 + pages + 1)
+    expect(file.length / BBOLT_PAGE_BYTES).toBe(2 + pages + 1)
     expect(toStrings((await readContent(file)).key ?? [])).toEqual(toStrings(list))
   })
 
@@ -102,7 +102,7 @@ describe('writing and reading a file', () => {
     const sizes = layout()
     sizes.bucket('key')
     for (const [key, value] of list) sizes.put(key, value)
-    const writer = new Writer(sizes.finish(), PAGE_BYTES)
+    const writer = new Writer(sizes.finish(), BBOLT_PAGE_BYTES)
     writer.database.bucket('key')
     let waiting = 0
     for (const [key, value] of list) {
@@ -115,7 +115,7 @@ describe('writing and reading a file', () => {
   test('a second pass that differs from the first is an error', () => {
     const sizes = layout()
     sizes.bucket('key')
-    const writer = new Writer(sizes.finish(), PAGE_BYTES)
+    const writer = new Writer(sizes.finish(), BBOLT_PAGE_BYTES)
     writer.database.bucket('key')
     for (const [key, value] of numbered(100, 17, 100)) writer.database.put(key, value)
     expect(() => writer.finish()).toThrow('differs')
@@ -159,7 +159,7 @@ describe('a file written by etcd', () => {
     const shared = buildFile({ key: numbered(2, 17, 100) })
     const view = new DataView(shared.buffer)
     // The offset of the second element's key position, in the first leaf.
-    const at = 2 * PAGE_BYTES + 16 + 16 + 4
+    const at = 2 * BBOLT_PAGE_BYTES + 16 + 16 + 4
     view.setUint32(at, view.getUint32(at, true) - 100, true)
     await expect(readContent(shared)).rejects.toThrow(FormatError)
   })

@@ -3,7 +3,7 @@ import {
   type ChangeBase,
   enterJoint,
   leaveJoint,
-  restore,
+  restoreConfig,
   sameConf,
   simple,
   type TrackedConfig,
@@ -118,7 +118,7 @@ describe('restoring a configuration from its ConfState', () => {
     autoLeave,
   })
   const check = (c: ConfState): void => {
-    expect(sameConf(restore(tracker, logIndex(10), c).conf, c)).toBe(true)
+    expect(sameConf(restoreConfig(tracker, logIndex(10), c).conf, c)).toBe(true)
   }
 
   test.each([

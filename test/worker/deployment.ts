@@ -15,7 +15,7 @@ import type {
   MemberClient,
   Target,
 } from '../../src/worker/context/contract.ts'
-import type { Caller } from '../../src/worker/routing/caller.ts'
+import type { RoutingScope } from '../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../src/worker/routing/cluster-client.ts'
 import { createCluster, initialMemberClient } from '../../src/worker/routing/cluster-creation.ts'
 import { forgetLocation } from '../../src/worker/routing/cluster-locations.ts'
@@ -84,7 +84,7 @@ export class Deployment {
   readonly ports: EdgePorts<EdgeEnv>
   #crash: Violation | null = null
   readonly #app
-  readonly #callerOf: (scope: RequestScope) => Caller
+  readonly #callerOf: (scope: RequestScope) => RoutingScope
 
   constructor(env: EdgeEnv = {}, host = LOCAL_ORIGIN, cluster = new Cluster()) {
     this.cluster = cluster
@@ -106,8 +106,8 @@ export class Deployment {
         return { fetch }
       },
     }
-    const members = { ...env, MEMBERS: namespace as unknown as Caller['env']['MEMBERS'] }
-    const callerOf = (scope: RequestScope): Caller => ({
+    const members = { ...env, MEMBERS: namespace as unknown as RoutingScope['env']['MEMBERS'] }
+    const callerOf = (scope: RequestScope): RoutingScope => ({
       ...scope,
       env: members,
       cf: undefined,

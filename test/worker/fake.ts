@@ -23,7 +23,7 @@ import {
 } from '../../src/worker/context/contract.ts'
 import { errorFromResponse } from '../../src/worker/context/reason.ts'
 import type { EdgeEnv } from '../../src/worker/routes.ts'
-import type { Caller } from '../../src/worker/routing/caller.ts'
+import type { RoutingScope } from '../../src/worker/routing/caller.ts'
 import type { Call } from '../../src/worker/transport/call-batcher.ts'
 import { text } from '../harness/encoding.ts'
 
@@ -221,7 +221,7 @@ export class Fake {
   readonly calls: RecordedCall[] = []
   readonly watches: (WatchCall & { readonly target: Target })[] = []
 
-  readonly caller: Caller
+  readonly caller: RoutingScope
   readonly ports: EdgePorts<Env> = {
     client: (target) => ({ call: (call) => this.#call(target, call) }),
     initialMember: ({ name }) => ({
@@ -238,7 +238,7 @@ export class Fake {
   }
   readonly #script: Script
 
-  constructor(script: Script, caller: Partial<Caller> = {}) {
+  constructor(script: Script, caller: Partial<RoutingScope> = {}) {
     this.#script = script
     const namespace = {
       idFromName: (name: string) => name,
@@ -250,7 +250,7 @@ export class Fake {
       }),
     }
     const env = {
-      MEMBERS: namespace as unknown as Caller['env']['MEMBERS'],
+      MEMBERS: namespace as unknown as RoutingScope['env']['MEMBERS'],
       QUORATE_MEMBERS: 'm1,m2,m3',
       QUORATE_REGIONS: REGIONS.join(),
     }
@@ -288,7 +288,7 @@ export class Fake {
 }
 
 /** Returns members that send an empty successful response to every call. */
-export function fakeMembers(caller: Partial<Caller> = {}): Fake {
+export function fakeMembers(caller: Partial<RoutingScope> = {}): Fake {
   return new Fake(() => ({}), caller)
 }
 

@@ -82,9 +82,9 @@ export class AuthCalls {
       case Method.ROLE_GET:
         return () => this.#roleGet(decodeAuthName(body), call)
       case Method.USER_LIST:
-        return () => this.#names(call, () => this.#replica.store.auth.users())
+        return () => this.#listNames(call, () => this.#replica.store.auth.users())
       case Method.ROLE_LIST:
-        return () => this.#names(call, () => this.#replica.store.auth.roles())
+        return () => this.#listNames(call, () => this.#replica.store.auth.roles())
       case Method.AUTH_ADMIT:
         return () => {
           this.#replica.access.requireRoot(call)
@@ -97,7 +97,7 @@ export class AuthCalls {
         const attempt = [name || null, call.network || null, this.#ports.clock.now()] as const
         if (this.#loginLimiter.isBusy(...attempt)) throw Errors.loginsPending()
         if (!this.#loginLimiter.take(...attempt)) throw Errors.tooManyAttempts()
-        return () => this.#record(name, call)
+        return () => this.#authRecord(name, call)
       }
       default:
         return null
@@ -122,13 +122,13 @@ export class AuthCalls {
     return quorate.member.AuthenticateRequest.encode({
       name,
       revision,
-      secret: this.#secret(),
+      secret: this.#generateSecret(),
       now,
       expires: now + this.#replica.access.tokenTtlMs,
     }).finish()
   }
 
-  #secret(): string {
+  #generateSecret(): string {
     return Array.from(
       { length: SECRET_LETTERS },
       () => LETTERS[this.#ports.random.int(LETTERS.length)],
@@ -155,12 +155,12 @@ export class AuthCalls {
     return encodeRoleGetResponse(this.#header(), permissions)
   }
 
-  #names(call: Credentials, names: () => readonly string[]): Uint8Array {
+  #listNames(call: Credentials, names: () => readonly string[]): Uint8Array {
     this.#replica.access.requireRoot(call)
     return encodeNamesResponse(this.#header(), names())
   }
 
-  #record(name: string, { authRequired }: AuthCaller): Uint8Array {
+  #authRecord(name: string, { authRequired }: AuthCaller): Uint8Array {
     const { auth } = this.#replica.store
     // If the deployment requires authentication, do not reveal which named clusters exist: one with
     // auth disabled responds as if the password were wrong.

@@ -19,7 +19,7 @@ import { deriveMemberId } from '../storage/conf-entry.ts'
 import type { ListRequest } from '../storage/log-entry.ts'
 import { requireRequestId } from '../turn/ids.ts'
 import { errorResponse, type Reply } from '../turn/reply.ts'
-import type { CallContext } from './context.ts'
+import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
@@ -27,12 +27,12 @@ type Call = quorate.member.ICall
 export class ClusterCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #context: Pick<CallContext, 'requireState' | 'read' | 'write' | 'whenMemoryAvailable'>
+  readonly #context: Pick<HandlerContext, 'requireState' | 'read' | 'write' | 'whenMemoryAvailable'>
 
   constructor(
     replica: Replica,
     ports: { readonly clock: Clock },
-    context: Pick<CallContext, 'requireState' | 'read' | 'write' | 'whenMemoryAvailable'>,
+    context: Pick<HandlerContext, 'requireState' | 'read' | 'write' | 'whenMemoryAvailable'>,
   ) {
     this.#replica = replica
     this.#clock = ports.clock

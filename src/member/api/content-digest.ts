@@ -39,50 +39,50 @@ class ContentHasher {
   #add(value: unknown): void {
     switch (typeof value) {
       case 'string':
-        this.#text(value)
+        this.#addText(value)
         return
       case 'number':
-        this.#kind(Kind.Number)
+        this.#writeKind(Kind.Number)
         this.#view.setFloat64(this.#length, value)
         this.#length += 8
         return
       case 'boolean':
-        this.#kind(value ? Kind.True : Kind.False)
+        this.#writeKind(value ? Kind.True : Kind.False)
         return
       case 'bigint':
-        this.#kind(Kind.BigInt)
-        this.#text(String(value))
+        this.#writeKind(Kind.BigInt)
+        this.#addText(String(value))
         return
       case 'object':
-        if (value === null) this.#kind(Kind.Nothing)
-        else if (value instanceof Uint8Array) this.#plain(value)
-        else if (Array.isArray(value)) this.#list(value)
-        else this.#fields(value as Readonly<Record<string, unknown>>)
+        if (value === null) this.#writeKind(Kind.Nothing)
+        else if (value instanceof Uint8Array) this.#addBytes(value)
+        else if (Array.isArray(value)) this.#addList(value)
+        else this.#addFields(value as Readonly<Record<string, unknown>>)
         return
       default:
-        this.#kind(Kind.Nothing)
+        this.#writeKind(Kind.Nothing)
     }
   }
 
-  #list(values: readonly unknown[]): void {
-    this.#kind(Kind.List)
+  #addList(values: readonly unknown[]): void {
+    this.#writeKind(Kind.List)
     for (const value of values) this.#add(value)
-    this.#kind(Kind.End)
+    this.#writeKind(Kind.End)
   }
 
   /** Undefined fields are treated as absent. */
-  #fields(fields: Readonly<Record<string, unknown>>): void {
-    this.#kind(Kind.Fields)
+  #addFields(fields: Readonly<Record<string, unknown>>): void {
+    this.#writeKind(Kind.Fields)
     for (const name of Object.keys(fields)) {
       const value = fields[name]
       if (value === undefined) continue
-      this.#text(name)
+      this.#addText(name)
       this.#add(value)
     }
-    this.#kind(Kind.End)
+    this.#writeKind(Kind.End)
   }
 
-  #plain(value: Uint8Array): void {
+  #addBytes(value: Uint8Array): void {
     const long = value.length > MAX_PLAIN_BYTES
     const bytes = long ? sha256(value) : value
     this.#writeHeader(long ? Kind.LongBytes : Kind.Bytes, bytes.length, bytes.length)
@@ -90,14 +90,14 @@ class ContentHasher {
     this.#length += bytes.length
   }
 
-  #text(text: string): void {
+  #addText(text: string): void {
     this.#writeHeader(Kind.Text, text.length, 2 * text.length)
     const from = this.#length
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i)
       if (code > 0xff) {
         this.#length = from
-        this.#wide(text)
+        this.#widenText(text)
         return
       }
       this.#bytes[this.#length++] = code
@@ -105,7 +105,7 @@ class ContentHasher {
   }
 
   /** Rewrites the current string with two bytes per character. The space is already reserved. */
-  #wide(text: string): void {
+  #widenText(text: string): void {
     this.#bytes[this.#length - 5] = Kind.WideText
     for (let i = 0; i < text.length; i++) {
       this.#view.setUint16(this.#length, text.charCodeAt(i))
@@ -121,7 +121,7 @@ class ContentHasher {
     this.#length += 5
   }
 
-  #kind(kind: number): void {
+  #writeKind(kind: number): void {
     this.#reserve(9)
     this.#bytes[this.#length++] = kind
   }

@@ -5,7 +5,7 @@ import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { CallResponse, Reply } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
 
-export interface CallContext {
+export interface HandlerContext {
   /** Returns the response header for a revision, by default the current one. */
   header(at?: Revision): Header
   /** Returns the call's deadline in milliseconds, on the member's clock. */

@@ -22,7 +22,7 @@ import { reserveOperations, reserveRequest } from './admission.ts'
 import { AuthCalls } from './auth.ts'
 import { CallMeter, type IncomingCall } from './call-meter.ts'
 import { ClusterCalls } from './clusters.ts'
-import type { CallContext } from './context.ts'
+import type { HandlerContext } from './context.ts'
 import { LeaseCalls, prepareGrant } from './lease.ts'
 import { Maintenance } from './maintenance.ts'
 import { changeMembers } from './members.ts'
@@ -68,7 +68,7 @@ export class CallDispatcher {
     this.#meter = new CallMeter(replica.counters, ports.clock, new Logger(ports.host, ports.clock))
     this.#authCalls = new AuthCalls(replica, ports, () => this.#header())
     this.#backups = new Backups(replica, ports)
-    const context: CallContext = {
+    const context: HandlerContext = {
       header: (at) => this.#header(at),
       deadline: (call) => this.#deadline(call),
       requireState: () => this.#requireState(),
@@ -194,10 +194,10 @@ export class CallDispatcher {
         )
         return
       case 'keys':
-        this.#keys(call, method, body, reply)
+        this.#handleKeys(call, method, body, reply)
         return
       case 'auth':
-        this.#auth(call, method, body, reply)
+        this.#handleAuth(call, method, body, reply)
         return
       case 'lease':
         this.#leaseCalls.handle(call, method, body, reply)
@@ -230,7 +230,7 @@ export class CallDispatcher {
     else start()
   }
 
-  #keys(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
+  #handleKeys(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
     if (method === Method.RANGE) this.#readCalls.range(body, call, reply)
     else if (method === Method.HASH_KV)
       this.#readCalls.hash(revision(convert.decodeHashKV(body)), reply)
@@ -256,7 +256,7 @@ export class CallDispatcher {
     }
   }
 
-  #auth(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
+  #handleAuth(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
     if (this.#authCalls.handleImmediate(method, body, call)) {
       reply({})
       return

@@ -12,7 +12,7 @@ import type { LeaseResponse } from '../lease/requests.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
-import type { CallContext } from './context.ts'
+import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -49,7 +49,7 @@ export class LeaseCalls {
   readonly #replica: Replica
   readonly #clock: Clock
   readonly #context: Pick<
-    CallContext,
+    HandlerContext,
     'header' | 'deadline' | 'requireState' | 'read' | 'whenMemoryAvailable'
   >
 
@@ -57,7 +57,7 @@ export class LeaseCalls {
     replica: Replica,
     clock: Clock,
     context: Pick<
-      CallContext,
+      HandlerContext,
       'header' | 'deadline' | 'requireState' | 'read' | 'whenMemoryAvailable'
     >,
   ) {
@@ -164,7 +164,7 @@ export class LeaseCalls {
   #timeToLive(request: convert.LeaseTimeToLiveRequest, call: IncomingCall, reply: Reply): void {
     const { store } = this.#replica
     const { id } = request
-    const response = ({ ttl: grantedTtl, remaining, index }: LeaseResponse): CallResponse => {
+    const buildResponse = ({ ttl: grantedTtl, remaining, index }: LeaseResponse): CallResponse => {
       if (request.keys) this.#replica.access.requireLeases(call, [id], 'read')
       const keys: Uint8Array[] = []
       const lease = store.lease(id)
@@ -197,7 +197,7 @@ export class LeaseCalls {
       }
     }
     const withKeys = (lease: LeaseResponse): CallResponse | null => {
-      if (store.pendingJob === null) return response(lease)
+      if (store.pendingJob === null) return buildResponse(lease)
       // A long entry started while we waited for memory and may have deleted some keys, so start
       // over.
       this.#timeToLive(request, call, reply)
@@ -205,7 +205,7 @@ export class LeaseCalls {
     }
     this.#requestFromLeader(id, false, call, reply, (lease) => {
       if (request.keys) this.#context.whenMemoryAvailable(call, reply, () => withKeys(lease))
-      else replyOnError(reply, () => reply(response(lease)))
+      else replyOnError(reply, () => reply(buildResponse(lease)))
     })
   }
 }

@@ -6,9 +6,9 @@
 import { invariant } from '../../base/invariant.ts'
 import { Errors } from '../../errors.ts'
 import {
-  type Alarm,
   AlarmAction,
   AlarmType,
+  type ClusterAlarm,
   DowngradeAction,
   decodeAlarm,
   decodeDowngrade,
@@ -28,7 +28,7 @@ import type { Replica } from '../replica/replica.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
 import { requireRequestId } from '../turn/ids.ts'
 import { type CallResponse, errorResponse, type Reply } from '../turn/reply.ts'
-import type { CallContext } from './context.ts'
+import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Call = quorate.member.ICall
@@ -36,9 +36,9 @@ const EMPTY = new Uint8Array(0)
 
 export class Maintenance {
   readonly #replica: Replica
-  readonly #context: CallContext
+  readonly #context: HandlerContext
 
-  constructor(replica: Replica, context: CallContext) {
+  constructor(replica: Replica, context: HandlerContext) {
     this.#replica = replica
     this.#context = context
   }
@@ -78,7 +78,7 @@ export class Maintenance {
     if (request.kind === 'downgrade')
       return { body: encodeDowngradeResponse(header, CLUSTER_VERSION) }
     invariant(request.kind === 'alarm', 'expected an alarm or downgrade request')
-    const alarms: Alarm[] =
+    const alarms: ClusterAlarm[] =
       result === FlagsResult.Done ? [{ member: request.member, type: request.alarm }] : []
     return { body: encodeAlarmResponse(header, alarms) }
   }

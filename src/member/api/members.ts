@@ -9,7 +9,7 @@ import {
   decodeMemberChange,
   encodeMemberChangeResponse,
 } from '../../etcd/cluster.ts'
-import type { Header, MemberInfo as ShownMember } from '../../etcd/convert.ts'
+import type { Header, EtcdMember as ShownMember } from '../../etcd/convert.ts'
 import { MEMBER_CHANGE_BYTES } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { MemberId, RequestId } from '../../types.ts'
@@ -78,7 +78,7 @@ function parseMemberChange(
     const { peerURLs: urls, learner } = decodeMemberAdd(body)
     const id = deriveMemberId(request)
     // A self-hosted member is added by its URLs alone, and publishes its name after it joins.
-    const { name, region, peerURLs } = replica.ownMachine.enabled
+    const { name, region, peerURLs } = replica.selfHosted.enabled
       ? { name: hex(id), region: '', peerURLs: parsePeerURLs(urls) }
       : parseAddress(urls)
     const object = `${replica.key}/${name}.${hex(id)}`

@@ -21,7 +21,7 @@ import { permitsTxn } from '../access/permissions.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
-import type { CallContext } from './context.ts'
+import type { HandlerContext } from './context.ts'
 import { encodeResponse } from './write-responses.ts'
 
 type Call = IncomingCall
@@ -29,12 +29,12 @@ type Call = IncomingCall
 export class ReadCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #context: Pick<CallContext, 'header' | 'deadline' | 'requireState'>
+  readonly #context: Pick<HandlerContext, 'header' | 'deadline' | 'requireState'>
 
   constructor(
     replica: Replica,
     clock: Clock,
-    context: Pick<CallContext, 'header' | 'deadline' | 'requireState'>,
+    context: Pick<HandlerContext, 'header' | 'deadline' | 'requireState'>,
   ) {
     this.#replica = replica
     this.#clock = clock
@@ -105,13 +105,13 @@ export class ReadCalls {
     const checkAuthRevision = access.revisionCheck(call)
     counters.ranges++
     this.#replica.jobs.start({
-      make: (short) => store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES),
+      createJob: (short) => store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES),
       done: (page: RangePage) => {
         const stale = checkAuthRevision()
         if (stale !== null) reply(errorResponse(stale))
         else
           reply(
-            this.#paged(
+            this.#pageResponse(
               convert.encodeRangeResponse(this.#context.header(page.headerRevision), page),
               body,
               page,
@@ -141,8 +141,8 @@ export class ReadCalls {
     // after a restart, because the data at a given revision never changes.
     this.#atRevision(cursor.revision, { timeoutMs: call.timeoutMs ?? 0 }, reply, () =>
       jobs.start({
-        make: () => store.read(convert.decodeRange(request), cursor, PAGE_BYTES),
-        done: (page) => reply(this.#paged(convert.encodeRangePage(page.kvs), request, page)),
+        createJob: () => store.read(convert.decodeRange(request), cursor, PAGE_BYTES),
+        done: (page) => reply(this.#pageResponse(convert.encodeRangePage(page.kvs), request, page)),
         fail,
         deadline: this.#context.deadline(call),
         queued: reply.queued,
@@ -175,7 +175,7 @@ export class ReadCalls {
   }
 
   /** Returns a page with its continuation, and pins the revision that the next page will read. */
-  #paged(body: Uint8Array, request: Uint8Array, { next }: RangePage): CallResponse {
+  #pageResponse(body: Uint8Array, request: Uint8Array, { next }: RangePage): CallResponse {
     if (next === null) return { body }
     this.#replica.pagePins.hold(next.revision)
     const { cluster } = this.#replica.identity
@@ -191,10 +191,10 @@ export class ReadCalls {
 
   #txn(request: TxnRequest, call: Call, reply: Reply): void {
     const { access, store, counters } = this.#replica
-    access.check(call, (who) => permitsTxn(store, who, request))
+    access.check(call, (principal) => permitsTxn(store, principal, request))
     const checkAuthRevision = access.revisionCheck(call)
     this.#replica.jobs.start({
-      make: () => store.readTxn(request),
+      createJob: () => store.readTxn(request),
       done: (result) => {
         const stale = checkAuthRevision()
         counters.countRead(result.response)

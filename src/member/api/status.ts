@@ -13,7 +13,7 @@ import { renderMemberMetrics } from '../metrics/metrics.ts'
 import type { Replica } from '../replica/replica.ts'
 import { errorResponse, type Reply } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
-import type { CallContext } from './context.ts'
+import type { HandlerContext } from './context.ts'
 import { toEtcdMember } from './members.ts'
 
 const Method = quorate.member.Method
@@ -23,12 +23,12 @@ export class StatusCalls {
   readonly #replica: Replica
   readonly #clock: Clock
   readonly #sql: Pick<Sql, 'size' | 'rows'>
-  readonly #context: Pick<CallContext, 'header' | 'read'>
+  readonly #context: Pick<HandlerContext, 'header' | 'read'>
 
   constructor(
     replica: Replica,
     ports: { readonly clock: Clock; readonly sql: Pick<Sql, 'size' | 'rows'> },
-    context: Pick<CallContext, 'header' | 'read'>,
+    context: Pick<HandlerContext, 'header' | 'read'>,
   ) {
     this.#replica = replica
     this.#clock = ports.clock

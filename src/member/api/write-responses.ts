@@ -70,7 +70,7 @@ export class WriteResponses {
     }
     const respond = (): void =>
       this.#replica.jobs.start({
-        make: () => this.#replica.store.response(request, outcome),
+        createJob: () => this.#replica.store.response(request, outcome),
         done: (result) =>
           reply({ body: encodeResponse(this.#header(result.revision), result.response) }),
         fail: (error) => reply(appliedWithoutResponse(error)),
@@ -117,7 +117,7 @@ export class WriteResponses {
       for (const r of write.replies) r(appliedWithoutResponse(e))
     }
     this.#replica.jobs.start({
-      make: () => this.#replica.store.recover(request, recent),
+      createJob: () => this.#replica.store.recover(request, recent),
       done: ({ outcome }) => {
         if (outcome !== null) this.#respondApplied(write, outcome, request)
         // The history has been compacted, so only the header is available. That is not enough for a

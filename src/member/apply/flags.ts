@@ -5,11 +5,11 @@
  */
 
 import {
-  type Alarm,
   AlarmAction,
   type AlarmRequest,
   AlarmType,
   alarmTypeName,
+  type ClusterAlarm,
   DowngradeAction,
   type DowngradeRequest,
 } from '../../etcd/maintenance.ts'
@@ -53,7 +53,7 @@ const BLOCKED_BY_ALARM: Readonly<
 export class Flags {
   readonly #sql: Ports['sql']
   readonly #logLine: Ports['host']['log']
-  #alarms: readonly Alarm[] = []
+  #alarms: readonly ClusterAlarm[] = []
   #downgrade = ''
   #format = 1
   /** The highest format that this version supports. */
@@ -79,7 +79,7 @@ export class Flags {
   }
 
   /** The active alarms, sorted by type and member. */
-  get alarms(): readonly Alarm[] {
+  get alarms(): readonly ClusterAlarm[] {
     return this.#alarms
   }
 
@@ -105,15 +105,15 @@ export class Flags {
   apply(request: FlagsRequest): number {
     switch (request.kind) {
       case 'alarm':
-        return this.#alarm(request)
+        return this.#applyAlarm(request)
       case 'downgrade':
         return this.#setDowngrade(request)
       case 'raiseFormat':
-        return this.#raise(request.format)
+        return this.#raiseFormat(request.format)
     }
   }
 
-  #alarm({ action, member, alarm: type }: AlarmRequest): number {
+  #applyAlarm({ action, member, alarm: type }: AlarmRequest): number {
     if (type !== AlarmType.NoSpace && type !== AlarmType.Corrupt) return FlagsResult.Nothing
     const known = this.#alarms.some((a) => a.member === member && a.type === type)
     if (action === AlarmAction.Activate) {
@@ -141,7 +141,7 @@ export class Flags {
   }
 
   /** Ignores lower formats, because proposals can be duplicated or reordered. */
-  #raise(format: number): number {
+  #raiseFormat(format: number): number {
     if (format > this.#format) {
       this.#format = format
       this.#save('format', { format })

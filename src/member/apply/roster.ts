@@ -73,7 +73,7 @@ export class Roster {
     return this.#known.has(id)
   }
 
-  onHeard(id: MemberId): void {
+  markKnown(id: MemberId): void {
     if (this.#known.has(id) || this.get(id) === undefined) return
     this.#known.add(id)
     saveKnown(this.#sql, this.#known)

@@ -155,7 +155,7 @@ export class CorruptionCheck {
    * Called after this member has sent a full snapshot to a peer. Resets the checked revision so
    * that another check runs and includes that peer.
    */
-  onJoined(): void {
+  onSnapshotSent(): void {
     if (this.#state !== null) this.#state = { ...this.#state, checked: revision(0) }
   }
 
@@ -293,9 +293,9 @@ export class CorruptionCheck {
       check.peers.map(({ id, hash }): [MemberId, number | null] => [id, hash ?? null]),
     )
     hashes.set(identity.id, result.hash)
-    const { corrupt, complete: whole } = compareHashes(hashes)
+    const { corrupt, complete } = compareHashes(hashes)
     if (corrupt.length === 0) {
-      logLine(whole ? 'info' : 'warn', 'hash check passed', {
+      logLine(complete ? 'info' : 'warn', 'hash check passed', {
         revision,
         compared: [...hashes.values()].filter((h) => h !== null).length,
       })

@@ -72,10 +72,10 @@ export class PhysicalCompaction {
    * Calls `done` once the compacted rows have been deleted from this member's disk. There is no
    * timeout.
    */
-  wait(wait: CompactionWaiter): void {
-    if (this.#store.physicalDone(wait.revision)) wait.done()
+  wait(waiter: CompactionWaiter): void {
+    if (this.#store.physicalDone(waiter.revision)) waiter.done()
     else {
-      this.#waiters.push(wait)
+      this.#waiters.push(waiter)
       if (this.#timer !== null) this.#clock.clearTimer(this.#timer)
       this.#timer = null
       this.#blocked = false
@@ -90,9 +90,9 @@ export class PhysicalCompaction {
   #notifyWaiters(): void {
     const waiters = this.#waiters
     this.#waiters = []
-    for (const wait of waiters) {
-      if (this.#store.physicalDone(wait.revision)) wait.done()
-      else this.#waiters.push(wait)
+    for (const waiter of waiters) {
+      if (this.#store.physicalDone(waiter.revision)) waiter.done()
+      else this.#waiters.push(waiter)
     }
   }
 

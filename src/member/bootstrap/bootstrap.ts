@@ -57,7 +57,7 @@ export interface BootstrapOwner {
   /** Null if the object is uninitialized or has been removed. */
   readonly replica: Replica | null
   /** The error that a removed member returns, or null if the object has not been removed. */
-  readonly removedMember: EtcdError | null
+  readonly removalError: EtcdError | null
   turn(fn: () => void): void
   /** Starts the replica. Called once the member's initial state has been written. */
   startReplica(): void
@@ -177,9 +177,9 @@ export class Bootstrap {
     format: number,
     reply: (response: CallResponse) => void,
   ): void {
-    const { removedMember } = this.#owner
-    if (removedMember !== null) {
-      reply(errorResponse(removedMember))
+    const { removalError } = this.#owner
+    if (removalError !== null) {
+      reply(errorResponse(removalError))
       return
     }
     const initial = generateIdentities(this.#ports, request, format, this.#config.machine?.peerURLs)
@@ -309,8 +309,8 @@ export class Bootstrap {
    */
   #onIntroduced(peer: MemberInfo, outcome: IntroductionResult): void {
     this.#introducing.delete(peer.id)
-    if (outcome !== 'unreachable') this.#owner.replica?.roster.onHeard(peer.id)
-    if (outcome === 'lost') this.uninitializedPeer(peer, true)
+    if (outcome !== 'unreachable') this.#owner.replica?.roster.markKnown(peer.id)
+    if (outcome === 'lost') this.onUninitializedPeer(peer, true)
   }
 
   #logCreated({ id, creator }: Identity, { members }: Membership): void {
@@ -378,7 +378,7 @@ export class Bootstrap {
    * introduces it. If it joined and then lost its data, it could vote twice in a term, so this logs
    * an error and the peer stays out until it is replaced under a new ID.
    */
-  uninitializedPeer(peer: MemberInfo, known: boolean): void {
+  onUninitializedPeer(peer: MemberInfo, known: boolean): void {
     const { replica } = this.#owner
     if (replica === null) return
     if (known) {

@@ -147,7 +147,7 @@ function checkQuorumLost(live: number, total: number): EtcdError | null {
  * Writes the new cluster's identity and membership in the caller's transaction, which must be the
  * last of this incarnation.
  */
-export function recover(replica: Replica, ports: Ports, object: string): RecoveryResult {
+export function forceNewCluster(replica: Replica, ports: Ports, object: string): RecoveryResult {
   const { membership, log, store, commit } = replica
   store.flush()
   const identity = { ...replica.identity, formerClusters: replica.removalNotices.formerClusters }
@@ -155,8 +155,8 @@ export function recover(replica: Replica, ports: Ports, object: string): Recover
   if (self === undefined) throw Errors.memberNotFound()
   const others = membership.members.filter((m) => m !== self)
   const cluster = newClusterId(ports, identity)
-  const former = withUnnotified(identity, others)
-  saveIdentity(ports.sql, { ...identity, cluster, creator: false, formerClusters: former })
+  const formerClusters = withUnnotified(identity, others)
+  saveIdentity(ports.sql, { ...identity, cluster, creator: false, formerClusters })
   const next = {
     cluster,
     members: [{ ...self, learner: false, joining: false, incarnation: identity.incarnation }],
@@ -193,8 +193,8 @@ export function recover(replica: Replica, ports: Ports, object: string): Recover
   }
 }
 
-function newClusterId(ports: Ports, { cluster, formerClusters: former }: Identity): ClusterId {
-  const usedIds = new Set<bigint>([cluster, ...former.map((f) => f.cluster)])
+function newClusterId(ports: Ports, { cluster, formerClusters }: Identity): ClusterId {
+  const usedIds = new Set<bigint>([cluster, ...formerClusters.map((f) => f.cluster)])
   for (;;) {
     const id = mintId(ports.random)
     if (!usedIds.has(id)) return clusterId(id)

@@ -16,7 +16,7 @@ import { type ClusterId, clusterId, logIndex, memberId, NO_MEMBER, term } from '
 import type { NewIdentity } from '../membership/introduce.ts'
 import { createLog } from '../storage/log-slots.ts'
 import {
-  createDisk,
+  createMemberTable,
   type Identity,
   STORAGE_FORMAT,
   saveFlags,
@@ -39,7 +39,7 @@ export function initStorage(
   membership: Membership,
   conf: ConfState,
 ): void {
-  createDisk(sql, identity, membership, conf)
+  createMemberTable(sql, identity, membership, conf)
   createLog(sql)
   if (identity.format > 1) saveFlags(sql, { version: STORAGE_FORMAT, format: identity.format })
   const store = openStore(sql)
@@ -56,7 +56,7 @@ export function initRestoredStorage(
   flags: quorate.member.IFlags,
 ): void {
   const { sql } = ports
-  createDisk(sql, initial.identity, initial.membership, initial.conf)
+  createMemberTable(sql, initial.identity, initial.membership, initial.conf)
   createLog(sql, RESTORED_INDEX, RESTORED_TERM)
   saveHardState(sql, {
     term: RESTORED_TERM,

@@ -26,15 +26,15 @@ export interface ColosHost {
 /** The data centers that members have reported during this incarnation. */
 export class Colos {
   readonly #host: ColosHost
-  readonly #location: Locator
+  readonly #locator: Locator
   readonly #colos = new Map<MemberId, string>()
   #requested = false
   /** The text of the last warning. */
   #lastWarning = ''
 
-  constructor(host: ColosHost, location: Locator) {
+  constructor(host: ColosHost, locator: Locator) {
     this.#host = host
-    this.#location = location
+    this.#locator = locator
   }
 
   /** This member's data center, or empty if it is unknown. */
@@ -61,7 +61,7 @@ export class Colos {
   tick(): void {
     if (this.#requested) return
     this.#requested = true
-    this.#location.colo((colo) => {
+    this.#locator.colo((colo) => {
       if (colo !== null) this.onColo(this.#host.identity.id, colo)
     })
   }

@@ -74,9 +74,9 @@ export class LeaderMover {
       this.#wakes = host.sleeper.meter.wakes
       this.reset()
     }
-    const { received: asked } = host.writes
-    this.#policy.onWrites(host.identity.id, asked - this.#lastWriteCount)
-    this.#lastWriteCount = asked
+    const { received } = host.writes
+    this.#policy.onWrites(host.identity.id, received - this.#lastWriteCount)
+    this.#lastWriteCount = received
     const to = this.#policy.tick(host.ticks, () => this.#view())
     if (to === null) return
     this.moves++
@@ -96,7 +96,7 @@ export class LeaderMover {
 
   #view(): PlacementView {
     const { raft, membership, identity, conf, liveness, store, log, commit } = this.#host
-    const { progress, leadTransferee, confChangePending: changing } = raft.status()
+    const { progress, leadTransferee, confChangePending } = raft.status()
     const mayLead = (id: MemberId): boolean => {
       if (id === identity.id) return true
       const peer = progress.get(id)
@@ -106,7 +106,7 @@ export class LeaderMover {
     const stable =
       leadTransferee === NO_MEMBER &&
       !this.#host.transfers.busy &&
-      !changing &&
+      !confChangePending &&
       conf.votersOutgoing.length === 0 &&
       store.pendingJob === null &&
       store.appliedIndex === commit &&

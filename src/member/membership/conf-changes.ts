@@ -65,7 +65,7 @@ export interface ChangesHost {
   readonly term: Parameters<Forwards['buildProposal']>[2]
   readonly ticks: number
   /** The number of committed changes that have not yet taken effect on this member. */
-  readonly changesHeld: number
+  readonly unappliedConfChanges: number
 }
 
 export interface PendingChange {
@@ -164,8 +164,8 @@ export class ConfChanges {
   }
 
   #append(entry: ConfChange, since: LogIndex): boolean {
-    const { raft, changesHeld, store, log } = this.#host
-    if (changesHeld > 0 || raft.confChangePending) return false
+    const { raft, unappliedConfChanges, store, log } = this.#host
+    if (unappliedConfChanges > 0 || raft.confChangePending) return false
     // An earlier attempt might drop out of the request window before this entry is applied.
     if (since > 0 && !store.canDeduplicate(since, log.lastIndex())) return false
     const { id, change } = changeFromEntry(entry)

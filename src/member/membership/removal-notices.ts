@@ -33,14 +33,14 @@ export interface RemovalNoticesHost {
 
 /** Returns the former clusters with `members` added to the current cluster's unnotified members. */
 export function withUnnotified(
-  { formerClusters: former, cluster }: Pick<Identity, 'formerClusters' | 'cluster'>,
+  { formerClusters, cluster }: Pick<Identity, 'formerClusters' | 'cluster'>,
   members: readonly MemberInfo[],
 ): readonly FormerCluster[] {
-  const known = former.find((f) => f.cluster === cluster)
+  const known = formerClusters.find((f) => f.cluster === cluster)
   const unnotified = [...(known?.unnotified ?? []), ...members]
     .slice(-MAX_UNNOTIFIED)
     .map(contactInfo)
-  return [...former.filter((f) => f !== known), { cluster, unnotified }]
+  return [...formerClusters.filter((f) => f !== known), { cluster, unnotified }]
 }
 
 /** Strips the fields that may be large and are not needed to contact the member. */
@@ -55,7 +55,7 @@ function contactInfo(member: MemberInfo): MemberInfo {
 export class RemovalNotices {
   readonly #host: RemovalNoticesHost
   readonly #ports: Ports
-  #former: readonly FormerCluster[]
+  #formerClusters: readonly FormerCluster[]
   #inFlight = false
   /**
    * The next member to notify, counting back from the most recently removed. An incarnation may end
@@ -68,26 +68,29 @@ export class RemovalNotices {
   constructor(host: RemovalNoticesHost, ports: Ports) {
     this.#host = host
     this.#ports = ports
-    this.#former = host.identity.formerClusters
+    this.#formerClusters = host.identity.formerClusters
     this.#next = Number(host.boot % 1000n)
   }
 
   /** The current list of former clusters. */
   get formerClusters(): readonly FormerCluster[] {
-    return this.#former
+    return this.#formerClusters
   }
 
   /** Reports whether a batch carries an ID that this cluster had before a recovery. */
   isFormer(batch: PeerBatch): boolean {
     const cluster = toU64(batch.cluster)
     return (
-      cluster !== this.#host.identity.cluster && this.#former.some((f) => f.cluster === cluster)
+      cluster !== this.#host.identity.cluster &&
+      this.#formerClusters.some((f) => f.cluster === cluster)
     )
   }
 
   /** Called while the entry that removes a member is being applied. */
   onRemoved(member: MemberInfo): void {
-    this.#save(withUnnotified({ ...this.#host.identity, formerClusters: this.#former }, [member]))
+    this.#save(
+      withUnnotified({ ...this.#host.identity, formerClusters: this.#formerClusters }, [member]),
+    )
     this.#notifyNow = true
     this.#next = 0
   }
@@ -101,7 +104,7 @@ export class RemovalNotices {
 
   /** Notifies one member. If it does not respond, the next attempt moves on to another. */
   #notifyNext(): void {
-    const pending = this.#former.flatMap(({ cluster, unnotified }) =>
+    const pending = this.#formerClusters.flatMap(({ cluster, unnotified }) =>
       unnotified.map((member) => ({ cluster, member })),
     )
     const next = pending.at(-1 - (this.#next % pending.length))
@@ -133,14 +136,14 @@ export class RemovalNotices {
 
   #onNotified(cluster: ClusterId, id: MemberId): void {
     this.#save(
-      this.#former.map((f) =>
+      this.#formerClusters.map((f) =>
         f.cluster === cluster ? { ...f, unnotified: f.unnotified.filter((m) => m.id !== id) } : f,
       ),
     )
   }
 
-  #save(former: readonly FormerCluster[]): void {
-    this.#former = former
-    saveIdentity(this.#ports.sql, { ...this.#host.identity, formerClusters: former })
+  #save(formerClusters: readonly FormerCluster[]): void {
+    this.#formerClusters = formerClusters
+    saveIdentity(this.#ports.sql, { ...this.#host.identity, formerClusters })
   }
 }

@@ -169,9 +169,9 @@ function grpcFamilies({ counters, watches }: Replica): Family[] {
   const keepAlives = counters.calls.get(Method.LEASE_KEEP_ALIVE)
   const named = [...COUNTED_RPCS].map(([method, rpc]) => ({ method, labels: grpcLabels(rpc) }))
   const durations = new Map(
-    [...counters.calls].flatMap(([method, { done, failed: refused }]) => {
+    [...counters.calls].flatMap(([method, { succeeded, failed }]) => {
       const rpc = COUNTED_RPCS.get(method)
-      return rpc === undefined ? [] : [[rpc.name, [done, refused] as const] as const]
+      return rpc === undefined ? [] : [[rpc.name, [succeeded, failed] as const] as const]
     }),
   )
   return [
@@ -283,10 +283,10 @@ function storeFamilies({ store, counters }: Replica, size: number): Family[] {
 }
 
 function watchFamilies({ watches }: Replica): Family[] {
-  const { all: histograms, slow } = watches.hub.watcherCounts
+  const { all, slow } = watches.hub.watcherCounts
   return [
     gauge('etcd_debugging_mvcc_watch_stream_total', 'Total number of watch streams.', watches.size),
-    gauge('etcd_debugging_mvcc_watcher_total', 'Total number of watchers.', histograms),
+    gauge('etcd_debugging_mvcc_watcher_total', 'Total number of watchers.', all),
     gauge(
       'etcd_debugging_mvcc_slow_watcher_total',
       'Total number of unsynced slow watchers.',
@@ -334,9 +334,9 @@ function bySuccess(
   histograms: ReadonlyMap<string, readonly [succeeded: Histogram, failed: Histogram]>,
   labels: (name: string, success: string) => Labels,
 ): { readonly labels: Labels; readonly histogram: Histogram }[] {
-  return [...histograms].flatMap(([name, [done, refused]]) => [
-    ...(done.count > 0 ? [{ labels: labels(name, 'true'), histogram: done }] : []),
-    ...(refused.count > 0 ? [{ labels: labels(name, 'false'), histogram: refused }] : []),
+  return [...histograms].flatMap(([name, [succeeded, failed]]) => [
+    ...(succeeded.count > 0 ? [{ labels: labels(name, 'true'), histogram: succeeded }] : []),
+    ...(failed.count > 0 ? [{ labels: labels(name, 'false'), histogram: failed }] : []),
   ])
 }
 

@@ -16,7 +16,7 @@ export const flag = (value: boolean): number => (value ? 1 : 0)
 
 export function etcdPeerFamilies({ identity, membership, peers }: Replica): Family[] {
   const local = hex(identity.id)
-  const census = [...peers.stats()]
+  const peerStats = [...peers.stats()]
   const pair = (id: MemberId): Labels => ({ Local: local, Remote: hex(id) })
   return [
     gauge(
@@ -27,22 +27,25 @@ export function etcdPeerFamilies({ identity, membership, peers }: Replica): Fami
     gauge(
       'etcd_network_active_peers',
       'The current number of active peer connections.',
-      census.map(({ info, streaming }) => ({ labels: pair(info.id), value: flag(streaming) })),
+      peerStats.map(({ info, streaming }) => ({ labels: pair(info.id), value: flag(streaming) })),
     ),
     counter(
       'etcd_network_disconnected_peers_total',
       'The total number of disconnected peers.',
-      census.map(({ info, counts }) => ({ labels: pair(info.id), value: counts.disconnects })),
+      peerStats.map(({ info, counts }) => ({ labels: pair(info.id), value: counts.disconnects })),
     ),
     counter(
       'etcd_network_peer_sent_bytes_total',
       'The total number of bytes sent to peers.',
-      census.map(({ info, counts }) => ({ labels: { To: hex(info.id) }, value: counts.sentBytes })),
+      peerStats.map(({ info, counts }) => ({
+        labels: { To: hex(info.id) },
+        value: counts.sentBytes,
+      })),
     ),
     counter(
       'etcd_network_peer_received_bytes_total',
       'The total number of bytes received from peers.',
-      census.map(({ info, counts }) => ({
+      peerStats.map(({ info, counts }) => ({
         labels: { From: hex(info.id) },
         value: counts.receivedBytes,
       })),
@@ -50,7 +53,10 @@ export function etcdPeerFamilies({ identity, membership, peers }: Replica): Fami
     counter(
       'etcd_network_peer_sent_failures_total',
       'The total number of send failures from peers.',
-      census.map(({ info, counts }) => ({ labels: { To: hex(info.id) }, value: counts.failures })),
+      peerStats.map(({ info, counts }) => ({
+        labels: { To: hex(info.id) },
+        value: counts.failures,
+      })),
     ),
   ]
 }

@@ -126,7 +126,10 @@ function incarnationFamilies(replica: Replica, { now, rows }: MetricsContext): F
     counter(
       'quorate_wakes_total',
       'The total number of wakes since the last restart, by cause.',
-      [...meter.wakesBy].map(([why, value]) => ({ labels: { why: WAKE_LABELS[why] }, value })),
+      [...meter.wakesByReason].map(([why, value]) => ({
+        labels: { why: WAKE_LABELS[why] },
+        value,
+      })),
     ),
     counter(
       'quorate_sleeps_total',
@@ -218,7 +221,7 @@ function callFamilies(replica: Replica): Family[] {
 }
 
 function peerFamilies({ peers }: Replica): Family[] {
-  const census = [...peers.stats()]
+  const peerStats = [...peers.stats()]
   return [
     counter(
       'quorate_peer_requests_total',
@@ -238,7 +241,7 @@ function peerFamilies({ peers }: Replica): Family[] {
     gauge(
       'quorate_peer_up',
       'Whether each peer is reachable. 1 if the last request succeeded or the peer has made contact since, 0 otherwise.',
-      census.map(({ info, counts }) => ({
+      peerStats.map(({ info, counts }) => ({
         labels: { peer: info.name },
         value: counts.down ? 0 : 1,
       })),
@@ -246,12 +249,12 @@ function peerFamilies({ peers }: Replica): Family[] {
     gauge(
       'quorate_peer_waiting_bytes',
       'Bytes queued for sending to each peer.',
-      census.map(({ info, waiting }) => ({ labels: { peer: info.name }, value: waiting })),
+      peerStats.map(({ info, waiting }) => ({ labels: { peer: info.name }, value: waiting })),
     ),
     histogram(
       'quorate_peer_request_duration_seconds',
       "Round-trip time of requests to each peer, including the peer's processing and storage commit.",
-      census.map(({ info, counts }) => ({
+      peerStats.map(({ info, counts }) => ({
         labels: { peer: info.name },
         histogram: counts.roundTrip,
       })),

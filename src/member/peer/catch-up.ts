@@ -18,7 +18,7 @@ import type { Clusters } from '../apply/cluster-list.ts'
 import type { Flags } from '../apply/flags.ts'
 import type { Roster } from '../apply/roster.ts'
 import type { Identity } from '../storage/member-table.ts'
-import { message } from '../storage/peer-codec.ts'
+import { raftMessage } from '../storage/peer-codec.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
 import type { Peers } from './peers.ts'
@@ -38,7 +38,7 @@ export interface CatchUpHost {
   readonly flags: Flags
   readonly clusters: Clusters
   /** Notified when a peer has received a snapshot from this member. */
-  readonly corruption: { onJoined(): void }
+  readonly corruption: { onSnapshotSent(): void }
   readonly term: Term
   readonly commit: LogIndex
   readonly role: Role
@@ -67,12 +67,12 @@ export class CatchUp {
     this.counts = new TransferCounts(ports, (id) => host.nameOf(id))
     this.#sender = new SnapshotSender(host.store, ports, host.peers, {
       turn: (fn) => host.turn(fn),
-      meta: () => ({ meta: this.#meta(), membership: host.membership, ...this.#shared() }),
+      meta: () => ({ meta: this.#meta(), membership: host.membership, ...this.#sharedState() }),
       onStart: (to) => this.counts.sends.onStart(to),
       onEnd: (to, ok) => {
         this.counts.sends.onEnd(to, ok)
         host.raft.reportSnapshot(to, ok)
-        if (ok) host.corruption.onJoined()
+        if (ok) host.corruption.onSnapshotSent()
       },
     })
     this.#receiver = new SnapshotReceiver(host.store, {
@@ -146,7 +146,7 @@ export class CatchUp {
     const { role, identity, term } = this.#host
     if (role !== Role.Leader) return
     this.#sender.start(
-      message({ type: MessageType.Snap, to, from: identity.id, term, snapshot: this.#meta() }),
+      raftMessage({ type: MessageType.Snap, to, from: identity.id, term, snapshot: this.#meta() }),
     )
   }
 
@@ -166,7 +166,7 @@ export class CatchUp {
   }
 
   /** Returns the replicated state other than keys and membership. */
-  #shared(): SharedState {
+  #sharedState(): SharedState {
     const { flags, clusters } = this.#host
     return {
       flags: flags.toWire(),

@@ -167,7 +167,7 @@ export class Channel {
     const stream = this.#liveStream()
     if (stream !== null) {
       if (stream.buffered >= STREAM_BUFFER_BYTES) return
-      const body = this.#batch(this.#takeToSend())
+      const body = this.#encodeBatch(this.#takeToSend())
       stream.send(body)
       this.#host.sent.streamMessages++
       this.counts.onSent(body.length)
@@ -230,7 +230,7 @@ export class Channel {
     return messages
   }
 
-  #batch(messages: readonly Message[]): Uint8Array {
+  #encodeBatch(messages: readonly Message[]): Uint8Array {
     const host = this.#host
     const { id } = this.info
     const batch = { ...host.envelope(id), messages: messages.map(messageToWire) }
@@ -242,7 +242,7 @@ export class Channel {
     this.#inFlight = true
     host.sent.requests++
     const { id } = this.info
-    const body = this.#batch(messages)
+    const body = this.#encodeBatch(messages)
     const onResult = this.#countRequest(body)
     host.transport.request(this.info, body, PIPELINE_TIMEOUT_MS, (result: TransportResult) => {
       this.#inFlight = false
@@ -356,7 +356,7 @@ export class Channel {
    */
   static accept(
     host: ChannelHost,
-    channelOf: (batch: PeerBatch) => Channel | undefined,
+    findChannel: (batch: PeerBatch) => Channel | undefined,
   ): StreamEvents {
     let channel: Channel | undefined
     return {
@@ -370,7 +370,7 @@ export class Channel {
           return
         }
         if (channel === undefined) {
-          channel = channelOf(batch)
+          channel = findChannel(batch)
           if (channel !== undefined) channel.#onAccepted(stream)
         }
         if (channel !== undefined) channel.#onStreamMessage(stream, body)

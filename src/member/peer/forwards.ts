@@ -13,7 +13,7 @@ import {
   type Term,
   term,
 } from '../../types.ts'
-import { message } from '../storage/peer-codec.ts'
+import { raftMessage } from '../storage/peer-codec.ts'
 
 /** The term, boot ID and sequence number, 8 bytes each. */
 const CONTEXT_BYTES = 24
@@ -64,7 +64,7 @@ export class Forwards {
     view.setBigUint64(8, this.#boot)
     view.setBigUint64(16, ++this.#sequence)
     const entries = data.map((d) => ({ term: term(0), index: logIndex(0), type, data: d }))
-    return message({ type: MessageType.Prop, to, from, entries, context })
+    return raftMessage({ type: MessageType.Prop, to, from, entries, context })
   }
 
   /**

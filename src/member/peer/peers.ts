@@ -148,7 +148,7 @@ export class Peers implements Part {
   }
 
   address(id: MemberId): MemberInfo | undefined {
-    return this.#known(id)?.info
+    return this.#knownChannel(id)?.info
   }
 
   /** Returns the IDs of the other members. */
@@ -156,7 +156,7 @@ export class Peers implements Part {
     return [...this.#channels].filter(([, channel]) => !channel.isUnknown).map(([id]) => id)
   }
 
-  #known(id: MemberId): Channel | undefined {
+  #knownChannel(id: MemberId): Channel | undefined {
     const channel = this.#channels.get(id)
     return channel === undefined || channel.isUnknown ? undefined : channel
   }
@@ -200,7 +200,7 @@ export class Peers implements Part {
 
   /** Wakes a peer by sending an empty batch over the pipeline. */
   ping(id: MemberId): void {
-    this.#known(id)?.ping()
+    this.#knownChannel(id)?.ping()
   }
 
   /**
@@ -244,7 +244,7 @@ export class Peers implements Part {
     timeoutMs: number,
     done: (response: PeerResponse | string) => void,
   ): void {
-    const channel = this.#known(id)
+    const channel = this.#knownChannel(id)
     if (channel === undefined) done('not a member')
     else channel.request(fields, timeoutMs, done)
   }

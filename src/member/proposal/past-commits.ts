@@ -37,10 +37,10 @@ export class PastCommits {
     const samples = [...this.#samples, { time, commit }]
     const oldest = samples.findLastIndex((m) => m.commit < commit - REQUEST_WINDOW_ENTRIES)
     this.#samples = samples.slice(Math.max(0, oldest))
-    const { lag: behind } = this.#clock
+    const { lag } = this.#clock
     savePastCommits(
       this.#sql,
-      this.#samples.map((m) => ({ ...m, time: m.time + behind })),
+      this.#samples.map((m) => ({ ...m, time: m.time + lag })),
     )
   }
 

@@ -56,7 +56,7 @@ export class Proposer {
   /** Writes forwarded by the members that voted for this one in `term`. */
   #buffered: { readonly term: Term; bytes: number; readonly data: Uint8Array[] } | null = null
   /** The last finish marker that this member proposed. */
-  #finishing: { index: LogIndex; term: Term; tick: number } | null = null
+  #lastFinish: { index: LogIndex; term: Term; tick: number } | null = null
 
   constructor(host: ProposerHost, applier: Applier, forwards: Forwards, random: Random) {
     this.#host = host
@@ -105,11 +105,11 @@ export class Proposer {
 
   /** Proposes pending membership changes and writes, and the finish marker of a long entry. */
   propose(): void {
-    this.#write()
-    this.#finish()
+    this.#proposePending()
+    this.#proposeFinish()
   }
 
-  #write(): void {
+  #proposePending(): void {
     const { changes, writes, leader, forwardTarget } = this.#host
     changes.propose()
     if (!writes.unproposed || forwardTarget === NO_MEMBER) return
@@ -135,14 +135,14 @@ export class Proposer {
   }
 
   /** Proposes the finish marker of a completed long entry. See apply/applier.ts. */
-  #finish(): void {
+  #proposeFinish(): void {
     const long = this.#applier.awaitingFinish
     if (long === null) return
     const { role, term, ticks, raft } = this.#host
     if (role !== Role.Leader) return
-    const last = this.#finishing
+    const last = this.#lastFinish
     if (last?.index === long && last.term === term && ticks - last.tick < REPROPOSE_TICKS) return
-    this.#finishing = { index: long, term, tick: ticks }
+    this.#lastFinish = { index: long, term, tick: ticks }
     raft.propose([encodeFinish(long)])
   }
 

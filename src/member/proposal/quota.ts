@@ -31,7 +31,7 @@ export class Quota {
   #size = 0
   #measuredAt = Number.NEGATIVE_INFINITY
   #admitted = 0
-  #raising: RequestId | null = null
+  #pendingAlarm: RequestId | null = null
 
   constructor(host: QuotaHost, ports: Pick<Ports, 'sql' | 'clock' | 'random'>, bytes: number) {
     this.#host = host
@@ -51,7 +51,7 @@ export class Quota {
       this.#admitted += cost
       return false
     }
-    this.#raise(() => reply(errorResponse(Errors.noSpace())))
+    this.#raiseAlarm(() => reply(errorResponse(Errors.noSpace())))
     return true
   }
 
@@ -66,18 +66,18 @@ export class Quota {
     this.#admitted = 0
   }
 
-  #raise(done: () => void): void {
+  #raiseAlarm(done: () => void): void {
     const { identity, flags, writes } = this.#host
     if (flags.alarms.some((a) => a.member === identity.id && a.type === AlarmType.NoSpace)) {
       done()
       return
     }
-    const raising = this.#raising === null ? undefined : writes.get(this.#raising)
+    const raising = this.#pendingAlarm === null ? undefined : writes.get(this.#pendingAlarm)
     if (raising !== undefined) {
       raising.replies.push(done)
       return
     }
-    this.#raising = raiseAlarm(writes, this.#ports, identity.id, AlarmType.NoSpace, done)
+    this.#pendingAlarm = raiseAlarm(writes, this.#ports, identity.id, AlarmType.NoSpace, done)
   }
 }
 

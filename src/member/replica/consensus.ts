@@ -58,7 +58,7 @@ export interface ConsensusHost {
   /** A member must not campaign until its incarnation has been recorded in the membership. */
   readonly joining: { readonly started: boolean }
   /** The number of membership changes that are committed but not yet applied. */
-  readonly changesHeld: number
+  readonly unappliedConfChanges: number
   /** The leader when this member last went to sleep. It is stored with the hard state. */
   readonly lastLeader: MemberId
   /** Called when this member campaigns. Returns the ReadIndex context of pending reads, or null. */
@@ -170,12 +170,12 @@ export class Consensus {
   /** Processes one Ready. Returns false if the core has none. */
   step(): boolean {
     if (!this.raft.hasReady()) return false
-    this.#ready(this.raft.ready())
+    this.#processReady(this.raft.ready())
     this.raft.advance()
     return true
   }
 
-  #ready(ready: Ready): void {
+  #processReady(ready: Ready): void {
     const { term, vote, commit } = ready.hardState ?? this.#hardState
     invariant(
       term >= this.#term && commit >= this.#commit,
@@ -196,7 +196,7 @@ export class Consensus {
       this.#savedCommit = higher(commit, ready.committable ?? commit)
       this.log.append(ready.entries, this.#savedCommit)
     }
-    if (ready.softState !== null) this.#become(ready.softState)
+    if (ready.softState !== null) this.#onSoftState(ready.softState)
     for (const message of ready.messages) {
       invariant(
         !isVoteRequest(message) || this.#host.joining.started,
@@ -215,7 +215,7 @@ export class Consensus {
     this.#host.onVoted()
   }
 
-  #become(now: SoftState): void {
+  #onSoftState(now: SoftState): void {
     const before = { leader: this.#leader, role: this.#role }
     this.#leader = now.leader
     this.#role = now.role
@@ -260,7 +260,7 @@ function openCore(
     // A member without a state machine cannot lead. It can still vote, because its log is intact,
     // and its vote may be needed to elect the leader that will send it a snapshot.
     mayCampaign: () => host.joining.started && !host.store.restoring,
-    unappliedConfChanges: () => host.changesHeld,
+    unappliedConfChanges: () => host.unappliedConfChanges,
   })
 }
 

@@ -64,7 +64,7 @@ export interface ReplicaHost {
   readonly applyMeter: ApplyMeter
   readonly format: ClusterFormat
   readonly forwards: Forwards
-  readonly proposals: Proposer
+  readonly proposer: Proposer
   readonly campaignTimer: CampaignTimer
 
   readonly key: string
@@ -77,7 +77,7 @@ export interface ReplicaHost {
   readonly commit: LogIndex
   readonly membership: Membership
   readonly leaderName: string
-  readonly changesHeld: number
+  readonly unappliedConfChanges: number
   readonly logLine: LogLine
   isKnown(id: MemberId): boolean
   nameOf(id: MemberId): string

@@ -28,16 +28,16 @@ const REMOVED = 'removed'
  * Filters out messages from other clusters, from removed members or in unsupported formats, and
  * drops appends under backpressure.
  */
-export class Inbox {
+export class PeerInbox {
   readonly #host: ReplicaHost
-  readonly #owner: Pick<ReplicaOwner, 'uninitializedPeer' | 'onRemoved'>
+  readonly #owner: Pick<ReplicaOwner, 'onUninitializedPeer' | 'onRemoved'>
   readonly #format: ClusterFormat
   readonly #forwards: Forwards
   readonly #logger: Logger
 
   constructor(
     host: ReplicaHost,
-    owner: Pick<ReplicaOwner, 'uninitializedPeer' | 'onRemoved'>,
+    owner: Pick<ReplicaOwner, 'onUninitializedPeer' | 'onRemoved'>,
     format: ClusterFormat,
     forwards: Forwards,
     logger: Logger,
@@ -82,7 +82,7 @@ export class Inbox {
    */
   #onMessages(from: MemberId, payload: PeerBatch | PeerResponse, wakes: boolean): void {
     const { colos, sleeper, leases, catchUp } = this.#host
-    this.#onHeard(from)
+    this.#onContact(from)
     colos.onColo(from, payload.colo)
     this.#format.recordPeerFormat(from, payload.maxFormat)
     const messages = (payload.messages ?? []).map(messageFromWire)
@@ -109,13 +109,13 @@ export class Inbox {
       return () => PeerResponse.encode(this.#format.fields).finish()
     }
     if (batch.sleep) {
-      this.#onHeard(from)
+      this.#onContact(from)
       if (batch.lease) this.#host.leases.onMessage(from, toU64(batch.boot), batch.lease)
       const asleep = this.#host.sleeper.onSleepRequest(from, batch.sleep)
       return () => PeerResponse.encode({ ...this.#format.fields, asleep }).finish()
     }
     if (batch.hash) {
-      this.#onHeard(from)
+      this.#onContact(from)
       const hash = this.#host.corruption.onRequest(batch.hash)
       return () => PeerResponse.encode({ ...this.#format.fields, hash }).finish()
     }
@@ -163,7 +163,7 @@ export class Inbox {
       // Use the roster, because the channel's copy may predate the peer's last change.
       const peer = this.#host.roster.get(from)
       if (peer?.joining) this.#host.joining.onUninitialized(from, toU64(response.incarnation))
-      else if (peer !== undefined) this.#owner.uninitializedPeer(peer, this.#host.isKnown(from))
+      else if (peer !== undefined) this.#owner.onUninitializedPeer(peer, this.#host.isKnown(from))
       return
     }
     if (response.rejection) {
@@ -204,9 +204,9 @@ export class Inbox {
   /**
    * Marks a peer as live and known. If it later reports being uninitialized, it has lost its data.
    */
-  #onHeard(from: MemberId): void {
+  #onContact(from: MemberId): void {
     this.#host.liveness.onContact(from)
-    this.#host.roster.onHeard(from)
+    this.#host.roster.markKnown(from)
   }
 
   #step(m: Message): void {
@@ -241,7 +241,7 @@ export class Inbox {
 
   /** Handles writes or a membership change forwarded by another member. */
   #onForwarded(m: Message): void {
-    const { raft, log, term, changes, leaderMover, proposals } = this.#host
+    const { raft, log, term, changes, leaderMover, proposer: proposals } = this.#host
     // Read the core's role, because the deciding vote may have arrived earlier in this batch.
     const { role } = raft
     const isLeader = role === Role.Leader

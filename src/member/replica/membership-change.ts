@@ -7,7 +7,7 @@ import type { ReplicaHost } from './host.ts'
 import type { ReplicaOwner } from './options.ts'
 
 /** Applies a membership change for the applier. Returns 0 on success, or the rejection reason. */
-export function applyConfChange(
+export function applyMembershipEntry(
   replica: ReplicaHost,
   owner: ReplicaOwner,
   entry: ConfChange,
@@ -17,11 +17,11 @@ export function applyConfChange(
 ): number {
   const { roster, raft, identity } = replica
   const { members } = roster.membership
-  const { reason, removed: gone } = roster.apply(raft, entry, index, before)
+  const { reason, removed } = roster.apply(raft, entry, index, before)
   onMembershipChange(replica, members)
   replica.joining.onMembershipChange()
-  if (gone?.id === identity.id) owner.onRemoved(replica.removalProof(identity.cluster))
-  else if (gone !== null) replica.removalNotices.onRemoved(gone)
+  if (removed?.id === identity.id) owner.onRemoved(replica.removalProof(identity.cluster))
+  else if (removed !== null) replica.removalNotices.onRemoved(removed)
   replica.changes.onApplied(id, reason)
   return reason
 }

@@ -45,7 +45,7 @@ export interface ReplicaOwner {
   /** Runs `fn` as one turn: a transaction, followed by sending its output. */
   turn(fn: () => void): void
   /** Called when a peer reports that it is uninitialized. */
-  uninitializedPeer(peer: MemberInfo, known: boolean): void
+  onUninitializedPeer(peer: MemberInfo, known: boolean): void
   /** Called within a turn when this member is removed or its cluster is deleted. */
   onRemoved(reason: RemovalReason): void
 }

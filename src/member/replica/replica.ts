@@ -68,8 +68,8 @@ import { Parts } from '../turn/part.ts'
 import type { Watches } from '../watch/streams.ts'
 import type { Consensus } from './consensus.ts'
 import type { ReplicaHost } from './host.ts'
-import { Inbox } from './inbox.ts'
-import { applyConfChange, onMembershipChange } from './membership-change.ts'
+import { PeerInbox } from './inbox.ts'
+import { applyMembershipEntry, onMembershipChange } from './membership-change.ts'
 import { type ReplicaOptions, type ReplicaOwner, withDefaults } from './options.ts'
 import { TickTimer } from './tick-timer.ts'
 import { openAccess, openConsensus, openPeers, openPhysical, openWatches } from './wiring.ts'
@@ -108,13 +108,13 @@ export class Replica implements ReplicaHost {
   readonly absent: AbsentMembers
   readonly changes: ConfChanges
   readonly joining: Joining
-  readonly ownMachine: SelfHosted
+  readonly selfHosted: SelfHosted
   readonly roster: Roster
   readonly removalNotices: RemovalNotices
   readonly catchUp: CatchUp
   readonly liveness = new Liveness(this)
   readonly sleeper: Sleeper
-  readonly inbox: Inbox
+  readonly inbox: PeerInbox
   readonly #ports: Ports
   readonly #owner: ReplicaOwner
   readonly #options: ReplicaOptions
@@ -124,7 +124,7 @@ export class Replica implements ReplicaHost {
   readonly autoCompact: AutoCompact
   readonly format: ClusterFormat
   readonly forwards: Forwards
-  readonly proposals: Proposer
+  readonly proposer: Proposer
   readonly campaignTimer: CampaignTimer
   readonly #parts: Parts
   #ticks = 0
@@ -175,9 +175,9 @@ export class Replica implements ReplicaHost {
     this.colos = new Colos(this, ports.locator)
     this.events = new Events(this, ports)
     this.applier = new Applier(this.store, this, (...change) =>
-      applyConfChange(this, owner, ...change),
+      applyMembershipEntry(this, owner, ...change),
     )
-    this.proposals = new Proposer(this, this.applier, this.forwards, ports.random)
+    this.proposer = new Proposer(this, this.applier, this.forwards, ports.random)
     this.catchUp = new CatchUp(this, ports, this.applier)
     this.autoCompact = new AutoCompact(this, ports, this.#options.retention)
     this.leases = new Leases(this, ports, this.#options.maxRenewed)
@@ -189,10 +189,10 @@ export class Replica implements ReplicaHost {
     const steadyTicks = (this.#options.machine?.steadyMs ?? 0) / this.#options.tickMs
     this.changes = new ConfChanges(this, this.forwards, steadyTicks)
     this.joining = new Joining(this, ports, this.#options.clientURLs)
-    this.ownMachine = new SelfHosted(this, ports.random, this.#options.machine)
+    this.selfHosted = new SelfHosted(this, ports.random, this.#options.machine)
     this.removalNotices = new RemovalNotices(this, ports)
     this.campaignTimer = new CampaignTimer(this, ports.random)
-    this.inbox = new Inbox(this, owner, this.format, this.forwards, this.#logger)
+    this.inbox = new PeerInbox(this, owner, this.format, this.forwards, this.#logger)
     this.#tickTimer = new TickTimer(ports.clock, this.#options.tickMs)
     this.#parts = this.#listParts()
   }
@@ -224,12 +224,12 @@ export class Replica implements ReplicaHost {
       this.catchUp,
       this.autoCompact,
       this.campaignTimer,
-      this.ownMachine,
+      this.selfHosted,
       this.sleeper,
       new WorkingMemory(
         this.#ports.memory,
         [this.store, this.log],
-        [this.store, this.applier, this.peers, this.proposals],
+        [this.store, this.applier, this.peers, this.proposer],
       ),
     ])
   }
@@ -308,7 +308,7 @@ export class Replica implements ReplicaHost {
   }
 
   /** The number of membership changes that are committed but not yet applied. */
-  get changesHeld(): number {
+  get unappliedConfChanges(): number {
     return this.applier.confChanges
   }
 

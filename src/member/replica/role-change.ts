@@ -24,7 +24,7 @@ export function onRoleChange(
   leaderMover.reset()
   if (leader !== NO_MEMBER) {
     replica.campaignTimer.onLeaderKnown()
-    replica.proposals.onLeaderKnown()
+    replica.proposer.onLeaderKnown()
   }
   if (role === Role.Candidate) counters.elections++
   replica.logLine('info', 'leader', {

@@ -71,7 +71,7 @@ export function serveAndSchedule(replica: Replica, now: number): void {
 }
 
 /** Submits pending proposals and reads, and processes Readys until the core has no more. */
-function drain({ proposals, reads, raft, consensus, ticks }: Replica): void {
+function drain({ proposer: proposals, reads, raft, consensus, ticks }: Replica): void {
   for (;;) {
     proposals.propose()
     const context = consensus.forwardTarget === NO_MEMBER ? null : reads.nextRound(ticks)

@@ -9,7 +9,7 @@ import { Peers } from '../peer/peers.ts'
 import { Watches } from '../watch/streams.ts'
 import { Consensus, type ConsensusHost } from './consensus.ts'
 import type { ReplicaHost } from './host.ts'
-import type { Inbox } from './inbox.ts'
+import type { PeerInbox } from './inbox.ts'
 import type { ReplicaOptions } from './options.ts'
 import { onRoleChange } from './role-change.ts'
 
@@ -28,7 +28,7 @@ export function openConsensus(
     get joining() {
       return replica.joining
     },
-    get changesHeld() {
+    get unappliedConfChanges() {
       return replica.applier.confChanges
     },
     get lastLeader() {
@@ -38,9 +38,9 @@ export function openConsensus(
       replica.reads.restartRound()
       return replica.reads.nextRound(replica.ticks)
     },
-    onElected: () => replica.proposals.onElected(),
+    onElected: () => replica.proposer.onElected(),
     get mayDeferFirstEntry() {
-      return replica.sleeper.isResuming && replica.changesHeld === 0
+      return replica.sleeper.isResuming && replica.unappliedConfChanges === 0
     },
     onVoted: () => replica.writes.proposeAgain(),
     send(message) {
@@ -68,7 +68,10 @@ export function openPhysical(replica: ReplicaHost, { clock, host }: Ports): Phys
   })
 }
 
-export function openPeers(replica: ReplicaHost & { readonly inbox: Inbox }, ports: Ports): Peers {
+export function openPeers(
+  replica: ReplicaHost & { readonly inbox: PeerInbox },
+  ports: Ports,
+): Peers {
   const { identity, boot } = replica
   return new Peers(ports, {
     get wantsSnapshot() {
@@ -107,7 +110,7 @@ export function openAccess(replica: ReplicaHost, ports: Ports, tokenTtlMs?: numb
     now: () => ports.clock.now(),
     tokenTtlMs,
     position: () => replica.membership.members.findIndex((m) => m.id === replica.identity.id),
-    onTokenUse: (use, now, expires) => replica.proposals.proposeTokenUse(use.index, now, expires),
+    onTokenUse: (use, now, expires) => replica.proposer.proposeTokenUse(use.index, now, expires),
   })
 }
 

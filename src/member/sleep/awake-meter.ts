@@ -18,7 +18,7 @@ export class AwakeMeter {
   readonly #sent: SentTotals
   /** Counts of this incarnation's wakes, in total and by reason, and of its sleeps. */
   wakes = 0
-  readonly wakesBy = new Map<WakeReason, number>()
+  readonly wakesByReason = new Map<WakeReason, number>()
   sleeps = 0
   /** The counter values at the last wake. */
   #atWake = { at: 0, text: '', read: 0, written: 0, requests: 0, streamMessages: 0 }
@@ -38,7 +38,7 @@ export class AwakeMeter {
   /** `peer` is the name of the member that caused the wake, if any. */
   onWake(reason: WakeReason, peer: string | null): void {
     this.wakes++
-    this.wakesBy.set(reason, (this.wakesBy.get(reason) ?? 0) + 1)
+    this.wakesByReason.set(reason, (this.wakesByReason.get(reason) ?? 0) + 1)
     const text = peer === null ? WAKE_LABELS[reason] : `message from ${peer}`
     const { requests, streamMessages } = this.#sent
     const { read, written } = this.#ports.sql.rows

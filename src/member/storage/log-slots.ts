@@ -155,17 +155,17 @@ export class LogSlots {
   /** Reports whether the next row would overwrite entries that the store still needs. */
   isNextNeeded(written: LogIndex): boolean {
     const { slot } = this.#next(written)
-    return slot <= this.#end && this.#lastOf(slot) >= written
+    return slot <= this.#end && this.#lastIndexIn(slot) >= written
   }
 
   #next(written: LogIndex): { slot: number; wraps: boolean } {
     const full = this.#head + 1 >= this.#limits.tailRows || this.#lapBytes >= this.#limits.tailBytes
     // Start a new lap only if the store no longer needs the entries in slot 0.
-    const wraps = full && this.#head > 0 && this.#lastOf(0) < written
+    const wraps = full && this.#head > 0 && this.#lastIndexIn(0) < written
     return wraps ? { slot: 0, wraps } : { slot: this.#head + 1, wraps }
   }
 
-  #lastOf(slot: number): LogIndex {
+  #lastIndexIn(slot: number): LogIndex {
     if (this.#ahead?.slot !== slot || this.#ahead.last.length === 0) {
       const rows = this.#sql.query(
         'SELECT last FROM log WHERE slot >= +? AND slot >= 0 ORDER BY slot LIMIT +?',
@@ -180,7 +180,7 @@ export class LogSlots {
   /** Writes the entries from `first` to `last` as the next row. */
   write(first: LogIndex, last: LogIndex, data: Uint8Array, written: LogIndex): void {
     const { slot, wraps } = this.#next(written)
-    const overwritten = wraps || slot <= this.#end ? this.#lastOf(slot) : null
+    const overwritten = wraps || slot <= this.#end ? this.#lastIndexIn(slot) : null
     if (wraps) {
       this.#lap++
       this.#end = this.#head

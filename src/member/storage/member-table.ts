@@ -111,7 +111,7 @@ function createTable(sql: Sql): void {
   sql.run('CREATE TABLE member(name TEXT PRIMARY KEY, value BLOB NOT NULL) WITHOUT ROWID')
 }
 
-export function createDisk(
+export function createMemberTable(
   sql: Sql,
   identity: Identity,
   membership: Membership,

@@ -141,7 +141,9 @@ function ids(list: readonly (Long | number)[] | null | undefined): MemberId[] {
 }
 
 /** Creates a Raft message with zero values for the omitted fields. */
-export function message(fields: Partial<Message> & Pick<Message, 'type' | 'to' | 'from'>): Message {
+export function raftMessage(
+  fields: Partial<Message> & Pick<Message, 'type' | 'to' | 'from'>,
+): Message {
   return {
     term: term(0),
     logTerm: term(0),

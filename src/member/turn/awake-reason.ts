@@ -54,7 +54,7 @@ export const WAKE_LABELS: Readonly<Record<WakeReason, string>> = {
   hashComparison: 'hashes are compared',
   absentMember: 'a member that could not be reached',
   compactionDue: 'compaction is due',
-  ownMachine: 'a machine of its own',
+  selfHosted: 'a machine of its own',
 }
 
 /** The text logged for each sleep reason. */

@@ -32,12 +32,12 @@ export class CallCounts {
   /** Response counts by gRPC code. */
   readonly codes = new Map<number, number>()
   /** The latency of successful calls and of failed calls. */
-  readonly done = new Histogram(REQUEST_SECONDS)
+  readonly succeeded = new Histogram(REQUEST_SECONDS)
   readonly failed = new Histogram(REQUEST_SECONDS)
 
   onResponse(code: number, ms: number): void {
     this.codes.set(code, (this.codes.get(code) ?? 0) + 1)
-    const seconds = code === 0 ? this.done : this.failed
+    const seconds = code === 0 ? this.succeeded : this.failed
     seconds.observe(ms / 1000)
   }
 }
@@ -95,13 +95,13 @@ export class Counters {
     return counts
   }
 
-  countApplied(op: string, done: boolean, ms: number): void {
+  countApplied(op: string, succeeded: boolean, ms: number): void {
     let pair = this.applySeconds.get(op)
     if (pair === undefined) {
       pair = [new Histogram(APPLY_SECONDS), new Histogram(APPLY_SECONDS)]
       this.applySeconds.set(op, pair)
     }
-    pair[done ? 0 : 1].observe(ms / 1000)
+    pair[succeeded ? 0 : 1].observe(ms / 1000)
   }
 
   countRejection(limit: string): void {

@@ -36,7 +36,7 @@ export interface JobRequest<T> {
    * Creates the job, possibly more than once. If `short` is set, other jobs are waiting, so a paged
    * response should start with a short page.
    */
-  readonly make: (short: boolean) => Job<T>
+  readonly createJob: (short: boolean) => Job<T>
   readonly done: (result: T) => void
   readonly fail: (error: EtcdError) => void
   /**
@@ -92,7 +92,7 @@ class Task<T> {
    */
   step(bytes: number, maxBytes: number, short = false): 'more' | 'done' | 'failed' {
     try {
-      this.#job ??= this.request.make(short)
+      this.#job ??= this.request.createJob(short)
       if (bytes > 0) {
         this.hasRun = true
         this.#result = this.#job.step(SLICE_ROWS, bytes)
@@ -225,8 +225,8 @@ export class Jobs {
       build()
       return true
     }
-    const make = (): Job<unknown> => ({ pinRevision: this.#store.revision, bytes: 0, step })
-    const task: AnyTask = new Task({ ...request, make, done: () => {} }, this.#memory)
+    const createJob = (): Job<unknown> => ({ pinRevision: this.#store.revision, bytes: 0, step })
+    const task: AnyTask = new Task({ ...request, createJob, done: () => {} }, this.#memory)
     if (this.#queues.has(request.user) || !task.reservation.tryResize(SLICE_BYTES))
       this.#enqueue(task)
     else task.step(SLICE_BYTES, this.maxBytes)
@@ -235,12 +235,12 @@ export class Jobs {
   /** Delivers, continues or queues a task. */
   #afterSlice(task: AnyTask, state: 'more' | 'done'): void {
     const isLarge = task.bytes > SMALL_RESPONSE_BYTES
-    const hasTurn =
+    const mayProceed =
       !isLarge ||
       task === this.#large ||
       (this.#queues.size === 0 && (state === 'done' || this.#large === null))
     if (task === this.#large) this.#large = null
-    if (!hasTurn || !task.reserve()) this.#enqueue(task, state === 'done')
+    if (!mayProceed || !task.reserve()) this.#enqueue(task, state === 'done')
     else if (state === 'done') {
       this.#unpin(task)
       task.deliver()

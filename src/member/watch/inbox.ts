@@ -19,7 +19,7 @@ interface Message {
 }
 
 /** Parses requests one at a time, so that a large message can be processed over several turns. */
-export class Inbox {
+export class WatchInbox {
   /** Joins JSON requests that span messages. Null for protobuf, whose requests never do. */
   readonly #json: JsonRequestStream | null
   readonly #messages: Message[] = []

@@ -187,7 +187,7 @@ export class StreamRecord {
   }
 
   deleteRows(): void {
-    if (this.#rows > 0) deleteRowsOf(this.#sql, this.identity.id)
+    if (this.#rows > 0) deleteStreamRows(this.#sql, this.identity.id)
     this.#rows = 0
   }
 
@@ -219,18 +219,18 @@ export function loadRows(sql: Sql, attachments: Iterable<Uint8Array>): StreamRow
   if (!hasTable(sql, 'watch_stream')) return rows
   for (const attachment of attachments)
     rows.set(hexOf(wire.decode(attachment.subarray(NUMBERS_BYTES)).id), [])
-  const authRequired = new Map<string, Uint8Array>()
+  const orphans = new Map<string, Uint8Array>()
   for (const row of sql.query('SELECT stream, data FROM watch_stream ORDER BY stream, chunk')) {
     const id = blob(row[0])
     const chunks = rows.get(hexOf(id))
-    if (chunks === undefined) authRequired.set(hexOf(id), id)
+    if (chunks === undefined) orphans.set(hexOf(id), id)
     else chunks.push(blob(row[1]))
   }
-  for (const id of authRequired.values()) deleteRowsOf(sql, id)
+  for (const id of orphans.values()) deleteStreamRows(sql, id)
   return rows
 }
 
-function deleteRowsOf(sql: Sql, stream: Uint8Array): void {
+function deleteStreamRows(sql: Sql, stream: Uint8Array): void {
   sql.run('DELETE FROM watch_stream WHERE stream = +?', stream)
 }
 

@@ -31,7 +31,7 @@ import {
 import type { ClientSocket } from '../../ports.ts'
 import { type Revision, revision } from '../../types.ts'
 import type { Credentials } from '../access/access.ts'
-import { Inbox } from './inbox.ts'
+import { WatchInbox } from './inbox.ts'
 import type { Charge } from './memory.ts'
 import { Outbound, type OutboundEnvironment } from './outbound.ts'
 import { GatheredResponse } from './response.ts'
@@ -69,7 +69,7 @@ export class WatchStream implements WatchOutlet {
   readonly record: StreamRecord
   readonly outbound: Outbound
   readonly #owner: StreamOwner
-  readonly #inbox: Inbox
+  readonly #inbox: WatchInbox
   /** The memory of the stream, its watches and its inbox. */
   readonly #charge: Charge
   /** As in etcd, a watch that a compaction has ended stays here until it is canceled. */
@@ -93,7 +93,7 @@ export class WatchStream implements WatchOutlet {
     this.record = record
     this.outbound = new Outbound(socket, record.identity, owner)
     this.#owner = owner
-    this.#inbox = new Inbox(record.identity.encoding)
+    this.#inbox = new WatchInbox(record.identity.encoding)
     this.#charge = owner.memory.open(record.identity.principal, 'state')
     this.progressAt = progressAt
   }
@@ -454,8 +454,8 @@ export class WatchStream implements WatchOutlet {
 function validate(spec: WatchSpec, existing: ReadonlyMap<bigint, Watcher>): string | null {
   const { id, key, rangeEnd } = spec
   if (spec.startRevision < 0) return Errors.compacted().message
-  const toTheEnd = rangeEnd.length === 1 && rangeEnd[0] === 0
-  if (rangeEnd.length > 0 && !toTheEnd && compareBytes(key, rangeEnd) >= 0)
+  const isOpenEnded = rangeEnd.length === 1 && rangeEnd[0] === 0
+  if (rangeEnd.length > 0 && !isOpenEnded && compareBytes(key, rangeEnd) >= 0)
     return 'mvcc: watcher range is empty'
   if (existing.has(id) && id !== 0n) return 'mvcc: duplicate watch ID provided on the WatchStream'
   return null

@@ -5,7 +5,7 @@
 
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import type { Header } from '../../etcd/convert.ts'
-import { type Encoded, encodeHeader, type WatchEncoding } from '../../etcd/watch.ts'
+import { type Encoded, encodeWatchHeader, type WatchEncoding } from '../../etcd/watch.ts'
 import { WATCH_NO_LEADER_TICKS, WATCH_TURN_BYTES } from '../../limits.ts'
 import { type Store, WatchHub } from '../../mvcc/index.ts'
 import type { ClientSocket, Clock, MemberMemory, Sockets, Sql } from '../../ports.ts'
@@ -155,7 +155,7 @@ export class Watches implements Part, StreamOwner {
     const header = this.#env.header(at)
     const last = this.#headers.get(encoding)
     if (last?.at === at && last.term === header.raftTerm) return last.data
-    const data = encodeHeader(encoding, header)
+    const data = encodeWatchHeader(encoding, header)
     this.#headers.set(encoding, { at, term: header.raftTerm, data })
     return data
   }

@@ -40,7 +40,7 @@ import { KeyCounter } from './key-counter.ts'
 import { packEntries } from './pack-entries.ts'
 import { RequestWindow } from './request-window.ts'
 import { isExhausted, type Work } from './work.ts'
-import { Writer } from './writer.ts'
+import { VersionWriter } from './writer.ts'
 
 /** Smaller counts are cheaper to recompute than to cache. */
 const MIN_CACHED_COUNT = 256
@@ -91,7 +91,7 @@ export class StoreState implements ScanSource {
   readonly sql: Sql
   readonly history: HistoryEnd
   readonly versions: Versions
-  readonly writer: Writer
+  readonly writer: VersionWriter
   /** Entries that have been applied but not flushed. */
   readonly entries = new AppliedEntries()
   readonly auth: Auth
@@ -133,7 +133,7 @@ export class StoreState implements ScanSource {
     this.sql = sql
     this.history = new HistoryEnd(sql)
     this.versions = new Versions(sql, this)
-    this.writer = new Writer(this)
+    this.writer = new VersionWriter(this)
     this.auth = new Auth(sql)
     this.window = new RequestWindow(sql, requestWindow)
     this.compact = readCompact(sql)

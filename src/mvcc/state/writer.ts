@@ -23,7 +23,7 @@ interface WriterHost {
 }
 
 /** Writes key versions and keeps the lease-to-key index consistent with them. */
-export class Writer {
+export class VersionWriter {
   readonly #store: WriterHost
 
   constructor(store: WriterHost) {

@@ -30,7 +30,7 @@ import { type JobState, removeJob, writeCompact, writeJob } from '../tables/meta
 import type { Budget } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { type ExecutionResult, execute, type KeyRequest } from './execute.ts'
-import { checkPut } from './plan.ts'
+import { checkPutPreconditions } from './plan.ts'
 
 /**
  * The result of `Batch.write`. If the write is not done, finish the batch and pass the same entry
@@ -373,7 +373,7 @@ class ApplyBatch implements Batch {
   #put(requestId: RequestId | null, request: PutRequest): WriteStep {
     const store = this.#store
     if (request.lease !== NO_LEASE || request.ignoreLease) {
-      const result = checkPut(store, request, afterRevision(store.revision))
+      const result = checkPutPreconditions(store, request, afterRevision(store.revision))
       if (result !== Result.Ok) return this.#applyResult(requestId, result)
     }
     store.writer.put(request, following(store.revision), 0, this)

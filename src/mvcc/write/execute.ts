@@ -20,7 +20,7 @@ import type { KeyState } from '../tables/key-pages.ts'
 import type { JobState } from '../tables/meta.ts'
 import { type Budget, NewestScan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
-import { checkLeaves, checkPut, chooseBranches, leafOps } from './plan.ts'
+import { checkLeaves, checkPutPreconditions, chooseBranches, leafOps } from './plan.ts'
 
 /** A write that changes keys. */
 export type KeyRequest = PutRequest | DeleteRangeRequest | TxnRequest | LeaseRevokeRequest
@@ -72,7 +72,11 @@ export function* execute(x: Execution, request: KeyRequest, budget: Budget): Wor
   if (budget.bytes <= 0) yield
   switch (request.kind) {
     case 'put': {
-      const result = checkPut(x.store, request, afterRevision(preceding(x.job.revision)))
+      const result = checkPutPreconditions(
+        x.store,
+        request,
+        afterRevision(preceding(x.job.revision)),
+      )
       if (result !== Result.Ok) return rejected(result)
       put(x, request, 0, budget)
       return done(NO_BRANCH, x.job.changed)

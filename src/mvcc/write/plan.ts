@@ -156,7 +156,7 @@ export function checkLeaves(
   for (const op of leaves) {
     const result =
       op.kind === 'put'
-        ? checkPut(store, op, at)
+        ? checkPutPreconditions(store, op, at)
         : op.kind === 'range'
           ? checkRange(op, current, store.compact.compacted)
           : Result.Ok
@@ -176,7 +176,7 @@ function checkRange(op: RangeRequest, current: Revision, compacted: Revision): R
  * etcd's checkPut. Checks the lease first, then that the key exists if ignore_value or ignore_lease
  * is set.
  */
-export function checkPut(store: StoreState, op: PutRequest, at: ReadPoint): Result {
+export function checkPutPreconditions(store: StoreState, op: PutRequest, at: ReadPoint): Result {
   if (op.lease !== NO_LEASE && findLease(store.sql, op.lease) === null) return Result.LeaseNotFound
   if (!op.ignoreValue && !op.ignoreLease) return Result.Ok
   const version = store.versions.at(op.key, at, false)

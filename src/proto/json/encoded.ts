@@ -6,7 +6,7 @@
 import { Code, EtcdError } from '../../errors.ts'
 import { MAX_JSON_DEPTH } from '../../limits.ts'
 import { BYTES, malformed, WireReader } from '../wire.ts'
-import { Kind, type Message, type MessageName, message } from './schema.ts'
+import { Kind, type MessageName, type MessageSchema, message } from './schema.ts'
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
@@ -18,7 +18,7 @@ export function checkEncoded(name: MessageName, wire: Uint8Array): void {
   check(new WireReader(wire), message(name), 1)
 }
 
-function check(r: WireReader, { byNumber }: Message, depth: number): void {
+function check(r: WireReader, { byNumber }: MessageSchema, depth: number): void {
   if (depth > MAX_JSON_DEPTH) throw malformed()
   while (!r.done) {
     const tag = r.tag()

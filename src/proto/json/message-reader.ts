@@ -17,7 +17,14 @@ import {
   QUOTE,
 } from './cursor.ts'
 import { INT_RANGE, parseInteger } from './number.ts'
-import { type Field, hashStep, Kind, type Message, type MessageName, message } from './schema.ts'
+import {
+  type Field,
+  hashStep,
+  Kind,
+  type MessageName,
+  type MessageSchema,
+  message,
+} from './schema.ts'
 
 /** The characters that Go's strings.TrimSpace removes at both ends. */
 const SPACE_AROUND = /^[\t-\r \u0085\p{Z}]|[\t-\r \u0085\p{Z}]$/u
@@ -34,7 +41,7 @@ function invalid(cursor: Cursor, field: Field, pos: number): Fault {
 }
 
 /** Consumes a JSON object and writes its fields. */
-export function readMessage(cursor: Cursor, type: Message): void {
+export function readMessage(cursor: Cursor, type: MessageSchema): void {
   if (cursor.skipSpace() !== OPEN_BRACE)
     throw cursor.pos < cursor.json.length ? cursor.unexpected() : cursor.malformed()
   cursor.enter()
@@ -77,7 +84,7 @@ export function readMessage(cursor: Cursor, type: Message): void {
 }
 
 /** Consumes a field name. Returns undefined if the message has no such field. */
-function readName(cursor: Cursor, type: Message): Field | undefined {
+function readName(cursor: Cursor, type: MessageSchema): Field | undefined {
   const { json } = cursor
   const from = cursor.pos + 1
   let p = from

@@ -42,7 +42,7 @@ export interface Field {
   readonly asciiJsonName: Uint8Array
 }
 
-export interface Message {
+export interface MessageSchema {
   readonly name: MessageName
   readonly fields: readonly Field[]
   /** Indexed by field number, with holes for unused numbers. */
@@ -73,7 +73,7 @@ function isMessage(type: string): type is MessageName {
   return Object.hasOwn(MESSAGES, type)
 }
 
-function build(name: MessageName): Message {
+function build(name: MessageName): MessageSchema {
   const declared = MESSAGES[name]
   const bitsOf = (oneof: string): number =>
     declared.reduce((bits, p, i) => (p.oneof === oneof ? bits | (1 << i) : bits), 0)
@@ -115,9 +115,9 @@ function build(name: MessageName): Message {
   return { name, fields, byNumber, byHash }
 }
 
-const built = new Map<MessageName, Message>()
+const built = new Map<MessageName, MessageSchema>()
 
-export function message(name: MessageName): Message {
+export function message(name: MessageName): MessageSchema {
   let m = built.get(name)
   if (m === undefined) {
     m = build(name)

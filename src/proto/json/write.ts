@@ -8,7 +8,7 @@
 
 import { Scratch } from '../scratch.ts'
 import { BYTES, malformed, VARINT, WireReader } from '../wire.ts'
-import { type Field, Kind, type Message, type MessageName, message } from './schema.ts'
+import { type Field, Kind, type MessageName, type MessageSchema, message } from './schema.ts'
 
 const ascii = new TextEncoder()
 const BASE64 = ascii.encode('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/')
@@ -217,7 +217,7 @@ function name(field: Field): void {
 }
 
 /** Writes a length-prefixed message as an object. */
-function submessage(r: WireReader, type: Message): void {
+function submessage(r: WireReader, type: MessageSchema): void {
   const outer = r.end
   const outerFirst = first
   r.end = r.submessage()
@@ -226,7 +226,7 @@ function submessage(r: WireReader, type: Message): void {
   first = outerFirst
 }
 
-function object(r: WireReader, type: Message): void {
+function object(r: WireReader, type: MessageSchema): void {
   byte(0x7b)
   first = true
   let list: Field | undefined
@@ -264,7 +264,12 @@ function object(r: WireReader, type: Message): void {
   byte(0x7d)
 }
 
-function write(type: Message, wire: Uint8Array, from: number, to: number): Uint8Array<ArrayBuffer> {
+function write(
+  type: MessageSchema,
+  wire: Uint8Array,
+  from: number,
+  to: number,
+): Uint8Array<ArrayBuffer> {
   try {
     // Large messages are mostly base64. Growing by doubling would need three times their memory.
     out.reserve(Math.ceil((to - from) * 1.4))
@@ -286,7 +291,7 @@ export function writeJSON(messageName: MessageName, wire: Uint8Array): Uint8Arra
  * of the full response. Fields that follow the repeated one are held back until the end.
  */
 export class PagedJSON {
-  readonly #type: Message
+  readonly #type: MessageSchema
   readonly #field: Field
   #tail: Uint8Array = new Uint8Array(0)
   /**

@@ -13,12 +13,12 @@ import type { OriginalCaller } from '../context/contract.ts'
 import { isCrossOrigin } from '../http/gate.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
-import { adminChallenge, errorResponse } from '../http/response.ts'
+import { adminChallenge, httpErrorResponse } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import { type AuthMethod, authMethodOf } from '../logging/audit.ts'
 import { checkRootCredential, isAuthEnabled } from '../service/authenticate.ts'
-import { errorOf, requestAdmission } from '../service/members.ts'
+import { requestAdmission, responseError } from '../service/members.ts'
 
 /** Which root user may make a call if the deployment has no root password. */
 type RequiredRoot =
@@ -81,10 +81,10 @@ export async function authorizeAdmin<E extends GateEnv & IdentityEnv>(
   try {
     const options = await readCallOptions(context)
     const result = await checkRequiredRoot(root, context, options)
-    if (result instanceof EtcdError) return errorResponse(result)
+    if (result instanceof EtcdError) return httpErrorResponse(result)
     return result === 'authDisabled' ? ANONYMOUS : { proof: authMethodOf(options), caller: result }
   } catch (e) {
-    if (e instanceof EtcdError) return errorResponse(e)
+    if (e instanceof EtcdError) return httpErrorResponse(e)
     throw e
   }
 }
@@ -142,7 +142,7 @@ async function checkRoot<E>(
       options,
     )
     const key = textOf(response.body ?? new Uint8Array(0))
-    return errorOf(response) ?? { cluster: key, user: response.user ?? '' }
+    return responseError(response) ?? { cluster: key, user: response.user ?? '' }
   } catch (e) {
     if (!(e instanceof EtcdError)) throw e
     return hasNoUsers(e) ? 'authDisabled' : e

@@ -18,7 +18,7 @@ import { AS_ADMIN } from '../context/context.ts'
 import type { MemberClient, Target } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
-import { errorResponse, jsonResponse } from '../http/response.ts'
+import { httpErrorResponse, jsonResponse } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { log } from '../logging/log.ts'
@@ -76,7 +76,7 @@ function backupName(
 }
 
 /** Returns a backup's creation time in milliseconds since the epoch. */
-function timeOf(key: string): number {
+function backupTime(key: string): number {
   const time = BACKUP_NAME.exec(key)?.[1] ?? ''
   return Date.parse(time.replace(/(....)(..)(..T..)(..)/, '$1-$2-$3:$4:'))
 }
@@ -92,8 +92,8 @@ function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
   const [oldest, newest] = [keys.at(-limit), keys.at(-1)]
   if (oldest === undefined || newest === undefined) return
   const earliest = Math.max(
-    timeOf(oldest) + ADMIN_BACKUP_MIN_AGE_MS,
-    timeOf(newest) + ADMIN_BACKUP_INTERVAL_MS,
+    backupTime(oldest) + ADMIN_BACKUP_MIN_AGE_MS,
+    backupTime(newest) + ADMIN_BACKUP_INTERVAL_MS,
   )
   if (now.getTime() >= earliest) return
   throw new EtcdError(
@@ -106,7 +106,7 @@ function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
  * Returns the backup with the highest log index. Of two concurrent backups, that may be the one
  * that was requested first.
  */
-function latestOf(keys: readonly string[], cluster: bigint): string | undefined {
+function latestBackup(keys: readonly string[], cluster: bigint): string | undefined {
   const indexOf = (key: string): number => Number(BACKUP_NAME.exec(key)?.[3])
   return keys
     .filter((key) => BACKUP_NAME.exec(key)?.[4] === cluster.toString(16))
@@ -126,20 +126,20 @@ function latestOf(keys: readonly string[], cluster: bigint): string | undefined 
  */
 async function backUp(
   bucket: Bucket,
-  clientOf: (member: string | null) => MemberClient,
+  clientFor: (member: string | null) => MemberClient,
   cluster: string,
   {
     options,
     keep,
     now,
-    byAdmin: byClusterAdmin,
+    byClusterAdmin,
     memory,
   }: {
     readonly memory: Memory
     readonly options: CallOptions
     readonly keep: number
     readonly now: Date
-    readonly byAdmin: boolean
+    readonly byClusterAdmin: boolean
   },
 ): Promise<BackupResult> {
   const existing = (await bucket.list(`${cluster}/`))
@@ -150,11 +150,11 @@ async function backUp(
   if (newest !== undefined && !isTruncated) {
     const [, , lastRevision = '', index, clusterHex] = BACKUP_NAME.exec(newest) ?? []
     const state = { index: logIndex(Number(index)), cluster: BigInt(`0x${clusterHex}`) }
-    if (await isUnchanged(clientOf, options, state))
+    if (await isUnchanged(clientFor, options, state))
       return { key: newest, made: false, revision: lastRevision, removed: [] }
   }
   if (byClusterAdmin) checkTurnover(isTruncated ? existing.slice(0, -1) : existing, keep, now)
-  const snapshot = await pinSnapshot(clientOf(null), { ...options, minRevision: 0 }, true)
+  const snapshot = await pinSnapshot(clientFor(null), { ...options, minRevision: 0 }, true)
   const revision = String(snapshot.revision)
   const backup = await planBackup(snapshot, { memory, owner: { cluster, principal: 'backups' } })
   const key = `${cluster}/${backupName(snapshot, now, byClusterAdmin)}`
@@ -165,7 +165,7 @@ async function backUp(
     key,
   ].sort(byAge)
   const old = keep === 0 ? [] : all.slice(0, Math.max(0, all.length - keep))
-  const latest = latestOf(all, snapshot.cluster)
+  const latest = latestBackup(all, snapshot.cluster)
   const removed = [...old, ...truncated].filter((other) => other !== key && other !== latest)
   for (const other of removed) await bucket.delete(other)
   return { key, made: true, revision, removed }
@@ -191,25 +191,25 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
     const byDeploymentAdmin = password !== '' && (await presentsRootPassword(context, password))
     const options = byDeploymentAdmin ? AS_ADMIN : await readCallOptions(context)
     const { cluster } = context.target
-    const clientOf = (member: string | null) => context.ports.client({ cluster, member }, context)
+    const clientFor = (member: string | null) => context.ports.client({ cluster, member }, context)
     // Every access to the bucket is billed, so the caller is checked first.
-    await checkMayBackUp(clientOf(null), options)
+    await checkMayBackUp(clientFor(null), options)
     // Without a root password, the deployment's admin is the default cluster's root, or anyone if
     // auth is disabled.
     const hasIdentity = options.token !== null || options.verified !== null
     const byClusterAdmin =
       !byDeploymentAdmin && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
     const keep = retentionCount(context.env)
-    const result = await backUp(backupBucket(context.env), clientOf, cluster, {
+    const result = await backUp(backupBucket(context.env), clientFor, cluster, {
       options,
       keep,
       now: new Date(),
       memory: context.memory,
-      byAdmin: byClusterAdmin,
+      byClusterAdmin,
     })
     return jsonResponse({ cluster, ...result })
   } catch (e) {
-    if (e instanceof EtcdError) return errorResponse(e)
+    if (e instanceof EtcdError) return httpErrorResponse(e)
     throw e
   }
 }
@@ -237,7 +237,7 @@ function rotateDaily(clusters: readonly string[], now: Date): readonly string[] 
  */
 export async function scheduledBackups(
   env: BackupsEnv & MemoryEnv,
-  clientOf: (target: Target) => MemberClient,
+  clientFor: (target: Target) => MemberClient,
   now: Date,
 ): Promise<void> {
   const bucket = backupBucket(env)
@@ -247,9 +247,9 @@ export async function scheduledBackups(
     now,
   )) {
     try {
-      const result = await backUp(bucket, (member) => clientOf({ cluster, member }), cluster, {
+      const result = await backUp(bucket, (member) => clientFor({ cluster, member }), cluster, {
         options: AS_ADMIN,
-        byAdmin: false,
+        byClusterAdmin: false,
         keep: retentionCount(env),
         memory: isolateMemory(env),
         now,

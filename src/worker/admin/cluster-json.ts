@@ -86,7 +86,8 @@ export function sameInitialMembers(
   b: readonly InitialMember[],
 ): boolean {
   return (
-    a.length === b.length && a.every((f, i) => f.name === b[i]?.name && f.region === b[i]?.region)
+    a.length === b.length &&
+    a.every((member, i) => member.name === b[i]?.name && member.region === b[i]?.region)
   )
 }
 
@@ -102,7 +103,10 @@ export function clusterToJSON({
   initialMembers,
 }: ClusterRecord): object {
   const byName = initialMembers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
-  const members = byName.map((f) => ({ name: f.name, region: f.region || AUTO_REGION }))
+  const members = byName.map((member) => ({
+    name: member.name,
+    region: member.region || AUTO_REGION,
+  }))
   // The first initial member chooses the default cluster's ID, so an edge that has just created the
   // cluster does not know it yet.
   const known = id === 0n ? {} : { id: String(id) }

@@ -9,7 +9,7 @@ import { type CallResponse, type ClientCall, Method } from '../context/contract.
 import { generateRequestId } from '../context/ids.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
-import { callMember, errorOf } from '../service/members.ts'
+import { callMember, responseError } from '../service/members.ts'
 
 const DEFAULT_TARGET = { cluster: DEFAULT_CLUSTER, member: null }
 const EMPTY = new Uint8Array(0)
@@ -20,7 +20,7 @@ export async function findClusters<E>(
   name: string,
 ): Promise<ClusterList> {
   const body = new TextEncoder().encode(name)
-  return listOf(
+  return decodeListResponse(
     await callDefaultCluster(context, {
       method: Method.CLUSTER_LIST,
       body,
@@ -45,7 +45,7 @@ export async function changeList<E>(
   const options = caller === null ? null : callOptions(context.headers)
   const clientKey = options?.requestId ?? null
   const ageMs = options?.ageMs ?? 0
-  return listOf(
+  return decodeListResponse(
     await callDefaultCluster(context, {
       method: Method.CLUSTER_CHANGE,
       body: encodeListChange(listChange),
@@ -69,14 +69,14 @@ function callDefaultCluster<E>(
   return callMember(context.ports.client(DEFAULT_TARGET, context), call, false)
 }
 
-function listOf(response: CallResponse): ClusterList {
+function decodeListResponse(response: CallResponse): ClusterList {
   throwIfError(response)
   return decodeList(response.body ?? EMPTY)
 }
 
 /** Throws if the response is an error. */
 export function throwIfError(response: CallResponse): void {
-  const error = errorOf(response)
+  const error = responseError(response)
   if (error !== null)
     throw response.unknown ? new UnknownOutcome(error.code, error.message, error.reason) : error
 }

@@ -9,9 +9,9 @@ import { toNumber } from '../../proto/int64.ts'
 import { Method } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
-import { errorResponse, jsonResponse } from '../http/response.ts'
+import { httpErrorResponse, jsonResponse } from '../http/response.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
-import { buildCall, callMember, errorOf } from '../service/members.ts'
+import { buildCall, callMember, responseError } from '../service/members.ts'
 
 const { Events, LeaderEvent } = quorate.member
 const EMPTY = new Uint8Array(0)
@@ -20,12 +20,12 @@ export async function events<E extends IdentityEnv>(context: RequestContext<E>):
   try {
     const call = buildCall(Method.EVENTS, EMPTY, false, await readCallOptions(context))
     const response = await callMember(context.ports.client(context.target, context), call, false)
-    const error = errorOf(response)
+    const error = responseError(response)
     return error === null
       ? jsonResponse(eventsToJSON(Events.decode(response.body ?? EMPTY)))
-      : errorResponse(error)
+      : httpErrorResponse(error)
   } catch (e) {
-    if (e instanceof EtcdError) return errorResponse(e)
+    if (e instanceof EtcdError) return httpErrorResponse(e)
     throw e
   }
 }

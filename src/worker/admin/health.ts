@@ -15,8 +15,8 @@ import {
 } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { healthResponse, textResponse } from '../http/response.ts'
-import { queryOf } from '../http/target.ts'
-import { callMember, errorOf } from '../service/members.ts'
+import { parseQuery } from '../http/target.ts'
+import { callMember, responseError } from '../service/members.ts'
 
 /** The checks of each endpoint, in response order. */
 export const CHECKS = {
@@ -33,7 +33,7 @@ function checkCall(name: string): ClientCall {
 
 async function check(client: MemberClient, name: string): Promise<EtcdError | null> {
   try {
-    return errorOf(await callMember(client, checkCall(name), false))
+    return responseError(await callMember(client, checkCall(name), false))
   } catch (e) {
     return e as EtcdError
   }
@@ -59,7 +59,7 @@ function failureMessage(name: string, error: EtcdError): string {
  * that there is a leader, and that a read succeeds. The read is linearizable by default.
  */
 export async function health<E>(context: RequestContext<E>): Promise<Response> {
-  const query = queryOf(context.request.url)
+  const query = parseQuery(context.request.url)
   const serializable = query.get('serializable') === 'true'
   const client = context.ports.client(context.target, context)
   const alarms = activeAlarms(client)
@@ -83,7 +83,7 @@ export async function checks<E>(
   kind: keyof typeof CHECKS,
   only: string | null,
 ): Promise<Response> {
-  const query = queryOf(context.request.url)
+  const query = parseQuery(context.request.url)
   const excluded = only === null ? query.getAll('exclude') : []
   const names = only === null ? CHECKS[kind].filter((name) => !excluded.includes(name)) : [only]
   const client = context.ports.client(context.target, context)

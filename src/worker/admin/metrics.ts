@@ -3,8 +3,8 @@
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { Method } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
-import { errorResponse, textResponse } from '../http/response.ts'
-import { callMember, errorOf } from '../service/members.ts'
+import { httpErrorResponse, textResponse } from '../http/response.ts'
+import { callMember, responseError } from '../service/members.ts'
 
 export async function metrics<E>(context: RequestContext<E>): Promise<Response> {
   const call = {
@@ -14,8 +14,8 @@ export async function metrics<E>(context: RequestContext<E>): Promise<Response> 
     minRevision: 0,
   }
   const response = await callMember(context.ports.client(context.target, context), call, false)
-  const error = errorOf(response)
-  if (error !== null) return errorResponse(error)
+  const error = responseError(response)
+  if (error !== null) return httpErrorResponse(error)
   const memberMetrics = new TextDecoder().decode(response.body ?? new Uint8Array(0))
   return textResponse(memberMetrics + (await processMetrics(context.env as ProcessEnv)))
 }

@@ -12,11 +12,11 @@ import { readBody } from '../http/body.ts'
 import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
-import { errorResponse, jsonResponse, pageNotFound } from '../http/response.ts'
+import { httpErrorResponse, jsonResponse, pageNotFound } from '../http/response.ts'
 import type { GateEnv } from '../identity/access-mode.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
 import type { AuthEnv } from '../service/authenticate.ts'
-import { buildCall, callMember, errorOf } from '../service/members.ts'
+import { buildCall, callMember, responseError } from '../service/members.ts'
 import { authorizeAdmin } from './authorize.ts'
 
 /** How long a member has to respond before it is considered down, in milliseconds. */
@@ -57,10 +57,12 @@ export async function recover<E extends GateEnv & AuthEnv>(
     // root on the member alone, whereas AUTH_ADMIT would need a quorum.
     const events = buildCall(Method.EVENTS, new Uint8Array(0), false, options)
     const checked = await callMember(client, { ...events, audited: true }, false)
-    return errorOf(checked) === null ? { ...rejection.fields, user: checked.user ?? '' } : checked
+    return responseError(checked) === null
+      ? { ...rejection.fields, user: checked.user ?? '' }
+      : checked
   })
-  const error = errorOf(response)
-  if (error !== null) return errorResponse(error, response.unknown ?? false)
+  const error = responseError(response)
+  if (error !== null) return httpErrorResponse(error, response.unknown ?? false)
   const { cluster, member, revision, unconfirmedEntries, lost } = quorate.member.Recovered.decode(
     response.body ?? new Uint8Array(0),
   )
@@ -92,7 +94,7 @@ async function checkMajorityLost<E>(
     })
     const target = { ...context.target, member: name }
     const response = await callMember(context.ports.client(target, context), call, true)
-    const error = errorOf(response)
+    const error = responseError(response)
     if (error !== null) throw error
     const { members } = quorate.member.MemberAddresses.decode(response.body ?? new Uint8Array(0))
     return members.filter((m) => !m.learner).map((m) => m.name ?? '')

@@ -30,7 +30,7 @@ import { Method } from '../context/contract.ts'
 import { withBodyTimeout } from '../http/body.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { jsonResponse } from '../http/response.ts'
-import { queryOf } from '../http/target.ts'
+import { parseQuery } from '../http/target.ts'
 import { holdMemory } from '../service/hold-memory.ts'
 import { pause } from '../transport/pause.ts'
 import { authorizeAdmin } from './authorize.ts'
@@ -147,7 +147,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
 ): Promise<Response> {
   const admin = await authorizeAdmin('POST /restore', context)
   if (admin instanceof Response) return admin
-  const query = queryOf(context.request.url)
+  const query = parseQuery(context.request.url)
   const bump = parseBump(query)
   const skipHashCheck = query.get('skip-hash-check') === 'true'
   const from = query.get('from')

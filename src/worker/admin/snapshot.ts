@@ -4,7 +4,7 @@ import { EtcdError } from '../../errors.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
-import { errorResponse, fileResponse } from '../http/response.ts'
+import { fileResponse, httpErrorResponse } from '../http/response.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { FILE_CHUNK_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
 import { abortedResponseError, withLength } from '../service/truncation.ts'
@@ -21,11 +21,11 @@ export async function snapshotFile<E extends JwtEnv>(
     })
     const name = `${context.target.cluster}-${backup.revision}.db`
     return fileResponse(
-      withLength(streamOf(backup.chunks(FILE_CHUNK_BYTES)), backup.databaseBytes + SHA_BYTES),
+      withLength(toStream(backup.chunks(FILE_CHUNK_BYTES)), backup.databaseBytes + SHA_BYTES),
       name,
     )
   } catch (e) {
-    if (e instanceof EtcdError) return errorResponse(e)
+    if (e instanceof EtcdError) return httpErrorResponse(e)
     throw e
   }
 }
@@ -34,7 +34,7 @@ export async function snapshotFile<E extends JwtEnv>(
  * Produces each chunk only after the previous one was sent. On an error, the response is aborted so
  * that the file does not look complete.
  */
-function streamOf(chunks: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array> {
+function toStream(chunks: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array> {
   return new ReadableStream<Uint8Array>(
     {
       async pull(controller) {

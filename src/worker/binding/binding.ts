@@ -15,12 +15,12 @@ import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import { Subrequests } from '../context/subrequests.ts'
 import { Trace } from '../context/trace.ts'
-import { errorResponse } from '../http/response.ts'
+import { httpErrorResponse } from '../http/response.ts'
 import { isAuthRequired } from '../identity/access-mode.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MembersEnv } from '../routing/caller.ts'
 import { unary } from '../service/service.ts'
-import { checkRequestMessage, optionsOfCall, PROTOBUF_ENCODING } from '../session/protobuf.ts'
+import { checkRequestMessage, PROTOBUF_ENCODING, toCallOptions } from '../session/protobuf.ts'
 import type { SessionEnv } from '../session/session.ts'
 import { openSession } from '../session/upgrade.ts'
 import { type BindingRestrictions, boundPorts } from './bound-ports.ts'
@@ -77,7 +77,7 @@ const EMPTY = new Uint8Array(0)
 const encoder = new TextEncoder()
 
 /** Runs one unary RPC, given by its number in services.proto. Never rejects. */
-export async function callByBinding(
+export async function callViaBinding(
   binding: BindingContext<BindingEnv>,
   method: number,
   request: Uint8Array,
@@ -107,7 +107,7 @@ export async function callByBinding(
       ageMs,
       minRevision: Number(minRevision),
     }
-    const options = optionsOfCall(fields)
+    const options = toCallOptions(fields)
     const { body } = await unary(rpc, request, { ...scope, options }, PROTOBUF_ENCODING)
     // A copy, because RPC would send the whole buffer, which holds other callers' responses.
     return body instanceof ReadableStream ? new Response(body) : new Uint8Array(body)
@@ -122,7 +122,7 @@ export async function callByBinding(
  * Opens a session (docs/reference/session-protocol.md). Its calls run as the binding's user,
  * regardless of any login.
  */
-export async function sessionByBinding(
+export async function openBindingSession(
   binding: BindingContext<BindingEnv>,
   near: object | undefined,
 ): Promise<Response> {
@@ -131,7 +131,7 @@ export async function sessionByBinding(
     const webSocket = openSession(requestScope(binding, near, trace), DEFAULT_OPTIONS)
     return new Response(null, { status: 101, webSocket })
   } catch (e) {
-    return errorResponse(toEtcdError(e, trace))
+    return httpErrorResponse(toEtcdError(e, trace))
   }
 }
 
@@ -139,7 +139,7 @@ export async function sessionByBinding(
  * Identifies the binding's deployment and props, so that the client shares cached values only
  * between equal bindings. Null if the props are invalid. No member is called.
  */
-export function scopeOfBinding({ env, props }: BindingContext<MembersEnv>): string | null {
+export function bindingScope({ env, props }: BindingContext<MembersEnv>): string | null {
   if (validateProps(props) !== null) return null
   const { user, cluster = DEFAULT_CLUSTER, prefix } = props
   // An object ID is a hash of the name and the namespace, which is unique to the deployment.
@@ -153,7 +153,7 @@ function requestScope<E extends BindingEnv>(
   trace: Trace,
 ): RequestScope<E> {
   const authRequired = isAuthRequired(env)
-  const bound = restrictionsOf(props, authRequired)
+  const bound = parseRestrictions(props, authRequired)
   const { target, verified } = bound
   return {
     env,
@@ -180,7 +180,7 @@ function requestScope<E extends BindingEnv>(
  * Converts props to a binding's restrictions. Throws an EtcdError if they are invalid or lack a
  * required user.
  */
-function restrictionsOf(props: BindingProps, authRequired: boolean): BindingRestrictions {
+function parseRestrictions(props: BindingProps, authRequired: boolean): BindingRestrictions {
   const problem = validateProps(props)
   if (problem !== null)
     throw new EtcdError(Code.PermissionDenied, `quorate: invalid binding props: ${problem}`)

@@ -103,14 +103,14 @@ async function callWithinPrefix(
   leases.delete(NO_LEASE)
   const { requestId: _id, clientAssignedId: _assigned, retry: _retry, ...lookup } = call
   const checked = (response: CallResponse): CallResponse => {
-    for (const key of keysIn(response.body ?? ONE_KEY))
+    for (const key of decodeLeaseKeys(response.body ?? ONE_KEY))
       checker.checkRange({ key, rangeEnd: ONE_KEY })
     return response
   }
   const deadline = Date.now() + call.timeoutMs
   // One at a time, because each response may be large.
   for (const id of leases) {
-    const response = checked(await client.call({ ...lookup, ...keysOfLease(id) }))
+    const response = checked(await client.call({ ...lookup, ...leaseKeysCall(id) }))
     if (response.code) return response
     if (Date.now() >= deadline) throw Errors.timeout()
   }
@@ -120,7 +120,7 @@ async function callWithinPrefix(
 }
 
 /** Returns the call that lists the keys of a lease. */
-function keysOfLease(id: LeaseId): Pick<ClientCall, 'method' | 'body'> {
+function leaseKeysCall(id: LeaseId): Pick<ClientCall, 'method' | 'body'> {
   // Both requests have the ID in their first field.
   const lease = encodeLeaseRevokeRequest({ kind: 'leaseRevoke', id })
   const keys = Uint8Array.of((2 << 3) | VARINT, 1)
@@ -128,7 +128,7 @@ function keysOfLease(id: LeaseId): Pick<ClientCall, 'method' | 'body'> {
 }
 
 /** Returns the keys in an encoded LeaseTimeToLiveResponse. */
-function keysIn(response: Uint8Array): Uint8Array[] {
+function decodeLeaseKeys(response: Uint8Array): Uint8Array[] {
   const keys: Uint8Array[] = []
   const reader = new WireReader(response)
   while (!reader.done) {

@@ -24,7 +24,7 @@ import type { Trace } from './trace.ts'
 export type VerifiedBy = 'jwt' | 'certificate' | 'binding' | 'schedule'
 
 /** The caller's credentials. Both fields are null for an anonymous caller. */
-export interface Identity {
+export interface CallerIdentity {
   /** A token that only the members can check. */
   readonly token: string | null
   /** A user that the edge has verified itself (identity/identity.ts). */
@@ -32,7 +32,7 @@ export interface Identity {
 }
 
 /** What the caller sent with a call: HTTP headers, fields of a session's call, or arguments. */
-export interface CallOptions extends Identity {
+export interface CallOptions extends CallerIdentity {
   /** The timeout in milliseconds. It applies to a stream or a lock only if `ownTimeout` is set. */
   readonly timeoutMs: number
   /** Whether the caller set the timeout. It then expires with DeadlineExceeded. */

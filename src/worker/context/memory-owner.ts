@@ -5,7 +5,7 @@
  */
 import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
-import type { Identity, RequestScope } from './context.ts'
+import type { CallerIdentity, RequestScope } from './context.ts'
 
 /** Users by cluster and token. An entry may be stale, and grants nothing. */
 const users = new Map<string, string>()
@@ -13,7 +13,7 @@ const users = new Map<string, string>()
 /** Returns the owner that is charged for the memory of a caller's calls. */
 export function memoryOwner(
   { target, network, authRequired }: Pick<RequestScope, 'target' | 'network' | 'authRequired'>,
-  { token, verified }: Identity,
+  { token, verified }: CallerIdentity,
 ): Owner {
   const { cluster } = target
   const user = verified?.user ?? (token === null ? undefined : userOfToken(cluster, token))

@@ -9,7 +9,7 @@ import { JsonSplitter } from '../../proto/json/documents.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
 import type { RequestScope } from '../context/context.ts'
 import { jsonTooLarge, withBodyTimeout } from '../http/body.ts'
-import type { Batch, MessageStream } from '../service/responses.ts'
+import type { MessageStream, StreamBatch } from '../service/responses.ts'
 import { sizeOfBatch } from '../service/responses.ts'
 
 /** The number of bytes parsed at a time. This bounds a batch, however small its documents are. */
@@ -36,7 +36,7 @@ export class RequestBody implements MessageStream {
   }
 
   /** Throws an EtcdError if the body is invalid, too large, too slow or cut off. */
-  async *[Symbol.asyncIterator](): AsyncGenerator<Batch> {
+  async *[Symbol.asyncIterator](): AsyncGenerator<StreamBatch> {
     for (let isFirst = true; ; isFirst = false) {
       const documents = await (isFirst
         ? withBodyTimeout(this.#readDocuments())

@@ -14,7 +14,7 @@ import { memoryOwner } from '../context/memory-owner.ts'
 import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { socketResponse } from '../http/response.ts'
-import { queryOf } from '../http/target.ts'
+import { parseQuery } from '../http/target.ts'
 import { toEtcdError } from '../logging/log.ts'
 import { checkCredentials } from '../service/members.ts'
 import { MessageQueue } from '../service/message-queue.ts'
@@ -32,7 +32,7 @@ const decoder = new TextDecoder()
  * `?encoding=protobuf`, which selects gRPC's framing instead of JSON.
  */
 export async function watchSocket(http: RequestContext<GatewayEnv>): Promise<Response> {
-  const encoding = queryOf(http.request.url).get('encoding') ?? 'json'
+  const encoding = parseQuery(http.request.url).get('encoding') ?? 'json'
   if (encoding !== 'json' && encoding !== 'protobuf')
     throw new EtcdError(Code.InvalidArgument, 'quorate: encoding must be "json" or "protobuf"')
   const socket = await openDirectWatch(await callContext(http, true), encoding)

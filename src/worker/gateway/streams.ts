@@ -14,7 +14,7 @@ import type { GatewayEnv, RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
 import { rpcResponse, streamErrorResponse, streamResponse } from '../http/response.ts'
 import { toEtcdError } from '../logging/log.ts'
-import type { Batch, MessageStream } from '../service/responses.ts'
+import type { MessageStream, StreamBatch } from '../service/responses.ts'
 import { type ResponseStream, streamOfOne } from '../service/responses.ts'
 import { isUnary, openStream, unary } from '../service/service.ts'
 import { JSON_ENCODING, readRequest, resultLine } from './json.ts'
@@ -73,7 +73,7 @@ async function respondWithLines(
   try {
     const responses = openStream(rpc, requests, context)
     const first = await responses.next()
-    if (!first.done) return streamResponse(linesOf(rpc, first.value, responses, onEnd))
+    if (!first.done) return streamResponse(toLineStream(rpc, first.value, responses, onEnd))
   } catch (e) {
     onEnd()
     throw e
@@ -86,9 +86,9 @@ async function respondWithLines(
  * Writes each response as a chunk of its own, because some clients parse chunk by chunk. The
  * platform pulls when it has sent the previous chunk, which gives the stream its backpressure.
  */
-function linesOf(
+function toLineStream(
   rpc: Rpc,
-  first: Batch,
+  first: StreamBatch,
   responses: ResponseStream,
   onEnd: () => void,
 ): ReadableStream<Uint8Array> {

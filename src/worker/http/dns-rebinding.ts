@@ -26,7 +26,7 @@ export interface IncomingRequest {
 }
 
 /** Whether a request to a loopback host comes from a web page that uses DNS rebinding. */
-export type Sender = 'page' | 'maybePage' | 'notPage'
+export type SenderKind = 'page' | 'maybePage' | 'notPage'
 
 /** A header that `wrangler dev` adds to every request. */
 const WRANGLER_HEADER = 'cf-connecting-ip'
@@ -48,14 +48,14 @@ const CHALLENGE_PARAM = 'quorate-here'
  */
 let nonce = ''
 
-export function classifySender({ method, headers, request }: IncomingRequest): Sender {
+export function classifySender({ method, headers, request }: IncomingRequest): SenderKind {
   if ((method !== 'GET' && method !== 'HEAD') || !headers.has(WRANGLER_HEADER)) return 'notPage'
   if (FORBIDDEN_HEADERS.some((name) => headers.has(name))) return 'notPage'
   // Only a client that is trying to disguise itself sends this header.
   if (headers.has('mf-cf-blob')) return 'page'
   // A page can forge `Sec-Fetch-Mode` with `MF-Sec-Fetch-Mode`, so its presence proves nothing.
   if (headers.has('accept-language') && !headers.has('sec-fetch-mode')) return 'page'
-  const encodings = encodingsOf(request.cf)
+  const encodings = acceptedEncodings(request.cf)
   if (encodings === null) return 'notPage'
   if (headers.get('user-agent')?.startsWith('Mozilla/')) return 'page'
   // Browsers do not offer compression in range requests.
@@ -66,7 +66,7 @@ export function classifySender({ method, headers, request }: IncomingRequest): S
  * Returns the client's `Accept-Encoding`, or null if the request did not pass through `wrangler
  * dev`.
  */
-function encodingsOf(cf: unknown): string | null {
+function acceptedEncodings(cf: unknown): string | null {
   const { clientAcceptEncoding } = (cf ?? {}) as { readonly clientAcceptEncoding?: unknown }
   return typeof clientAcceptEncoding === 'string' ? clientAcceptEncoding : null
 }

@@ -82,7 +82,7 @@ function errorHeaders(error: EtcdError, unknown: boolean): Record<string, string
  * The outcome goes in a header, because a status code cannot express it, nor that a write was
  * applied but its response is too large.
  */
-export function errorResponse(
+export function httpErrorResponse(
   error: EtcdError,
   unknown = error instanceof UnknownOutcome,
 ): Response {
@@ -95,7 +95,7 @@ export function errorResponse(
 
 /** Returns the response that challenges an admin API caller for the root password. */
 export function adminChallenge(): Response {
-  const response = errorResponse(Errors.ownerRequired())
+  const response = httpErrorResponse(Errors.ownerRequired())
   response.headers.set('www-authenticate', 'Basic realm="quorate", charset="UTF-8"')
   return response
 }

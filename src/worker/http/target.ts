@@ -16,7 +16,7 @@ export function splitURL(url: string): { readonly authority: string; readonly pa
 }
 
 /** Parses the query string. Few routes need it, so it is parsed on demand. */
-export function queryOf(url: string): URLSearchParams {
+export function parseQuery(url: string): URLSearchParams {
   return new URL(url).searchParams
 }
 

@@ -21,7 +21,7 @@ const LOCAL: readonly string[] = ['127.0.0.1', '::1', 'unix']
 type Env = CertificateEnv & GateEnv
 
 /** Returns the subject of an assertion, or null if it is missing, forged or expired. */
-async function subjectOf(assertion: string | null, env: Env): Promise<string | null> {
+async function verifiedSubject(assertion: string | null, env: Env): Promise<string | null> {
   const secret = env.QUORATE_GRPC_SECRET ?? ''
   if (!assertion || assertion.length > MAX_TOKEN_CHARS || secret.length < MIN_SECRET_CHARS)
     return null
@@ -42,12 +42,12 @@ export function clientAddress(address: string | null): ClientAddress {
  * call workerd directly: a developer's load test is not an attack.
  */
 export async function assertedAddress(assertion: string, env: Env): Promise<ClientAddress | null> {
-  const address = await subjectOf(assertion, env)
+  const address = await verifiedSubject(assertion, env)
   if (address === null) return null
   return clientAddress(LOCAL.includes(address) && !isAuthRequired(env) ? null : address)
 }
 
 /** Reports whether the proxy makes this request for itself, and not for one of its clients. */
 export async function isFromProxy(assertion: string | null, env: Env): Promise<boolean> {
-  return (await subjectOf(assertion, env)) === PROXY_SUBJECT
+  return (await verifiedSubject(assertion, env)) === PROXY_SUBJECT
 }

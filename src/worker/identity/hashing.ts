@@ -50,14 +50,14 @@ export function checkChangePassword(message: Uint8Array): void {
     const detail = `the password hash exceeds ${MAX_HASH_CHARS} characters`
     throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
   }
-  const cost = password === '' ? costOf(hashed) : null
+  const cost = password === '' ? hashCost(hashed) : null
   if (cost === null || cost <= MAX_BCRYPT_COST) return
   const detail = `bcrypt cost ${cost} is too slow to verify. The maximum is ${MAX_BCRYPT_COST}`
   throw new EtcdError(Code.InvalidArgument, `quorate: ${detail}`)
 }
 
 /** Returns the cost of a base64-encoded bcrypt hash, or null if it is not a bcrypt hash. */
-function costOf(hashed: string): number | null {
+function hashCost(hashed: string): number | null {
   try {
     return bcryptCost(bytesOfBase64(hashed))
   } catch {

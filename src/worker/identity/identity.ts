@@ -3,7 +3,7 @@
 import { Errors } from '../../errors.ts'
 import { MAX_TOKEN_CHARS, MAX_USER_NAME_BYTES } from '../../limits.ts'
 import { authRevision } from '../../types.ts'
-import type { CallOptions, Identity, RequestScope } from '../context/context.ts'
+import type { CallerIdentity, CallOptions, RequestScope } from '../context/context.ts'
 import { assertedUser, type CertificateEnv, isCertificateAssertion } from './certificate.ts'
 import { type JwtEnv, usesJwt, verifyJwt } from './jwt.ts'
 
@@ -36,7 +36,7 @@ export async function identifyToken(
   token: string,
   { env, authRequired }: Pick<RequestScope<IdentityEnv>, 'env' | 'authRequired'>,
   isLogin = false,
-): Promise<Identity> {
+): Promise<CallerIdentity> {
   if (token.length > MAX_TOKEN_CHARS) throw Errors.invalidAuthToken()
   if (isCertificateAssertion(token)) {
     const assertion = await assertedUser(token, env)
@@ -61,7 +61,7 @@ export async function identifyToken(
  * must be valid at the start of each call, but its expiry does not end a running watch or lock:
  * the client still holds the certificate. Throws an EtcdError if the assertion has expired.
  */
-export function identityAtStart(identity: Identity): Identity {
+export function identityAtStart(identity: CallerIdentity): CallerIdentity {
   const { verified } = identity
   if (verified?.by !== 'certificate' || verified.expires === undefined) return identity
   if (Date.now() >= verified.expires) throw Errors.invalidAuthToken()

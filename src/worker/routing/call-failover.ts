@@ -7,7 +7,7 @@ import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { reasonOf } from '../context/reason.ts'
 import type { Call, CallResponse, SendOutcome } from '../transport/call-batcher.ts'
-import type { Caller } from './caller.ts'
+import type { RoutingScope } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs, failOver, type MemberAttempt, type RetryPolicy } from './failover.ts'
 import type { MemberAddress } from './member-addresses.ts'
@@ -42,7 +42,7 @@ export async function callWithFailover(
   addresses: readonly MemberAddress[],
   deadline: number,
   location: ClusterLocation,
-  caller: Caller,
+  caller: RoutingScope,
   firstSentAt = Date.now(),
 ): Promise<FailoverResult> {
   const attempts = new CallAttempts(call, firstSentAt)
@@ -73,9 +73,11 @@ export async function callWithFailover(
  * Returns the timeout of one attempt in milliseconds, leaving a share for the remaining members. A
  * call that is still running at the timeout is awaited anyway (transport/continuation.ts).
  */
-function attemptTimeout({ remainingMs: left, membersLeft: waiting }: MemberAttempt): number {
-  const limit = Math.min(left, MAX_CALL_TIMEOUT_MS)
-  return waiting === 0 ? limit : Math.min(limit, Math.max(MIN_ATTEMPT_MS, limit / (waiting + 1)))
+function attemptTimeout({ remainingMs, membersLeft }: MemberAttempt): number {
+  const limit = Math.min(remainingMs, MAX_CALL_TIMEOUT_MS)
+  return membersLeft === 0
+    ? limit
+    : Math.min(limit, Math.max(MIN_ATTEMPT_MS, limit / (membersLeft + 1)))
 }
 
 /** Tracks the attempts of one call and decides whether to fail over. */

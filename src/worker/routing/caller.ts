@@ -9,5 +9,8 @@ export interface MembersEnv extends InitialMembersEnv, MemoryEnv {
 }
 
 /** The part of a RequestScope that routing uses. The cron trigger has only the required fields. */
-export type Caller = Pick<RequestScope<MembersEnv>, 'env' | 'waitUntil' | 'cf' | 'autoCreate'> &
+export type RoutingScope = Pick<
+  RequestScope<MembersEnv>,
+  'env' | 'waitUntil' | 'cf' | 'autoCreate'
+> &
   Partial<RequestScope<MembersEnv>>

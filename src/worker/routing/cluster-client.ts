@@ -22,7 +22,7 @@ import {
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { isServedLocally, laneOf } from '../transport/lanes.ts'
 import { callWithFailover, type FailoverResult } from './call-failover.ts'
-import type { Caller } from './caller.ts'
+import type { RoutingScope } from './caller.ts'
 import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
 import {
   type ClusterLocation,
@@ -60,7 +60,7 @@ const TIMEOUT: CallResponse = Errors.timeout().fields
 /** When each cluster's location was last looked up again in the default cluster. */
 const lastRecheck = new Map<string, number>()
 /** Returns a client for `target`. Its calls never reject: errors are returned as responses. */
-export function clusterClient(target: Target, caller: Caller): MemberClient {
+export function clusterClient(target: Target, caller: RoutingScope): MemberClient {
   const affinity: RoutingOptions['affinity'] = {}
   return {
     async call({ verified, firstSentAt = Date.now(), timeoutMs, forAll, ...fields }: ClientCall) {
@@ -127,7 +127,7 @@ type Step = { readonly response: CallResponse } | { readonly next: ClusterLocati
 class ClusterCall {
   readonly #call: Call
   readonly #target: Target
-  readonly #caller: Caller
+  readonly #caller: RoutingScope
   readonly #options: RoutingOptions
   /** Whether the caller must not learn which clusters exist. */
   readonly #hidesClusters: boolean
@@ -138,7 +138,7 @@ class ClusterCall {
    */
   readonly #continues: boolean
 
-  constructor(call: Call, target: Target, caller: Caller, options: RoutingOptions) {
+  constructor(call: Call, target: Target, caller: RoutingScope, options: RoutingOptions) {
     this.#call = call
     this.#target = target
     this.#caller = caller
@@ -324,7 +324,7 @@ function continuationOrder(
  */
 export async function findLocation(
   cluster: string,
-  caller: Caller,
+  caller: RoutingScope,
   deadline: number,
   fresh = false,
 ): Promise<ClusterLocation | EtcdError> {
@@ -359,7 +359,7 @@ export async function findLocation(
 export async function recheckLocation(
   cluster: string,
   location: ClusterLocation,
-  caller: Caller,
+  caller: RoutingScope,
   hidesClusters: boolean,
 ): Promise<void> {
   const now = Date.now()
@@ -380,7 +380,7 @@ export async function recheckLocation(
 export async function resolveMembers(
   location: ClusterLocation,
   member: string | null,
-  caller: Caller,
+  caller: RoutingScope,
   isLocal: boolean,
 ): Promise<readonly MemberAddress[]> {
   const addresses = eligibleMembers(currentMembers(location), member, isLocal)
@@ -393,7 +393,7 @@ export async function resolveMembers(
 async function refreshIfOlder(
   location: ClusterLocation,
   version: number,
-  caller: Caller,
+  caller: RoutingScope,
 ): Promise<boolean> {
   if (knownVersion(location.key) === version)
     await refreshMembers(location, currentMembers(location), caller)

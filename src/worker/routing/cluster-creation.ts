@@ -8,7 +8,7 @@ import { fromU64 } from '../../proto/int64.ts'
 import type { MemberClient } from '../context/contract.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { pause } from '../transport/pause.ts'
-import type { Caller } from './caller.ts'
+import type { RoutingScope } from './caller.ts'
 import { defaultRecord, locationOfRecord, rememberLocation } from './cluster-locations.ts'
 import { backoffMs, failOver, type RetryPolicy } from './failover.ts'
 import { sendToMember } from './member-call.ts'
@@ -39,7 +39,7 @@ let creatingUntil = 0
  */
 export async function createCluster(
   record: ClusterRecord,
-  caller: Caller,
+  caller: RoutingScope,
   restored?: quorate.member.IRestored,
 ): Promise<CallResponse> {
   const location = rememberLocation(record)
@@ -72,7 +72,7 @@ export async function createCluster(
  * Returns a client for the first initial member, which may be uninitialized. Lost steps are
  * retried, so each step must be idempotent.
  */
-export function initialMemberClient(record: ClusterRecord, caller: Caller): MemberClient {
+export function initialMemberClient(record: ClusterRecord, caller: RoutingScope): MemberClient {
   const location = locationOfRecord(record)
   const [first] = location.initialMembers
   return {
@@ -109,7 +109,7 @@ export function notCreatedError(cluster: string): EtcdError {
  * Creates the default cluster. If another request in this isolate is doing so, it just waits
  * briefly.
  */
-export async function createDefaultCluster(deadline: number, caller: Caller): Promise<void> {
+export async function createDefaultCluster(deadline: number, caller: RoutingScope): Promise<void> {
   const now = Date.now()
   if (creatingUntil <= now) {
     creatingUntil = Math.min(now + CREATION_MS, deadline)

@@ -1,7 +1,7 @@
 /** The failover loop that unary calls and watch streams share. */
 
 import { pause } from '../transport/pause.ts'
-import type { Caller } from './caller.ts'
+import type { RoutingScope } from './caller.ts'
 import type { MemberAddress } from './member-addresses.ts'
 
 /** The retry policy for a member that does not respond. */
@@ -23,7 +23,7 @@ export function backoffMs(losses: number): number {
 export interface FailoverLimits {
   /** In milliseconds since the epoch. An attempt may extend it. */
   deadline: number
-  readonly caller: Pick<Caller, 'signal'>
+  readonly caller: Pick<RoutingScope, 'signal'>
 }
 
 /** One attempt on one member. */

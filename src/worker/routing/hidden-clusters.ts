@@ -11,7 +11,7 @@ import type { VerifiedUser } from '../context/contract.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { laneOf } from '../transport/lanes.ts'
 import { callWithFailover } from './call-failover.ts'
-import type { Caller } from './caller.ts'
+import type { RoutingScope } from './caller.ts'
 import {
   type ClusterLocation,
   isAbsent,
@@ -52,7 +52,7 @@ export function revealsClusters(error: EtcdError, authRequired: boolean): boolea
  */
 export async function findWithoutQuorum(
   cluster: string,
-  caller: Caller,
+  caller: RoutingScope,
   deadline: number,
   staleKey: string | null = null,
 ): Promise<ClusterLocation | EtcdError> {
@@ -121,7 +121,7 @@ export async function admissionError(
   { token, authRequired, tokenSeen, requireLeader }: Call,
   location: ClusterLocation,
   deadline: number,
-  caller: Caller,
+  caller: RoutingScope,
   verified: VerifiedUser | undefined,
 ): Promise<CallResponse | null> {
   const call: Call = {
@@ -153,7 +153,7 @@ export async function admissionError(
  */
 export async function decoyResponse(
   { method, token, authRequired }: Call,
-  caller: Caller,
+  caller: RoutingScope,
   deadline: number,
 ): Promise<CallResponse> {
   const defaultCluster = knownLocation(DEFAULT_CLUSTER, caller.env)

@@ -10,11 +10,16 @@ import { callOwner } from '../../etcd/call-owner.ts'
 import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { type Call, CallBatcher, type Sender, type SendOutcome } from '../transport/call-batcher.ts'
+import {
+  type BatchSender,
+  type Call,
+  CallBatcher,
+  type SendOutcome,
+} from '../transport/call-batcher.ts'
 import { fetchDeferred } from '../transport/continuation.ts'
 import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-counts.ts'
 import { type Lane, laneOf } from '../transport/lanes.ts'
-import type { Caller } from './caller.ts'
+import type { RoutingScope } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
@@ -79,13 +84,13 @@ export async function sendToMember(
   address: MemberAddress,
   location: ClusterLocation,
   deadline: number,
-  caller: Caller,
+  caller: RoutingScope,
   unbatched = false,
 ): Promise<SendOutcome> {
   const { cluster, key } = location
   const lane = `${address.object} ${laneOf(call)}`
   const startedAt = Date.now()
-  const batcher = unbatched || call.method === Method.NEXT ? new CallBatcher() : batcherOf(lane)
+  const batcher = unbatched || call.method === Method.NEXT ? new CallBatcher() : getBatcher(lane)
   const sender = new RequestSender(address, cluster, caller, call)
   const first = await batcher.send(call, deadline, sender)
   const outcome =
@@ -131,7 +136,7 @@ function recordHealth(
   }
 }
 
-function batcherOf(key: string): CallBatcher {
+function getBatcher(key: string): CallBatcher {
   const cached = batchers.get(key)
   if (cached !== undefined) return cached
   // Idle batchers are kept until the cache is full, because they know how many callers to expect.
@@ -147,15 +152,15 @@ function batcherOf(key: string): CallBatcher {
  * request, so each batch gets a new stub and a new HTTP request. That request contains nothing from
  * the client that the edge has not parsed.
  */
-class RequestSender implements Sender {
+class RequestSender implements BatchSender {
   readonly memory: Memory
   readonly owner: Owner
   readonly #address: MemberAddress
   readonly #cluster: string
-  readonly #caller: Caller
+  readonly #caller: RoutingScope
   readonly #allCounts: boolean
 
-  constructor(address: MemberAddress, cluster: string, caller: Caller, call: Call) {
+  constructor(address: MemberAddress, cluster: string, caller: RoutingScope, call: Call) {
     this.memory = caller.memory ?? isolateMemory(caller.env)
     this.owner = callOwner(caller.owner ?? { cluster, principal: '' }, call.method)
     this.#address = address
@@ -215,7 +220,7 @@ export function currentMembers({ key, initialMembers }: ClusterLocation): readon
 export async function refreshMembers(
   location: ClusterLocation,
   addresses: readonly MemberAddress[],
-  caller: Caller,
+  caller: RoutingScope,
 ): Promise<void> {
   const call: Call = { method: Method.MEMBER_ADDRESSES, timeoutMs: MIN_ATTEMPT_MS }
   for (const address of addresses) {

@@ -14,7 +14,7 @@ import {
   type WatchCall,
 } from '../context/contract.ts'
 import { errorFromResponse } from '../context/reason.ts'
-import type { Caller } from './caller.ts'
+import type { RoutingScope } from './caller.ts'
 import {
   clusterClient,
   findLocation,
@@ -40,7 +40,7 @@ type OpenResult =
 /** Opens a watch socket at `target`. Throws an EtcdError if no member accepts it. */
 export async function openMemberWatch(
   { cluster, member }: Target,
-  caller: Caller,
+  caller: RoutingScope,
   call: WatchCall,
 ): Promise<MemberSocket> {
   if (call.authRequired || call.token !== null || call.verified !== null)
@@ -87,7 +87,7 @@ export async function openMemberWatch(
  */
 async function checkAdmission(
   target: Target,
-  caller: Caller,
+  caller: RoutingScope,
   { token, verified, authRequired }: WatchCall,
 ): Promise<void> {
   const response = await clusterClient(target, caller).call({
@@ -110,7 +110,7 @@ async function openWithFailover(
   location: ClusterLocation,
   addresses: readonly MemberAddress[],
   deadline: number,
-  caller: Caller,
+  caller: RoutingScope,
   call: WatchCall,
 ): Promise<MemberSocket | EtcdError> {
   let uninitialized: EtcdError | null = null
@@ -146,7 +146,7 @@ async function open(
   location: ClusterLocation,
   address: MemberAddress,
   ms: number,
-  { env, network, subrequests }: Caller,
+  { env, network, subrequests }: RoutingScope,
   call: WatchCall,
 ): Promise<OpenResult> {
   if (subrequests?.isExhausted) return { kind: 'rejected', error: Errors.streamExpired() }

@@ -36,7 +36,7 @@ import {
 } from '../identity/password.ts'
 import { attemptDigest, rememberWrong, wasWrong } from '../identity/wrong-passwords.ts'
 import { audit, describeChange } from '../logging/audit.ts'
-import { bodyOf, buildCall, callMember, errorOf } from './members.ts'
+import { bodyOrThrow, buildCall, callMember, responseError } from './members.ts'
 import type { UnaryResponse } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
@@ -66,7 +66,7 @@ const ROOT_PASSWORD_REFERENCE = new TextEncoder().encode('$quorate-owner$')
  * deployment has a root password, root usually has that password in every cluster, so all attempts
  * to guess it share one key.
  */
-function limiterKeyOf(
+function limiterKeyFor(
   { target, env }: Pick<RequestScope<GateEnv>, 'target' | 'env'>,
   name: string,
 ): string | null {
@@ -104,7 +104,7 @@ async function fetchAuthRecord({
     )
     return result.reason === 'loginsPending' ? 'busy' : result
   }, waitUntil - Date.now())
-  const error = errorOf(response)
+  const error = responseError(response)
   if (error !== null) throw error
   return quorate.member.AuthRecord.decode(response.body ?? new Uint8Array(0))
 }
@@ -113,14 +113,14 @@ async function fetchAuthRecord({
 type Charge = 'recordSuccess' | 'recordFailure' | 'refundUser' | 'cancel'
 
 /** Runs an attempt that was taken from the rate limiter, and settles it exactly once. */
-async function settledAttempt(a: LoginAttempt, env: AuthEnv): Promise<CallResponse> {
+async function runAndSettle(login: LoginAttempt, env: AuthEnv): Promise<CallResponse> {
   let charge = 'recordFailure' as Charge
   try {
-    return await attempt(a, env, (outcome) => {
+    return await attemptLogin(login, env, (outcome) => {
       charge = outcome
     })
   } finally {
-    loginLimiter[charge](a.limiterKey, a.network)
+    loginLimiter[charge](login.limiterKey, login.network)
   }
 }
 
@@ -131,54 +131,54 @@ async function settledAttempt(a: LoginAttempt, env: AuthEnv): Promise<CallRespon
  * deployment requires authentication, the error does not reveal that either. The attempt counts as
  * a wrong guess unless `charge` is called.
  */
-async function attempt(
-  a: LoginAttempt,
+async function attemptLogin(
+  login: LoginAttempt,
   env: AuthEnv,
   charge: (as: Charge) => void,
 ): Promise<CallResponse> {
   for (let round = 0; round < MAX_STALE_CHECKS; round++) {
-    const record = await fetchAuthRecord(a).catch((error: unknown) => {
+    const record = await fetchAuthRecord(login).catch((error: unknown) => {
       // Retrying while the cluster has no leader is not guessing. A timeout set by the caller does
       // count, because it could be too short for any response.
       if (error instanceof EtcdError && error.code === Code.Unavailable) charge('cancel')
       throw error
     })
     const { revision, password, decoy, noPassword, response, cluster } = record
-    if (noPassword && !a.options.authRequired) {
-      await report(Method.AUTH_WRONG, a)
+    if (noPassword && !login.options.authRequired) {
+      await report(Method.AUTH_WRONG, login)
       throw Errors.noPasswordUser()
     }
-    const digest = await attemptDigest(a.limiterKey, a.password, record)
+    const digest = await attemptDigest(login.limiterKey, login.password, record)
     // If authentication is required, skip this shortcut: its timing reveals what others have tried.
-    if (!a.options.authRequired && wasWrong(digest)) {
+    if (!login.options.authRequired && wasWrong(digest)) {
       charge('refundUser')
       // Omit the network, which the member would otherwise remember as one of the user's.
-      await report(Method.AUTH_RIGHT, { ...a, network: null })
+      await report(Method.AUTH_RIGHT, { ...login, network: null })
       throw Errors.authFailed()
     }
     const isCorrect =
-      (await checkPassword(a.password, noPassword ? EMPTY : password, env, decoy)) ||
-      (await isRootPasswordLogin(a, password, env))
+      (await checkPassword(login.password, noPassword ? EMPTY : password, env, decoy)) ||
+      (await isRootPasswordLogin(login, password, env))
     if (!isCorrect) {
       rememberWrong(digest)
-      await report(Method.AUTH_WRONG, a)
+      await report(Method.AUTH_WRONG, login)
       throw Errors.authFailed()
     }
     // The password was correct, even if no member can issue the token.
     charge('recordSuccess')
     if (usesJwt(env)) {
       const token = await signJwt(
-        { user: a.name, revision: authRevision(toNumber(revision)), cluster },
+        { user: login.name, revision: authRevision(toNumber(revision)), cluster },
         env,
       )
       return { body: messages.addToken(response, token) }
     }
-    const body = quorate.member.AuthenticateRequest.encode({ name: a.name, revision }).finish()
+    const body = quorate.member.AuthenticateRequest.encode({ name: login.name, revision }).finish()
     const call = {
-      ...buildCall(Method.AUTHENTICATE, body, true, a.options),
-      ...(a.network === null ? {} : { network: a.network }),
+      ...buildCall(Method.AUTHENTICATE, body, true, login.options),
+      ...(login.network === null ? {} : { network: login.network }),
     }
-    const issued = await callMember(a.client, call, a.options.ownTimeout)
+    const issued = await callMember(login.client, call, login.options.ownTimeout)
     if (issued.code !== Code.Aborted) return issued
   }
   throw Errors.tooManyRequests()
@@ -189,21 +189,21 @@ async function attempt(
  * reference is ignored for other users, whose attempts do not count as guesses at that password.
  */
 async function isRootPasswordLogin(
-  a: LoginAttempt,
+  login: LoginAttempt,
   stored: Uint8Array,
   env: AuthEnv,
 ): Promise<boolean> {
   const { QUORATE_ROOT_PASSWORD: password = '' } = env
-  if (a.name !== ROOT || password === '' || !equalBytes(stored, ROOT_PASSWORD_REFERENCE))
+  if (login.name !== ROOT || password === '' || !equalBytes(stored, ROOT_PASSWORD_REFERENCE))
     return false
-  return isSameSecret(a.password, password)
+  return isSameSecret(login.password, password)
 }
 
 /** Compares digests, so that timing reveals nothing, not even the lengths. */
-async function isSameSecret(a: string, b: string): Promise<boolean> {
+async function isSameSecret(login: string, b: string): Promise<boolean> {
   const digest = async (text: string) =>
     new Uint8Array(await crypto.subtle.digest('SHA-256', new TextEncoder().encode(text)))
-  return timingSafeEqual(...(await Promise.all([digest(a), digest(b)])))
+  return timingSafeEqual(...(await Promise.all([digest(login), digest(b)])))
 }
 
 /**
@@ -232,7 +232,7 @@ export async function authenticate(
 ): Promise<UnaryResponse> {
   const { options, network } = context
   const { name, password } = messages.decodeAuthenticate(message)
-  const user = limiterKeyOf(context, name)
+  const user = limiterKeyFor(context, name)
   // Ignore the unauthenticated caller's identity, minimum revision and idempotency key. Every login
   // issues a new token.
   const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
@@ -248,14 +248,14 @@ export async function authenticate(
       : { name, limiterKey: user, password, client, options: anonymous, network, waitUntil }
   await whenNotBusy(() => takeAttempt(user, network), waitMs)
   const response = await audit(context, change, 'password', async () => {
-    if (login !== null) return settledAttempt(login, context.env)
+    if (login !== null) return runAndSettle(login, context.env)
     loginLimiter.recordFailure(null, network)
     await checkPassword(password, EMPTY, context.env)
     throw Errors.authFailed()
   })
   // A member that issues the token already knows that the password was right.
   if (login !== null && usesJwt(context.env)) context.waitUntil(report(Method.AUTH_RIGHT, login))
-  return { message: bodyOf(response) }
+  return { message: bodyOrThrow(response) }
 }
 
 /**
@@ -310,7 +310,7 @@ export async function removeRootPasswordHash<E extends PasswordEnv>(
   if (!(await checkPassword(password, record.password, context.env))) return
   const body = messages.encodeChangePassword(ROOT, base64(ROOT_PASSWORD_REFERENCE))
   const call = buildCall(Method.USER_CHANGE_PASSWORD, body, true, AS_ADMIN)
-  const error = errorOf(await callMember(client, call, false))
+  const error = responseError(await callMember(client, call, false))
   if (error !== null) throw error
 }
 
@@ -323,7 +323,7 @@ export async function isAuthEnabled<E>(context: RequestScope<E>): Promise<boolea
     minRevision: 0,
   }
   const response = await callMember(context.ports.client(context.target, context), call, false)
-  const error = errorOf(response)
+  const error = responseError(response)
   if (error !== null) throw error
   const json = new TextDecoder().decode(
     writeJSON('AuthStatusResponse', response.body ?? new Uint8Array(0)),

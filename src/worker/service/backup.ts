@@ -7,7 +7,7 @@
  */
 
 import { type ClusterState, FillPass, putKeys, putSizes } from '../../backup/index.ts'
-import { layout, PAGE_BYTES, Writer } from '../../bbolt/index.ts'
+import { BBOLT_PAGE_BYTES, layout, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
 import { EtcdError } from '../../errors.ts'
 import { BACKUP_MEMORY_BYTES, LONG_RESPONSE_MS, PAGE_HOLD_MS } from '../../limits.ts'
@@ -20,7 +20,7 @@ import type { CallOptions } from '../context/context.ts'
 import { type MemberClient, Method } from '../context/contract.ts'
 import { holdMemory } from './hold-memory.ts'
 import type { Account } from './long-response.ts'
-import { buildCall, callMember, errorOf } from './members.ts'
+import { buildCall, callMember, responseError } from './members.ts'
 import { fetchNextPart } from './paging.ts'
 import { Sha256 } from './sha256.ts'
 
@@ -51,7 +51,7 @@ export interface PinnedSnapshot {
 }
 
 /** A snapshot whose layout has been computed and that is ready to be streamed. */
-export interface Backup {
+export interface BackupFile {
   readonly revision: Revision
   /** The size of the database in bytes, without its SHA-256. */
   readonly databaseBytes: number
@@ -67,7 +67,7 @@ export async function openBackup(
   client: MemberClient,
   options: CallOptions,
   account: Account,
-): Promise<Backup> {
+): Promise<BackupFile> {
   return planBackup(await pinSnapshot(client, options), account)
 }
 
@@ -80,7 +80,7 @@ export async function pinSnapshot(
   options: CallOptions,
   linearizable = false,
 ): Promise<PinnedSnapshot> {
-  const first = await call(client, options, { linearizable })
+  const first = await callBackup(client, options, { linearizable })
   const wire = quorate.member.BackupState.decode(first.body)
   const membership = membershipFromWire(wire.membership ?? {})
   const index = logIndex(toNumber(wire.index))
@@ -103,7 +103,7 @@ export async function pinSnapshot(
     revision: revision(toNumber(wire.revision)),
     index,
     cluster: membership.cluster,
-    rows: (sizes) => rows(client, options, first.next, sizes),
+    rows: (sizes) => readRows(client, options, first.next, sizes),
     state,
   }
 }
@@ -122,7 +122,7 @@ async function probeLog(
   since: LogIndex,
 ): Promise<LogProbe> {
   const request = { probe: true, since }
-  const { body } = await call(client, { ...options, timeoutMs: PROBE_TIMEOUT_MS }, request)
+  const { body } = await callBackup(client, { ...options, timeoutMs: PROBE_TIMEOUT_MS }, request)
   const { index, membership } = quorate.member.BackupState.decode(body)
   const { cluster, members } = membershipFromWire(membership ?? {})
   const voters = ids(membership?.conf?.voters)
@@ -135,7 +135,7 @@ async function probeLog(
 
 /** Throws the member's error unless the caller may take a snapshot. Does not wake the cluster. */
 export async function checkMayBackUp(client: MemberClient, options: CallOptions): Promise<void> {
-  await call(client, options, { probe: true, since: Number.MAX_SAFE_INTEGER })
+  await callBackup(client, options, { probe: true, since: Number.MAX_SAFE_INTEGER })
 }
 
 /**
@@ -143,17 +143,17 @@ export async function checkMayBackUp(client: MemberClient, options: CallOptions)
  * not changed. Returns false if that cannot be determined. Does not wake the cluster.
  */
 export async function isUnchanged(
-  clientOf: (member: string | null) => MemberClient,
+  clientFor: (member: string | null) => MemberClient,
   options: CallOptions,
   { index, cluster }: Pick<LogProbe, 'index' | 'cluster'>,
 ): Promise<boolean> {
   const endsAtIndex = (result: LogProbe): boolean =>
     result.index === index && result.cluster === cluster
   try {
-    const first = await probeLog(clientOf(null), options, index)
+    const first = await probeLog(clientFor(null), options, index)
     if (!endsAtIndex(first)) return false
     const all = first.voters.map((name) =>
-      probeLog(clientOf(name), options, index).then(endsAtIndex, () => false),
+      probeLog(clientFor(name), options, index).then(endsAtIndex, () => false),
     )
     const same = (await Promise.all(all)).filter((result) => result).length
     return same > first.voters.length / 2
@@ -164,7 +164,7 @@ export async function isUnchanged(
 }
 
 /** Runs the first pass over the rows, which computes the layout of the file. */
-export async function planBackup(snapshot: PinnedSnapshot, account: Account): Promise<Backup> {
+export async function planBackup(snapshot: PinnedSnapshot, account: Account): Promise<BackupFile> {
   async function* pass(sizes: boolean): AsyncGenerator<Uint8Array> {
     const release = await holdMemory(account, BACKUP_MEMORY_BYTES)
     try {
@@ -194,7 +194,7 @@ export async function planBackup(snapshot: PinnedSnapshot, account: Account): Pr
 
   return {
     revision: snapshot.revision,
-    databaseBytes: plan.pages * PAGE_BYTES,
+    databaseBytes: plan.pages * BBOLT_PAGE_BYTES,
     chunks: (size) => withHash(database(size)),
   }
 }
@@ -217,14 +217,14 @@ async function* withHash(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
  * Yields chunks of rows, starting at a cursor. While the consumer handles one chunk, this
  * prefetches the next and keeps renewing the member's pin.
  */
-async function* rows(
+async function* readRows(
   client: MemberClient,
   options: CallOptions,
   from: Uint8Array,
   sizes: boolean,
 ): AsyncGenerator<Uint8Array> {
   const fetchChunk = (cursor: Uint8Array): Promise<Chunk> =>
-    call(client, options, { cursor, sizes })
+    callBackup(client, options, { cursor, sizes })
   let chunk = await fetchChunk(from)
   while (chunk.next.length > 0) {
     const cursor = chunk.next
@@ -241,7 +241,7 @@ async function* rows(
     const hold = (): void => {
       // If the renewal fails, fetching the next chunk reports the error.
       if (rest.length > 0 && Date.now() < until)
-        call(client, options, { cursor: rest, sizes, hold: true }).catch(() => {})
+        callBackup(client, options, { cursor: rest, sizes, hold: true }).catch(() => {})
     }
     const renewal = setInterval(hold, PAGE_HOLD_MS)
     try {
@@ -260,7 +260,7 @@ interface Chunk {
   readonly next: Uint8Array
 }
 
-async function call(
+async function callBackup(
   client: MemberClient,
   options: CallOptions,
   request: quorate.member.IBackupRequest,
@@ -270,7 +270,7 @@ async function call(
     !request.cursor || request.hold
       ? await callMember(client, buildCall(Method.SNAPSHOT, body, false, options), false)
       : await fetchNextPart(client, Method.SNAPSHOT, body, options, () => true)
-  const error = errorOf(response)
+  const error = responseError(response)
   if (error !== null) throw error
   return { body: response.body ?? EMPTY, next: response.next ?? EMPTY }
 }

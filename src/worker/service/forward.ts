@@ -18,7 +18,7 @@ import {
 } from '../identity/hashing.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { audit, authMethodOf, describeChange } from '../logging/audit.ts'
-import { buildCall, callMember, errorOf, requestAdmission } from './members.ts'
+import { buildCall, callMember, requestAdmission, responseError } from './members.ts'
 import type { ResponseEncoding } from './paging.ts'
 import { respond } from './paging.ts'
 import type { EncodedResponse } from './responses.ts'
@@ -79,7 +79,7 @@ function auditAndCall(
       return callMember(client, { ...call, ...auditFields }, options.ownTimeout)
     // Hashing is expensive, so check the permission first.
     const admitted = await requestAdmission('root', client, options)
-    if (errorOf(admitted) !== null) return admitted
+    if (responseError(admitted) !== null) return admitted
     const body = await hash(request, context.network, context.env, options.requestId)
     return callMember(client, { ...call, ...auditFields, body }, options.ownTimeout)
   })

@@ -3,7 +3,7 @@ import { Code, Errors, EtcdError } from '../../errors.ts'
 import { KEEPALIVE_BATCH, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Method } from '../context/contract.ts'
-import { bodyOf, buildCall, callMember } from './members.ts'
+import { bodyOrThrow, buildCall, callMember } from './members.ts'
 import type { MessageStream } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
@@ -18,7 +18,7 @@ export async function* keepAlive(requests: MessageStream, { context }: RunningCa
   // The caller's timeout applies to the whole stream. Each renewal has the default one.
   const options = { ...context.options, timeoutMs: PROPOSAL_TIMEOUT_MS }
   const renew: Renew = async (method, body) =>
-    bodyOf(await callMember(client, buildCall(method, body, false, options), false))
+    bodyOrThrow(await callMember(client, buildCall(method, body, false, options), false))
   for await (const batch of requests) {
     for (let at = 0; at < batch.length; at += KEEPALIVE_BATCH) {
       if (context.subrequests.isLow) throw Errors.streamExpired()

@@ -11,7 +11,7 @@ const EMPTY = new Uint8Array(0)
 const ROOT = new TextEncoder().encode('root')
 
 /** Returns the error in a member's response, or null if the call succeeded. */
-export function errorOf(response: CallResponse): EtcdError | null {
+export function responseError(response: CallResponse): EtcdError | null {
   const code = response.code ?? 0
   if (code === 0 && !response.unknown) return null
   if (response.message)
@@ -20,8 +20,8 @@ export function errorOf(response: CallResponse): EtcdError | null {
 }
 
 /** Returns the message in a member's response. Throws its error, which may be an UnknownOutcome. */
-export function bodyOf(response: CallResponse): Uint8Array {
-  const error = errorOf(response)
+export function bodyOrThrow(response: CallResponse): Uint8Array {
+  const error = responseError(response)
   if (error !== null) throw response.unknown ? unknownOutcome(error) : error
   return response.body ?? EMPTY
 }
@@ -93,5 +93,7 @@ export function requestAdmission(
 export async function checkCredentials(context: CallContext): Promise<void> {
   const { options } = context
   if (options.token === null && options.verified === null && !options.authRequired) return
-  bodyOf(await requestAdmission('anyone', context.ports.client(context.target, context), options))
+  bodyOrThrow(
+    await requestAdmission('anyone', context.ports.client(context.target, context), options),
+  )
 }

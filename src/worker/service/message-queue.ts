@@ -4,7 +4,7 @@ import { Errors, type EtcdError } from '../../errors.ts'
 import { STREAM_BATCH_BYTES } from '../../limits.ts'
 import type { Memory, Owner, Reservation } from '../../ports.ts'
 import type { RequestScope } from '../context/context.ts'
-import type { Batch, MessageStream } from './responses.ts'
+import type { MessageStream, StreamBatch } from './responses.ts'
 import { MESSAGE_OVERHEAD_BYTES } from './responses.ts'
 
 /**
@@ -81,7 +81,7 @@ export class MessageQueue implements MessageStream {
     this.#wakeReader?.()
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<Batch> {
+  async *[Symbol.asyncIterator](): AsyncGenerator<StreamBatch> {
     for (;;) {
       while (this.isEmpty) {
         if (this.#end?.error) throw this.#end.error

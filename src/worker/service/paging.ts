@@ -15,7 +15,7 @@ import type { CallResponse, ClientCall, MemberClient } from '../context/contract
 import { Method } from '../context/contract.ts'
 import { pause } from '../transport/pause.ts'
 import { type Account, longResponse, type PageSource } from './long-response.ts'
-import { bodyOf, buildCall, errorOf } from './members.ts'
+import { bodyOrThrow, buildCall, responseError } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
 
 const EMPTY = new Uint8Array(0)
@@ -45,7 +45,7 @@ export async function fetchNextPart(
       .catch((e: unknown) => {
         throw e instanceof EtcdError ? e : Errors.timeoutConnectionLost()
       })
-    const error = errorOf(response)
+    const error = responseError(response)
     if (error === null) return response
     const isTransient = TRANSIENT.includes(error.code) && error.reason !== 'snapshotExpired'
     if (!isTransient || Date.now() + wait >= until || !isCallerWaiting()) throw error
@@ -127,7 +127,7 @@ export function respond(
   paging: Paging,
   encoding: ResponseEncoding,
 ): EncodedResponse {
-  const body = bodyOf(response)
+  const body = bodyOrThrow(response)
   const next = response.next ?? EMPTY
   const paged = rpc.pages === null || next.length === 0 ? null : encoding.paged(rpc, rpc.pages)
   const first = paged === null ? encoding.whole(rpc, body) : paged.first(body)

@@ -26,14 +26,14 @@ export interface EncodedResponse extends Pick<UnaryResponse, 'onDelivery'> {
  * batch, so that they can share a call to a member or a WebSocket message. A producer may empty a
  * batch once the next one is requested, so that an idle stream does not keep it in memory.
  */
-export type MessageStream = AsyncIterable<Batch>
-export type Batch = readonly Uint8Array[]
+export type MessageStream = AsyncIterable<StreamBatch>
+export type StreamBatch = readonly Uint8Array[]
 
 /** The memory that a message uses in addition to its bytes. */
 export const MESSAGE_OVERHEAD_BYTES = 160
 
 /** Returns the memory that a batch uses. */
-export function sizeOfBatch(batch: Batch): number {
+export function sizeOfBatch(batch: StreamBatch): number {
   return batch.reduce((sum, { length }) => sum + length + MESSAGE_OVERHEAD_BYTES, 0)
 }
 
@@ -41,9 +41,9 @@ export function sizeOfBatch(batch: Batch): number {
  * The responses of a stream. Unlike a bare async generator, it ends at once when its call is
  * aborted, even while the handler is waiting.
  */
-export class ResponseStream implements AsyncIterableIterator<Batch> {
+export class ResponseStream implements AsyncIterableIterator<StreamBatch> {
   readonly call: RunningCall
-  readonly #batches: AsyncIterator<Batch>
+  readonly #batches: AsyncIterator<StreamBatch>
   #rejectNext: ((error: unknown) => void) | null = null
 
   constructor(batches: MessageStream, call: RunningCall) {
@@ -60,10 +60,10 @@ export class ResponseStream implements AsyncIterableIterator<Batch> {
     return this
   }
 
-  async next(): Promise<IteratorResult<Batch>> {
+  async next(): Promise<IteratorResult<StreamBatch>> {
     try {
       this.call.signal.throwIfAborted()
-      const result = await new Promise<IteratorResult<Batch>>((resolve, reject) => {
+      const result = await new Promise<IteratorResult<StreamBatch>>((resolve, reject) => {
         this.#rejectNext = reject
         this.#batches.next().then(resolve, reject)
       })
@@ -78,7 +78,7 @@ export class ResponseStream implements AsyncIterableIterator<Batch> {
   }
 
   /** Cancels the stream. */
-  return(): Promise<IteratorResult<Batch>> {
+  return(): Promise<IteratorResult<StreamBatch>> {
     this.call.abort(Errors.canceled())
     return Promise.resolve({ done: true, value: undefined })
   }

@@ -11,7 +11,7 @@ import { errorFromResponse } from '../context/reason.ts'
 import { pause } from '../transport/pause.ts'
 import { checkCredentials } from './members.ts'
 import { MessageQueue } from './message-queue.ts'
-import type { Batch, MessageStream } from './responses.ts'
+import type { MessageStream, StreamBatch } from './responses.ts'
 import type { RunningCall } from './running-call.ts'
 
 /** How long to wait before checking again whether the member has read the requests sent so far. */
@@ -31,7 +31,7 @@ export async function* watch(requests: MessageStream, call: RunningCall): Messag
   }
   const stream = await MemberWatchStream.open(call, call.context.options.requireLeader)
   const relayRequests = async (): Promise<void> => {
-    for (let next: IteratorResult<Batch> = first; !next.done; next = await batches.next())
+    for (let next: IteratorResult<StreamBatch> = first; !next.done; next = await batches.next())
       await stream.send(next.value)
   }
   try {
@@ -88,7 +88,7 @@ export class MemberWatchStream implements MessageStream {
     this.#received = new MessageQueue(call.context, (error) => call.abort(error))
     socket.addEventListener('message', ({ data }) => {
       // The only text that a member sends is the error that ends the stream.
-      if (typeof data === 'string') this.end(errorIn(data))
+      if (typeof data === 'string') this.end(parseStreamError(data))
       else if (!this.#received.push(new Uint8Array(data as ArrayBuffer))) this.end(null)
     })
     socket.addEventListener('close', () => this.end(Errors.stopped()))
@@ -100,13 +100,13 @@ export class MemberWatchStream implements MessageStream {
   }
 
   /** Sends WatchRequests. Resolves when the socket can accept more. */
-  async send(requests: Batch): Promise<void> {
+  async send(requests: StreamBatch): Promise<void> {
     this.#send(concat(requests.map(frame)))
     while (this.#isOpen && (this.#socket.bufferedAmount ?? 0) > WATCH_REQUEST_BYTES)
       await pause(SEND_POLL_MS)
   }
 
-  async *[Symbol.asyncIterator](): AsyncGenerator<Batch> {
+  async *[Symbol.asyncIterator](): AsyncGenerator<StreamBatch> {
     let consumed = 0
     let acknowledged = 0
     for await (const messages of this.#received) {
@@ -151,7 +151,7 @@ export class MemberWatchStream implements MessageStream {
   }
 }
 
-function errorIn(text: string): EtcdError {
+function parseStreamError(text: string): EtcdError {
   try {
     return errorFromResponse(JSON.parse(text).error)
   } catch {

@@ -8,7 +8,7 @@ import {
   SOCKET_POLL_MS,
 } from '../../limits.ts'
 import type { Reservation } from '../../ports.ts'
-import { type CallResponse, encodeResponses } from '../../proto/session.ts'
+import { encodeResponses, type SessionResponse } from '../../proto/session.ts'
 import type { RequestScope } from '../context/context.ts'
 
 /** The part of a WebSocket that a session uses. */
@@ -27,7 +27,7 @@ export class Outbox {
   readonly #socket: SessionSocket
   readonly #reservation: Reservation
   readonly #onStalled: () => void
-  #responses: CallResponse[] = []
+  #responses: SessionResponse[] = []
   #responseBytes = 0
   #isFlushScheduled = false
   #isEnded = false
@@ -59,7 +59,7 @@ export class Outbox {
   }
 
   /** Queues a response. It is sent at the end of the current event. */
-  add(response: CallResponse): void {
+  add(response: SessionResponse): void {
     if (this.#isEnded) return
     this.#responses.push(response)
     this.#responseBytes += (response.message?.length ?? 0) + (response.text?.length ?? 0)

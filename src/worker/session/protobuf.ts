@@ -5,7 +5,7 @@ import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { checkMessageSize } from '../../etcd/rpcs.ts'
 import { MAX_STREAM_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
-import type { Call } from '../../proto/session.ts'
+import type { SessionRequest } from '../../proto/session.ts'
 import { REQUEST_ID_BYTES } from '../../types.ts'
 import type { CallOptions } from '../context/context.ts'
 import type { ResponseEncoding } from '../service/paging.ts'
@@ -29,7 +29,7 @@ export function checkRequestMessage(rpc: Rpc, message: Uint8Array): void {
 }
 
 type OptionFields = Pick<
-  Call,
+  SessionRequest,
   'timeoutMs' | 'requestId' | 'ageMs' | 'minRevision' | 'requireLeader'
 >
 
@@ -37,7 +37,7 @@ type OptionFields = Pick<
  * Converts the fields of a session's `Call` to an anonymous caller's options. Throws an EtcdError
  * if the request ID is invalid.
  */
-export function optionsOfCall(call: OptionFields): CallOptions {
+export function toCallOptions(call: OptionFields): CallOptions {
   const { timeoutMs, requestId } = call
   if (requestId.length !== 0 && requestId.length !== REQUEST_ID_BYTES)
     throw new EtcdError(Code.InvalidArgument, 'quorate: request_id must be 16 random bytes')

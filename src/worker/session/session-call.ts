@@ -4,11 +4,11 @@ import { Code, type EtcdError, UnknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { SESSION_CHUNK_BYTES } from '../../limits.ts'
 import { requestFromJSON } from '../../proto/json/protojson.ts'
-import type { Call, CallResponse as SessionResponse } from '../../proto/session.ts'
+import type { SessionRequest, SessionResponse } from '../../proto/session.ts'
 import { Trace } from '../context/trace.ts'
 import { toEtcdError } from '../logging/log.ts'
 import type { MessageQueue } from '../service/message-queue.ts'
-import type { Batch } from '../service/responses.ts'
+import type { StreamBatch } from '../service/responses.ts'
 import type { Outbox } from './outbox.ts'
 import { checkRequestMessage } from './protobuf.ts'
 
@@ -17,7 +17,7 @@ const EMPTY = new Uint8Array(0)
 const TINY_RESPONSE_BYTES = 256
 
 /** The part of a session that a call uses. */
-export interface CallSession {
+export interface SessionCallHost {
   readonly outbox: Outbox
   /** The most unacknowledged bytes per call, or 0 for no limit. */
   readonly window: number
@@ -37,7 +37,7 @@ export class SessionCall {
   readonly trace = new Trace(null)
   /** The requests of a stream. Null for an RPC with a single request. */
   requests: MessageQueue | null = null
-  readonly #session: CallSession
+  readonly #session: SessionCallHost
   #request: Uint8Array
   /** A JSON call reports Server-Timing with its first response. */
   #needsTiming: boolean
@@ -47,7 +47,11 @@ export class SessionCall {
   #error: EtcdError | null = null
   #isEnded = false
 
-  constructor({ id, json, request }: Call, rpc: Rpc | undefined, session: CallSession) {
+  constructor(
+    { id, json, request }: SessionRequest,
+    rpc: Rpc | undefined,
+    session: SessionCallHost,
+  ) {
     this.id = id
     this.rpc = rpc
     this.isJSON = json
@@ -108,7 +112,7 @@ export class SessionCall {
    * Sends messages in chunks, waiting whenever the window or the socket is full. With `continues`,
    * the last message is incomplete, and the next one extends it. Calls must not overlap.
    */
-  async send(messages: Batch, continues = false): Promise<void> {
+  async send(messages: StreamBatch, continues = false): Promise<void> {
     for (const message of messages) {
       let at = 0
       do {

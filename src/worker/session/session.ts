@@ -25,14 +25,14 @@ import {
 import type { Reservation } from '../../ports.ts'
 import { checkEncoded } from '../../proto/json/encoded.ts'
 import {
-  type Call,
   type ClientMessageReader,
   encodeDrain,
   encodeWelcome,
   readClientMessage,
+  type SessionRequest,
   VERSION,
 } from '../../proto/session.ts'
-import type { CallOptions, Identity, RequestScope } from '../context/context.ts'
+import type { CallerIdentity, CallOptions, RequestScope } from '../context/context.ts'
 import { DEFAULT_OPTIONS } from '../context/context.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import { SharedTimers } from '../context/shared-timers.ts'
@@ -47,9 +47,9 @@ import type { ServiceEnv } from '../service/service.ts'
 import { countRequest } from '../transport/edge-counts.ts'
 import type { SessionSocket } from './outbox.ts'
 import { Outbox } from './outbox.ts'
-import { optionsOfCall } from './protobuf.ts'
+import { toCallOptions } from './protobuf.ts'
 import { serveCall } from './serve.ts'
-import type { CallSession } from './session-call.ts'
+import type { SessionCallHost } from './session-call.ts'
 import { SessionCall } from './session-call.ts'
 
 export type SessionEnv = ServiceEnv & IdentityEnv & SubrequestEnv
@@ -62,11 +62,11 @@ const TOO_BIG = 1009
 /** The client that a call is made for. The gRPC proxy has one login for each of its clients. */
 interface Login {
   /** The error, if the token is invalid. Every call with this login fails with it. */
-  readonly identity: Identity | EtcdError
+  readonly identity: CallerIdentity | EtcdError
   readonly scope: RequestScope<SessionEnv>
 }
 
-export class Session implements ClientMessageReader, CallSession {
+export class Session implements ClientMessageReader, SessionCallHost {
   readonly outbox: Outbox
   window = 0
   readonly #socket: SessionSocket
@@ -89,7 +89,11 @@ export class Session implements ClientMessageReader, CallSession {
    * `opener` becomes login 0. The gRPC proxy has no identity of its own. Throws an EtcdError if the
    * opener is over its memory budget.
    */
-  constructor(socket: SessionSocket, scope: RequestScope<SessionEnv>, opener: Identity | 'proxy') {
+  constructor(
+    socket: SessionSocket,
+    scope: RequestScope<SessionEnv>,
+    opener: CallerIdentity | 'proxy',
+  ) {
     this.#isProxy = opener === 'proxy'
     this.#reservation = scope.memory.open(scope.owner)
     if (!this.#reservation.tryResize(SESSION_BYTES)) throw Errors.tooManyRequests()
@@ -177,7 +181,7 @@ export class Session implements ClientMessageReader, CallSession {
     }
   }
 
-  call(fields: Call): void {
+  call(fields: SessionRequest): void {
     const { id, method } = fields
     if (id === 0 || this.#calls.has(id)) {
       this.close(PROTOCOL_ERROR, id === 0 ? 'a call has no ID' : `call ${id} is already open`)
@@ -196,7 +200,7 @@ export class Session implements ClientMessageReader, CallSession {
         throw new EtcdError(Code.Unimplemented, `quorate: unknown method ${method}`)
       this.#calls.set(id, call)
       // Do not pass `fields`, which would keep the request in memory for as long as the call lasts.
-      this.#serve(rpc, call, fields.login, optionsOf(rpc, fields)).catch((e: unknown) =>
+      this.#serve(rpc, call, fields.login, parseCallOptions(rpc, fields)).catch((e: unknown) =>
         call.fail(e),
       )
       if (holdsSocket(rpc)) this.#socketCalls.add(call)
@@ -307,8 +311,8 @@ function holdsSocket(rpc: Rpc): boolean {
 }
 
 /** Returns a call's options, without its identity. Throws an EtcdError if one is invalid. */
-function optionsOf(rpc: Rpc, fields: Call): CallOptions {
-  const options = optionsOfCall(fields)
+function parseCallOptions(rpc: Rpc, fields: SessionRequest): CallOptions {
+  const options = toCallOptions(fields)
   if (rpc !== RPCS.Observe) return options
   checkEncoded('KeyValue', fields.resumeAfter)
   return { ...options, resumeAfter: fields.resumeAfter }

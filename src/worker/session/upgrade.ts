@@ -1,6 +1,6 @@
 /** Opens the WebSocket of a session. */
 
-import type { Identity, RequestScope } from '../context/context.ts'
+import type { CallerIdentity, RequestScope } from '../context/context.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { callContext } from '../http/request-context.ts'
@@ -25,7 +25,7 @@ export async function sessionSocket(http: RequestContext<SessionEnv>): Promise<R
 /** Starts a session and returns the client's end of its socket. Throws an EtcdError. */
 export function openSession(
   scope: RequestScope<SessionEnv>,
-  opener: Identity | 'proxy',
+  opener: CallerIdentity | 'proxy',
 ): WebSocket {
   const { 0: client, 1: server } = new WebSocketPair()
   const session = new Session(server, scope, opener)

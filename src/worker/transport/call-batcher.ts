@@ -81,7 +81,7 @@ export type SendOutcome =
   | { readonly kind: 'rejected' }
 
 /** A request's I/O, which the batcher uses only while that request is the sender. */
-export interface Sender {
+export interface BatchSender {
   readonly memory: Memory
   /** The owner that is charged for the call's memory. */
   readonly owner: Owner
@@ -135,7 +135,7 @@ export class CallBatcher {
   }
 
   /** Sends `call` in the next batch and waits until `deadline`, in milliseconds since the epoch. */
-  async send(call: Call, deadline: number, sender: Sender): Promise<SendOutcome> {
+  async send(call: Call, deadline: number, sender: BatchSender): Promise<SendOutcome> {
     const bytes = (call.body?.length ?? 0) + (call.token?.length ?? 0) + 64
     const reservation = sender.memory.open(sender.owner)
     // The request is copied into its batch.
@@ -178,7 +178,7 @@ export class CallBatcher {
     waiter: Waiter,
     timeoutMs: number,
     deadline: number,
-    sender: Sender,
+    sender: BatchSender,
   ): Promise<SendOutcome | null> {
     if (this.#maySend()) sender.waitUntil(this.#sendBatches(sender))
     const { promise, resolve } = Promise.withResolvers<void>()
@@ -216,7 +216,7 @@ export class CallBatcher {
     )
   }
 
-  async #sendBatches(sender: Sender): Promise<void> {
+  async #sendBatches(sender: BatchSender): Promise<void> {
     if (sender.timers !== undefined) {
       // Yield, so that all calls of the current session message join the batch.
       this.#isSendScheduled = true
@@ -248,7 +248,7 @@ export class CallBatcher {
     this.#gatherUntil = 0
   }
 
-  async #sendBatch(sender: Sender): Promise<void> {
+  async #sendBatch(sender: BatchSender): Promise<void> {
     const waiters = this.#dequeueBatch()
     const batch: InFlightBatch = {
       waiters,

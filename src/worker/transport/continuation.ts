@@ -11,7 +11,7 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
-import { type Call, GRACE_MS, LOST, type Sender, type SendOutcome } from './call-batcher.ts'
+import { type BatchSender, type Call, GRACE_MS, LOST, type SendOutcome } from './call-batcher.ts'
 
 const { ResponseBatch, CallBatch, Method } = quorate.member
 
@@ -26,7 +26,7 @@ export async function fetchDeferred(
   call: Call,
   first: Extract<SendOutcome, { kind: 'responded' }>,
   deadline: number,
-  sender: Sender,
+  sender: BatchSender,
 ): Promise<SendOutcome> {
   const { signal } = sender
   const reservation = sender.memory.open(sender.owner)
@@ -70,7 +70,7 @@ async function sendNext(
   next: Uint8Array | null,
   acceptBytes: number,
   until: number,
-  sender: Sender,
+  sender: BatchSender,
 ): Promise<quorate.member.ResponseBatch | null> {
   const { promise: timeout, resolve } = Promise.withResolvers<null>()
   const timer = setTimeout(() => resolve(null), until - Date.now())

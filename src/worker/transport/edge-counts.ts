@@ -27,7 +27,7 @@ const clusters = new Map<string, Counters>()
 /** Other names. Any client can invent these, so they evict only each other and no real cluster. */
 const unconfirmed = new Map<string, Counters>()
 
-function countersOf(cluster: string): Counters {
+function getCounters(cluster: string): Counters {
   return (
     clusters.get(cluster) ?? unconfirmed.get(cluster) ?? add(unconfirmed, cluster, MAX_UNCONFIRMED)
   )
@@ -62,7 +62,7 @@ function add(
 
 /** Counts a response. `path` must be a known route or "other". */
 export function countRequest(cluster: string, path: string, status: number): void {
-  const { requests } = countersOf(cluster)
+  const { requests } = getCounters(cluster)
   let statuses = requests.get(path)
   if (statuses === undefined) {
     statuses = new Map()
@@ -73,7 +73,7 @@ export function countRequest(cluster: string, path: string, status: number): voi
 
 /** Counts a call that was rejected by this isolate's limits. */
 export function countLimited(cluster: string): void {
-  countersOf(cluster).limited++
+  getCounters(cluster).limited++
 }
 
 /**

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest'
-import { message, messageToWire } from '../../../src/member/storage/peer-codec.ts'
+import { messageToWire, raftMessage } from '../../../src/member/storage/peer-codec.ts'
 import { encodeSnapshotHeader, SNAPSHOT_FORMAT } from '../../../src/mvcc/index.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { quorate as storage } from '../../../src/proto/generated/storage.js'
@@ -34,7 +34,7 @@ function offer(cluster: Cluster, step: quorate.member.ISnapshotStep): quorate.me
   const { leader, follower } = cluster
   const { peers, term, identity } = leader.liveReplica
   const to = follower.liveReplica.identity.id
-  const snap = message({ type: MessageType.Snap, to, from: identity.id, term })
+  const snap = raftMessage({ type: MessageType.Snap, to, from: identity.id, term })
   const snapshot = { transfer: new Uint8Array(16), message: messageToWire(snap), ...step }
   const batch = quorate.member.PeerBatch.encode({ ...peers.envelope(to), snapshot }).finish()
   let response: Uint8Array | null = null

@@ -67,7 +67,7 @@ function removal(
       voidUpTo: 0,
     },
     conf: { voters, votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false },
-    changesHeld: 0,
+    unappliedConfChanges: 0,
   }
   const entry = changeToEntry(requestId('00'.repeat(16)), { kind: 'remove', id: memberId(id) })
   new ConfChanges(host as unknown as ChangesHost, {} as Forwards, requiredTicks).onForwarded({

@@ -6,7 +6,7 @@ import '../../harness/digest.ts'
 import { describe, expect, test } from 'vitest'
 import { FillPass, putSizes } from '../../../src/backup/index.ts'
 import { concat } from '../../../src/base/bytes.ts'
-import { layout, PAGE_BYTES, Reader, Writer } from '../../../src/bbolt/index.ts'
+import { BBOLT_PAGE_BYTES, layout, Reader, Writer } from '../../../src/bbolt/index.ts'
 import { BACKUP_MEMORY_BYTES } from '../../../src/limits.ts'
 import type { quorate } from '../../../src/proto/generated/member.js'
 import { quorate as stored } from '../../../src/proto/generated/storage.js'
@@ -440,7 +440,7 @@ async function withPendingCompaction(file: Uint8Array, revision: number): Promis
   }
   const sizes = layout()
   fill(sizes)
-  const writer = new Writer(sizes.finish(), PAGE_BYTES)
+  const writer = new Writer(sizes.finish(), BBOLT_PAGE_BYTES)
   fill(writer.database)
   writer.finish()
   const database = concat(writer.drain())

@@ -1,7 +1,7 @@
 /** Invalid binding props or `createQuorate` options must never widen access. */
 import { expect, test, vi } from 'vitest'
 import { Code } from '../../../src/errors.ts'
-import { callByBinding } from '../../../src/worker/binding/binding.ts'
+import { callViaBinding } from '../../../src/worker/binding/binding.ts'
 import { createQuorate } from '../../../src/worker/embedded.ts'
 
 vi.mock('cloudflare:workers', () => ({
@@ -25,7 +25,7 @@ const INVALID: readonly (readonly [unknown, RegExp])[] = [
 test.each(INVALID)('a binding with the props %o calls no member', async (props, text) => {
   const client = vi.fn()
   const binding = { ports: { client }, env: {}, ctx: {}, props } as never
-  expect(await callByBinding(binding, 1, Uint8Array.of(10, 1, 98))).toEqual({
+  expect(await callViaBinding(binding, 1, Uint8Array.of(10, 1, 98))).toEqual({
     code: Code.PermissionDenied,
     text: expect.stringMatching(text),
     reason: 'forbidden',

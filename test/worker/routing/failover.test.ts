@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { toNumber } from '../../../src/proto/int64.ts'
-import type { Caller } from '../../../src/worker/routing/caller.ts'
+import type { RoutingScope } from '../../../src/worker/routing/caller.ts'
 import { CircuitBreaker } from '../../../src/worker/routing/circuit-breaker.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import type { CallResponse } from '../../../src/worker/transport/call-batcher.ts'
@@ -74,7 +74,11 @@ const partitioned: BatchHandler = async (calls) => {
 }
 
 /** Sends a put with a new request ID. */
-function put(key: string, timeoutMs = 7000, caller: Caller = fake.caller): Promise<CallResponse> {
+function put(
+  key: string,
+  timeoutMs = 7000,
+  caller: RoutingScope = fake.caller,
+): Promise<CallResponse> {
   const requestId = numberedId(++ids)
   const body = etcd.PutRequest.encode({ key: bytes(key), value: bytes('v') }).finish()
   const target = { cluster: `failover-${clusters}`, member: null }

@@ -7,10 +7,10 @@ import { RESPONSE_WAIT_MS } from '../../../src/limits.ts'
 import type { Member } from '../../../src/member/index.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import {
+  type BatchSender,
   type Call,
   CallBatcher,
   type CallResponse,
-  type Sender,
 } from '../../../src/worker/transport/call-batcher.ts'
 import { fetchDeferred } from '../../../src/worker/transport/continuation.ts'
 
@@ -24,7 +24,7 @@ let responseBytes: number
 let executed: number
 /** The size of each response, and what was reserved when it arrived. */
 let arrivals: { bytes: number; reserved: number }[]
-let sender: Sender
+let sender: BatchSender
 let batcher: CallBatcher
 
 beforeEach(() => {

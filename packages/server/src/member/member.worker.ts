@@ -21,7 +21,7 @@ import { isAuthRequired } from '../../../../src/worker/identity/access-mode.ts'
 import { hashPassword } from '../../../../src/worker/identity/password.ts'
 import { log } from '../../../../src/worker/logging/log.ts'
 import worker, { type Env, QuorateMember as Member } from '../../../../src/worker/main.ts'
-import type { Caller } from '../../../../src/worker/routing/caller.ts'
+import type { RoutingScope } from '../../../../src/worker/routing/caller.ts'
 import { clusterClient } from '../../../../src/worker/routing/cluster-client.ts'
 import { createCluster } from '../../../../src/worker/routing/cluster-creation.ts'
 import { defaultRecord } from '../../../../src/worker/routing/cluster-locations.ts'
@@ -192,7 +192,7 @@ export class QuorateMember extends Member {
     if (replica === null)
       return { state: this.member?.membersVersion ? 'removed' : 'uninitialized' }
     await this.#publishPosition()
-    const { identity, membership, ownMachine, leader, store } = replica
+    const { identity, membership, selfHosted: ownMachine, leader, store } = replica
     return {
       state: leader !== NO_MEMBER && ownMachine.isPublished ? 'ready' : 'starting',
       member: identity.id.toString(16),
@@ -289,7 +289,7 @@ async function fetchStatus(env: MemberEnv): Promise<WorkerStatus> {
 }
 
 /** Creates the user root and enables auth, unless auth is enabled already. */
-async function enableAuth(env: MemberEnv, caller: Caller) {
+async function enableAuth(env: MemberEnv, caller: RoutingScope) {
   return clusterClient(
     { cluster: DEFAULT_CLUSTER, member: instance?.self?.name ?? null },
     caller,

@@ -19,7 +19,7 @@ import {
   Method,
 } from '../../context/contract.ts'
 import { pause } from '../../transport/pause.ts'
-import { buildCall, callMember, errorOf } from '../members.ts'
+import { buildCall, callMember, responseError } from '../members.ts'
 import { sizeOfBatch } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
 import { MemberWatchStream } from '../watch.ts'
@@ -89,7 +89,7 @@ export class ConcurrencyClient {
       write && method !== Method.LEASE_GRANT ? this.#context.options.requestId : null
     const call = buildCall(method, body, write, { ...this.#options, timeoutMs, requestId })
     const result = await callMember(this.#client, call, this.#options.ownTimeout)
-    const error = errorOf(result)
+    const error = responseError(result)
     if (error !== null) throw withoutCode(error)
     // A copy, because a view would keep the whole batch of responses in memory while the call
     // waits.
@@ -202,7 +202,7 @@ export class ConcurrencyClient {
     const call = this.#detachedCall(request, this.#timeLeft(0))
     const response = await this.#sendDetached(call)
     if (response.unknown) this.#unresolvedJoin = call
-    const error = errorOf(response)
+    const error = responseError(response)
     if (error !== null) throw withoutCode(error)
     return wire.decodeTxnResponse(response.body ?? EMPTY)
   }
@@ -250,7 +250,7 @@ export class ConcurrencyClient {
   async #resolveJoin(call: ClientCall): Promise<void> {
     this.#unresolvedJoin = null
     const response = await this.#callWithRetries({ ...call, retry: true })
-    if (errorOf(response) !== null) return
+    if (responseError(response) !== null) return
     const { succeeded, revision } = wire.decodeTxnResponse(response.body ?? EMPTY)
     if (succeeded) this.onJoined(BigInt(revision), true)
   }
@@ -260,7 +260,7 @@ export class ConcurrencyClient {
     let response = await this.#sendDetached(call)
     for (
       let attempts = 1;
-      attempts < MAX_RELEASE_ATTEMPTS && errorOf(response) !== null;
+      attempts < MAX_RELEASE_ATTEMPTS && responseError(response) !== null;
       attempts++
     )
       response = await this.#sendDetached({ ...call, retry: true })
