@@ -46,15 +46,13 @@ export async function history(
   const load = async (target: Target, what: string | null, spec: Omit<Load, 'ports'>) => {
     log(`history: ${what ?? 'building history'}, ${target.name}`)
     const cpuBefore = cpuSeconds(target.pids())
-    const {
-      completed: answered,
-      errors,
-      errorMessages: complaints,
-    } = await runLoad({ ports: target.ports, ...spec })
-    const cpu = ((cpuSeconds(target.pids()) - cpuBefore) / answered) * 1e6
+    const { completed, errors, errorMessages } = await runLoad({ ports: target.ports, ...spec })
+    const cpu = ((cpuSeconds(target.pids()) - cpuBefore) / completed) * 1e6
     if (what !== null) costs.push({ what, target: target.name, cpu })
     if (errors > 0)
-      failures.push(`history, ${target.name}: ${errors} bad responses: ${complaints.join(' | ')}`)
+      failures.push(
+        `history, ${target.name}: ${errors} bad responses: ${errorMessages.join(' | ')}`,
+      )
   }
   const randomPuts = (count: number): Omit<Load, 'ports'> => ({
     connections: CONNECTIONS,

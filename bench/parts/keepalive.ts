@@ -86,23 +86,20 @@ export async function keepalive(
           ]
           const sample = async (): Promise<number> => {
             const cpuBefore = cpuSeconds(target.pids())
-            const {
-              rate,
-              p50,
-              p99,
-              errors,
-              completed: answered,
-              errorMessages: complaints,
-            } = await measure(target, ids, options.seconds)
-            cell.cpu.push(((cpuSeconds(target.pids()) - cpuBefore) / answered) * 1e6)
+            const { rate, p50, p99, errors, completed, errorMessages } = await measure(
+              target,
+              ids,
+              options.seconds,
+            )
+            cell.cpu.push(((cpuSeconds(target.pids()) - cpuBefore) / completed) * 1e6)
             if (errors > 0)
               failures.push(
-                `keepalive, ${transport}, ${target.name}: ${errors} bad responses: ${complaints.join(' | ')}`,
+                `keepalive, ${transport}, ${target.name}: ${errors} bad responses: ${errorMessages.join(' | ')}`,
               )
             cell.rates.push(rate)
             cell.p50.push(p50)
             cell.p99.push(p99)
-            return answered
+            return completed
           }
           if (target !== cluster || round > 0) await sample()
           else rows.push(await measureRows(cluster, `keepalive over ${transport}`, null, sample))
@@ -135,13 +132,13 @@ async function runGrants(
 ): Promise<undefined> {
   const requests = [post(cluster.port, '/v3/lease/grant', JSON.stringify({ TTL }))]
   const work = () => ({ requests, check: expect('"ID"') })
-  const { errors, errorMessages: complaints } = await runLoad({
+  const { errors, errorMessages } = await runLoad({
     ports: cluster.ports,
     connections,
     count: GRANTS,
     work,
   })
-  if (errors > 0) failures.push(`keepalive: ${errors} grants failed: ${complaints.join(' | ')}`)
+  if (errors > 0) failures.push(`keepalive: ${errors} grants failed: ${errorMessages.join(' | ')}`)
 }
 
 interface KeepaliveResult {
@@ -261,7 +258,7 @@ async function runOverSockets(
 ): Promise<KeepaliveResult> {
   const expected = Buffer.from(`"TTL":"${TTL}"`)
   const responses = new ResponseStats(seconds)
-  const { end, errorMessages: complaints } = responses
+  const { end, errorMessages } = responses
   let closed = 0
   const sockets = ids.map((ID) => {
     const request = JSON.stringify({ ID })
@@ -275,12 +272,12 @@ async function runOverSockets(
       open: renew,
       message: (text) => {
         if (text.includes(expected)) responses.add(sent)
-        else complaints.push(text.toString().slice(0, 200))
+        else errorMessages.push(text.toString().slice(0, 200))
         renew()
       },
       close: () => {
         closed++
-        if (performance.now() < end) complaints.push('a socket closed early')
+        if (performance.now() < end) errorMessages.push('a socket closed early')
       },
     })
     return socket

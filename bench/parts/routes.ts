@@ -92,6 +92,6 @@ async function load(route: Route, operation: Operation, { ports }: Target): Prom
   // A get needs a key that exists, so the puts cover every key.
   const work = (port: number) =>
     operation === 'put' ? putsOfEach(port, KEYS) : gets(port, KEYS, false)
-  const { completed: answered } = await runLoad({ ports, connections: CLIENTS, count: CALLS, work })
-  if (answered !== CALLS) throw new Error(`${route}: only ${answered} calls succeeded`)
+  const { completed } = await runLoad({ ports, connections: CLIENTS, count: CALLS, work })
+  if (completed !== CALLS) throw new Error(`${route}: only ${completed} calls succeeded`)
 }

@@ -70,9 +70,9 @@ async function measure(connections: number, n: number, failures: string[]): Prom
       count: n,
       work: (port: number) => puts(port, keys, n),
     }
-    const { completed: answered, errors, errorMessages: complaints } = await runLoad(load)
+    const { completed, errors, errorMessages } = await runLoad(load)
     if (errors > 0)
-      failures.push(`rows: ${errors} bad responses, starting with: ${complaints.join(' | ')}`)
+      failures.push(`rows: ${errors} bad responses, starting with: ${errorMessages.join(' | ')}`)
     const after = await waitForStableCounts(cluster)
     const { header } = await call<{ header: { revision: string } }>(cluster.port, '/v3/kv/range', {
       key: btoa('none'),
@@ -82,9 +82,9 @@ async function measure(connections: number, n: number, failures: string[]): Prom
     const leader = await findLeader(cluster)
     return {
       connections,
-      puts: answered,
-      atPut: difference(before, after, answered, leader),
-      overIncarnation: difference(before, end, answered, leader),
+      puts: completed,
+      atPut: difference(before, after, completed, leader),
+      overIncarnation: difference(before, end, completed, leader),
     }
   } finally {
     await cluster.stop()

@@ -76,19 +76,13 @@ export async function session(
       for (const cell of round % 2 === 0 ? cells : [...cells].reverse()) {
         const pids = targets[cell.way]?.pids() ?? []
         const before = cpuSeconds(pids)
-        const {
-          rate,
-          completed: answered,
-          p50,
-          p99,
-          errorMessages: complaints,
-        } = await measure(cell, options.seconds)
-        cell.cpu.push(((cpuSeconds(pids) - before) / answered) * 1e6)
+        const { rate, completed, p50, p99, errorMessages } = await measure(cell, options.seconds)
+        cell.cpu.push(((cpuSeconds(pids) - before) / completed) * 1e6)
         cell.rates.push(rate)
         cell.p50.push(p50)
         cell.p99.push(p99)
-        if (complaints.length > 0)
-          failures.push(`session, ${cell.way}, ${cell.operation}: ${complaints.join(' | ')}`)
+        if (errorMessages.length > 0)
+          failures.push(`session, ${cell.way}, ${cell.operation}: ${errorMessages.join(' | ')}`)
       }
     }
   } finally {

@@ -204,10 +204,10 @@ async function measure(
 function recordFailures(
   failures: string[],
   label: string,
-  { errors, errorMessages: complaints }: LoadResult,
+  { errors, errorMessages }: LoadResult,
 ): void {
   if (errors > 0)
-    failures.push(`${label}: ${errors} bad responses, starting with: ${complaints.join(' | ')}`)
+    failures.push(`${label}: ${errors} bad responses, starting with: ${errorMessages.join(' | ')}`)
 }
 
 function find(
