@@ -7,7 +7,7 @@ import { compareBytes, successor } from '../base/bytes.ts'
 import { type Interval, IntervalTree } from './tree.ts'
 import { type Permission, PermissionType } from './types.ts'
 
-/** The key intervals of one permission type, read or write. */
+/** The key intervals for one permission type (read or write). */
 export interface Intervals {
   /** Sorted intervals that neither overlap nor touch. */
   readonly merged: readonly Interval[]

@@ -1,6 +1,6 @@
 /**
- * Result codes of auth operations. They are stored together with the codes in
- * src/mvcc/model/results.ts, so never reuse a number.
+ * Result codes for auth operations. They share a number space with the codes in
+ * src/mvcc/model/results.ts and are persisted, so never reuse a number.
  */
 import { Errors, type EtcdError } from '../errors.ts'
 

@@ -1,6 +1,7 @@
 /**
- * Storage for auth data. Everything is in one table, so snapshots transfer all kinds of rows the
- * same way. Rows of an incoming snapshot are staged and stay invisible until it is complete.
+ * Storage for auth data. All rows are kept in a single table, which lets snapshots transfer every
+ * kind of row the same way. Rows from an incoming snapshot are staged and only become visible when
+ * the snapshot is complete.
  */
 import { compareBytes, concat, textOf } from '../base/bytes.ts'
 import { blob, firstRow, type Sql } from '../ports.ts'
@@ -214,7 +215,7 @@ export function readToken(sql: Sql, index: LogIndex): Token | null {
   return { user: m.user, secret: m.secret, expires: toNumber(m.expires) }
 }
 
-/** Writes a token. `previous` is the token that it replaces, if any. */
+/** Writes a token. When updating an existing token, pass its old value as `previous`. */
 export function writeToken(sql: Sql, index: LogIndex, token: Token, previous: Token | null): void {
   if (previous !== null) remove(sql, AuthRowKind.Expiry, numberKey(previous.expires, index))
   write(
@@ -249,9 +250,9 @@ export function removeExpiredTokens(sql: Sql, time: number, limit: number): numb
 }
 
 /**
- * Evicts `limit` tokens from the users that have the most, earliest expiry first. A user who logs
- * in repeatedly therefore loses their own tokens before anyone else does. Scans all tokens and
- * returns the number evicted.
+ * Evicts up to `limit` tokens and returns the number evicted. It starts with the users that have
+ * the most tokens and removes the tokens closest to expiry. This way, a user who logs in repeatedly
+ * loses their own tokens before other users are affected. Scans all tokens.
  */
 export function evictTokens(sql: Sql, limit: number): number {
   const tokens: { readonly user: string; readonly key: Uint8Array; newer: number }[] = []
@@ -259,7 +260,8 @@ export function evictTokens(sql: Sql, limit: number): number {
     const { user, expires } = wire.AuthToken.decode(blob(row[1]))
     tokens.push({ user, key: concat([numberKey(toNumber(expires)), blob(row[0])]), newer: 0 })
   }
-  // Sort by descending expiry to count, for each token, how many of the same user expire later.
+  // Sort by expiry, latest first. Then count how many of the user's other tokens outlive each
+  // token.
   tokens.sort((a, b) => compareBytes(b.key, a.key))
   const seen = new Map<string, number>()
   for (const token of tokens) {

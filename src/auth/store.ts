@@ -56,7 +56,7 @@ interface CachedUser {
 /**
  * The auth store. It performs the same checks in the same order as etcd (server/auth/store.go).
  * SQLite is the source of truth, and users are cached until the auth revision changes. While auth
- * is disabled, only `enabled` is used.
+ * is disabled, permission checks only read the `enabled` flag.
  */
 export class Auth {
   readonly #sql: Sql
@@ -133,8 +133,9 @@ export class Auth {
   }
 
   /**
-   * Like `checkRange`, for a set of keys. `next` returns the first key of the set at or after
-   * `from`, or null if there is none. The cost depends on the number of permissions, not of keys.
+   * Like `checkRange`, but for a set of keys. The `next` callback must return the first key in the
+   * set at or after `from`, or null if there is none. The cost grows with the number of permissions
+   * rather than the number of keys.
    */
   checkKeys(
     principal: Principal,
@@ -341,7 +342,7 @@ export class Auth {
       return AuthResult.InvalidManagement
     const permissions = readRole(this.#sql, role)
     if (permissions === null) return AuthResult.RoleNotFound
-    // As in etcd, if several ranges start at the key, only the first is compared.
+    // If the role has several ranges that start at this key, compare only the first, as etcd does.
     const at = permissions.findIndex((p) => compareBytes(p.key, permission.key) >= 0)
     const existing = permissions[at]
     if (

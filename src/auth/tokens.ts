@@ -52,8 +52,8 @@ export class TokenStore {
   }
 
   /**
-   * Extends a token's lifetime. If several members propose the same use, only the first proposal
-   * takes effect.
+   * Extends a token's lifetime. If several members propose the same extension, only the first
+   * proposal takes effect.
    */
   use(op: AuthOp & { kind: 'use' }): void {
     this.#sweep(op.now)
@@ -64,8 +64,8 @@ export class TokenStore {
   }
 
   /**
-   * Removes a few expired tokens. At MAX_TOKENS, also evicts valid tokens from the users that have
-   * the most.
+   * Removes a few expired tokens. If the count is still at MAX_TOKENS, it also evicts valid tokens
+   * from the users that have the most.
    */
   #sweep(now: number): void {
     this.#count ??= countTokens(this.#sql)

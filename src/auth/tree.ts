@@ -1,7 +1,7 @@
 /**
- * Reproduces the shape of etcd's interval tree (pkg/adt). For an inverted range, etcd's search
- * skips subtrees that contain a match, so its result depends on that shape. This is a red-black
- * tree (Cormen et al., chapter 13) ordered by begin, then end.
+ * A red-black tree (Cormen et al., chapter 13) that has the same shape as etcd's interval tree
+ * (pkg/adt). Intervals are ordered by begin, then by end. The shape matters because etcd's search
+ * for an inverted range can skip subtrees that contain a match.
  */
 import { compareBytes } from '../base/bytes.ts'
 
@@ -98,8 +98,8 @@ export class IntervalTree {
   }
 
   /**
-   * Reports whether etcd finds an interval that contains `begin` when it searches the inverted
-   * range from `begin` to `end`.
+   * Mimics etcd's search for the inverted range from `begin` to `end`. Returns true if the search
+   * finds an interval that contains `begin`.
    */
   matchesInverted(begin: Uint8Array, end: Uint8Array): boolean {
     const search = (node: Node | null): boolean => {

@@ -28,8 +28,8 @@ export interface User {
 }
 
 /**
- * The caller and the auth revision at which it was identified. An anonymous caller has user '' and
- * revision 0.
+ * Identifies a caller, along with the auth revision that was current when it was authenticated. An
+ * anonymous caller has user '' and revision 0.
  */
 export interface Principal {
   readonly user: string
@@ -39,8 +39,9 @@ export interface Principal {
 export const ANONYMOUS_PRINCIPAL: Principal = { user: '', revision: authRevision(0) }
 
 /**
- * The principal of a member's internal operations, such as revoking an expired lease. As in etcd,
- * these run as root. Root-only calls do not check the auth revision.
+ * The principal used for a member's internal operations, such as revoking an expired lease. As in
+ * etcd, these operations run as root. The revision is a placeholder, since root-only calls do not
+ * check it.
  */
 export const INTERNAL_PRINCIPAL: Principal = { user: 'root', revision: authRevision(1) }
 

@@ -20,8 +20,8 @@ import type { LeaseId, LogIndex, Revision, Term } from '../types.ts'
 const encoder = new TextEncoder()
 
 /**
- * All of etcd's buckets, in the order in which a backup fills them. A file contains every bucket,
- * even if it is empty.
+ * All of etcd's buckets, in the order that a backup fills them. A backup file includes every
+ * bucket, even the empty ones.
  */
 export const BUCKETS = [
   'key',
@@ -54,7 +54,7 @@ export function revisionBytes(main: Revision, sub = 0): Uint8Array {
   return bytes
 }
 
-/** Returns the key (the lease ID) and the value (a leasepb.Lease) of a lease. */
+/** Encodes a lease as a bucket entry. The key is the lease ID and the value is a leasepb.Lease. */
 export function leaseEntry(id: LeaseId, ttl: number): readonly [Uint8Array, Uint8Array] {
   const w = new ReverseWriter(32)
   w.number(2, ttl)

@@ -64,7 +64,10 @@ export class FillPass<B extends Sized> {
     this.#open('key')
   }
 
-  /** Adds the next encoded BackupChunk. Throws an EtcdError if it has a different format. */
+  /**
+   * Adds the next encoded BackupChunk. Throws an EtcdError if the chunk's format version does not
+   * match.
+   */
   add(data: Uint8Array): void {
     const chunk = quorate.storage.BackupChunk.decode(data)
     if (chunk.format !== BACKUP_FORMAT) throw Errors.versionMismatch()
@@ -92,7 +95,7 @@ export class FillPass<B extends Sized> {
     this.#database.putBytes(key, value)
   }
 
-  /** Opens a bucket. Any buckets skipped on the way are created empty. */
+  /** Advances to the named bucket. Any buckets in between are created empty. */
   #open(name: BucketName): void {
     const target = BUCKETS.indexOf(name)
     if (target < this.#bucket) throw new Error(`bucket ${name} is closed`)

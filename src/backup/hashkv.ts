@@ -1,6 +1,6 @@
 /**
- * Computes a database file's HashKV at its latest revision (src/mvcc/read/hash.ts), so that a
- * snapshot can be compared with the cluster restored from it.
+ * Computes the HashKV of a database file at its latest revision (see src/mvcc/read/hash.ts). Use it
+ * to check that a restored cluster matches its snapshot.
  */
 import { textOf } from '../base/bytes.ts'
 import { hexOf } from '../base/hex.ts'
@@ -35,8 +35,8 @@ export async function hashSnapshotKV(read: ReadAt, size: number): Promise<number
 }
 
 /**
- * Returns the versions that a compaction at the latest revision would keep. If no keys remain,
- * returns the versions that the last compaction kept instead.
+ * Returns the versions that would survive a compaction at the latest revision. If no keys are live
+ * at that revision, it returns the versions that survived the last compaction instead.
  */
 async function keptVersions(reader: Reader, compacted: bigint): Promise<ReadonlySet<string>> {
   const [atLatest, atCompaction] = [new Map<string, string>(), new Map<string, string>()]

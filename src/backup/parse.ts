@@ -55,14 +55,20 @@ function checkRow(detail: string, bytes: number): void {
     throw new SnapshotError(`${detail} is ${bytes} bytes, the limit is ${MAX_REQUEST_BYTES}`)
 }
 
-/** Throws SnapshotError if a revision is so high that later revisions would lose precision. */
+/**
+ * Validates a revision. Throws SnapshotError if it is so high that later revisions would lose
+ * precision.
+ */
 export function checkRevision(n: number): Revision {
   if (n > MAX_RESTORED_REVISION)
     throw new SnapshotError(`revision ${n} exceeds the maximum of ${MAX_RESTORED_REVISION}`)
   return revision(n)
 }
 
-/** Reads a big-endian uint64. Creating a DataView for each would be five times slower. */
+/**
+ * Reads a big-endian uint64 by hand. Creating a DataView for every number would be five times
+ * slower.
+ */
 function readUint64(bytes: Uint8Array, at: number): number {
   let n = 0
   for (let i = at; i < at + 8; i++) n = n * 256 + (bytes[i] ?? 0)
@@ -113,7 +119,10 @@ interface KeyValue {
   lease: LeaseId
 }
 
-/** Decodes an mvccpb.KeyValue without intermediate objects, because a file contains very many. */
+/**
+ * Decodes an mvccpb.KeyValue. It avoids allocating intermediate objects because it runs for every
+ * version in the file.
+ */
 function parseKeyValue(message: Uint8Array): KeyValue {
   const kv: KeyValue = {
     key: EMPTY,
@@ -148,7 +157,10 @@ export function parseUint64(value: Uint8Array | undefined): number {
   return value === undefined || value.length !== 8 ? 0 : readUint64(value, 0)
 }
 
-/** Decodes a leasepb.Lease. `remaining` is in seconds, and is the full TTL if none was recorded. */
+/**
+ * Decodes a leasepb.Lease. `remaining` is the time left in seconds, and defaults to the full TTL if
+ * the file does not record it.
+ */
 export function parseLease({ value }: BucketEntry): {
   readonly id: LeaseId
   readonly ttl: number

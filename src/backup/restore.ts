@@ -42,13 +42,15 @@ const INDEX = logIndex(1)
 
 export interface RestoreOptions {
   /**
-   * Increases the revision by this amount and compacts all earlier revisions, like etcdutl's
-   * --bump-revision with --mark-compacted. 0 leaves the revision unchanged.
+   * If nonzero, the revision is increased by this amount and all earlier revisions are compacted.
+   * Equivalent to etcdutl's --bump-revision with --mark-compacted.
    */
   readonly bump: number
   /** The newest supported storage version, such as "3.7.0". */
   readonly storageVersion: string
-  /** The time at which lease TTLs restart, in milliseconds since the epoch. */
+  /**
+   * The current time in milliseconds since the epoch. Restored leases count down from this time.
+   */
   readonly now: number
   readonly chunkRows: number
   readonly chunkBytes: number
@@ -65,7 +67,7 @@ export interface RestoredState {
 
 type Meta = ReadonlyMap<string, Uint8Array>
 
-/** Returns the entries of a bucket whose keys are in `names`. */
+/** Reads the entries with the keys listed in `names` from a bucket. */
 async function readEntries(
   reader: Reader,
   bucket: string,
@@ -99,8 +101,8 @@ export async function readRestoredState(
   const compactedInFile = higher(scheduled, finished)
   const newest = await reader.last('key')
   const main = newest === null ? 1 : parseVersion(newest).main
-  // Compaction may have removed the latest revision if it was a delete. etcd then uses the
-  // compaction revision.
+  // If the latest change was a delete, compaction may have removed it from the file. In that case,
+  // fall back to the compaction revision, as etcd does.
   const newestRevision = checkRevision(Math.max(1, main, compactedInFile) + options.bump)
   const compacted = options.bump > 0 ? newestRevision : compactedInFile
   const alarms: member.member.IAlarm[] = []
@@ -129,8 +131,8 @@ export async function readRestoredState(
 }
 
 /**
- * Yields the whole state in chunks. The last chunk makes the state visible, so it is sent with the
- * call that creates the cluster.
+ * Yields the restored state as a sequence of chunks. The last chunk makes the state visible and is
+ * sent with the call that creates the cluster.
  */
 export async function* restoreChunks(
   reader: Reader,
@@ -142,7 +144,8 @@ export async function* restoreChunks(
   for await (const page of reader.pages('key')) {
     for (const entry of page) {
       const version = parseVersion(entry)
-      // Otherwise the cluster would assign the same revision and sub revision to another change.
+      // Reject duplicate or out-of-order versions. Otherwise, two changes could end up with the
+      // same revision and sub revision.
       const isDuplicate = version.main === previous?.main && version.sub === previous.sub
       if (isDuplicate || version.main > state.revision)
         throw new SnapshotError(
@@ -204,9 +207,10 @@ class ChunkBuilder {
   }
 
   addVersion(v: SnapshotVersion): void {
-    // Skip the marker of an earlier revision bump. It has no key, so it could never be removed.
+    // Skip the marker left by an earlier revision bump. It has no key and could therefore never be
+    // removed.
     if (v.key.length === 0) return
-    // The importing store links the versions of each key.
+    // Leave the links empty. The store fills them in when it imports the chunk.
     this.#writer.add({ ...v, rev: v.main }, NO_LINKS)
     this.#last = v.main
     this.#count++
@@ -220,7 +224,10 @@ class ChunkBuilder {
     this.#last = null
   }
 
-  /** Ends the history with a row that has no versions and records the applied index. */
+  /**
+   * Ends the history by appending a final row, which records the applied index and contains no
+   * versions.
+   */
   endKeys(): void {
     this.#endRow()
     const { revision } = this.#state
