@@ -17,7 +17,8 @@ const fromB64 = (text: unknown): string => Buffer.from(String(text ?? ''), 'base
 const agent = new Agent({ keepAlive: true })
 
 /**
- * Throws {@link DefiniteFailure} if the call had no effect. Any other error is an unknown outcome.
+ * Posts a request and returns the parsed response. Throws {@link DefiniteFailure} if the call had
+ * no effect. After any other error, the outcome is unknown.
  */
 export async function post<T = Json>(
   url: string,

@@ -24,11 +24,11 @@ export interface Observed {
   readonly states: readonly State[]
   readonly leases: readonly Lease[]
   readonly holds: readonly Hold[]
-  /** The times at which a member's clock jumped forward. */
+  /** When each forward clock jump happened. */
   readonly jumps: readonly number[]
 }
 
-/** Each clock jump may expire a lease this much earlier (docs/internals/leases.md). */
+/** How much earlier a lease may expire for each clock jump (docs/internals/leases.md). */
 const JUMP_MS = 1000
 /** The longest TTL that the clients request. */
 const TTL_MS = 3000
@@ -132,8 +132,9 @@ interface MatchedCall extends Call {
 }
 
 /**
- * Matches each change to the call that caused it. This tells the linearizability search where calls
- * with unknown outcomes belong, and directly detects duplicate and unrequested writes.
+ * Matches each change to the call that caused it. This detects writes that were applied twice or
+ * that no client requested. It also helps the linearizability search, by fixing the position of
+ * calls with unknown outcomes.
  */
 function matchChanges({ start, calls, changes }: Observed): {
   readonly matched: readonly MatchedCall[]
@@ -152,8 +153,8 @@ function matchChanges({ start, calls, changes }: Observed): {
     .filter(({ response, request }) => response === null && !hasPut(request))
     .sort((a, b) => a.begin - b.begin)
   /**
-   * Returns the earliest unmatched delete of `key` with an unknown outcome. If there are several,
-   * the first one invoked can always be ordered first.
+   * Finds the unmatched deletes of `key` that have an unknown outcome, and takes the earliest. This
+   * choice is safe because the delete that was invoked first can always be ordered first.
    */
   const takeDeletion = (key: string | undefined): Call | undefined => {
     const i = deletions.findIndex(({ request }) =>

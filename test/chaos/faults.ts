@@ -15,7 +15,10 @@ const RESPONSE_MS = 5000
 
 export interface FaultKind {
   readonly name: string
-  /** How many members the fault targets. With 'all', it waits until no other fault is active. */
+  /**
+   * How many members the fault targets. A fault that targets 'all' waits until no other fault is
+   * active.
+   */
   readonly targets: number | 'all'
   /** The fault's relative frequency. */
   readonly weight: number
@@ -80,7 +83,8 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 ]
 
 function lossy(context: FaultContext): Promise<void> {
-  // Use a separate PRNG stream: the packet count varies and must not shift the fault's other draws.
+  // Packet loss gets its own PRNG stream. The number of packets varies between runs, and would
+  // otherwise change the fault's other random choices.
   const packets = new Prng(BigInt(context.prng.u32()), 'packets')
   return degradeLinks(context, { isLost: () => packets.chance(0.2) })
 }

@@ -10,10 +10,10 @@ export interface Kv {
 }
 
 export type Step =
-  /** With `prev`, the response includes the previous value. */
+  /** If `prev` is set, the response includes the previous value. */
   | { readonly put: string; readonly value: string; readonly lease?: string; readonly prev?: true }
   | { readonly delete: string }
-  /** With `end`, reads the range from `get` to `end`. */
+  /** If `end` is set, the step reads the range from `get` to `end`. */
   | { readonly get: string; readonly end?: string }
 
 /** A transaction. Every request has this form: a put has no conditions and one step. */

@@ -1,4 +1,7 @@
-/** Clients that hold leases and locks, and record how long each was guaranteed to last. */
+/**
+ * Clients that hold leases and locks. They record how long each lease or lock was guaranteed to
+ * last.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { b64 } from '../harness/encoding.ts'
 import { Prng } from '../harness/prng.ts'
@@ -15,7 +18,10 @@ const RETRY_MS = 100
 /** A lease with one attached key, which exists as long as the lease does. */
 export interface Lease {
   readonly key: string
-  /** The time until which the lease is guaranteed. Lowered if the client may have revoked it. */
+  /**
+   * The lease is guaranteed to last until this time. The time is lowered if the client may have
+   * revoked the lease.
+   */
   until: number
   /** When the grant request was sent. */
   readonly begin: number
@@ -24,7 +30,10 @@ export interface Lease {
 export interface Hold {
   readonly lock: string
   readonly client: string
-  /** The lock is held from the response until it is released or its lease may have expired. */
+  /**
+   * When the lock response arrived. The client holds the lock from then until it releases the lock
+   * or its lease may have expired.
+   */
   readonly from: number
   until: number
 }

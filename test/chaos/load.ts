@@ -13,8 +13,9 @@ const RESPONSE_MS = 3000
 const THINK_MS = 25
 const RETRY_MS = 20
 /**
- * The fraction of iterations that add a serializable read, the fraction of requests that have an
- * idempotency key, and the maximum number of attempts for such a request.
+ * How often a client adds a serializable read (a fraction of its iterations) and how often it uses
+ * an idempotency key (a fraction of its requests). A request with a key is sent up to MAX_ATTEMPTS
+ * times.
  */
 const SERIALIZABLE_RATE = 0.1
 const IDEMPOTENT_RATE = 0.3
@@ -38,7 +39,7 @@ export class Load {
     this.#supportsIdempotency = supportsIdempotency
   }
 
-  /** `round` must be unique among the loads on this cluster. */
+  /** Starts the clients. Each load on the same cluster must use a different `round`. */
   start(clients: number, round: number, seed: string): void {
     const runClient = (_: unknown, i: number) => {
       const name = `${round}.${i}`
@@ -78,9 +79,9 @@ export class Load {
   }
 
   /**
-   * Sends a request and records it in the history. Returns null if there was no response. With an
-   * idempotency key `id`, the request is retried on successive members and still counts as one
-   * call.
+   * Sends a request and records it in the history. Returns null if there was no response. If an
+   * idempotency key `id` is given, a failed request is retried on the next member, and all attempts
+   * count as one call.
    */
   async invoke(
     client: string,
@@ -99,7 +100,8 @@ export class Load {
       try {
         response = await executeTxn(this.#endpoint(index + attempt), request, RESPONSE_MS, headers)
       } catch (error) {
-        // A failure is definite only on the first attempt, since an earlier one may have succeeded.
+        // Only a failure of the first attempt is definite. If a retry fails, an earlier attempt may
+        // still have succeeded.
         if (attempt === 0 && error instanceof DefiniteFailure) return null
         await sleep(RETRY_MS)
       }

@@ -7,7 +7,10 @@ import { type Program, urlAt } from './cluster.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** Builds the CLI and installs it in `dir`. The build starts much faster than the sources do. */
+/**
+ * Builds the CLI and installs it in `dir`. The built CLI starts much faster than running from
+ * source.
+ */
 export function buildQuorate(dir: string): Program {
   execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
   // Use a copy, so that a concurrent build cannot delete the files during the run.

@@ -36,7 +36,7 @@ export interface Result {
   readonly calls: number
   /** The number of calls with an unknown outcome. */
   readonly unknown: number
-  /** The times at which writes were acknowledged, per round. */
+  /** When writes were acknowledged, grouped by round. */
   readonly progress: readonly (readonly number[])[]
   readonly leases: number
   readonly locks: number

@@ -11,7 +11,10 @@ const RESPONSE_MS = 30_000
 const RETRY_MS = 200
 const MAX_ATTEMPTS = 50
 
-/** Returns a snapshot from the first member that provides one, or null if all attempts fail. */
+/**
+ * Requests a snapshot from each member in turn until a request succeeds. Returns null if all
+ * attempts fail.
+ */
 export async function takeSnapshot(endpoints: readonly string[]): Promise<Buffer | null> {
   for (let i = 0; i < MAX_ATTEMPTS; i++) {
     try {
