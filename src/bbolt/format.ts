@@ -100,7 +100,8 @@ export function encodeMetaPages(root: number, highWater: number): Uint8Array {
 }
 
 /**
- * The number of leading bytes needed to recognize a database, even if its first meta page is torn.
+ * How many bytes from the start of a file are needed to recognize it as a database. This works even
+ * if the first meta page is torn.
  */
 export const SIGNATURE_BYTES = PAGE_HEADER_BYTES + 8
 

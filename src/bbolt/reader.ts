@@ -1,7 +1,7 @@
 /**
- * Reads a database page by page from any source. It reads only pages reachable from the root,
- * because free pages may contain anything, usually stale data. The file is untrusted, so any
- * inconsistent page is an error.
+ * Reads a database page by page from any source. Only pages reachable from the root are read,
+ * because free pages can contain anything (usually stale data). The file is treated as untrusted
+ * input, and an inconsistent page causes an error.
  */
 import { compareBytes, textOf } from '../base/bytes.ts'
 import { RESTORE_BUCKETS, RESTORE_PAGE_BYTES } from '../limits.ts'
@@ -20,7 +20,7 @@ import {
 /** Reads `length` bytes at `offset`, or fewer at the end of the file. */
 export type ReadAt = (offset: number, length: number) => Promise<Uint8Array>
 
-/** No valid file has a tree this deep. */
+/** The maximum tree depth. Valid files stay well below it. */
 const MAX_DEPTH = 64
 
 export interface BucketEntry {
@@ -155,7 +155,8 @@ export class Reader {
 /** Returns the newest valid meta page. */
 async function readNewestMeta(read: ReadAt): Promise<Meta> {
   const first = readMeta(await read(0, 512))
-  // The second meta page's offset is the page size. If the first is invalid, try the usual sizes.
+  // The second meta page starts one page into the file. If the first meta page is invalid, the page
+  // size is unknown and we have to try the common sizes.
   const sizes =
     first !== null ? [first.pageSize] : [512, 1024, 2048, 4096, 8192, 16_384, 32_768, 65_536]
   let best = first

@@ -1,6 +1,7 @@
 /**
- * Builds a B+tree by bulk loading. A leaf is emitted as soon as it is full, and a branch right
- * after its last child. Only one open page per level is in memory, and no page is revisited.
+ * Builds a B+tree by bulk loading. Each leaf is emitted as soon as it is full, and each branch is
+ * emitted right after its last child. The builder keeps only one open page per level in memory and
+ * does not revisit pages.
  */
 import { BBOLT_PAGE_BYTES, ELEMENT_BYTES, FormatError, PAGE_HEADER_BYTES } from './format.ts'
 
@@ -31,7 +32,10 @@ export interface NodeSink<B extends Sized> {
   emit(node: Node<B>): number
 }
 
-/** The bytes available for elements. A page this small cannot overflow the 16-bit element count. */
+/**
+ * The number of bytes available for elements in a page. This is small enough that the 16-bit
+ * element count cannot overflow.
+ */
 const PAGE_CAPACITY = BBOLT_PAGE_BYTES - PAGE_HEADER_BYTES
 
 /** Builds one tree and holds its unfinished nodes. */

@@ -1,7 +1,8 @@
 /**
- * Writes a database sequentially. The meta pages come first but contain the root and the file size,
- * so writing takes two passes: `layout` uses only sizes, and `Writer` then writes the data. The
- * same sizes in the same order produce the same pages.
+ * Writes a database sequentially. This takes two passes, because the meta pages at the start of the
+ * file contain the root page ID and the file size. The first pass (`layout`) computes both from the
+ * entry sizes alone, and the second pass (`Writer`) writes the data. The passes produce the same
+ * pages as long as they see the same sizes in the same order.
  */
 import {
   BBOLT_PAGE_BYTES,
@@ -16,7 +17,7 @@ import {
 } from './format.ts'
 import { type Node, type NodeSink, type Sized, Tree } from './tree.ts'
 
-/** The result of the layout pass, which the meta pages need. */
+/** The result of the layout pass. It is needed to write the meta pages. */
 export interface Plan {
   readonly root: number
   readonly pages: number
@@ -62,7 +63,7 @@ export class Database<B extends Sized> implements NodeSink<B> {
     this.#open.tree.add(key, value)
   }
 
-  /** Like `put`, but takes bytes in either pass. */
+  /** Like `put`, but accepts raw bytes and converts them for the current pass. */
   putBytes(key: Uint8Array, value: Uint8Array): void {
     this.put(this.#fromBytes(key), this.#fromBytes(value))
   }
@@ -98,7 +99,9 @@ export function layout(): Database<Sized> {
   )
 }
 
-/** The second pass. It encodes pages and buffers them in chunks until the caller drains them. */
+/**
+ * Runs the second pass. It encodes pages and buffers them in chunks until the caller drains them.
+ */
 export class Writer {
   readonly database: Database<Uint8Array>
   readonly #plan: Plan

@@ -146,7 +146,7 @@ export function encodeNamesResponse(h: Header, names: readonly string[]): Uint8A
   return w.finish()
 }
 
-/** Writes permissions as field 2, which both Role and AuthRoleGetResponse use for them. */
+/** Writes a list of permissions. They are field 2 in both Role and AuthRoleGetResponse. */
 export function writePermissions(w: ReverseWriter, permissions: readonly Permission[]): void {
   for (let i = permissions.length - 1; i >= 0; i--) {
     const p = permissions[i] as Permission
@@ -221,7 +221,10 @@ export function decodeAuthenticate(body: Uint8Array): {
   return { name: f.text(1), password: f.text(2) }
 }
 
-/** Appends a token issued by the edge to `head`, an AuthenticateResponse without a token. */
+/**
+ * Appends an edge-issued token to `head`, which must be an AuthenticateResponse that has no token
+ * yet.
+ */
 export function addToken(head: Uint8Array, token: string): Uint8Array {
   const w = new ReverseWriter(1024)
   w.string(2, token)

@@ -6,8 +6,9 @@ const { Method } = quorate.member
 const KEEPALIVES = '\nkeepalives'
 
 /**
- * Returns the memory account for a call of `owner`. Keepalives have an account of their own, so
- * that a client keeps its leases when it or its cluster has used up its share.
+ * Returns the memory account to charge for a call made by `owner`. Keepalives are charged to a
+ * separate account. This way, a client can still renew its leases after the client or its cluster
+ * has used up its share of memory.
  */
 export function callOwner(owner: Owner, method: quorate.member.ICall['method']): Owner {
   const isKeepAlive = method === Method.LEASE_KEEP_ALIVE || method === Method.LEASE_KEEP_ALIVES

@@ -1,6 +1,6 @@
 /**
- * Codecs for etcd's Lock and Election services, and for the parts of other responses that the edge
- * needs to implement them.
+ * Codecs for etcd's Lock and Election services. The edge implements these services on top of other
+ * RPCs, so this file also decodes the parts of those responses that it needs.
  */
 
 import { ReverseWriter } from '../proto/wire.ts'

@@ -1,4 +1,7 @@
-/** Access to fields by number, for small messages that are decoded once and in full. */
+/**
+ * Reads protobuf fields by number. Intended for small messages, since the whole message is decoded
+ * up front.
+ */
 import { textOf } from '../base/bytes.ts'
 import { BYTES, VARINT, WireReader } from '../proto/wire.ts'
 

@@ -100,7 +100,8 @@ export function encodeRangeRequest(q: RangeRequest): Uint8Array {
 }
 
 /**
- * The edge puts only inside transactions. Tests use this to check `writePut` on its own.
+ * Exported so that tests can check `writePut` in isolation. The edge itself only sends puts inside
+ * transactions.
  * @internal
  */
 export function encodePutRequest(q: PutRequest): Uint8Array {

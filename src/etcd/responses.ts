@@ -1,6 +1,7 @@
 /**
- * Encodes the store's response types as etcd messages. Each encoder takes the responding member's
- * header. Operations inside a transaction use the store's `headerRevision` instead.
+ * Encodes the store's response types as etcd messages. Each encoder takes the header of the member
+ * that is responding. Operations nested in a transaction do not get that header, only the
+ * `headerRevision` that the store reports.
  */
 import type {
   DeleteRangeResponse,
@@ -22,8 +23,8 @@ import {
 } from '../types.ts'
 
 /**
- * The responding member and its revision. A revision of 0 is omitted, as in the responses of etcd's
- * Cluster service.
+ * A response header, which identifies the responding member and its revision. A revision of 0 is
+ * left out of the encoding, as in responses from etcd's Cluster service.
  */
 export interface Header {
   readonly clusterId: ClusterId
@@ -32,7 +33,7 @@ export interface Header {
   readonly raftTerm: Term
 }
 
-/** Writes a header as field 1, which all responses use for it. */
+/** Writes the response header, which is field 1 in every response. */
 export function writeHeader(w: ReverseWriter, h: Header): void {
   const mark = w.mark
   w.number(4, h.raftTerm)
@@ -42,7 +43,10 @@ export function writeHeader(w: ReverseWriter, h: Header): void {
   w.submessage(1, mark)
 }
 
-/** Writes the header of an operation in a transaction. It has only a revision, or is empty. */
+/**
+ * Writes the header for an operation nested in a transaction. The header contains only the
+ * revision, and is empty if `revision` is null.
+ */
 function writeOpHeader(w: ReverseWriter, revision: Revision | null): void {
   const mark = w.mark
   if (revision !== null) w.number(3, revision)
