@@ -28,7 +28,7 @@ export class PeerProxy {
   readonly #servers: Server[] = []
   #changed = Promise.withResolvers<void>()
 
-  /** Proxies `port` to `target`, the port on which the member listens. */
+  /** Forwards connections on `port` to `target`, the member's real listening port. */
   async join(
     name: string,
     port: number,
@@ -43,7 +43,10 @@ export class PeerProxy {
     })
   }
 
-  /** Sets or clears the fault on the given links. If `breaks` is set, resets their connections. */
+  /**
+   * Sets or clears the fault on the given links. If `breaks` is true, it also resets their
+   * connections.
+   */
   set(
     pairs: readonly (readonly [from: string, to: string])[],
     fault: LinkFault | null,

@@ -24,7 +24,7 @@ function buildRows({ faults, progress }: Result): ReadonlyMap<string, Row> {
     const active = faults.filter(({ begin, end }) => begin < at && end > last)
     const [first, second] = active.toSorted((a, b) => a.begin - b.begin)
     if (first === undefined) continue
-    // Count only the time before the second fault started against the first fault.
+    // Attribute the outage to the first fault only until the second fault starts.
     const alone = rowOf(first.kind)
     alone.outage = Math.max(alone.outage, Math.min(at, second?.begin ?? at) - last)
     if (second === undefined) continue

@@ -70,7 +70,10 @@ const FORMATS: readonly (Step | string)[] = [
   'downgrade validate 3.6 -w json',
 ]
 
-/** Commands that are not compared: a pattern for the command and its input, and the reason. */
+/**
+ * Commands that are not compared. Each entry has a pattern that matches the command and its input,
+ * and the reason for skipping it.
+ */
 const SKIPS: readonly (readonly [command: RegExp, reason: string])[] = [
   [/^version/, 'the programs have different versions'],
   [/^watch -i.*progress/s, 'a watch over HTTP cannot send progress requests'],

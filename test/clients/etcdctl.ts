@@ -1,9 +1,9 @@
 /**
  * Usage: node test/clients/etcdctl.ts ETCDCTL ETCD_URL QUORATE_URL [CERTIFICATES]
  *
- * Runs every group of etcdctl commands against etcd and Quorate, both new single-member clusters.
- * Output, errors and exit codes must match. With a directory of certificates, runs the steps in
- * certificate-steps.ts instead. The last line of output is "N passed, N failed".
+ * Runs every group of etcdctl commands against etcd and Quorate. Both must be new single-member
+ * clusters. Output, errors and exit codes must match. If a certificate directory is given, the
+ * steps in certificate-steps.ts run instead. The last line of output is "N passed, N failed".
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -10,7 +10,8 @@ import { promisify } from 'node:util'
 const [etcdURL = '', quorateURL = '', program = '', ...args] = process.argv.slice(2)
 
 /**
- * Runs the program and returns its output by section. If it fails, stderr ends the last section.
+ * Runs the program and returns its output by section. If the program fails, its stderr is appended
+ * to the last section.
  */
 async function runSections(url: string): Promise<Map<string, string>> {
   const run = promisify(execFile)(program, [...args, url], { timeout: 60_000 })

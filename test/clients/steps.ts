@@ -9,7 +9,8 @@ export interface Step {
   readonly run: string | readonly string[]
   readonly input?: string
   /**
-   * For a command that never exits: interrupt it once it has printed this many lines and is idle.
+   * Set for a command that does not exit on its own. The command is interrupted once it has printed
+   * this many lines and gone quiet.
    */
   readonly lines?: number
   /** Saves a server-generated value from the output under `name`. */

@@ -1,10 +1,10 @@
 /**
  * Usage: node test/etcd/alarms.ts ETCD_URL QUORATE_URL
  *
- * Compares which calls a new etcd and a new Quorate reject, and with which errors, under the
- * NOSPACE and CORRUPT alarms and both together. Covers every write method and some reads, with auth
- * off and on, as root, as a restricted user, without a token and with an invalid token. The last
- * line of output is "N passed, N failed".
+ * Checks that a new etcd and a new Quorate reject the same calls with the same errors while a
+ * NOSPACE alarm, a CORRUPT alarm or both are active. It covers every write method and some reads,
+ * with auth off and on. The calls are made as root, as a restricted user, without a token and with
+ * an invalid token. The last line of output is "N passed, N failed".
  */
 
 import { b64 } from '../harness/encoding.ts'
@@ -80,7 +80,10 @@ const CASES: readonly (readonly [path: string, body: Json])[] = [
 
 let passed = 0
 let failed = 0
-/** How often etcd rejected a call because of an alarm. Without these the test proves nothing. */
+/**
+ * How many calls etcd rejected because of an alarm. If there were no such calls, the test would
+ * prove nothing.
+ */
 let rejections = 0
 
 type Caller = 'root' | 'ann' | 'anonymous' | 'forged'

@@ -190,8 +190,9 @@ async function setUp(): Promise<void> {
 }
 
 /**
- * Keeps a role below twelve permissions. Go's sort is unstable for longer lists, and etcd considers
- * only the first of several permissions with the same key.
+ * Keeps a role below twelve permissions. If several permissions have the same key, etcd looks only
+ * at the first. Go's sort is unstable for longer lists, so we could not predict which permission
+ * that is.
  */
 async function limitPermissions(role: string): Promise<void> {
   const { perm } = await compareCall('/v3/auth/role/get', { role }, 'root')

@@ -1,4 +1,7 @@
-/** Builds etcd's programs from the published Go modules, and caches them in the user's cache. */
+/**
+ * Builds etcd's programs from the published Go modules, and stores them in the user's cache
+ * directory.
+ */
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   existsSync,
@@ -30,8 +33,9 @@ func main() { etcdmain.Main(os.Args) }
 `
 
 /**
- * Returns the path of one of etcd's programs. `ETCD` may name the etcd binary or its directory. A
- * missing program is built, which throws if Go is not installed.
+ * Returns the path of one of etcd's programs. The `ETCD` environment variable may point to the etcd
+ * binary or its directory. If the program is missing, this function builds it, and throws if Go is
+ * not installed.
  */
 export function etcdProgram(name: 'etcd' | 'etcdctl' | 'etcdutl'): string {
   const configured = process.env.ETCD
@@ -64,7 +68,7 @@ export function build(name: string, goPackage: string, main: string | null = nul
     execFileSync('go', args, { cwd: source, stdio: ['ignore', 'ignore', 'inherit'] })
   go('get', `${goPackage}@${VERSION}`)
   if (main !== null) go('mod', 'tidy')
-  // Another test process may be building the same program.
+  // Build to a temporary file, because another test process may be building the same program.
   const partial = `${file}.${process.pid}`
   go('build', '-o', partial, main === null ? goPackage : '.')
   renameSync(partial, file)

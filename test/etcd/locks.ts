@@ -17,7 +17,10 @@ const { values, positionals } = parseArgs({
 const [etcd = '', quorate = ''] = positionals
 const MAX_REPORTED = 5
 const CALLERS = 5
-/** How often to check whether the servers have settled, and when to compare them regardless. */
+/**
+ * How often to check whether the servers have settled, and how long to wait before comparing them
+ * anyway.
+ */
 const QUIET_MS = 60
 const SETTLE_TIMEOUT_MS = 6000
 const SHORT_DEADLINE_MS = 300
@@ -35,9 +38,10 @@ const chance = (percent: number): boolean => int(100) < percent
 type Json = Record<string, unknown>
 
 /**
- * Returns the response body. Aborting resets the connection: etcd also notices a graceful close,
- * but workerd does not until its next write (docs/reference/etcd-differences.md).
- * test/integration/workerd/lock.test.ts covers graceful closes.
+ * Posts a request and returns the response body. Aborting resets the connection instead of closing
+ * it gracefully, because workerd does not notice a graceful close until its next write, whereas
+ * etcd does (docs/reference/etcd-differences.md). test/integration/workerd/lock.test.ts covers
+ * graceful closes.
  */
 function post(
   url: string,
@@ -150,8 +154,9 @@ class Server {
 }
 
 /**
- * Reports whether the caller's deadline ended the call. etcd's gateway and its server both enforce
- * the deadline, so the error is either the timeout or the resulting stream reset.
+ * Reports whether the call failed because its deadline passed. Both etcd's gateway and its server
+ * enforce the deadline. Depending on which is first, the error is either a timeout or the stream
+ * reset that the timeout causes.
  */
 function isDeadlineError(code: unknown, message: unknown): boolean {
   return (
@@ -183,7 +188,7 @@ async function onBoth<T>(read: (server: Server) => T | Promise<T>): Promise<[T, 
   return [await read(servers[0]), await read(servers[1])]
 }
 
-/** Waits until both servers agree and no due call is pending, or until the timeout. */
+/** Waits until both servers agree and every call in `due` has completed, or until the timeout. */
 async function settle(): Promise<void> {
   const until = Date.now() + SETTLE_TIMEOUT_MS
   for (;;) {
@@ -200,9 +205,9 @@ const lease = (caller: number): string => String(7000 + caller)
 /** The lock name and caller of each waiting lock call, by call index. */
 const waitingLocks = new Map<number, string>()
 /**
- * Prevents calls from being canceled once their key is gone. etcd would still delete the key, which
- * may now belong to another call with the same lease. Quorate deletes only the key that the call
- * itself created.
+ * Stops the test from canceling lock calls whose key has been deleted. The servers would differ: on
+ * cancellation, etcd deletes the key even if it now belongs to another call with the same lease,
+ * while Quorate deletes only the key that the canceled call created.
  */
 function forgetSlots(matches: (slot: string) => boolean): void {
   for (const [n, slot] of waitingLocks) if (matches(slot)) waitingLocks.delete(n)
@@ -213,8 +218,9 @@ const locks = new Set<number>()
 /** The lock or election name and the caller of each call, by call index. */
 const slots = new Map<number, string>()
 /**
- * Reports whether another call with the same lease waits for the same name. If either cancels, etcd
- * deletes the shared key, but Quorate keeps it (docs/reference/etcd-differences.md).
+ * Reports whether another call with the same lease is waiting for the same lock or election. The
+ * two calls share a key. If either is canceled, etcd deletes that key but Quorate keeps it
+ * (docs/reference/etcd-differences.md).
  */
 function isShared(slot: string, except = -1): boolean {
   return [...servers[0].cancels.keys()].some((n) => n !== except && slots.get(n) === slot)
