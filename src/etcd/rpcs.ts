@@ -1,4 +1,4 @@
-/** Validation of etcd's requests before they reach a member, and lookup of RPCs. */
+/** Validates etcd requests before they reach a member, and looks up RPCs by ID. */
 
 import { Errors } from '../errors.ts'
 import { MAX_BODY_BYTES } from '../limits.ts'
@@ -8,8 +8,9 @@ import type { Rpc } from './generated/rpcs.ts'
 import { RPCS } from './generated/rpcs.ts'
 
 /**
- * The bytes that etcd adds to a request before comparing it with --max-request-bytes: the Raft
- * request header with a ten-byte ID, plus the request's tag and length. Measured on etcd 3.7.3.
+ * The overhead in bytes that etcd adds to a request before checking it against --max-request-bytes.
+ * It consists of the Raft request header, which has a ten-byte ID, and the request's tag and
+ * length. Measured on etcd 3.7.3.
  */
 const ENVELOPE_BYTES = 18
 
@@ -48,7 +49,10 @@ export function checkRange(message: Uint8Array): void {
 
 const BY_ID = new Map<number, Rpc>(Object.values(RPCS).map((rpc) => [rpc.id, rpc]))
 
-/** Returns the RPC with this number in a session or a binding, or undefined if there is none. */
+/**
+ * Looks up an RPC by the numeric ID that sessions and bindings use. Returns undefined if the ID is
+ * unknown.
+ */
 export function rpcById(id: number): Rpc | undefined {
   return BY_ID.get(id)
 }

@@ -6,13 +6,22 @@ import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
 import type { Revision } from '../types.ts'
 import { type Header, writeHeader, writeKeyValue } from './responses.ts'
 
-/** The watch ID of a failed create request, and of a progress response for the whole stream. */
+/**
+ * The watch ID sent when a create request fails, or when a progress response applies to the whole
+ * stream.
+ */
 export const NO_WATCH_ID = -1n
 
-/** The encoding of a watch socket's requests and responses, chosen when it is opened. */
+/**
+ * How requests and responses are encoded on a watch socket. The encoding is chosen when the socket
+ * is opened.
+ */
 export type WatchEncoding = 'json' | 'protobuf'
 
-/** JSON as a string, or protobuf as bytes. The JSON is ASCII, so `length` is in bytes for both. */
+/**
+ * An encoded message: a string for JSON, or bytes for protobuf. The JSON is pure ASCII, so `length`
+ * gives the size in bytes either way.
+ */
 export type Encoded = string | Uint8Array
 
 /** A client's request on a watch stream. */
@@ -25,7 +34,7 @@ export type WatchRequest =
   | { readonly kind: 'none' }
 
 const EMPTY = new Uint8Array(0)
-/** The smallest key, which etcd watches if the request has no key. */
+/** The smallest possible key. etcd watches this key if the request does not specify one. */
 const FIRST_KEY = Uint8Array.of(0)
 const NOPUT = 0
 const NODELETE = 1
@@ -144,7 +153,10 @@ function capacityFor({ key, value }: KeyValue): number {
   return 64 + key.length + value.length
 }
 
-/** Joins encoded events, or earlier results of this function. All have the same encoding. */
+/**
+ * Concatenates encoded events. The inputs may themselves be joined events, and must all use the
+ * same encoding.
+ */
 export function joinEvents(events: readonly Encoded[]): Encoded {
   return typeof events[0] === 'string' ? events.join(',') : concat(events as Uint8Array[])
 }
@@ -157,7 +169,10 @@ export function encodeWatchHeader(encoding: WatchEncoding, header: Header): Enco
   return `{"result":${decoder.decode(writeJSON('WatchResponse', w.finish())).slice(0, -1)}`
 }
 
-/** Encodes a response in the encoding of `header` and `events`. Protobuf includes its frame. */
+/**
+ * Encodes a watch response, using the same encoding as `header` and `events`. A protobuf response
+ * includes its frame prefix.
+ */
 export function encodeWatchResponse(
   header: Encoded,
   fields: WatchFields,

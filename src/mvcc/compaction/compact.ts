@@ -1,7 +1,8 @@
 /**
- * Physical compaction, run in slices. It removes versions and tombstones that no read can see
- * anymore, and merges the rows that become small. Like etcd 3.7, it keeps the newest version of
- * each key and the tombstones of the compaction revision itself.
+ * Physical compaction, which runs in bounded slices. It removes versions and tombstones that are no
+ * longer visible to any read, and merges history rows that become small as a result. Like etcd 3.7,
+ * it keeps the newest version of each key, as well as any tombstones written at the compaction
+ * revision.
  */
 import { MAX_HOLD_MS } from '../../limits.ts'
 import { blob } from '../../ports.ts'
@@ -41,12 +42,12 @@ import type { Budget } from '../tables/scan.ts'
 import { Superseded } from './superseded.ts'
 
 const EMPTY = new Uint8Array(0)
-/** This many bytes of a large value cost as much as one row of small values. */
+/** For budgeting, this many bytes of a large value count as one row of small values. */
 const LARGE_ROW_BYTES = 4 * HISTORY_ROW_BYTES
 
 /**
- * Reports whether a hold has expired. An expiry too far in the future also counts, because the
- * clock may have moved backward since it was set.
+ * Reports whether a pin or export has expired. An expiry time too far in the future is also treated
+ * as expired, because the clock may have moved backward since it was set.
  */
 function isExpired({ expiresAt }: { readonly expiresAt: number }, now: number): boolean {
   return expiresAt <= now || expiresAt > now + MAX_HOLD_MS
@@ -59,7 +60,7 @@ function purgeLimit(store: StoreState, now: number, graceMs: number): Revision {
     if (isExpired(pin, now)) store.pins.delete(pin)
     else pinned = lower(pinned, pin.revision)
   }
-  // The reader of an expired export has to start over.
+  // If an export expires, its reader has to start over.
   for (const hold of store.exports) if (isExpired(hold, now)) store.exports.delete(hold)
   const limit =
     graceMs === 0 ? store.compact.compacted : advanceGracePeriod(store, now, graceMs, pinned)
@@ -67,12 +68,13 @@ function purgeLimit(store: StoreState, now: number, graceMs: number): Revision {
 }
 
 /**
- * Returns the revision up to which compacted history has outlasted the grace period `graceMs`.
+ * Returns the highest compacted revision whose grace period (`graceMs`) has ended.
  *
- * Pins are lost on restart, and readers renew them within the grace period. The deadline is stored
- * in SQLite, because otherwise a member that restarts frequently would never reach it. An active
- * pin extends the deadline, in case the member restarts again soon. Revisions compacted during one
- * grace period wait for the next.
+ * Readers pin a revision to keep it from being purged, but pins are lost on restart. The grace
+ * period gives readers time to renew them. Its deadline is stored in SQLite, because otherwise a
+ * member that restarts frequently would never reach it. An active pin extends the deadline in case
+ * the member restarts again soon. Revisions that are compacted during a grace period have to wait
+ * for the next one.
  */
 function advanceGracePeriod(
   store: StoreState,
@@ -122,13 +124,14 @@ export function compactSlice(
 }
 
 /**
- * One compaction pass over the `history` table. It first collects the superseded versions and then
- * removes them, oldest row first. The remaining rows therefore always reference everything that
- * still has to be removed, and a restart only costs repeating the pass.
+ * A single compaction pass over the `history` table. The pass first collects the superseded
+ * versions and then removes them, starting with the oldest row. Because of this order, every
+ * version that still has to be removed is referenced by a remaining row. If the member restarts, it
+ * can safely run the pass again.
  *
- * The first pass after a restart is small enough for one slice, so a member that restarts
- * frequently still makes progress. Later passes are larger, because each one may rewrite the same
- * old rows.
+ * The first pass after a restart is small enough to finish in one slice, which ensures progress
+ * even if the member restarts frequently. Later passes are larger for efficiency, since every pass
+ * may have to rewrite the same old rows.
  */
 class Purge implements PurgePass {
   readonly #store: StoreState
@@ -149,7 +152,10 @@ class Purge implements PurgePass {
     this.#maxVersions = maxVersions
   }
 
-  /** The revision at which the pass ends: the target, or lower if that is too much for one pass. */
+  /**
+   * The last revision covered by this pass. It is lower than the target if one pass cannot cover
+   * everything.
+   */
   get upTo(): Revision {
     return this.#superseded.upTo
   }
@@ -178,9 +184,9 @@ class Purge implements PurgePass {
   #next(merger: RowMerger): HistoryRow | null {
     const { sql } = this.#store
     const at = this.#at
-    // Visit an already purged row only if it contains a superseded version or can absorb the
-    // remainder of the previous row. Always visit the rows of the last purged revision, whose
-    // tombstones can now be removed.
+    // Skip rows that were already purged, unless they contain a superseded version or can absorb
+    // what is left of the previous row. Do not skip the rows of the last purged revision, because
+    // its tombstones can now be removed.
     if (at.rev < this.#purged && !merger.isSmall) {
       merger.finish()
       const superseded = this.#superseded.next(at.rev, this.#sub + 1)
@@ -204,8 +210,8 @@ class Purge implements PurgePass {
   #clean(row: HistoryRow, merger: RowMerger, budget: Budget): void {
     const versions = row.versions === null ? EMPTY : blob(row.versions)
     const records = decodeRecords(versions)
-    // Use the row's sub revision, not that of its last remaining version. Later versions that were
-    // already removed may still be in the superseded set.
+    // Advance to the sub revision recorded on the row. The last version left in the row may have a
+    // lower one, and the superseded set may still list later versions that were already removed.
     if (row.versions !== null || row.key.rev !== this.#at.rev) this.#sub = row.sub
     this.#at = row.key
     budget.rows -= 1 + records.length / VERSIONS_PER_ROW
@@ -253,15 +259,16 @@ class RowMerger {
   /** Adds a row that had `originalCount` versions, of which `remaining` are kept. */
   add(row: HistoryRow, originalCount: number, remaining: readonly StoredVersion[]): void {
     const { appliedIndex, window, exports } = this.#store
-    // A snapshot's receiver needs the deduplication window as of the snapshot's index.
+    // While a snapshot is being sent, keep all entries. The receiver needs the deduplication window
+    // as it was at the snapshot's index.
     const recent = exports.size > 0 || row.idx > appliedIndex - window.size
     const entries = recent && row.entries !== null ? blob(row.entries) : null
     const bytes = remaining.reduce((sum, { encoded: whole }) => sum + whole.length, 0)
     const entryBytes = entries?.length ?? 0
     if (Math.max(this.#writer.length + bytes, this.#entryBytes + entryBytes) > HISTORY_ROW_BYTES)
       this.finish()
-    // Do not keep the sub revision of an older revision. It would imply that this row has versions
-    // of its own revision, when those are in the next row.
+    // Do not carry a sub revision over from an older revision. The merged row would then appear to
+    // contain versions of its own revision, although those versions are in the next row.
     if (row.versions !== null || row.key.rev !== this.#rows.at(-1)?.key.rev) this.#sub = row.sub
     this.#rows.push({ key: row.key, sub: row.sub, idx: row.idx, entries: row.entries })
     this.#changed ||= remaining.length < originalCount

@@ -9,13 +9,14 @@ import type { Budget, ScanSource } from '../tables/scan.ts'
 /** Versions are stored in runs of this size (512 KiB). A run is sorted when it is full. */
 const RUN_LENGTH = 65_536
 /**
- * The bits for the sub revision, next to the revision's 40. If a revision changes more keys than
- * this can represent, the excess versions are never removed.
+ * The number of bits for the sub revision in a packed reference. The other 40 bits hold the
+ * revision. If a revision changes more keys than these bits can count, the excess versions are
+ * never removed.
  */
 const SUB_BITS = 24n
 
 const MAX_SUB = (1n << SUB_BITS) - 1n
-/** The factor by which `buildBounded` may exceed its budget to reach the end of a revision. */
+/** `buildBounded` may exceed its budget by up to this factor in order to finish a revision. */
 const OVERRUN = 8
 
 type RevisionAndSub = Pick<VersionRef, 'rev' | 'sub'>
@@ -25,12 +26,12 @@ function packRef({ rev, sub }: RevisionAndSub): bigint {
 }
 
 /**
- * The set of versions up to revision `below` that were superseded by a version up to `upTo`. No
- * read at or after `upTo` can see them.
+ * A set of superseded versions. It contains every version at or before revision `below` that was
+ * replaced at or before revision `upTo`. These versions are invisible to reads at `upTo` or later.
  *
- * The set is built from the `history` rows that have not been purged yet, in which each version
- * links to its predecessor. Concurrent compaction removes older versions first, so every remaining
- * superseded version is still linked from its successor.
+ * The set is built by scanning the unpurged `history` rows, where each version links to its
+ * predecessor. This is safe while compaction is running. Compaction removes older versions first,
+ * so any superseded version that still exists is still linked from its successor.
  */
 export class Superseded {
   readonly #store: ScanSource
@@ -45,7 +46,7 @@ export class Superseded {
   /** The revision of the last version read. */
   #last = revision(0)
 
-  /** Everything superseded up to revision `purged` has already been removed. */
+  /** `purged` is the revision up to which superseded versions have already been removed. */
   constructor(store: ScanSource, purged: Revision, upTo: Revision, below = upTo) {
     this.#store = store
     this.#below = below
@@ -64,7 +65,7 @@ export class Superseded {
     return this.#upTo
   }
 
-  /** The revision up to which history has been read. Equals `upTo` once the set is complete. */
+  /** The last revision read so far. Equals `upTo` once the set is complete. */
   get reached(): Revision {
     return this.#ended ? this.#upTo : this.#last
   }
@@ -79,8 +80,8 @@ export class Superseded {
   }
 
   /**
-   * Like `build`, but completes in one call by stopping early. Returns false only if a single
-   * revision is too large for that.
+   * Like `build`, but tries to finish in a single call by lowering `upTo` when the budget runs out.
+   * Returns false only if one revision is too large to read in a single call.
    */
   buildBounded(budget: Budget, maxVersions: number): boolean {
     const minBudget = -OVERRUN * budget.rows

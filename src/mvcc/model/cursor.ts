@@ -1,4 +1,4 @@
-/** Serializes range cursors, for callers that hold them elsewhere between pages. */
+/** Serializes range cursors so that callers can store them between pages. */
 import { quorate } from '../../proto/generated/storage.js'
 import { toNumber } from '../../proto/int64.ts'
 import { revision } from '../../types.ts'

@@ -8,9 +8,9 @@ interface Run {
 }
 
 /**
- * A set of key intervals (as byte strings) that supports interleaved inserts and lookups. It keeps
- * sorted runs, each at least twice as long as the next, so n operations cost O(n log² n) for any
- * input.
+ * A set of key intervals that supports interleaved inserts and lookups. Keys are byte strings. The
+ * intervals are stored in sorted runs, and each run is at least twice as long as the next. As a
+ * result, n operations take O(n log² n) time in the worst case.
  */
 export class DeleteSet {
   #runs: Run[] = []

@@ -1,4 +1,7 @@
-/** 4 MiB. The false positive rate is 1 in 300 for a million keys, and 1 in 5 for ten million. */
+/**
+ * The filter has 2^25 bits (4 MiB). The false positive rate is 1 in 300 for a million keys, and 1
+ * in 5 for ten million.
+ */
 const FILTER_BITS = 25
 
 /** A Bloom filter of the keys seen so far. */

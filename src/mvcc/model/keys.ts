@@ -4,7 +4,10 @@ import { hexOf } from '../../base/hex.ts'
 import type { RequestId } from '../../types.ts'
 import { requestId } from '../../types.ts'
 
-/** The maximum bytes per `String.fromCharCode` call, since each byte is an argument. */
+/**
+ * How many bytes to pass to `String.fromCharCode` at once. This is limited because each byte is a
+ * separate argument.
+ */
 const CHARS = 4096
 
 /**
@@ -24,7 +27,10 @@ export function requestIdOf(bytes: Uint8Array): RequestId {
   return requestId(hexOf(bytes))
 }
 
-/** The keys in [start, end). A null `end` means unbounded. `single` means only the key `start`. */
+/**
+ * The keys in [start, end). A null `end` means unbounded. If `single` is true, the span contains
+ * only the key `start`.
+ */
 export interface Span {
   readonly start: Uint8Array
   readonly end: Uint8Array | null

@@ -5,31 +5,33 @@
 const KiB = 1024
 
 /**
- * The size at which a `history` row is closed. Point lookups read a whole row and favor small rows,
- * while scans favor large ones.
+ * Start a new `history` row when the current row reaches this size. The size is a trade-off: point
+ * lookups read a whole row and are faster with small rows, while scans are faster with large rows.
  */
 export const HISTORY_ROW_BYTES = 16 * KiB
 /**
- * After a revision has this many rows, its rows grow to LONG_REVISION_ROW_BYTES. That leaves enough
- * rows to delete every key in a full database.
+ * Once a revision spans this many rows, its remaining rows use the larger size
+ * LONG_REVISION_ROW_BYTES. This ensures that one revision has enough rows to delete every key in a
+ * full database.
  */
 export const LONG_REVISION_ROWS = 4096
 export const LONG_REVISION_ROW_BYTES = 256 * KiB
 /**
- * When the newest revision reaches this many rows, its entries are repacked at ENTRIES_PER_ROW per
- * row. A snapshot may add as many rows again on the receiver.
+ * When the newest revision reaches this many rows, its entries are repacked into rows of
+ * ENTRIES_PER_ROW entries. The limit leaves headroom because importing a snapshot can double the
+ * number of rows.
  */
 export const PACKED_FROM_ROWS = 32 * KiB
 export const ENTRIES_PER_ROW = 512
 /**
- * Values up to this size are also stored in the key's row, so that a range need not read the
- * history. Above about 1,000 bytes, SQLite spills a row to overflow pages and reads them even to
- * compare its key.
+ * Values up to this size are also stored in the key's row, which lets range reads skip the history.
+ * The limit keeps rows under about 1,000 bytes. SQLite spills larger rows to overflow pages, and
+ * has to read those pages even to compare keys.
  */
 export const INLINE_VALUE_BYTES = 768
 /** Roughly how many versions one compaction pass removes. Each takes 8 bytes of memory. */
 export const PURGE_VERSIONS = 256 * KiB
-/** The same limit for the first pass after a restart, which runs without yielding. */
+/** Like PURGE_VERSIONS, but for the first pass after a restart, which runs without yielding. */
 export const PURGE_VERSIONS_FIRST = 256
 /** Reading this many versions from a history row costs as much as reading one row. */
 export const VERSIONS_PER_ROW = 8
@@ -40,7 +42,7 @@ export const SCAN_PAGE_ROWS = 1024
 export const SCAN_SKIPPED_ROWS = 10_000
 /** Skipping this many rows in a query costs as much as returning one. */
 export const SKIPPED_PER_ROW = 25
-/** The number of cached range counts, for the current revision and for past revisions. */
+/** How many range counts to cache at the current revision and at past revisions, respectively. */
 export const COUNTS_LIVE = 32
 export const COUNTS_PINNED = 128
 /** A range's count is cached only if its start and end keys together fit in this many bytes. */
@@ -48,23 +50,25 @@ export const COUNTED_SPAN_BYTES = 4096
 /** The maximum number of in-progress counts that readers can share. */
 export const COUNTS_SHARED = 32
 /**
- * The approximate size of the cache of newest versions (about 65,536 keys), and the length of the
- * longest key that it holds.
+ * The approximate size of the cache that holds each key's newest version (about 65,536 keys). Keys
+ * longer than MAX_CACHED_KEY_BYTES are not cached.
  */
 export const KEY_CACHE_BYTES = 16 * KiB * KiB
 export const MAX_CACHED_KEY_BYTES = 128
-/** The approximate memory of one entry in the deduplication window. */
+/** The approximate memory used by one entry in the deduplication window, in bytes. */
 export const REQUEST_ENTRY_BYTES = 150
 /**
- * A write that changes more keys than this may take several turns on some members, so it becomes
- * visible on none until all members have learned of it. This number is part of the meaning of a log
- * entry: never change it without a new cluster version.
+ * A write that changes more keys than this may take several turns to apply on some members. For
+ * that reason, no member makes such a write visible until every member has received it. This
+ * threshold affects how log entries are interpreted, so do not change it without a new cluster
+ * version.
  */
 export const LONG_CHANGES = 1024
 /**
- * Applied changes are buffered in memory until they reach one of these limits: versions, bytes of
- * keys and values, entries, or rows visited. Higher limits mean fewer rows written, but more
- * entries to reapply in a single turn after a restart.
+ * Applied changes are buffered in memory and flushed when any of these limits is reached. They
+ * limit the number of versions, the bytes of keys and values, the number of entries, and the number
+ * of rows visited. Higher limits reduce the number of rows written, but leave more entries to
+ * reapply in a single turn after a restart.
  */
 export const UNWRITTEN_VERSIONS = 2048
 export const UNWRITTEN_BYTES = KiB * KiB
@@ -86,7 +90,8 @@ export const APPLIED_EVENTS = 4096
  */
 export const EXPORT_REVOKED_LEASES = 50_000
 /**
- * How many revisions a backup scans at a time for versions that are compacted but not yet purged.
+ * How many revisions a backup scans at a time when it looks for versions that are compacted but not
+ * yet purged.
  */
 export const BACKUP_SCAN_REVISIONS = 64 * KiB
 /** Copying this many versions into a backup costs as much as reading their row. */
@@ -95,5 +100,8 @@ export const BACKUP_VERSIONS_PER_ROW = 32
 export const BACKUP_ROWS_PER_QUERY = 8
 /** How many leases a backup reads at a time. */
 export const BACKUP_PAGE_LEASES = 1000
-/** Every this many batches, entry-only rows that have left the deduplication window are removed. */
+/**
+ * How often to remove history rows that contain only entries and have left the deduplication
+ * window, measured in batches.
+ */
 export const TRIM_EVERY = 64

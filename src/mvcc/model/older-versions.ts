@@ -1,8 +1,8 @@
 /**
- * An index of a key's older versions. It finds the version visible at any revision in few steps,
- * however many versions there are. The structure is a skew-binary list (Okasaki, "Purely Functional
- * Data Structures", 9.3). The key's row stores the roots of the list, and each version in the
- * history stores two links.
+ * An index of a key's older versions. It finds the version that is visible at a given revision in a
+ * few steps, even if the key has many versions. The structure is a skew-binary list (Okasaki,
+ * "Purely Functional Data Structures", 9.3). The key's row stores the roots of the list, and each
+ * version in the history stores two links.
  */
 import type { Revision } from '../../types.ts'
 
@@ -42,8 +42,8 @@ export function linksOf([first, second]: OlderVersions): Links {
 }
 
 /**
- * Returns the list that results when `newest`, with older versions `older`, is superseded. Omits
- * roots that no read at or after revision `floor` can see.
+ * Adds `newest`, which has just been superseded, to its list of `older` versions and returns the
+ * new list. Roots that are invisible to reads at or after revision `floor` are dropped.
  */
 export function pushVersion(
   newest: VersionRef,

@@ -13,7 +13,7 @@ export const Result = {
   NoSpace: 20,
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
-  /** Codes from here on are defined by the caller and passed to `Batch.skip`. */
+  /** This code and all higher codes are defined by the caller and passed to `Batch.skip`. */
   CallerDefined: 1000,
 } as const
 export type Result = (typeof Result)[keyof typeof Result]

@@ -67,8 +67,8 @@ export interface DeleteRangeRequest {
 }
 
 /**
- * Compares keep the raw numbers, because etcd accepts unknown results and targets and falls through
- * its switch statements.
+ * A compare stores its result and target as raw numbers. etcd does not reject unknown values here,
+ * and lets them fall through its switch statements.
  */
 export const CompareResult = { Equal: 0, Greater: 1, Less: 2, NotEqual: 3 } as const
 export const CompareTarget = { Version: 0, Create: 1, Mod: 2, Value: 3, Lease: 4 } as const
@@ -79,8 +79,8 @@ export interface Compare {
   readonly key: Uint8Array
   readonly rangeEnd: RangeEnd
   /**
-   * The operand for `target`. An operand meant for another target reads as zero. Integers are
-   * bigints, so they are exact.
+   * The value to compare `target` against. If the request set the operand for a different target,
+   * this is the zero value. Integers are bigints to avoid losing precision.
    */
   readonly operand: Uint8Array | bigint
 }
@@ -114,8 +114,8 @@ export interface LeaseGrantRequest {
   /** The granted TTL in seconds, already raised to the minimum by the proposer. */
   readonly ttl: number
   /**
-   * When the lease was requested, in milliseconds since the epoch on the proposer's clock. It is
-   * only a hint for scheduling the first expiry check.
+   * When the lease was requested, in milliseconds since the epoch according to the proposer's
+   * clock. This is only a hint for scheduling the first expiry check.
    */
   readonly time?: number
 }
@@ -124,7 +124,8 @@ export interface LeaseRevokeRequest {
   readonly kind: 'leaseRevoke'
   readonly id: LeaseId
   /**
-   * If set, revokes the lease only if the entry at this index granted it. Lease IDs can be reused.
+   * If set, the lease is revoked only if it was granted by the entry at this index. This check is
+   * needed because lease IDs can be reused.
    */
   readonly granted?: LogIndex
 }
@@ -145,7 +146,10 @@ export type WriteRequest =
   | LeaseRevokeRequest
   | AuthRequest
 
-/** Responses have no header, which the caller adds. Nested responses have only `headerRevision`. */
+/**
+ * The store's responses have no header, because the caller adds it. Nested responses carry only a
+ * `headerRevision`.
+ */
 export interface RangeResponse {
   readonly kind: 'range'
   readonly kvs: readonly KeyValue[]
@@ -237,8 +241,9 @@ export interface RangeCursor {
 }
 
 /**
- * The effect of applying an entry, with everything needed to build the response later by reading
- * the store. It is never stored. A retry recovers it from the history.
+ * The result of applying an entry. It contains everything needed to build the response later by
+ * reading from the store. Outcomes are not persisted. For a retried request, the outcome is
+ * reconstructed from the history.
  */
 export interface ApplyOutcome {
   /** The store's revision after the entry, used in the response header. */
@@ -257,8 +262,8 @@ export interface ApplyOutcome {
 
 export interface OpOutcome {
   /**
-   * The number of changes in this revision before the operation. The operation saw exactly those
-   * changes.
+   * How many changes the revision contained before this operation ran. Only those changes were
+   * visible to the operation.
    */
   readonly sub: number
   /** The number of keys that the operation changed. */
@@ -281,8 +286,8 @@ export interface PendingJob {
   /** The revision being written, which is the current revision + 1. */
   readonly revision: Revision
   /**
-   * Whether it has changed more than LONG_CHANGES keys, and so needs `mayPublish` to become
-   * visible.
+   * True if the entry has changed more than LONG_CHANGES keys. Such an entry only becomes visible
+   * once `mayPublish` allows it.
    */
   readonly long: boolean
 }
@@ -326,8 +331,8 @@ export interface AppliedBatch {
   /** The current revision after the batch. */
   readonly last: Revision
   /**
-   * The events from `first` to `last`, in order. Null if there are too many to buffer, in which
-   * case use `Store.history`.
+   * The events from `first` to `last`, in order. If there were too many to buffer, this is null and
+   * the caller must read them with `Store.history`.
    */
   readonly events: readonly Event[] | null
 }
@@ -342,10 +347,10 @@ export interface HashResponse {
 }
 
 /**
- * A read that may span several turns. Call `step` until it returns a non-null result. A job never
- * writes, and it does not see writes made between its steps. It throws the EtcdError `compacted` if
- * physical compaction overtakes it (see `Store.pin`), or ResourceExhausted if the response exceeds
- * a limit.
+ * A read that may span several turns. Call `step` until it returns a non-null result. A job is
+ * read-only and does not see writes made between its steps. It throws the `compacted` EtcdError if
+ * physical compaction removes data that it still needs (see `Store.pin`), and ResourceExhausted if
+ * the response exceeds a limit.
  */
 export interface Job<T> {
   /** The lowest revision that the job reads. Pin it if the job outlives the current turn. */
@@ -353,8 +358,8 @@ export interface Job<T> {
   /** The bytes of response data collected so far. */
   readonly bytes: number
   /**
-   * Visits at most about `rowBudget` rows and collects at most about `byteBudget` bytes. Always
-   * makes progress.
+   * Advances the job by visiting up to roughly `rowBudget` rows and collecting up to roughly
+   * `byteBudget` bytes. Every call makes progress.
    */
   step(rowBudget: number, byteBudget: number): T | null
 }
@@ -362,6 +367,6 @@ export interface Job<T> {
 /** An event as it is sent to watchers. */
 export interface EncodedEvent {
   readonly data: string | Uint8Array
-  /** Its size in protobuf, which determines where a response is split into fragments. */
+  /** The event's protobuf-encoded size, used to decide where to split a response into fragments. */
   readonly size: number
 }

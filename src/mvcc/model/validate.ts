@@ -1,6 +1,7 @@
 /**
- * Stateless request validation, with the same order of checks and the same errors as etcd
- * (server/etcdserver/api/v3rpc/key.go). The edge runs it before forwarding a request.
+ * Stateless request validation. It runs the same checks in the same order as etcd
+ * (server/etcdserver/api/v3rpc/key.go) and throws the same errors. The edge validates each request
+ * before forwarding it.
  */
 import { Errors } from '../../errors.ts'
 import { MAX_NESTED_OPS, MAX_REQUEST_BYTES, MAX_TXN_OPS } from '../../limits.ts'
@@ -55,7 +56,10 @@ function checkPut(r: PutRequest): void {
   if (r.ignoreLease && r.lease !== NO_LEASE) throw Errors.leaseProvided()
 }
 
-/** The longest list counts toward the limit, and nested transactions get the remainder. */
+/**
+ * Checks the operation limit. Only the longest of the compare, success and failure lists counts
+ * toward it. Nested transactions must fit in what is left.
+ */
 function checkTxn(txn: TxnRequest, maxOps: number): void {
   const ops = Math.max(txn.compare.length, txn.success.length, txn.failure.length)
   if (ops > maxOps) throw Errors.tooManyOps()
@@ -65,8 +69,8 @@ function checkTxn(txn: TxnRequest, maxOps: number): void {
 }
 
 /**
- * Limits the total cost of a request, because a range compare scans every key in the range and
- * blocks writes while it runs. `remaining` is shared with nested transactions.
+ * Limits the total cost of a request. This is needed because a range compare scans every key in the
+ * range and blocks writes while it runs. Nested transactions draw from the same `remaining` budget.
  */
 function checkSize(txn: TxnRequest, remaining: { ops: number; ranges: number }): void {
   const { compare, success, failure } = txn
@@ -78,9 +82,10 @@ function checkSize(txn: TxnRequest, remaining: { ops: number; ranges: number }):
 }
 
 /**
- * Rejects a transaction in which one path puts a key twice, or both puts and deletes it. This
- * matches etcd's checkIntervals, including its gaps: an unbounded delete (range_end "\0") overlaps
- * nothing, and a delete in a later sibling is not checked against the puts of an earlier one.
+ * Rejects a transaction if any execution path puts the same key twice, or both puts and deletes it.
+ * This matches etcd's checkIntervals, including the cases that etcd misses:
+ * - An unbounded delete (range_end "\0") is not considered to overlap anything.
+ * - Deletes in a nested transaction are not checked against puts in an earlier sibling transaction.
  */
 function checkOverlap(ops: readonly RequestOp[]): {
   readonly puts: Set<string>

@@ -1,6 +1,6 @@
 /**
- * etcd's HashKV (server/storage/mvcc/hash.go). The same history gives the same hash, regardless of
- * the progress of physical compaction.
+ * Implements etcd's HashKV (server/storage/mvcc/hash.go). The hash depends only on the history, not
+ * on how far physical compaction has progressed.
  */
 import { Errors } from '../../errors.ts'
 import { higher, MAX_REVISION, type Revision, revision } from '../../types.ts'
@@ -44,7 +44,10 @@ export function hashJob(store: StoreState, requested: number): Job<HashResponse>
 interface HashScope {
   readonly upTo: Revision
   readonly compacted: Revision
-  /** Whether any key was live at `upTo`, or null if that takes a scan past the deleted keys. */
+  /**
+   * Whether any key was live at `upTo`. Null if this is unknown and has to be determined by
+   * scanning past the deleted keys.
+   */
   readonly anyKey: boolean | null
 }
 
@@ -53,8 +56,8 @@ function* hashUpTo(
   { upTo, compacted, anyKey }: HashScope,
   budget: Budget,
 ): Work<number> {
-  // etcd filters by the versions that a compaction at `upTo` would keep. If no keys remain, it
-  // hashes what the last compaction kept instead.
+  // etcd hashes the versions that would survive a compaction at `upTo`. If no keys are live at
+  // `upTo`, it uses the versions that survived the last compaction instead.
   const keepsAny = compacted < 1 || upTo < 1 || (anyKey ?? (yield* anyLive(store, upTo, budget)))
   const visibleAt = keepsAny ? upTo : compacted
   const superseded = new Superseded(store, store.compact.purged, visibleAt, compacted)
@@ -64,9 +67,9 @@ function* hashUpTo(
   for (let records = walk.next(); records !== null; records = walk.next()) {
     budget.rows -= 1 + records.length / VERSIONS_PER_ROW
     for (const record of records) {
-      // Hash every version after the compaction revision. Up to that revision, hash only the
-      // versions visible at `visibleAt`, and skip tombstones. A tombstone at the compaction
-      // revision is kept but not hashed, to agree with older etcd versions that drop it.
+      // Hash every version after the compaction revision. At or before that revision, skip
+      // tombstones and versions that are not visible at `visibleAt`. A tombstone at the compaction
+      // revision is stored but not hashed, for compatibility with older etcd versions that drop it.
       if (record.rev <= compacted && (record.deleted || superseded.has(record))) continue
       hash = crc32c(crc32c(hash, bucketKey(record)), record.message)
       budget.bytes -= record.message.length

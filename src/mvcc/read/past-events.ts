@@ -10,13 +10,11 @@ import { recordToVersion, type StoredVersion } from '../tables/record.ts'
 import { afterRevision } from '../tables/versions.ts'
 
 export interface EventPage {
-  /**
-   * The events in order. The last ones may belong to revision `next`, which is still incomplete.
-   */
+  /** The events, in order. The page may end partway through revision `next`. */
   readonly events: readonly Event[]
   /**
-   * All events below this revision have been returned. The scan is complete once this exceeds the
-   * revision that was current when it started.
+   * All events before this revision have been returned. The scan is complete once `next` is past
+   * the revision that was current when the scan started.
    */
   readonly next: Revision
 }
@@ -75,9 +73,9 @@ export class History implements Job<EventPage> {
 }
 
 /**
- * Returns a key's value before `revision`, for a watch's prev_kv. Returns null if there was none or
- * it has been compacted. If the caller knows the previous version, passing it as `ref` avoids a
- * search, which is slow for keys with many versions.
+ * Returns a key's value before `revision`, for a watch's prev_kv. Returns null if the key did not
+ * exist or that version has been compacted. Pass the previous version as `ref` if it is available.
+ * This avoids a search, which is slow for keys with many versions.
  */
 export function valueBefore(
   { versions }: StoreState,
