@@ -46,7 +46,10 @@ const put = (): Json => ({
   ...maybe(5, () => ({ ignore_lease: true })),
 })
 
-/** Sorts only a few keys, because etcd's sort is unstable for longer lists. */
+/**
+ * Builds a sorted range request. It covers only a few keys, because etcd's sort is unstable for
+ * longer lists.
+ */
 const sorted = (): Json => {
   const first = 97 + int(4)
   const target = pick('VERSION', 'CREATE', 'MOD', 'VALUE')
@@ -134,8 +137,8 @@ function withKeysInOrder(response: Json): Json {
 let passed = 0
 let failed = 0
 /**
- * Compares one call and returns etcd's response. Returns null if etcd crashed, which it does when a
- * transaction fails after one of its operations has written (server/etcdserver/txn).
+ * Compares one call and returns etcd's response, or null if etcd crashed. etcd crashes when a
+ * transaction fails after one of its operations has already written (server/etcdserver/txn).
  */
 async function compareCall(path: string, body: Json): Promise<Json | null> {
   const etcdCall = callApi(etcd, path, body).catch((e: unknown) => {

@@ -1,11 +1,11 @@
 /**
  * Usage: node test/etcd/snapshots.ts ETCD ETCDUTL [--seed S] [--steps N]
  *
- * Tests snapshot compatibility in both directions. Fills a Quorate cluster with random writes,
- * verifies and restores its snapshot with etcdutl, and starts etcd on the result. Both must have
- * the same keys at every revision, history, leases, alarms, users, roles, passwords and HashKV.
- * Repeats this from etcd to Quorate and from Quorate to Quorate. The last line of output is "N
- * passed, N failed".
+ * Tests snapshot compatibility in both directions. The test fills a Quorate cluster with random
+ * writes, verifies and restores its snapshot with etcdutl, and starts etcd on the result. Both
+ * clusters must have the same keys at every revision, and the same history, leases, alarms, users,
+ * roles, passwords and HashKV. The test then does the same from etcd to Quorate and from Quorate to
+ * Quorate. The last line of output is "N passed, N failed".
  */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -486,7 +486,7 @@ async function compactBoth(label: string, a: string, b: string): Promise<void> {
   }
 }
 
-/** Enables auth, which logins require, and checks the passwords. */
+/** Enables auth so that users can log in, then checks their passwords. */
 async function enableAuthAndCheckPasswords(label: string, url: string): Promise<void> {
   await callApi(url, '/v3/auth/enable', {})
   await checkPasswords(label, url, ['root', 'ann', 'bob'])

@@ -1,11 +1,11 @@
 /**
  * Usage: node test/etcd/watches.ts ETCD_URL QUORATE_URL [--steps N] [--seed S]
  *
- * Sends the same random writes to a new etcd and a new Quorate while opening and canceling the same
- * random watches, over POST and WebSocket. Some requests are split across messages or followed by
- * junk. Each watch must receive the same events, although their grouping into messages may differ
- * during catch-up. Finishes by comparing keepalives. The last line of output is "N passed, N
- * failed".
+ * Sends the same random writes to a new etcd and a new Quorate, while opening and canceling the
+ * same random watches over POST and WebSocket. Some requests are split across messages or followed
+ * by junk. Each watch must receive the same events from both servers, although the servers may
+ * group them into messages differently during catch-up. Finally, the test compares keepalives. The
+ * last line of output is "N passed, N failed".
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
@@ -77,7 +77,10 @@ function canon(json: unknown): string {
   )
 }
 
-/** Deterministically splits some requests into chunks, outside of any string. */
+/**
+ * Splits some requests into chunks. The split is deterministic and does not fall inside a JSON
+ * string.
+ */
 function splitRequest(text: string): string[] {
   const at = text.indexOf(':') + 1
   return text.length % 3 === 0 ? [text.slice(0, at), '', text.slice(at)] : [text]
@@ -274,7 +277,8 @@ for (let i = 0; i < Number(values.steps); i++) {
     await sleep(50)
   }
   const [path, body] = write()
-  // A compaction races with watches that are catching up, which etcd syncs every 100 ms.
+  // Let the watches catch up first. etcd syncs lagging watches only every 100 ms, so a compaction
+  // would race with them.
   if (path === '/v3/kv/compaction') await drain()
   const [a, b] = await Promise.all([
     writeAndGetRevision(etcd, path, body),

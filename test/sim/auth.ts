@@ -1,7 +1,8 @@
 /**
- * Sends random changes to users, roles and permissions to random members. If auth is on, root sends
- * them, and some affect the clients that use idempotency keys (idempotent.ts). If auth is off, the
- * only check is that all members have the same auth state, which `Inspection.hashKV` covers.
+ * Sends random changes to users, roles and permissions to random members. If auth is on, root makes
+ * the changes, and some of them affect the clients that use idempotency keys (idempotent.ts). If
+ * auth is off, we only check that all members have the same auth state, which is part of
+ * `Inspection.hashKV`.
  */
 
 import { quorate } from '../../src/proto/generated/member.js'
@@ -85,7 +86,7 @@ const permit = (name: string, permType: number): Change => {
   }
 }
 
-/** The changes that enable auth and create the users of the clients that use idempotency keys. */
+/** The changes that enable auth and create users for the clients in idempotent.ts. */
 export const ENABLE_AUTH: readonly Change[] = [
   { method: Method.AUTH_BOOTSTRAP, body: bytesOf('a hash') },
   addUser('none'),
@@ -97,7 +98,7 @@ export const ENABLE_AUTH: readonly Change[] = [
   ]),
 ]
 
-/** Draws a change that grants or revokes access for one of those users. */
+/** Draws a change that grants or revokes access for a user in GRANTS. */
 function randomAccessChange(prng: Prng): Change {
   const [user, role, type] = prng.pick(GRANTS)
   switch (prng.int(8)) {

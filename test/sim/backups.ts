@@ -1,7 +1,8 @@
 /**
- * Takes snapshots during a run the way the edge does. A member pins its state and serves every
- * chunk from it, first the sizes and then the bytes. The requests and responses are recorded, so
- * that the checker can build and verify the file once the log is known.
+ * Takes snapshots during a run, the same way as the edge. The member pins its current state and
+ * serves every chunk from that state, in two passes: first the sizes, then the bytes. The requests
+ * and responses are recorded, so that the checker can build and verify the file once the final log
+ * is available.
  */
 import { concat } from '../../src/base/bytes.ts'
 import { MAX_HOLD_MS, PIN_MS } from '../../src/limits.ts'
@@ -24,10 +25,12 @@ const TIMEOUT_MS = 2000
 /** The maximum number of attempts per chunk. */
 const MAX_ATTEMPTS = 5
 const MAX_SNAPSHOTS = 5
-/** A client ID above those of the workload. */
+/** A client ID higher than any that the workload uses. */
 const CLIENT = 90
 
-/** The base of the lease IDs used during a snapshot, above those of the workload. */
+/**
+ * Leases granted during a snapshot get IDs from here on, higher than any that the workload uses.
+ */
 const LEASE_ID_BASE = 1_000_000
 
 /** A completed snapshot. */
@@ -39,7 +42,7 @@ export interface RecordedSnapshot {
   readonly compacted: number
   /** Whether an alarm was active. */
   readonly alarmed: boolean
-  /** The requests and their responses, in the order in which the edge sends them. */
+  /** The requests and their responses, in the same order as the edge sends them. */
   readonly exchanges: readonly { readonly body: Uint8Array; readonly response: ICallResponse }[]
   /** The HashKV at the snapshot's revision, or null if the member could no longer compute it. */
   hash: number | null
@@ -163,7 +166,10 @@ export class Backups {
     })
   }
 
-  /** Records the HashKV, which is comparable only if the compacted revision has not changed. */
+  /**
+   * Records the HashKV. It can be compared later only if no compaction has happened since the
+   * snapshot started.
+   */
   private hash(snapshot: RecordedSnapshot, node: SimNode): void {
     const body = etcd.HashKVRequest.encode({ revision: snapshot.revision }).finish()
     send(this.world, node, { method: Method.HASH_KV, body, timeoutMs: TIMEOUT_MS }, (response) => {
@@ -209,10 +215,12 @@ export class Backups {
    * Repeats a request, as if its response had been lost. The same cursor must return the same
    * chunk.
    *
-   * The exception is the scan for the compacted revision, whose progress depends on in-memory
-   * state. After a restart, the second response may end at a different position, and the snapshot
-   * continues from there. During that scan, `incarnation` is the member's incarnation before the
-   * first response. Otherwise it is null.
+   * The exception is the scan for the compacted revision, because its progress depends on in-memory
+   * state. If the member restarted in between, the second response may end at a different position,
+   * and the snapshot continues from there.
+   *
+   * During that scan, `incarnation` is the member's incarnation before the first response.
+   * Otherwise it is null.
    */
   private repeatRequest(
     progress: SnapshotInProgress,
@@ -282,8 +290,8 @@ export class Backups {
         return
       }
       default:
-        // Usually compact at a delete, whose tombstone is kept while it is at the compacted
-        // revision.
+        // Usually compact at the revision of a delete. This is a special case, because compaction
+        // keeps a tombstone at exactly the compacted revision.
         write(put, (revision) => {
           if (prng.chance(0.3))
             return write({ kind: 'compact', revision, physical: prng.chance(0.2) })
@@ -325,9 +333,9 @@ export class Backups {
 
   private abort({ node, at, index, done }: SnapshotInProgress, reason: string): void {
     const { world } = this
-    // An active reader must keep its pin. The exceptions are a forward clock jump that makes the
-    // reader look idle, a backward jump that invalidates the hold, and an installed Raft snapshot
-    // that replaces the state.
+    // The member must not compact a revision that a snapshot reader has pinned. There are three
+    // exceptions: a forward clock jump makes the reader look idle, a backward jump invalidates the
+    // hold on compaction, or the member installs a Raft snapshot that replaces its state.
     const received = (node.incarnation?.member?.inspect().firstIndex ?? 0) > index + 1
     const { forwards, backwards } = node.clockShiftSince(at)
     if (
@@ -343,7 +351,10 @@ export class Backups {
   }
 }
 
-/** Encodes a chunk with its versions concatenated, since their boundaries depend on row layout. */
+/**
+ * Encodes a chunk for comparison. Its versions are concatenated, because the boundaries between
+ * them depend on the row layout.
+ */
 function contentOf({ body }: ICallResponse): Uint8Array {
   const chunk = storage.BackupChunk.decode(body ?? EMPTY)
   return storage.BackupChunk.encode({ ...chunk, versions: [concat(chunk.versions)] }).finish()
