@@ -1,8 +1,9 @@
 /**
- * Bugs that are planted one at a time. The simulator must find each within a given number of seeds.
+ * Bugs that are planted one at a time. The simulator must find each bug within a given number of
+ * seeds.
  *
- * Read nonces that reset with each term or restart are not listed, because a second defense hides
- * that bug: a response carries its leader's term, a member never leads the same term in two
+ * The list has no bug that resets the read nonces on each term or restart, because a second defense
+ * would hide it. A response carries its leader's term, a member cannot lead the same term in two
  * incarnations, and Raft drops messages from older terms before it checks the nonce.
  * test/raft/reads.test.ts covers that defense.
  */
@@ -11,7 +12,7 @@ import type { Mutation } from './mutate.ts'
 export interface Bug {
   readonly name: string
   readonly mutations: readonly Mutation[]
-  /** The number of seeds within which the bug must be found. */
+  /** The simulator must find the bug within this many seeds. */
   readonly within: number
 }
 
@@ -29,8 +30,8 @@ const UNBOUND: Mutation = {
 }
 
 /**
- * Lets denied writes reach the log. The check before proposing would hide most bugs in the check at
- * apply time.
+ * Lets denied writes reach the log. Otherwise the permission check before proposing would hide most
+ * bugs in the second check, which runs when the entry is applied.
  */
 const NO_EARLY_DENIAL: Mutation = {
   file: 'member/api/dispatch.ts',

@@ -62,12 +62,14 @@ export class Chaos {
       () => this.evictUnsynced(),
       () => this.cutSockets(),
     ]
-    // Swarm testing: many different subsets of faults find more bugs than all faults at once.
+    // Swarm testing: enabling a different subset of faults in each run finds more bugs than always
+    // enabling all of them.
     this.injectors = prng.chance(0.15) ? all : all.filter(() => prng.chance(0.45))
     this.meanMs = prng.pick([300, 1000, 3000])
     let rate = prng.pick([0, 0.002, 0.01, 0.05])
     if (prng.chance(0.1)) {
-      // A stale response needs several seconds without other faults to reach its deposed leader.
+      // Run this fault alone. A stale response takes several seconds to reach a deposed leader, and
+      // other faults would interfere.
       this.injectors = [() => this.delayInbound()]
       this.meanMs = 5000
       this.minSeconds = 16
@@ -270,7 +272,8 @@ export class Chaos {
 
   /**
    * Adds growing latency to the inbound links of one member, usually the leader, then blocks its
-   * outbound links. The others elect a new leader while their earlier messages are still arriving.
+   * outbound links. The other members elect a new leader while the old leader is still receiving
+   * their delayed messages.
    */
   private delayInbound(): void {
     const { net, loop, nodes } = this.world

@@ -1,6 +1,7 @@
 /**
  * `npm run check:bugs`: verifies that every planted bug still applies to the source, without
- * running the simulator. A rename in src/ fails here in a second instead of late in CI.
+ * running the simulator. If a rename in src/ breaks a bug, this check reports it within a second,
+ * rather than late in the CI run.
  */
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { BUGS } from './bugs.ts'
@@ -29,9 +30,9 @@ function checkMutation({ file, find, replace }: Mutation): string[] {
 }
 
 /**
- * Returns the names in a replacement that no longer exist in the source. Such a name would crash
- * the member, and the simulator would report the crash as the planted bug. A variable must occur in
- * its file, and a property anywhere in src/.
+ * Returns the identifiers in a replacement that no longer exist in the source. Such an identifier
+ * would crash the member, and the simulator would mistake the crash for the planted bug. A variable
+ * must appear in the mutated file, while a property may appear anywhere in src/.
  */
 function staleNames(replace: string, source: string): string[] {
   const code = replace.replace(/'[^']*'/g, "''")

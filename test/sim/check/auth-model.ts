@@ -57,8 +57,9 @@ export class AuthModel {
   }
 
   /**
-   * Returns the error message if the caller may not make the request now, or null. Revokes need no
-   * check, because non-root users in a run revoke only leases without keys.
+   * Returns an error message if the caller is not authorized to make the request, or null if it is.
+   * Lease revokes need no check, because non-root users in the simulation only revoke leases that
+   * have no keys.
    */
   errorFor(caller: LoggedCaller, request: ModelOp | AuthChange): string | null {
     if (!this.enabled) return null

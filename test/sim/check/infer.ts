@@ -1,6 +1,7 @@
 /**
- * Infers a witness for a history that has no log. Known writes are ordered by revision, and writes
- * with unknown outcomes are tried in the gaps. Suitable only for the small histories in tests.
+ * Infers a witness (an order of writes) for a history that has no log. Writes with known outcomes
+ * are ordered by revision, and the search tries the writes with unknown outcomes in the gaps. This
+ * is only suitable for the small histories in tests.
  */
 import { Violation, violated } from '../../harness/faults.ts'
 import { formatOp, type Op } from '../history.ts'

@@ -10,7 +10,10 @@ export interface Renewal {
   readonly id: string
   /** In seconds. */
   readonly ttl: number
-  /** When the successful attempt was sent, or a grant's first attempt, in virtual milliseconds. */
+  /**
+   * When the request was sent, in virtual milliseconds. For a keepalive this is the successful
+   * attempt, and for a grant it is the first attempt.
+   */
   readonly sent: number
   /** The position of that send in the global order of client events. */
   readonly order: number
@@ -20,9 +23,9 @@ export interface Renewal {
  * Checks all leases and returns how many expired.
  *
  * - `committedAt`: the commit time of each log index, in virtual milliseconds.
- * - `jumps`: forward clock jumps, each of which may expire a lease early by its size.
- * - `revoked`: the position at which each revoke was acknowledged, by request ID. Until then, a
- *   keepalive may still be ordered before the revoke.
+ * - `jumps`: the forward clock jumps. A lease may expire early by the size of each jump.
+ * - `revoked`: when each revoke was acknowledged, as a position in the order of client events,
+ *   keyed by request ID. A keepalive that was sent earlier may still be ordered before the revoke.
  */
 export function checkLeases(
   renewals: readonly Renewal[],
