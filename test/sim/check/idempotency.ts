@@ -1,7 +1,8 @@
 /**
- * Checks idempotency keys. A request is applied once per combination of caller, key and content,
- * and any other request with the same key is independent. One caller must therefore never affect
- * the response to another, or receive data that it may not read.
+ * Checks idempotency keys. A request is applied once for each combination of caller, key and
+ * content. Requests that reuse the key with another caller or other content are independent. A
+ * caller therefore must not affect another caller's response, or receive data that it has no
+ * permission to read.
  */
 import { violated } from '../../harness/faults.ts'
 import type { Op } from '../history.ts'
@@ -57,7 +58,8 @@ function groupCalls(
     group.ops.push(op)
     groups.set(key, group)
   }
-  // A leader expires a lease with the same request that a caller might send, but with its own ID.
+  // Skip lease expiries. The leader logs the same request that a caller might send, but under its
+  // own request ID.
   for (const entry of replayed.logged)
     if (!entry.internal && !others.has(entry.requestId))
       groups.get(keyOf(entry.caller.user, entry.request))?.entries.push(entry)
@@ -131,7 +133,8 @@ function checkCall(
 }
 
 /**
- * Reports whether auth denied the request at any time during the call. If so, it needs no entry.
+ * Reports whether auth would have denied the request at any time during the call. If so, the member
+ * may have rejected it without a log entry.
  */
 function wasDenied(op: IdempotentOp, { authStates }: Replayed): boolean {
   const from = authStates.findLastIndex(({ index }) => index <= op.appliedAnywhere)

@@ -1,9 +1,9 @@
 /**
  * Checks that a history is linearizable and that each write is applied at most once.
  *
- * The revisions in the response headers allow only one order of writes: the order of the log. The
- * log serves only as a witness. Every response in the history must match the model's response at
- * that position, and the order must respect real time.
+ * The revisions in the response headers allow only one order of writes, which is the log order. The
+ * checker takes this order from the log as a witness, and verifies it against the history. Every
+ * response must match the model's response at that position, and the order must respect real time.
  */
 import { violated } from '../../harness/faults.ts'
 import { formatOp, type Op } from '../history.ts'
@@ -123,7 +123,8 @@ function checkWrite(
   }
   if (op.revision !== revision)
     violated(`wrong revision in the response, expected ${revision}\n  ${formatOp(op)}`)
-  // After compaction, a retry by the client or the member returns only the header.
+  // If the write's revision has been compacted, a retry returns only the header. Either the client
+  // or the member may have retried.
   if (
     op.headerOnly &&
     compacted.some((c) => c.revision >= op.revision && c.op.invoked < op.returned)
@@ -167,7 +168,8 @@ function checkBounds(op: Op, bounds: Bounds, writerOf: Map<number, Op>): void {
     isWrite(op.request) || !op.serializable
       ? bounds.revisionBefore(op)
       : bounds.memberRevisionBefore(op)
-  // A retried write returns its original revision, which other writes may have passed since.
+  // A retried write returns its original revision, even if newer revisions have been observed
+  // since.
   if (op.revision < minimum && !(isWrite(op.request) && op.attempts > 1)) {
     violated(
       `${op.serializable ? "a member's revision went backward" : 'stale response'}: revision ${minimum} had already been observed\n  ${formatOp(op)}`,

@@ -31,7 +31,7 @@ export class MemberChecker {
   readonly #known: KnownMembership[] = []
   readonly #removed = new Set<SimNode>()
   /**
-   * Each node's state at its last check. Most events change nothing, so the check can be skipped.
+   * Each node's state at its last check. Most events change nothing, and then we skip the check.
    */
   readonly #checked = new WeakMap<SimNode, Checked>()
 
@@ -52,7 +52,8 @@ export class MemberChecker {
     node.removed = false
     const { version, ids } = seen.membership
     if (seen.restoring) return
-    // If the creator restarts during bootstrap, the cluster may be lost and recreated with new IDs.
+    // If the member that creates the cluster restarts during bootstrap, the cluster may be lost and
+    // then recreated with new IDs.
     if (version === 0 && node.disk.durable < node.disk.issued) return
     const { conf, applied, membership } = seen
     const last = this.#checked.get(node)
@@ -92,8 +93,8 @@ export class MemberChecker {
       violated(`${node.object} applied only ${seen.applied} entries but has membership ${version}`)
     const { voters, votersOutgoing, learners } = seen.conf
     this.#known.push({ version, text, ids, conf: { voters, votersOutgoing, learners } })
-    // One event may apply several changes and expose only the last. The others may be observed
-    // later on another member.
+    // If one event applies several changes, we see only the last. We may see the earlier changes
+    // later on another member, so the list needs sorting.
     this.#known.sort((a, b) => a.version - b.version)
     const everMember = new Set<bigint>()
     let before: KnownMembership | undefined
@@ -107,9 +108,9 @@ export class MemberChecker {
   }
 
   /**
-   * Returns the configurations under which an entry may have been committed between two events of a
-   * member. `byLeader` means that another member committed it as leader, and may have been one
-   * change behind.
+   * Returns the configurations that may have been in effect when an entry was committed, between
+   * two of a member's events. If `byLeader` is true, another member committed the entry as leader,
+   * and that leader may have been one membership change behind.
    */
   confsBetween(from: number, to: number, byLeader: boolean): Inspection['conf'][] {
     const before = byLeader ? this.#known.findLast((k) => k.version < from)?.version : undefined

@@ -1,7 +1,8 @@
 /**
  * A second, independent linearizability checker that treats each key as a register. It uses Wing
- * and Gong's search with Lowe's memoization, and ignores revisions and the log. A linearizable
- * history is also linearizable for each key, so a multi-key operation is projected onto each key.
+ * and Gong's search with Lowe's memoization, and ignores revisions and the log. A multi-key
+ * operation is projected onto each of its keys. This is valid because a linearizable history is
+ * also linearizable for each key on its own.
  */
 import { violated } from '../../harness/faults.ts'
 import { formatOp, type Op } from '../history.ts'
@@ -15,8 +16,8 @@ export interface RegisterOp {
   /** Infinity if the operation may take effect at any later time, or never. */
   readonly returned: number
   /**
-   * The possible effects. `seen` is the required current value, and `set` is the new value. If
-   * undefined, they mean any value and no change.
+   * The operation's possible effects. `seen` is the value that the register must have, or undefined
+   * if any value is allowed. `set` is the new value, or undefined if the value does not change.
    */
   readonly choices: readonly { readonly seen?: Value; readonly set?: Value }[]
   readonly label: () => string

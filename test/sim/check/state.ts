@@ -20,7 +20,7 @@ import { replay, witnessOf } from './witness.ts'
 
 /** The file ends with its SHA-256. */
 const CHECKSUM_BYTES = 32
-/** Leases with a shorter TTL, in seconds, may have expired since a restore. */
+/** A lease with a shorter TTL than this, in seconds, may have expired since a restore. */
 export const LONG_TTL = 60
 
 /** The complete state of a cluster at a log index. */
@@ -57,8 +57,8 @@ function versionLine(
 }
 
 /**
- * Lists the versions that survive compaction: those above the compacted revision, those visible at
- * it, and deletes at exactly that revision.
+ * Lists the versions that survive compaction: versions above the compacted revision, versions that
+ * are visible at that revision, and deletes at exactly that revision.
  */
 function versionLines({ changes, compacted }: Model): string[] {
   const visible = new Map<string, number>()
@@ -150,8 +150,8 @@ async function fileLines(file: Uint8Array, restored: number): Promise<Lines> {
 
 /**
  * Checks that the file contains exactly the given state. If the file comes from a restored cluster,
- * `restored` is the revision of the restore, and later writes and short leases are ignored.
- * Otherwise `restored` is 0.
+ * `restored` is the revision that was restored, and the check ignores later writes and short
+ * leases. Otherwise `restored` is 0.
  */
 export async function checkFile(
   label: string,

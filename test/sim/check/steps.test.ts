@@ -1,6 +1,6 @@
 /**
- * Tests the one case in which a leader may commit an entry from an earlier term: a removed member
- * has reported that exact entry as committed.
+ * Normally a leader must not directly commit an entry from an earlier term. This file tests the
+ * only exception: a removed member has reported that exact entry as committed.
  */
 import { expect, test } from 'vitest'
 import { quorate } from '../../../src/proto/generated/member.js'

@@ -26,7 +26,10 @@ interface Stored {
   vote: bigint
   commit: number
   applied: number
-  /** The effects of entries up to this index are in tables. Later ones are reapplied on restart. */
+  /**
+   * Entries up to this index have been written to the tables. Later entries are applied again after
+   * a restart.
+   */
   written: number
   lastIndex: number
 }
@@ -59,46 +62,63 @@ type Conf = Inspection['conf']
 interface TrackedNode {
   /** The incarnation that `now` describes. */
   incarnation: number
-  /** Whether the member had a state after its last event. A full snapshot is staged next to it. */
+  /**
+   * Whether the member had a usable state after its last event. An incoming full snapshot is staged
+   * alongside that state.
+   */
   hasState: boolean
   /**
-   * The in-memory state, and the term of each index. `terms` has holes where a snapshot skipped.
+   * The in-memory state, and the term of each log index. `terms` has holes for entries that a
+   * snapshot replaced.
    */
   now: Stored
   terms: number[]
   /**
-   * The durable state. `early` includes an event once its first turn is durable, and is used to
-   * check acknowledgments. `late` waits for its last turn, and is used to check restarts.
+   * Two views of the durable state. An event may span several turns (storage transactions). `early`
+   * includes the event as soon as its first turn is durable, and is used to check acknowledgments.
+   * `late` includes it only when its last turn is durable, and is used to check restarts.
    */
   early: Stored
   earlyTerms: number[]
-  /** The highest durable last index in each term. */
+  /** For each term, the highest last index that was durable during that term. */
   longest: Map<number, number>
   late: Stored
   lateTerms: number[]
   pendingEarly: Change[]
   pendingLate: Change[]
   issued: number
-  /** Whether a crash fell between two turns of one event, so that either state may be recovered. */
+  /**
+   * Whether the member crashed between two turns of the same event. If so, it may recover either
+   * the early or the late state.
+   */
   partial: boolean
   leading: number
   id: bigint
   checkedCommit: number
   /** Entries that were observed in the member's log before it committed them. */
   observed: Map<number, ObservedEntry>
-  /** Entries committed by a sole voter or a follower whose own copy is not yet durable. */
+  /**
+   * Entries that this member has committed, as a sole voter or a follower, before its own copy
+   * became durable.
+   */
   unconfirmed: { readonly entry: Committed; readonly confs: readonly Conf[] }[]
   /** The membership after the last event. */
   members: { readonly version: number; readonly conf: Conf | null }
   /**
-   * The last turn in which the member was the sole voter. Until that turn is durable, its commits
-   * can be lost without a trace.
+   * The last turn when the member was the sole voter. Until that turn is durable, a crash can lose
+   * committed entries without a trace.
    */
   soleVoterUntil: number
-  /** The highest commit index ever observed, and the highest one with a durable log. */
+  /**
+   * The highest commit index ever observed, and the highest commit index observed in a state that
+   * has become durable.
+   */
   maxCommit: number
   durableCommit: number
-  /** The last entry acknowledged after removal. The log matched the leader's up to that entry. */
+  /**
+   * The last entry that the member acknowledged after its removal. Its log matched the leader's up
+   * to that entry.
+   */
   lastAck: { readonly term: number; readonly index: number }
 }
 
@@ -277,7 +297,8 @@ export class StepChecker {
     w.early = w.late
     w.earlyTerms = [...w.lateTerms]
     w.checkedCommit = 0
-    // Durable entries stay committed, since they needed no other member. The rest are lost.
+    // An unconfirmed entry that reached the disk stays committed, because it did not depend on any
+    // other member. The remaining entries are lost.
     for (const { entry } of w.unconfirmed.splice(0)) {
       if (w.lateTerms[entry.index] !== entry.term || this.committed[entry.index] !== undefined)
         continue
@@ -305,7 +326,8 @@ export class StepChecker {
     const w = this.track(from)
     if (this.disabled) return
     if (from.removed) {
-      // A removed member cannot be inspected, but entries that it accepted in its last event count.
+      // We cannot inspect a removed member, but the entries that it accepted in its last event
+      // still count toward a quorum.
       for (const m of batch.messages)
         if (m.type === Type.AppResp && !m.reject)
           w.lastAck = { term: num(m.term), index: Math.max(num(m.index), w.lastAck.index) }
@@ -327,7 +349,9 @@ export class StepChecker {
       }
       if (type === Type.VoteResp && granted) this.checkVote(from, term, BigInt(String(m.to ?? 0)))
       if (type === Type.Vote) this.checkVote(from, term, BigInt(String(m.from ?? 0)))
-      // A message that was queued while the term and log changed is equivalent to a delayed one.
+      // The term and the log may have changed while this message was queued. That is equivalent to
+      // a network delay, so check a message from an older term against the longest log since that
+      // term.
       const since = [...w.longest].filter(([t]) => t >= term).map(([, last]) => last)
       const durable = term < w.early.term ? Math.max(...since) : w.early.lastIndex
       if (type === Type.AppResp && !m.reject && num(m.index) > durable) {
@@ -491,7 +515,8 @@ export class StepChecker {
   }
 
   private checkLeader(node: SimNode, w: TrackedNode, seen: Inspection): void {
-    // A sole voter elects itself in one turn. If that turn is lost, it is recreated with a new ID.
+    // A sole voter elects itself in a single turn. If a crash loses that turn, the member is
+    // recreated with a new ID.
     if (seen.conf.voters.length === 1 && node.disk.durable < node.disk.issued) return
     const known = this.leaders.get(seen.term)
     if (known !== undefined && known !== seen.id)
@@ -517,8 +542,8 @@ export class StepChecker {
     if (seen.commit <= w.checkedCommit) return
     if (seen.commit > seen.lastIndex)
       violated(`${node.object}: commit index ${seen.commit} exceeds last index ${seen.lastIndex}`)
-    // A sole voter may commit and overwrite an entry within one event. With more voters, the entry
-    // is observed on one of them.
+    // A sole voter may commit and overwrite an entry within one event. If there are several voters,
+    // we see the entry on at least one of them.
     const isSoleVoter = seen.conf.voters.length === 1
     // A membership change may have taken effect in this event, before or after the entry. The
     // leader that committed the entry may also have applied changes that are still pending here.
@@ -643,7 +668,10 @@ function patch(terms: number[], c: Change): void {
   terms.length = c.stored.lastIndex + 1
 }
 
-/** While a full snapshot is being received, the previous applied index still holds. */
+/**
+ * Returns the member's persistent state. While the member is receiving a full snapshot, its
+ * previous applied index remains valid.
+ */
 function stored(seen: Inspection, before: Stored): Stored {
   const { term, vote, commit, lastIndex } = seen
   const { applied, written } = seen.restoring ? before : seen
@@ -651,7 +679,8 @@ function stored(seen: Inspection, before: Stored): Stored {
 }
 
 /**
- * Hashes every eighth entry, and fewer as the log grows, because a hash scans the whole history.
+ * Reports whether to compare hashes at this index. We hash at every eighth entry, and less often as
+ * the log grows, because each hash scans the whole history.
  */
 function isHashed(applied: number): boolean {
   return applied % Math.max(8, 2 ** (Math.floor(Math.log2(applied)) - 3)) === 0
