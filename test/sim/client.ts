@@ -64,7 +64,10 @@ export class Client {
     this.world = world
   }
 
-  /** Invokes an operation at `first`, and retries on other members up to `maxAttempts` in total. */
+  /**
+   * Sends an operation to `first`, and retries on other members. It makes at most `maxAttempts`
+   * attempts in total.
+   */
   invoke(
     invocation: Invocation,
     first: SimNode,
@@ -78,7 +81,7 @@ export class Client {
     const requestId = write ? world.prng.bytes(16) : new Uint8Array(0)
     const body = encode(request, invocation.serializable)
     const sessions = world.sessions?.isChosen() ? world.sessions : null
-    // For a request ID chosen by a session's client, the log stores a digest.
+    // If a session client chose the request ID, the log stores a digest instead of the ID itself.
     const loggedId =
       sessions !== null && write
         ? scopedRequestId(
@@ -128,7 +131,8 @@ export class Client {
       const sent = world.loop.now
       const order = world.order
       let settled = false
-      // In a session the edge chooses the member, and only a response's header names it.
+      // In a session, the edge chooses the member. We only find out which member from the response
+      // header.
       let member = sessions === null ? node.object : ''
       const call: ICall = {
         method: methodOf(request),
@@ -229,7 +233,10 @@ export class Client {
   }
 }
 
-/** Returns the object of the member with this ID, or the ID if that member is not in memory. */
+/**
+ * Returns the object name of the member with this ID. Falls back to the ID if that member is not in
+ * memory.
+ */
 function objectOf({ nodes }: ClientWorld, id: bigint): string {
   return (
     nodes.find((node) => node.incarnation?.member?.inspect().id === id)?.object ?? id.toString(16)
@@ -293,7 +300,8 @@ export function send(
     return
   }
   const isWrite = (call.requestId?.length ?? 0) > 0
-  // Set `sentAt` as an edge does once it has learned the member's clock.
+  // Set `sentAt` from the member's clock, as the edge does once it has synchronized with that
+  // clock.
   const sent = { verified: world.root, ...call, ...(isWrite && { sentAt: node.now() }) }
   const deliver = () =>
     node.call([sent], (_, response) => {

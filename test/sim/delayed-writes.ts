@@ -3,7 +3,10 @@ import type { Loop } from '../harness/loop.ts'
 import type { Prng } from '../harness/prng.ts'
 
 const CHANCE = 0.03
-/** In milliseconds. Long enough for a retry to be applied and then leave a small request window. */
+/**
+ * The maximum delay in milliseconds. It is long enough for a retry to be applied and then drop out
+ * of a small deduplication window.
+ */
 const LONGEST_DELAY = 20_000
 
 /** Delays some writes between the edge and a member, so that their retries overtake them. */

@@ -1,6 +1,6 @@
 /**
- * Checks that each watch received exactly its events from the log: all of them, once, in order, and
- * with no partial revisions.
+ * Checks each watch against the log. A watch must receive all of its events exactly once and in
+ * order, and must not receive only part of a revision.
  */
 import { violated } from '../../harness/faults.ts'
 import type { Model } from '../model.ts'

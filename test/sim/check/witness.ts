@@ -17,8 +17,8 @@ import type { Committed } from './steps.ts'
 const { Method } = quorate.member
 const EMPTY = new Uint8Array(0)
 /**
- * The changes that enable auth. Their attempts may be logged with different callers: a member that
- * has not yet applied the switch logs no user, while another member logs root.
+ * The changes that enable auth. Two attempts at the same change may be logged with different
+ * callers. A member that already has auth enabled logs root, while a lagging member logs no user.
  */
 const ENABLE_AUTH_TEXTS = new Set(
   ENABLE_AUTH.map(({ method, body }) =>
@@ -44,7 +44,7 @@ export interface Replayed {
   readonly logged: readonly LoggedRequest[]
   /** The final auth state. */
   readonly auth: AuthModel
-  /** The auth state after each change, with the change's index, in order. */
+  /** The auth state after each change, in order, along with the change's log index. */
   readonly authStates: readonly { readonly index: number; readonly auth: AuthModel }[]
 }
 
@@ -63,7 +63,7 @@ export function replay(committed: readonly Committed[], upTo: number): Replayed 
     if (entry.data[0] === 0) continue // A long entry's finish marker.
     const wire = quorate.member.LogEntry.decode(entry.data)
     const requestId = Buffer.from(wire.requestId).toString('hex')
-    // A retry is not applied if an earlier attempt may have left the deduplication window.
+    // A retry is not applied if an earlier attempt could be too old for the deduplication window.
     const windowStart = index - 1 - REQUEST_WINDOW_ENTRIES
     const isRemembered = (counted.get(requestId) ?? windowStart) > windowStart
     const since = num(wire.since)

@@ -43,7 +43,10 @@ export interface EdgeReply {
   readonly json: Readonly<Record<string, unknown>>
 }
 
-/** The edge's request to a member: a batch of calls, or a WebSocket upgrade without a body. */
+/**
+ * A request from the edge to a member. It is either a batch of calls or a WebSocket upgrade, which
+ * has no body.
+ */
 interface MemberRequest {
   readonly body?: Uint8Array
   readonly headers?: Record<string, string>
@@ -217,7 +220,7 @@ export class Isolate {
   }
 
   private readonly waitUntil = (promise: Promise<unknown>): void => {
-    // The platform only logs a rejection.
+    // If the promise rejects, the platform only logs the error.
     promise.catch(() => {})
   }
 

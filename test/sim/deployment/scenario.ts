@@ -1,10 +1,10 @@
 /**
- * A scenario for a whole deployment. The default cluster holds the list of clusters. Other clusters
- * are created, written to, backed up to a bucket, deleted, and recreated or restored under the same
- * names, under the usual faults and isolate evictions.
+ * Simulates a whole deployment. The default cluster stores the cluster list. Callers create other
+ * clusters, write to them, back them up to a bucket, delete them, and recreate or restore them
+ * under the same names. Meanwhile the run injects the usual faults and evicts isolates.
  *
- * At the end, each cluster must contain its writes, deleted clusters must have left no data, and
- * each backup must match a past state.
+ * At the end, each cluster must contain its writes, deleted clusters must have left no data behind,
+ * and each backup must match a past state.
  */
 import { objectPrefix } from '../../../src/cluster/names.ts'
 import { FaultCounts, violated } from '../../harness/faults.ts'
@@ -205,8 +205,9 @@ class Deployment {
   }
 
   /**
-   * Checks that the list of clusters matches the admins' responses, and that each cluster can be
-   * read, written and backed up. Then restores a random backup into a new cluster.
+   * Checks that the cluster list is consistent with the responses that the admins received, and
+   * that each cluster can be read, written and backed up. Then restores a random backup into a new
+   * cluster.
    */
   private async settle(): Promise<void> {
     const { callers, bucket, prng } = this
@@ -261,7 +262,7 @@ class Deployment {
         )
       await time.run(POLL_MS)
     }
-    // A member that restarted during its cleanup resumes on an alarm.
+    // If a member restarted during its cleanup, wait for the alarm that resumes the cleanup.
     await time.run(2 * POLL_MS)
   }
 

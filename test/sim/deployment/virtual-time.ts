@@ -1,7 +1,10 @@
 /** Virtual time for promise-based code: the edge, the bucket and their callers. */
 import type { Loop } from '../../harness/loop.ts'
 
-/** Alternates between simulated events and promises. Each runs only while the other is idle. */
+/**
+ * Alternates between running simulated events and running promises. The two do not run at the same
+ * time.
+ */
 export class VirtualTime {
   readonly loop: Loop
   private woken = false
@@ -42,7 +45,8 @@ export class VirtualTime {
   }
 
   /**
-   * Runs for `ms` milliseconds or until `done`, which is checked whenever all promises are idle.
+   * Runs for `ms` milliseconds, or until `done` returns true. `done` is called whenever all
+   * promises are idle.
    */
   async run(ms: number, done: () => boolean = () => false): Promise<void> {
     const until = this.loop.now + ms
