@@ -35,7 +35,8 @@ export const edge: Edge = {
       body: file as BodyInit,
     })
     const context = testRequest(ports, request)
-    // Restored leases get their full TTL from the virtual clock. Also silence the edge's log.
+    // Use the virtual clock, so that restored leases get their full TTL in virtual time. Also
+    // silence the edge's log.
     const realNow = Date.now
     const { info, log } = console
     Object.assign(console, { info: () => {}, log: () => {} })

@@ -5,9 +5,10 @@ import { BUGS, type Bug } from './bugs.ts'
 import { NODE_FLAGS, RUN } from './jobs.ts'
 
 /**
- * The seed that last found each bug, by bug name. Trying it first keeps a hunt to a few minutes.
- * Any code change may alter a seed's run. The search then falls back to starting at seed 1, which
- * is only slower. Use `--record` to update the seeds.
+ * The seed that last found each bug, keyed by bug name. The search tries this seed first, so that
+ * checking all bugs takes only a few minutes. After a code change, the seed may no longer trigger
+ * the bug. The search then starts over from seed 1, which still works but is slower. Use `--record`
+ * to update the seeds.
  */
 const RECORDED = new URL('./found.json', import.meta.url)
 

@@ -5,8 +5,8 @@ import { RunStats, type StatsReport } from './stats.ts'
 
 export const RUN = fileURLToPath(new URL('./run.ts', import.meta.url))
 /**
- * Events create much short-lived garbage. A large young generation halves the cost of collecting
- * it.
+ * Events create a lot of short-lived garbage. A large young generation halves the cost of
+ * collecting it.
  */
 export const NODE_FLAGS = ['--max-semi-space-size=64']
 

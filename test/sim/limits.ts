@@ -1,15 +1,24 @@
-/** Small limits for a run, so that slices, snapshots, truncation and stalled watches all occur. */
+/**
+ * Small limits for a simulation run, so that even a short run exercises sliced work, snapshots, log
+ * truncation and stalled watches.
+ */
 import { Prng } from '../harness/prng.ts'
 
-/** In one of this many seeds, the database cannot hold two states during a snapshot. */
+/**
+ * Once in this many seeds, the database is too small to hold both the current state and an incoming
+ * snapshot.
+ */
 const SINGLE_STATE_EVERY = 11n
 
 export interface Limits {
   readonly sliceRows: number
   readonly sliceBytes: number
-  /** A write of more keys than this is a long entry and waits for its finish marker. */
+  /**
+   * A write that changes more keys than this becomes a long entry, which waits for a finish marker
+   * in the log.
+   */
   readonly longChanges: number
-  /** The number of recent entries within which retries are deduplicated. */
+  /** The size of the deduplication window for retries, in log entries. */
   readonly requestWindow: number
   readonly logTailRows: number
   readonly logTailBytes: number
@@ -34,19 +43,20 @@ export interface Limits {
   readonly corruptCheckMs: number
   /** The preferred leaders, or null to disable leader placement. */
   readonly leaders: readonly string[] | null
-  /** The length in ticks of the window in which leader placement counts writes. */
+  /** The length of the window that leader placement uses to count writes, in ticks. */
   readonly placementTicks: number
-  /** The rows that one backup chunk may touch, and the leases that it reads at a time. */
+  /** How many rows a backup chunk may touch, and how many leases it reads at a time. */
   readonly backupRows: number
   readonly backupLeases: number
   /** The block size for uploading a file to restore. */
   readonly restoreBlockBytes: number
   /** Which members use one-round commits when they lead. */
   readonly oneRound: 'all' | 'none' | 'm1'
-  /** For this many incarnations, the second member runs older code that lacks the newest format. */
+  /** The second member runs older code, without the newest format, for this many incarnations. */
   readonly oldCodeIncarnations: number
   /**
-   * The size limit for holding two states. If 0, a member drops its state when a snapshot starts.
+   * The size limit for keeping the current state alongside an incoming snapshot. If 0, a member
+   * drops its state when the snapshot starts.
    */
   readonly twoStatesBytes: number
 }

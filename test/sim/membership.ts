@@ -17,7 +17,7 @@ import { type ClientWorld, send } from './client.ts'
 const { Method } = quorate.member
 const TIMEOUT_MS = 4000
 const MAX_ATTEMPTS = 4
-/** The time after which a requested change can no longer take effect, in virtual milliseconds. */
+/** How long a requested change may still take effect, in virtual milliseconds. */
 const CHANGE_EXPIRY_MS = 12_000
 /** How long to wait for in-flight changes after the faults end, in milliseconds. */
 const DRAIN_MS = 10_000
@@ -27,7 +27,7 @@ const LOAD_MS = 2000
 /** How many times to poll for a new member, and the interval in virtual milliseconds. */
 const MAX_POLLS = 100
 const POLL_MS = 20
-/** The maximum number of voters. More would dominate the run. */
+/** The maximum number of voters. A larger cluster would dominate the cost of the run. */
 const MAX_VOTERS = 7
 
 interface ListedMember {
@@ -50,7 +50,10 @@ export class MemberChanges {
   /** Suspends other changes during a replacement, so that the set of voters is known. */
   private replacing = false
   private replaced = false
-  /** The IDs whose addition or removal was acknowledged, and those whose removal was requested. */
+  /**
+   * The IDs of members that were successfully added, that were successfully removed, and that we
+   * tried to remove.
+   */
   private readonly added = new Set<bigint>()
   private readonly removed = new Set<bigint>()
   private readonly removalRequested = new Set<bigint>()
@@ -134,15 +137,16 @@ export class MemberChanges {
   }
 
   /**
-   * Wipes a new member before it has the state. It has never voted, so its object can be introduced
-   * again under the same ID.
+   * Wipes a new member before it has received the state. This is safe because the member has not
+   * voted yet, so the cluster can initialize its object again under the same ID.
    */
   private wipeNewcomer(id: bigint, pollsLeft: number): void {
     const { world, checker } = this
     const node = checker.nodeOf(id)
     if (node === undefined && pollsLeft > 0)
       world.loop.after(POLL_MS, () => this.wipeNewcomer(id, pollsLeft - 1))
-    // A member that can hold two states lacks one only when it is new.
+    // If members keep their state while they receive a snapshot, only a new member can be without a
+    // state.
     if (
       node?.incarnation?.member?.inspect().restoring !== true ||
       !checker.keepsStateDuringSnapshot
@@ -256,8 +260,8 @@ export class MemberChanges {
   // ---- after healing ----
 
   /**
-   * Waits until added members have started, learners are promoted and removed members know of their
-   * removal. Returns the nodes of the final members.
+   * Waits until added members have started, learners have been promoted, and removed members have
+   * been notified. Returns the nodes of the final members.
    */
   settle(pauseClients: () => void): SimNode[] {
     const { world, checker } = this
@@ -267,8 +271,9 @@ export class MemberChanges {
     pauseClients()
     loop.run(loop.now + DRAIN_MS)
     const until = loop.now + SETTLE_TIMEOUT_MS
-    // Only the creator introduces initial members. One that was unreachable until the creator was
-    // removed never starts, so it is removed too, as the troubleshooting guide advises.
+    // Only the member that created the cluster initializes the other initial members. If an initial
+    // member was unreachable until the creator was removed, it can never start. We remove such a
+    // member too, as the troubleshooting guide advises.
     const isStranded = ({ id, name }: ListedMember): boolean =>
       name !== '' &&
       checker.nodeOf(id) === undefined &&
@@ -280,7 +285,8 @@ export class MemberChanges {
         violated(
           `the membership did not settle: ${members.map((m) => `${m.id.toString(16)} ${m.name} ${m.learner ? 'learner' : ''}`).join(', ')}\n${this.describe()}`,
         )
-      // With such short logs, a learner may never catch up while the leader is under load.
+      // The simulator's logs are so short that a learner may never catch up while the leader is
+      // under load.
       pauseClients()
       members = this.list(members)
       for (const { id } of members.filter(isStranded))
@@ -313,8 +319,9 @@ export class MemberChanges {
   }
 
   /**
-   * Checks that a member that was removed while down learns of it from a current member. If it
-   * knows no current member, it is shut down.
+   * Checks that members that were removed while down find out about their removal from a current
+   * member. A removed member that has no current member among its peers cannot find out, so we shut
+   * it down.
    */
   private checkRemoved(members: readonly SimNode[]): void {
     const { world } = this

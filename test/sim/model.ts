@@ -197,8 +197,8 @@ export class Model {
   }
 
   /**
-   * Reports whether the operation puts a key on a missing lease. In a txn, only the branch that
-   * runs counts.
+   * Reports whether the operation attaches a key to a lease that does not exist. In a txn, only the
+   * executed branch is checked.
    */
   private unknownLease(op: KvOp): boolean {
     if (op.kind === 'put') return op.lease !== '0' && !this.leases.has(op.lease)

@@ -1,8 +1,8 @@
 /**
- * Permanently loses the sender of a full snapshot in mid-transfer, along with every member except
- * the receiver. The receiver must still have its previous state, from which a new cluster is
- * forced. The lost members then return, and must learn that they were removed and delete their
- * data. The new cluster must also be able to grow.
+ * Simulates a loss of quorum during a full snapshot transfer. Every member except the receiver goes
+ * down, including the sender. The receiver must still have its previous state, and we force a new
+ * cluster from that state. When the lost members return, they must find out that they were removed
+ * and delete their data. The new cluster must also be able to add members.
  */
 import { quorate } from '../../src/proto/generated/member.js'
 import { type FaultCounts, violated } from '../harness/faults.ts'
@@ -21,7 +21,10 @@ const SNAPSHOT_TIMEOUT_MS = 30_000
 const RECOVERY_TIMEOUT_MS = 60_000
 const NOTIFY_TIMEOUT_MS = 120_000
 const WIPE_TIMEOUT_MS = 120_000
-/** More entries than the shortest logs retain. With a longer log, no snapshot is needed. */
+/**
+ * More entries than the log retains under the smallest limits. In runs with a longer log, the
+ * receiver catches up without a snapshot.
+ */
 const WRITES = 50
 
 export interface QuorumLossWorld {

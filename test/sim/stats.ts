@@ -21,14 +21,14 @@ const ZERO = {
 type Sums = typeof ZERO
 const NAMES = Object.keys(ZERO) as (keyof Sums)[]
 
-/** The form in which a child process sends its statistics to the parent. */
+/** The statistics that a child process sends to its parent. */
 export interface StatsReport {
   readonly sums: Sums
   readonly faults: Readonly<Record<string, number>>
   readonly lastTrace: string
 }
 
-/** With fewer seeds than this, some faults may never occur by chance. */
+/** A run needs at least this many seeds before we expect every fault to occur. */
 const SEEDS_FOR_ALL_FAULTS = 120
 
 export class RunStats {
@@ -54,14 +54,14 @@ export class RunStats {
     return { sums, faults: Object.fromEntries(this.faults.counts), lastTrace }
   }
 
-  /** Counts a child process that exited without reporting as a failure. */
+  /** Records a failure for a child process that exited without sending a report. */
   addCrash(): void {
     this.sums.failed++
   }
 
   /**
-   * Prints the summary and returns whether all seeds passed. With `requireAllFaults`, a fault that
-   * never occurred is also a failure.
+   * Prints the summary and returns whether all seeds passed. If `requireAllFaults` is true, a fault
+   * that never occurred also counts as a failure.
    */
   print(seconds: number, requireAllFaults: boolean): boolean {
     const { sums, faults } = this

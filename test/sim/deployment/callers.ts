@@ -11,7 +11,10 @@ import type { Ledger } from './ledger.ts'
 import type { VirtualTime } from './virtual-time.ts'
 
 const fromB64 = (text: string): string => Buffer.from(text, 'base64').toString()
-/** The possible attempt limits for an admin call. Some admins never retry. */
+/**
+ * Each admin call picks one of these as its maximum number of attempts, so some calls are not
+ * retried.
+ */
 const ATTEMPT_LIMITS = [1, 6] as const
 
 export interface CallersWorld {
@@ -120,7 +123,10 @@ export class Callers {
     await time.sleep(prng.exponential(1500))
   }
 
-  /** Retries a call with one idempotency key until its outcome is known, or returns null. */
+  /**
+   * Retries a call with the same idempotency key until its outcome is known. Returns null if it
+   * runs out of attempts.
+   */
   private async callWithRetries(
     method: string,
     path: string,
@@ -190,9 +196,7 @@ export class Callers {
     await this.world.isolate().scheduled()
   }
 
-  /**
-   * Checks a line of the edge's log, the only place where scheduled backups report their results.
-   */
+  /** Checks a line from the edge's log. Scheduled backups report their results only in the log. */
   onLog(line: Readonly<Record<string, unknown>>): void {
     if (line.event === 'internal error') violated(`internal error at the edge: ${line.error}`)
     if (line.event !== 'backup') return

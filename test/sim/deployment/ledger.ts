@@ -1,6 +1,6 @@
 /**
- * Records the responses that callers received and checks them. A cluster must contain its own
- * writes and none from another cluster, even if names are reused.
+ * Records and checks the responses that callers received. A cluster must contain all of its own
+ * writes and no writes from another cluster, even if cluster names are reused.
  */
 
 import { parseVersion } from '../../../src/backup/parse.ts'
@@ -39,7 +39,7 @@ export class Ledger {
   order = 0
   reads = 0
   private readonly written = new Map<string, TrackedWrite>()
-  /** The logical time at which each cluster's deletion was confirmed. */
+  /** When each cluster's deletion was confirmed, in logical time. */
   private readonly deletedAt = new Map<SimCluster, number>()
   private readonly objects: Objects
   private readonly bucket: SimBucket

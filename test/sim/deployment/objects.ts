@@ -1,5 +1,6 @@
 /**
- * A deployment's Durable Objects. Each is created on first use, in the region of the caller's hint.
+ * The Durable Objects of a deployment. Each object is created on first use, in the region given by
+ * the caller's location hint.
  */
 import { type FaultCounts, violated } from '../../harness/faults.ts'
 import type { Loop } from '../../harness/loop.ts'

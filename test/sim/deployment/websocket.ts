@@ -20,7 +20,7 @@ export class EdgeSocket {
   private peer: Peer | null = null
   /** Actions that the edge took before `connect`. */
   private readonly outgoing: ((peer: Peer) => void)[] = []
-  /** Events that arrived before `accept`. Null after it. */
+  /** Events that arrived before `accept` was called, or null once the socket is accepted. */
   private incoming: [EventType, object][] | null = []
   private isClosed = false
 
