@@ -1,6 +1,6 @@
 /**
- * Clients that send idempotency keys (Quorate-Request-Id). They share a few keys across all
- * callers, request types and members, both concurrently and in sequence. check/idempotency.ts
+ * Clients that send idempotency keys (Quorate-Request-Id). They reuse a few keys across all
+ * callers, request types and members, both concurrently and sequentially. check/idempotency.ts
  * checks the recorded calls.
  */
 
@@ -20,7 +20,7 @@ const EMPTY = new Uint8Array(0)
 /** The callers: anonymous, a user without roles, a reader, a writer, and root. */
 export const CALLERS = ['', 'none', 'eye', 'low', 'root'] as const
 type Caller = (typeof CALLERS)[number]
-/** The key range in which the reader `eye` and the writer `low` have permissions. */
+/** The key range that the user `eye` may read and the user `low` may write. */
 export const GRANTED_RANGE = ['n', 'o'] as const
 const TIMEOUT_MS = 2500
 
@@ -58,7 +58,8 @@ export class IdempotentCalls {
   private readonly prng: Prng
   private readonly keys: readonly Uint8Array[]
   /**
-   * When each key and request was first sent by any caller, since all are the same with auth off.
+   * When each combination of idempotency key and request was first sent. The caller is ignored,
+   * because all callers have the same identity if auth is off.
    */
   private readonly firstSent = new Map<string, number>()
   private readonly meanMs: number
@@ -110,8 +111,8 @@ export class IdempotentCalls {
   }
 
   /**
-   * Draws a request whose content includes the key's index, so that log entries can be traced to
-   * it.
+   * Draws a request. Its content includes `keyIndex`, so that the checker can match log entries to
+   * the idempotency key.
    */
   private drawRequest(keyIndex: number): ModelOp | AuthChange {
     const { prng } = this
@@ -153,7 +154,7 @@ export class IdempotentCalls {
       case 1:
         return { kind: 'delete', key, end: `n${keyIndex}${variant}`, prevKv: variant === 1 }
       case 2:
-        // A long entry if there are many keys.
+        // If the range has many keys, this delete becomes a long entry.
         return prng.chance(0.3)
           ? { kind: 'delete', key: 'b', end: `c${keyIndex}`, prevKv: false }
           : put
@@ -304,7 +305,10 @@ export class IdempotentCalls {
   }
 }
 
-/** Returns the user for whom the log created the token, or null if no entry created it. */
+/**
+ * Looks up the log entry that created the token, and returns its user. Returns null if there is no
+ * such entry.
+ */
 export function tokenOwner(
   token: string,
   entryAt: (index: number) => Uint8Array | undefined,

@@ -1,7 +1,8 @@
 /**
- * Rewrites source files as this process loads them, so src/ needs no test hooks. Limits become
- * settable, which lets slices, snapshots and truncation occur in a short run. Planted bugs replace
- * an exact snippet. Call `mutateSource` before importing anything from src/.
+ * Rewrites source files as this process loads them, so that src/ needs no test hooks. It makes two
+ * kinds of changes. First, it makes the limits settable, so that a short run can exercise sliced
+ * work, snapshots and log truncation. Second, it plants bugs by replacing exact snippets. Call
+ * `mutateSource` before importing anything from src/.
  */
 import { registerHooks } from 'node:module'
 
@@ -66,7 +67,10 @@ function sourceText(source: unknown): string {
   throw new Error('the module has no source text')
 }
 
-/** Adds a `setLimits` to the limits index, which forwards each name to the file that defines it. */
+/**
+ * Adds a `setLimits` function to the limits index. The function forwards each limit to the file
+ * that defines it.
+ */
 function settableBySubject(source: string): string {
   const files = [...source.matchAll(/^export \* from '(.+)'$/gm)].map(([, file]) => file)
   const imports = files.map((file, i) => `import * as of${i} from '${file}'`).join('\n')

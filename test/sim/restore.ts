@@ -1,7 +1,7 @@
 /**
- * Restores a snapshot into a second cluster on the same virtual clock. The edge loses and repeats
- * steps, gives up and starts over, and members crash along the way. The new cluster must end up
- * with the snapshot's state.
+ * Restores a snapshot into a second cluster on the same virtual clock. During the restore, steps
+ * are lost or repeated, the edge gives up and starts over, and members crash. The new cluster must
+ * end up with the snapshot's state.
  */
 
 import { Code, Errors } from '../../src/errors.ts'
@@ -28,13 +28,13 @@ const { Method } = quorate.member
 const EMPTY = new Uint8Array(0)
 const STEP_MS = 4000
 const MAX_ATTEMPTS = 5
-/** The edge injects no faults from this attempt on. */
+/** From this attempt on, no faults are injected at the edge. */
 const FAULT_FREE_ATTEMPT = 5
 const SERVE_TIMEOUT_MS = 120_000
 const CONVERGE_TIMEOUT_MS = 60_000
-/** By this time, all leases shorter than LONG_TTL have expired, even with leader changes. */
+/** How long it takes for all leases shorter than LONG_TTL to expire, even if the leader changes. */
 const LEASE_EXPIRY_MS = 200_000
-/** By this time, an alarm has cleaned up an abandoned restore. */
+/** How long it may take for an alarm to clean up an abandoned restore. */
 const CLEANUP_TIMEOUT_MS = 1_300_000
 
 const MAX_STRAGGLERS = 20
@@ -94,7 +94,7 @@ export class RestoreScenario {
   private attempt = 0
   private creating = false
   private killsLeft: number
-  /** The step before which the edge is evicted, or 0 for none. */
+  /** The edge is evicted just before this step. If 0, no eviction is scheduled. */
   private evictAtStep: number
   private steps = 0
 
@@ -128,7 +128,8 @@ export class RestoreScenario {
       root: { user: 'root', cluster: 'again' },
     }
     this.chaos = new Chaos(
-      // A one-hour jump on a sleeping member would expire leases that the checks expect.
+      // Leave out the one-hour clock jump. On a sleeping member, it would expire leases that the
+      // checks expect to find.
       {
         loop,
         net: this.net,
@@ -174,8 +175,8 @@ export class RestoreScenario {
   }
 
   /**
-   * Checks that no node is initialized before the cluster is created, or campaigns without the
-   * state.
+   * Checks that no node is initialized before the cluster is created, and that no node campaigns
+   * before it has the restored state.
    */
   private afterEvent(node: SimNode): void {
     const seen = node.incarnation?.member?.inspect()
@@ -242,7 +243,8 @@ export class RestoreScenario {
   }
 
   /**
-   * Waits for in-flight steps, then reports whether the cluster exists, regardless of the response.
+   * Waits for in-flight steps, then reports whether the cluster exists. This inspects the member
+   * directly instead of relying on the restore's response.
    */
   private isCreated(): boolean {
     const { initialMember } = this

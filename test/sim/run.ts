@@ -2,9 +2,10 @@
  * Usage: node test/sim/run.ts [--seeds N] [--from S] [--every N] [--jobs N] [--keep-going] [--nodes
  * 3|5] [--seconds V] [--trace] [--twice] [--bug NAME] [--bugs [--record]]
  *
- * Each seed is one run. A failure prints its seed and the command to replay it. Even seeds enable
- * one-round commits, and `--from 2 --every 2` selects them. `--jobs` distributes the seeds or bugs
- * across processes. The last line of output is "N passed, N failed".
+ * Each seed is one run. If a run fails, its seed and the command to replay it are printed.
+ * Even-numbered seeds enable one-round commits. To run only those seeds, pass `--from 2 --every 2`.
+ * `--jobs` distributes the seeds or bugs across processes. The last line of output is "N passed, N
+ * failed".
  */
 import { enableCompileCache } from 'node:module'
 import { parseArgs } from 'node:util'

@@ -1,6 +1,6 @@
 /**
- * One run: creates a cluster on virtual time, applies load and faults, heals it, and checks the
- * history.
+ * Runs one simulation. It creates a cluster on virtual time, applies load and faults, heals the
+ * cluster, and checks the history.
  */
 import { LEASE_CLOCK_STEP_MS, LEASE_SLACK_MS, MAX_CALLS_IN_FLIGHT } from '../../src/limits.ts'
 import { quorate } from '../../src/proto/generated/member.js'
@@ -94,7 +94,10 @@ export async function run(options: RunOptions): Promise<RunResult> {
   }
 }
 
-/** The fields of a lease expiry in the history, which no client invokes. */
+/**
+ * The common fields of a lease expiry in the history. An expiry is an operation that no client
+ * invoked.
+ */
 const EXPIRY_OP = {
   client: -1,
   serializable: false,
@@ -213,7 +216,8 @@ class World {
         nodes: this.nodes,
         clients: this.clientWorld,
         checker,
-        // A restarted member relies on its clock to interpret a request's age.
+        // Disable clock jumps if the deduplication window is small, because a restarted member
+        // relies on its clock to interpret a request's age.
         clockJumps: limits.requestWindow < 10_000 ? [] : [50, 1000, 10_000, 3_600_000],
       },
       new Prng(seed, 'chaos'),
@@ -231,7 +235,7 @@ class World {
     )
   }
 
-  /** Records a clock that resumes after a freeze as a jump. */
+  /** Records a clock jump when a frozen clock resumes. */
   private trackClock(node: SimNode): void {
     if (node.clockFrozen !== null) this.frozen.add(node)
     else if (this.frozen.delete(node))
@@ -263,7 +267,8 @@ class World {
     this.alarms.start()
     this.idempotent.start()
     this.backups.start()
-    // A run is too short to fill a request window of the real size.
+    // Delay writes only if the deduplication window is small. A run is too short to fill a
+    // full-size window.
     if (this.limits.requestWindow < 10_000) this.clientWorld.delayed?.start()
     if (!bootstrapUnderFaults) this.chaos.start()
     if (this.memberChanges === null) this.chaos.allowWipe()
@@ -283,7 +288,8 @@ class World {
     this.clientWorld.delayed?.stop()
     this.memberChanges?.stop()
     this.chaos.heal()
-    // The edge runs on promises, which the rest of the run does not wait for.
+    // Finish the sessions first. The edge runs on promises, and the rest of the run does not wait
+    // for promises.
     await this.clientWorld.sessions?.finish(this.watchers.probeSessions())
     const pauseClients = () => {
       this.workload.quietUntil = loop.now + 15_000
@@ -415,7 +421,8 @@ class World {
             done ||=
               response !== null &&
               (!response.code || response.message?.endsWith('already exists') === true)
-            // A member that had not yet enabled auth rejected the ID for good, so use a new one.
+            // The change may have been rejected by a member that had not enabled auth yet. A
+            // rejection is permanent for its request ID, so retry with a new ID.
             if (!done && response !== null && !response.unknown)
               [requestId, startedAt] = [prng.bytes(16), loop.now]
           },
@@ -425,7 +432,7 @@ class World {
       attempt()
       loop.run(loop.now + CREATE_TIMEOUT_MS / 4, () => done && allApplied())
       if (done) continue
-      // If the cluster was created under faults, they may block progress for a long time.
+      // If the cluster was created under faults, those faults may block progress for a long time.
       this.chaos.heal()
       loop.run(loop.now + CREATE_TIMEOUT_MS, () => done)
       if (!done)
@@ -460,7 +467,8 @@ class World {
       attempt(0)
     }
     loop.run(loop.now + LOAD_MS, () => waiting.size === 0)
-    // Stop the load. With such short logs, the log may be truncated before a snapshot finishes.
+    // Stop the load. The simulator's logs are so short that, under load, they may be truncated
+    // before a snapshot transfer finishes.
     workload.stop()
     this.watchers.stop()
     loop.run(until, () => waiting.size === 0)
@@ -549,8 +557,8 @@ class World {
   }
 
   /**
-   * Writes a key and returns its revision. This also syncs watches that resumed after the last
-   * write.
+   * Writes a key and returns its revision. The write also syncs any watches that have resumed since
+   * the previous write.
    */
   private write(key: string, lease: string, value: string): number {
     const { loop, prng, workload, healthy } = this
@@ -583,18 +591,20 @@ class World {
   }
 
   /**
-   * Checks that an idle cluster sleeps, with no messages or timers. Any member must then serve a
-   * write and deliver it to its watch streams, even after an eviction.
+   * Checks that an idle cluster sleeps, with no messages or timers. After that, a write to any
+   * member must succeed and reach the watch streams, even if members were evicted.
    */
   private checkSleep(): void {
     const { loop, net, prng, workload, watchers, healthy } = this
     this.waitForSleep()
     const { messages } = net
     loop.run(loop.now + 600_000)
-    // A late alarm may resume a held compaction, whose slices use timers until it finishes.
+    // A late alarm may resume a compaction that was on hold. The compaction runs in slices, and
+    // uses timers until it finishes.
     const isSilent = () => healthy.every((n) => n.timers === 0)
     if (!isSilent()) loop.run(loop.now + 5000, isSilent)
-    // A member whose clock is ahead considers long leases expired, and wakes the leader needlessly.
+    // If a member's clock is ahead, long leases look expired to that member, and it wakes the
+    // leader needlessly.
     const offsets = healthy.map((n) => n.clockOffset)
     const clocksAgree = Math.max(...offsets) - Math.min(...offsets) < LEASE_SLACK_MS
     // The leader keeps probing for missing members.
@@ -659,7 +669,7 @@ class World {
       }),
     )
     this.write('rot', '0', 'after the rot')
-    // The alarm can name the corrupt member only if the others form a majority.
+    // The alarm can identify the corrupt member only if the other members form a majority.
     const members = Math.max(
       ...healthy.map((n) => countMembers(n.incarnation?.member?.inspect().conf)),
     )
@@ -706,7 +716,7 @@ class World {
     loop.run(loop.now + SLEEP_TIMEOUT_MS, () => awake().length === 0 && !isEnding())
   }
 
-  /** Runs the history checkers, and returns the model after the whole log. */
+  /** Runs the history checkers, and returns the model with the whole log applied. */
   private checkHistory(): Model {
     const { checker, history, healthy } = this
     const replayed = replay(checker.committed, checker.lastCommit)
