@@ -36,8 +36,8 @@ export class SimSocket {
   readonly node: SimNode
   readonly options: SocketOptions
   /**
-   * Whether all of the member's watches were synced when it was evicted. If so, none may later be
-   * canceled as compacted.
+   * Whether all of the member's watches were synced when it was evicted. If so, the member must not
+   * later cancel any of them as compacted.
    */
   syncedWhenEvicted = false
   private readonly client: SocketClient
@@ -128,7 +128,10 @@ export class SimSocket {
     return this.state === 'open'
   }
 
-  /** Returns the member's end of the socket, which is the same object throughout an incarnation. */
+  /**
+   * Returns the member's end of the socket. Within one incarnation, it always returns the same
+   * object.
+   */
   end(incarnation: NodeIncarnation): ClientSocket {
     if (this.handle?.incarnation === incarnation) return this.handle.socket
     const socket = this.createHandle(incarnation)
@@ -198,8 +201,8 @@ export class SimSocket {
   }
 
   /**
-   * Closes the socket after a termination other than an eviction. Messages in flight may still
-   * arrive.
+   * Closes the socket because the member was terminated for a reason other than eviction. Messages
+   * in flight may still arrive.
    */
   cut(): void {
     if (this.state === 'closed') return

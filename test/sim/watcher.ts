@@ -1,6 +1,6 @@
 /**
- * A watch client. It keeps one stream to a member, fails over when the stream ends, and resumes
- * after the last revision that it received.
+ * A watch client with a single stream to a member. When the stream ends, the client fails over to
+ * another member and resumes after the last revision that it received.
  */
 
 import { type Fault, violated } from '../harness/faults.ts'
@@ -81,7 +81,10 @@ interface WireResult {
   }[]
 }
 
-/** The error messages with which a member may end a stream, and the fault that each counts as. */
+/**
+ * The error messages that a member may use to end a stream. Each is paired with the fault to count
+ * for it.
+ */
 const ERRORS: readonly (readonly [message: string, fault: Fault | null])[] = [
   ['etcdserver: no leader', 'watch cut without a leader'],
   ['the client stopped reading events', 'watch cut as stalled'],
@@ -98,7 +101,7 @@ const text = (encoded: string | undefined): string =>
 export class WatchClient implements SocketClient {
   readonly id: number
   reading = true
-  /** Once set, the client takes no random actions and only stays connected. */
+  /** Once set, the client stays connected but takes no more random actions. */
   private stopped = false
   private readonly world: ClientWorld
   private readonly prng: Prng
@@ -283,7 +286,8 @@ export class WatchClient implements SocketClient {
     const acks = this.prng.chance(0.5)
     const options = {
       requireLeader: this.prng.chance(0.3),
-      // Only the edge sends acknowledgments, and its sockets carry protobuf.
+      // Acknowledgments imply protobuf, because only the edge sends them and the edge's sockets
+      // always use protobuf.
       encoding: acks || this.prng.chance(0.5) ? ('protobuf' as const) : ('json' as const),
       acks,
       credentials: { verified: this.world.root },
@@ -378,7 +382,8 @@ export class WatchClient implements SocketClient {
     const id = result.watch_id ?? '0'
     const record = this.open.get(id)
     if (result.compact_revision === undefined) {
-      // A watch is denied later if a member created it anonymously before applying the auth switch.
+      // A lagging member may create a watch anonymously because it has not enabled auth yet. It
+      // cancels that watch as denied once it does.
       const wasAnonymous =
         this.world.authEnabled && result.cancel_reason === DENIED && record !== undefined
       if (!this.canceling.delete(id) && !wasAnonymous)

@@ -1,6 +1,6 @@
 /**
- * A run's watch clients. Chooses their watches, and checks that they catch up and that they receive
- * events after the cluster has slept.
+ * Manages the watch clients in a simulation run. It chooses their watches, and checks that the
+ * watches catch up and still receive events after the cluster has slept.
  */
 
 import { violated } from '../harness/faults.ts'
@@ -124,8 +124,9 @@ export class Watchers {
   }
 
   /**
-   * Creates one more watch on each stream in a session. The returned function describes a stream
-   * that has neither responded nor ended since, or returns null.
+   * Creates one more watch on each stream that runs in a session. Returns a function that describes
+   * a stream that has not responded or ended since then. The function returns null if there is no
+   * such stream.
    */
   probeSessions(): () => string | null {
     let waiting = this.clients.filter((client) => client.isInSession)

@@ -22,7 +22,10 @@ export interface ConnectionWorld {
   latency(): number
 }
 
-/** Receives every part of a call's response, or null if the session ended before the last one. */
+/**
+ * Called with each part of a call's response, or with null if the session ends before the last
+ * part.
+ */
 export type Listener = (response: CallResponse | null) => void
 
 function emptyMessage() {
@@ -49,10 +52,15 @@ export class Connection {
   /** Messages that have arrived but have not been read. Null marks the end of the connection. */
   private readonly unread: (Uint8Array | null)[] = []
   private pausedUntil = 0
-  /** When the latest message in each direction arrives. Later ones must not overtake it. */
+  /**
+   * The arrival time of the latest message in each direction. Later messages must not overtake it.
+   */
   private readonly arrival = { edge: 0, client: 0 }
 
-  /** `window` is sent in `Hello`: the maximum unacknowledged bytes per call, or 0 for no limit. */
+  /**
+   * `window` is the maximum number of unacknowledged bytes per call, or 0 for no limit. It is sent
+   * in `Hello`.
+   */
   constructor(world: ConnectionWorld, window: number) {
     this.world = world
     this.window = window
@@ -107,7 +115,7 @@ export class Connection {
     loop.at(this.pausedUntil, () => this.read())
   }
 
-  /** Drops the connection. Messages that were sent still reach the edge. */
+  /** Drops the connection. Messages that were already sent still reach the edge. */
   close(): void {
     if (this.isClosed) return
     this.isClosed = true

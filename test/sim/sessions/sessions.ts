@@ -1,8 +1,8 @@
 /**
- * Sessions through the real edge, which some of a run's clients and watchers use as their
- * transport. Sessions are cut, drained or stalled, isolates restart, calls are canceled, and writes
- * are sent on two sessions at once. Clients retry with the same request ID, and the usual checkers
- * verify their history.
+ * Simulates sessions through the real edge. Some of a run's clients and watchers use them as their
+ * transport. The simulation cuts, drains and stalls sessions, restarts isolates, cancels calls, and
+ * sends writes on two sessions at once. Clients retry with the same request ID, and the usual
+ * checkers verify their history.
  */
 import { Code } from '../../../src/errors.ts'
 import { RPCS, type Rpc } from '../../../src/etcd/generated/rpcs.ts'
@@ -31,9 +31,9 @@ const ROOT = {
 }
 
 /**
- * Reports whether a run uses sessions: one seed in five, unless its request window is shortened. A
- * write that waits at the edge while its retry leaves that window may be applied twice
- * (docs/internals/reads-and-writes.md).
+ * Reports whether a run uses sessions. One seed in five does, unless the run has a shortened
+ * deduplication window. In such a run, a write could wait at the edge until its retry has dropped
+ * out of the window, and then be applied twice (docs/internals/reads-and-writes.md).
  */
 export function hasSessions(seed: bigint, { requestWindow }: Limits): boolean {
   return seed % 5n === 4n && requestWindow >= 10_000
@@ -51,9 +51,11 @@ export class Sessions {
   private readonly isolates: (Isolate | undefined)[] = []
   /** The session for new calls, by isolate and path. */
   private readonly current = new Map<string, Connection>()
-  /** Calls other than watches that have no final response yet. */
+  /** The number of calls that are waiting for their final response, not counting watches. */
   private pending = 0
-  /** The fraction of calls that use a session bound to one member, which has no failover. */
+  /**
+   * The fraction of calls that use a session bound to one member. Such a session has no failover.
+   */
   private readonly bound: number
 
   /** `world.nodes` must be the initial members. */
@@ -81,7 +83,8 @@ export class Sessions {
         SESSION_MS: prng.pick([1000, 4000, 3_600_000]),
         SESSION_DRAIN_MS: prng.pick([50, 1000]),
         SESSION_CHUNK_BYTES: prng.pick([1000, 262_144]),
-        // Must exceed SOCKET_IDLE_BYTES, below which the edge does not poll the socket.
+        // Must exceed SOCKET_IDLE_BYTES, because the edge does not poll a socket that has less than
+        // that buffered.
         SESSION_BUFFER_BYTES: prng.pick([5000, 1_000_000]),
         SESSION_STALL_MS: prng.pick([1000, 30_000]),
       },
@@ -93,7 +96,7 @@ export class Sessions {
     }
   }
 
-  /** Draws whether the next operation or watch stream uses a session. */
+  /** Randomly decides whether the next operation or watch stream uses a session. */
   isChosen(): boolean {
     return this.isActive && this.prng.chance(0.7)
   }
@@ -129,8 +132,9 @@ export class Sessions {
   }
 
   /**
-   * Stops the faults, waits for every call to finish, and shuts down the edge. Watchers then resume
-   * directly at members. `silentWatcher` describes a watcher that is still waiting for its session.
+   * Stops the faults, waits for every call to finish, and shuts down the edge. Watchers then
+   * reconnect directly to members. `silentWatcher` returns a description of a watcher that is still
+   * waiting for a response from its session, or null if no watcher is waiting.
    */
   async finish(silentWatcher: () => string | null): Promise<void> {
     this.isActive = false

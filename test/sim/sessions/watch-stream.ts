@@ -1,4 +1,7 @@
-/** A watch stream in a session, with the interface of a protobuf watch socket at a member. */
+/**
+ * A watch stream inside a session. It has the same interface as a protobuf watch socket that
+ * connects directly to a member.
+ */
 import { Code } from '../../../src/errors.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { frame, unframe } from '../../../src/proto/frames.ts'
@@ -18,7 +21,10 @@ export class SessionWatchStream {
   private readonly connection: Connection
   private readonly client: SocketClient
   private readonly id: number
-  /** Parts that the client has not read. They stay unacknowledged, so the window fills. */
+  /**
+   * Response parts that the client has not read yet. They are not acknowledged, which lets the flow
+   * control window fill up.
+   */
   private readonly unread: (CallResponse | null)[] = []
   private chunks: Uint8Array[] = []
   private isClosed = false
