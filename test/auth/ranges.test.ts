@@ -8,8 +8,8 @@ import { rounds } from '../harness/seed.ts'
 const RUNS = rounds(3000, 30_000)
 
 /**
- * The universe holds every key of up to four of these bytes. Bounds have at most two bytes, so
- * there is a key between any two of them.
+ * UNIVERSE contains every key made of up to four of these bytes. Range bounds have at most two
+ * bytes, which ensures that UNIVERSE has a key between any two bounds.
  */
 const BYTES = [0, 1, 255]
 const UNIVERSE: Uint8Array[] = []
@@ -54,7 +54,8 @@ describe('merged permissions', () => {
           const open = rangeEnd.length === 1 && rangeEnd[0] === 0
           const want =
             keysInRange.every((k) => granted.some((p) => covers(p.key, p.rangeEnd, k))) &&
-            // The universe is finite, so an open range also needs an open permission.
+            // UNIVERSE is finite, so checking its keys is not enough. An open-ended range also
+            // needs an open-ended permission.
             (!open || granted.some((p) => p.rangeEnd.length === 1 && p.rangeEnd[0] === 0))
           if (want) permittedCount++
           else deniedCount++
@@ -86,8 +87,8 @@ describe('merged permissions', () => {
   })
 
   it.each([
-    // These match etcd's interval tree search, which checks the root of the three intervals and
-    // does not descend right past an interval that ends before the key.
+    // These results match etcd's interval tree search. It checks the interval at the root of the
+    // tree, and does not descend to the right of an interval that ends before the key.
     [
       [
         [1, 3],

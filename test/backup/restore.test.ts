@@ -1,6 +1,6 @@
 /**
- * Validation of untrusted snapshot files. State that a cluster could not run with is rejected as an
- * invalid file.
+ * Tests the validation of untrusted snapshot files. A file is rejected as invalid if a cluster
+ * could not run with the state that it contains.
  */
 import { describe, expect, it } from 'vitest'
 import { revisionBytes, uint64Bytes } from '../../src/backup/buckets.ts'
@@ -219,7 +219,7 @@ describe('a restore rejects', () => {
     const value = new Uint8Array(3000)
     const file = buildFile({ key: [2, 3].map((main) => key({ main, value })) })
     expect((await readChunks(file)).length).toBeGreaterThan(0)
-    // Empty the second of the two leaves, each of which holds one version.
+    // Each of the two leaf pages holds one version. Empty the second leaf.
     new DataView(file.buffer).setUint16(3 * BBOLT_PAGE_BYTES + 10, 0, true)
     await expect(readChunks(file)).rejects.toThrow(SnapshotError)
   })

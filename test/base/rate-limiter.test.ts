@@ -20,7 +20,7 @@ describe('the rate limiter', () => {
     expect(limiter.take('a', 1500)).toBe(true)
     expect(limiter.take('a', 1500)).toBe(false)
     expect(limiter.take('b', 1500)).toBe(true)
-    // Idle time never earns more than one burst.
+    // However long the limiter is idle, it refills to at most one burst.
     expect(times(99, () => limiter.take('a', 1e12))).toBe(5)
   })
 
@@ -44,7 +44,7 @@ describe('the rate limiter', () => {
 
 describe('a flood of names', () => {
   const longest = (i: number): string => `${i}`.padStart(MAX_USER_NAME_BYTES, 'n')
-  // Just over each limit, because every eviction scans all names.
+  // Exceed each limit only slightly, because every eviction scans all names.
   const SHORT_FLOOD = MAX_RATE_LIMITED_NAMES + 100
   const LONG_FLOOD = MAX_RATE_LIMITED_CHARS / MAX_USER_NAME_BYTES + 100
 
@@ -94,7 +94,8 @@ describe('the per-network rate limiter', () => {
       5 * SITE_RATE_FACTOR - 5,
     )
     expect(limiter.take('2001:db8:2:1::/64', 0)).toBe(true)
-    // IPv4 addresses and the Workers of a zone have no site. A refund applies to network and site.
+    // IPv4 addresses and a zone's Workers do not belong to a site (an IPv6 /48). A refund applies
+    // to both the network and its site.
     expect(times(99, () => limiter.take('192.0.2.1', 0))).toBe(5)
     expect(times(999, () => limiter.take(`2a06:98c0:3600:0::/64 ${n++}.example`, 0))).toBe(999)
     limiter.refund('2001:db8:1:1::/64')
@@ -142,7 +143,7 @@ describe('login attempts', () => {
     g.recordSuccess('root', 'home')
     expect(times(9, () => g.take('root', 'elsewhere', 0))).toBe(3)
     expect(times(9, () => g.take('root', 'home', 0))).toBe(3)
-    // The network is only known for that one user.
+    // The network counts as known only for the user who logged in from it.
     expect(times(9, () => g.take('other', 'home', 0))).toBe(3)
   })
 

@@ -158,7 +158,7 @@ describe('a file written by etcd', () => {
   test('is rejected if two entries overlap, which would let a small file expand without bound', async () => {
     const shared = buildFile({ key: numbered(2, 17, 100) })
     const view = new DataView(shared.buffer)
-    // The offset of the second element's key position, in the first leaf.
+    // The file offset of the field that holds the key position of the first leaf's second element.
     const at = 2 * BBOLT_PAGE_BYTES + 16 + 16 + 4
     view.setUint32(at, view.getUint32(at, true) - 100, true)
     await expect(readContent(shared)).rejects.toThrow(FormatError)

@@ -163,8 +163,8 @@ describe('validating a change', () => {
     const bytes = encodeList(list).length
     expect(bytes).toBeGreaterThan(0.9 * MAX_CLUSTER_LIST_BYTES)
     expect(bytes).toBeLessThan(MAX_CLUSTER_LIST_BYTES)
-    // Worst case: all are deleted, none is wiped, and each has added members. The list must still
-    // fit in a 2 MB row.
+    // In the worst case, every cluster has had members added and has been deleted, but no member is
+    // wiped yet. The list must still fit in a 2 MB row.
     for (const { name } of list.clusters) list = applyListChange(list, remove(name))
     for (const { generation } of list.deleted) {
       const found = Array.from(

@@ -31,13 +31,13 @@ export class Api {
     return new Api((path, init) => this.fetch(`/clusters/${name}${path}`, init))
   }
 
-  /** Returns the API of member `m<number>`. With 0, the edge chooses the member. */
+  /** Returns the API of member `m<number>`. If `number` is 0, the edge chooses the member. */
   member(number: number): Api {
     if (number === 0) return this
     return new Api((path, init) => this.fetch(`/members/m${number}${path}`, init))
   }
 
-  /** A string body is sent unchanged. `key` is the idempotency key. */
+  /** Sends a request. A string body is sent unchanged, and `key` is the idempotency key. */
   async send(
     method: string,
     path: string,
