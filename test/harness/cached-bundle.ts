@@ -13,7 +13,7 @@ export const bundle: typeof uncached.bundle = (entry, members, separate = false)
   const key = JSON.stringify([resolve(entry), members, separate])
   const file = join(dir, `${createHash('sha256').update(key).digest('hex')}.js`)
   if (!existsSync(file)) {
-    // Another test file may read or write the same bundle at this moment.
+    // Write atomically, because another test file may be reading or writing the same bundle.
     const partial = `${file}.${process.pid}`
     writeFileSync(partial, uncached.bundle(entry, members, separate))
     renameSync(partial, file)

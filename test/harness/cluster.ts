@@ -21,7 +21,8 @@ import { Trace } from './trace.ts'
 
 const { Method } = quorate.member
 /**
- * The timeout of each attempt in `callWithFailover`, and how often it cycles through the members.
+ * The timeout of each attempt in `callWithFailover`, and how many times it cycles through the
+ * members.
  */
 const TIMEOUT_MS = 7000
 const ROUNDS = 24
@@ -35,18 +36,21 @@ export interface ClusterOptions {
   /** The seed for all randomness. Defaults to 1. */
   readonly seed?: number | bigint
   /**
-   * One-way latency between members. Defaults to 10. With 'random', latency averages 5 ms and disk
-   * latency is random too.
+   * The one-way latency between members. Defaults to 10. If set to 'random', it averages 5 ms, and
+   * disk latency is random too.
    */
   readonly latencyMs?: number | 'random'
   /**
-   * Removes all jitter: timers and alarms fire on time, and events and disk writes take no time. An
-   * event therefore runs before the call that sends it returns.
+   * Removes all jitter. Timers and alarms fire on time, and events and disk writes take no time. As
+   * a result, an event is handled synchronously, inside the call that sends it.
    */
   readonly exact?: boolean
   /** Prevents idle members from sleeping. */
   readonly alwaysAwake?: boolean
-  /** Options for all members, or a function of the member's name that is called on every start. */
+  /**
+   * The options for all members, or a function that returns the options for a member name. The
+   * function is called every time a member starts.
+   */
   readonly config?: Config | ((name: string) => Config)
   /** If false, the members stay uninitialized until the test calls `create`. */
   readonly created?: boolean
@@ -56,7 +60,7 @@ export interface ClusterOptions {
 export class Cluster {
   readonly loop = new Loop()
   readonly net: Network
-  /** All members in order of creation, including those of other clusters. */
+  /** All members in order of creation, including members of other clusters. */
   readonly members: ClusterMember[] = []
   /** The number of requests and stream messages sent between members. */
   messages = 0
@@ -261,7 +265,10 @@ export class Cluster {
     return this.member('m5')
   }
 
-  /** The default cluster's leader with the highest term, or null if there is no leader. */
+  /**
+   * The leader of the default cluster, or null if there is no leader. If several members claim to
+   * be leader, the highest term wins.
+   */
   get leaderOrNull(): ClusterMember | null {
     const [first] = this.members
       .filter((m) => m.isLeader && m.object.startsWith('default/'))
@@ -376,8 +383,8 @@ export class Cluster {
   // ---- Membership changes ----
 
   /**
-   * Retries the call on each member in turn, as the edge does, until one returns a definite result.
-   * The retries share a request ID.
+   * Sends the call to each member in turn, as the edge does, until a member returns a definite
+   * result. The retries share a request ID.
    */
   callWithFailover(call: ICall, at: readonly ClusterMember[] = this.members): ICallResponse | null {
     let requestId = this.nextRequestId()

@@ -34,7 +34,10 @@ export class Disk implements Sql {
   /** The number of turns that have written something, and how many of them are durable. */
   issued = 0
   durable = 0
-  /** Makes the n-th next statement inside a transaction throw. 0 disables this. */
+  /**
+   * If set to n, the n-th statement from now that runs inside a transaction throws. 0 disables
+   * this.
+   */
   throwIn = 0
   /** Whether an injected error was thrown since the last crash. */
   threw = false
@@ -95,8 +98,8 @@ export class Disk implements Sql {
   }
 
   /**
-   * Returns the billed rows per changed row. Returns 0 for schema statements, for which SQLite
-   * reports the change count of the previous statement.
+   * Returns how many rows are billed for each row that the statement changes. Returns 0 for schema
+   * statements, because SQLite reports the previous statement's change count for them.
    */
   private rowsPerChange(sql: string): number {
     const cached = this.perChange.get(sql)
@@ -152,7 +155,10 @@ export class Disk implements Sql {
     return this.alarmAt
   }
 
-  /** Clears the alarm as part of its handler's turn, so it is restored if that turn is lost. */
+  /**
+   * Clears the alarm as part of the alarm handler's turn. If a crash loses that turn, the alarm is
+   * set again.
+   */
   fireAlarm(): void {
     this.alarmAt = null
     this.alarmTouched = true
@@ -333,7 +339,10 @@ export class Disk implements Sql {
   }
 }
 
-/** Queries whose caller once left more than `FEW_ROWS` rows unread. These use a cursor. */
+/**
+ * Queries that run with a cursor instead of fetching all rows at once. A query is added here once a
+ * caller leaves more than `FEW_ROWS` of its rows unread.
+ */
 const cursorQueries = new Set<string>()
 const FEW_ROWS = 8
 

@@ -1,7 +1,7 @@
 /** Helpers that wait for in-process sockets without using timers. */
 import { onTestFinished, vi } from 'vitest'
 
-/** Far more event loop turns than a round trip over such a socket takes. */
+/** Far more event loop turns than a round trip over an in-process socket takes. */
 const QUIET_TURNS = 500
 
 /** Resolves after `count` turns of the event loop. */

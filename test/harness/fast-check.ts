@@ -1,4 +1,7 @@
-/** fast-check with the run's seed. Tests import it from here; the linter enforces that. */
+/**
+ * Exports fast-check, configured with the run's seed. The linter requires tests to import it from
+ * here.
+ */
 // biome-ignore lint/style/noRestrictedImports: this is the one place that may import it
 import fc from 'fast-check'
 import { SEED } from './seed.ts'

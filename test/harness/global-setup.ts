@@ -1,4 +1,7 @@
-/** Runs once before the smoke or integration tests: the bundle cache and the shared deployment. */
+/**
+ * Sets up the bundle cache and the shared deployment. Runs once before the smoke or integration
+ * tests.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

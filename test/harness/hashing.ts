@@ -3,15 +3,19 @@ import { afterAll, beforeAll } from 'vitest'
 
 const ITERATIONS_PER_ROUND = 100_000
 
-/** The edge's PBKDF2 hash as `useCheapHashing` computes it: one round per 100,000 iterations. */
+/**
+ * Computes the cheap PBKDF2 hash that the edge produces under `useCheapHashing`. It runs one round
+ * for every 100,000 requested iterations.
+ */
 export function cheapPbkdf2(password: string | Uint8Array, salt: Uint8Array, iterations: number) {
   return pbkdf2Sync(password, salt, Math.ceil(iterations / ITERATIONS_PER_ROUND), 32, 'sha256')
 }
 
 /**
- * Makes password hashing cheap for the tests of this file or `describe` block. A hash still depends
- * on the password and the salt. Hashes and digests also bypass the thread pool, so concurrent logins
- * run in a fixed order and `useJumpingClock` cannot advance during one.
+ * Makes password hashing cheap for the tests in the current file or `describe` block. A hash still
+ * depends on the password and the salt. Hashes and digests also bypass the thread pool. This way,
+ * concurrent logins run in a fixed order, and `useJumpingClock` cannot advance the clock in the
+ * middle of a hash.
  */
 export function useCheapHashing(): void {
   const { subtle } = crypto

@@ -1,4 +1,4 @@
-/** A test's handle on one member: makes calls, injects faults and inspects state. */
+/** A handle that lets a test call one member, inject faults into it and inspect its state. */
 import { CALL_OVERHEAD_BYTES } from '../../src/limits.ts'
 import type { Member, WatchOptions } from '../../src/member/index.ts'
 import type { Replica } from '../../src/member/replica/replica.ts'
@@ -31,7 +31,8 @@ export interface ClusterContext {
 }
 
 /**
- * A call in flight. `response` is undefined until it completes, and null if the connection was cut.
+ * A call in flight. `response` is undefined until the call completes, and null if the connection
+ * was cut.
  */
 export interface PendingResponse {
   response: ICallResponse | null | undefined
@@ -60,7 +61,7 @@ export interface MemberObject {
   readonly sockets: FakeSockets
   /** The number of times that the member has set its alarm. Each is billed as one row written. */
   alarmsSet: number
-  /** The reason for each time that the member aborted itself. */
+  /** The reasons that the member gave when it aborted itself, one per abort. */
   readonly aborts: string[]
   /** The latest incarnation. */
   incarnation: { readonly number: number; readonly member: Member; readonly ports: Ports } | null
@@ -126,8 +127,8 @@ export class ClusterMember {
   }
 
   /**
-   * The `Member` itself, which is started if it is not in memory. Calls to it bypass the event
-   * queue, and its responses do not wait for the disk.
+   * The underlying `Member`. Reading this property starts the member if it is not in memory. Direct
+   * calls to the `Member` bypass the event queue, and their responses do not wait for the disk.
    */
   get instance(): Member {
     if (!this.alive) this.node.event('start', () => {})
@@ -136,7 +137,7 @@ export class ClusterMember {
     return incarnation.member
   }
 
-  /** The reason for each time that the member aborted itself. */
+  /** The reasons that the member gave when it aborted itself, one per abort. */
   get aborts(): readonly string[] {
     return this.#memberObject.aborts
   }
@@ -209,7 +210,7 @@ export class ClusterMember {
   #wait(pending: PendingResponse): ICallResponse | null {
     const { loop } = this.#cluster
     const done = () => pending.response !== undefined
-    // With exact timing, a call that completes at once must not advance the clock.
+    // If timing is exact, a call that completes immediately must not advance the clock.
     if (!(this.node.exact && done())) loop.run(loop.now + CALL_TIMEOUT_MS, done)
     return pending.response ?? null
   }
@@ -262,7 +263,10 @@ export class ClusterMember {
     )
   }
 
-  /** Leaves memory only for small reservations. Returns a function that frees it again. */
+  /**
+   * Fills the memory budget so that only small reservations succeed. Returns a function that frees
+   * the memory again.
+   */
   fillMemory(): () => void {
     const { memory } = this.instance
     const reservation = memory.open({ cluster: memory.cluster, principal: 'others' })

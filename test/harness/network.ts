@@ -23,7 +23,9 @@ export interface FaultRates {
   cutStream: number
   /** The message is delayed for longer than an election takes, and later messages overtake it. */
   longDelay: number
-  /** Like `longDelay`, but on a stream, so all later messages queue behind the delayed one. */
+  /**
+   * Like `longDelay`, but on a stream, where all later messages queue behind the delayed message.
+   */
   longStreamDelay: number
   /** The probability that neither end is notified when a stream breaks. */
   silentBreak: number
@@ -70,7 +72,7 @@ export class Network {
   readonly congested = new Map<string, Congestion>()
   readonly nodes = new Map<string, SimNode>()
   /**
-   * Creates an object on first use, in the region that its first caller asks for. If this is null,
+   * Creates an object on first use, in the region that its first caller requests. If this is null,
    * requests to unknown objects fail.
    */
   spawn: ((object: string, region: string) => SimNode) | null = null
@@ -143,8 +145,8 @@ export class Network {
   }
 
   /**
-   * Counts a message that arrives after a long delay. Also counts it separately if the receiver is
-   * a leader that has not yet learned of its successor.
+   * Counts a message that arrives after a long delay. If the receiver is a deposed leader that has
+   * not stepped down yet, the message is also counted as a separate fault.
    */
   countLongDelay(fault: Fault, ms: number, receiver: SimNode): void {
     if (ms < MIN_LONG_DELAY_MS || !receiver.up) return
@@ -206,7 +208,10 @@ export class Network {
     from.whenDurable(incarnation, () => slots.acquire(depart))
   }
 
-  /** Returns the incarnation's slots for outgoing calls: requests, and streams being opened. */
+  /**
+   * Returns the limiter for the incarnation's outgoing connections. Each request takes a slot, and
+   * so does each stream while it is being opened.
+   */
   slotsOf(incarnation: NodeIncarnation): ConnectionLimiter {
     let slots = this.slots.get(incarnation)
     if (slots === undefined) {

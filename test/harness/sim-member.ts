@@ -81,7 +81,10 @@ export interface SimMember {
   onSocketMessage(socket: ClientSocket, data: string | Uint8Array): void
   onSocketClose(socket: ClientSocket): void
   alarm(): void
-  /** Returns this incarnation's time awake in milliseconds and its wake count. Stubs omit this. */
+  /**
+   * Returns how long this incarnation has been awake, in milliseconds, and how many times it has
+   * woken up. Stubs omit this method.
+   */
   awake?(): { readonly ms: number; readonly times: number }
   inspect(): Inspection
 }
