@@ -76,7 +76,10 @@ export function tokenOf(response: ICallResponse | null | undefined): string {
   return etcd.AuthenticateResponse.decode(response?.body ?? bytes('')).token
 }
 
-/** Builds the call that the edge sends after checking a password against the record from m1. */
+/**
+ * Fetches the user's record from m1, and builds the call that the edge would send after verifying
+ * the password against that record.
+ */
 export function authenticate(cluster: Cluster, name: string, metadata: CallMetadata = {}): ICall {
   const record = AuthRecord.decode(cluster.m1.call(authRecord(name)).body ?? bytes(''))
   return call(

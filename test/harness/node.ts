@@ -69,7 +69,10 @@ export class SimNode {
   readonly disk = new Disk()
   /** The size of the memory budget that the next incarnation gets. */
   memoryBytes = MEMORY_BUDGET_BYTES
-  /** Returns the bytes that the latest incarnation has reserved for callers, excluding its own. */
+  /**
+   * Returns how many bytes the latest incarnation has reserved for callers. Memory that the member
+   * reserved for itself is not included.
+   */
   callerBytes = (): number => 0
   /** The open client sockets, which survive an eviction. */
   readonly sockets = new Set<NodeSocket>()
@@ -82,7 +85,10 @@ export class SimNode {
   downUntil = 0
   /** If true, alarms are never delayed for long. */
   punctualAlarms = false
-  /** No jitter: timers and alarms fire once and on time, and writes are durable at once. */
+  /**
+   * If true, there is no jitter. Timers and alarms fire once and on time, and writes are durable
+   * immediately.
+   */
   exact = false
   /** The number of alarms delivered. */
   alarms = 0
@@ -91,15 +97,15 @@ export class SimNode {
   /** The mean time until a turn is durable, in milliseconds. */
   diskMs = 2
   clockOffset = 0
-  /** The history of `clockOffset`: each offset and the virtual time at which it took effect. */
+  /** The history of `clockOffset`, as each offset and the virtual time when it took effect. */
   readonly offsets: { readonly at: number; readonly ms: number }[] = [{ at: 0, ms: 0 }]
   /**
-   * The clock's forward jumps: the virtual time, the size, and how early leases may expire as a
-   * result. All are in milliseconds.
+   * The clock's forward jumps. `at` is the virtual time of a jump, `by` is its size, and `ms` is
+   * how early it may cause leases to expire. All values are in milliseconds.
    */
   readonly jumps: { readonly at: number; readonly by: number; ms: number }[] = []
   /**
-   * The result of a location lookup. With null the lookup fails, and with '' it never completes.
+   * The result of a location lookup. If null, the lookup fails. If '', the lookup never completes.
    */
   colo: string | null = null
   /** If set, the clock is stopped at this time. */
@@ -361,7 +367,10 @@ export class SimNode {
     }
   }
 
-  /** Each incarnation has its own isolate, and therefore its own budget. */
+  /**
+   * Creates the memory budget for a new incarnation. Each incarnation has its own isolate, and
+   * therefore its own budget.
+   */
   private openMemory(clock: Ports['clock']): Ports['memory'] {
     const memory = new MemoryBudget(this.memoryBytes, clock).forMember(this.object)
     const { open } = memory
@@ -430,7 +439,8 @@ export class SimNode {
   // ---- Termination ----
 
   /**
-   * Ends the incarnation. Except in an eviction, a random suffix of the non-durable turns is lost.
+   * Ends the incarnation. Unless the cause is an eviction, a random number of the most recent
+   * non-durable turns is lost.
    */
   terminate(cause: TerminationCause): void {
     const { loop, prng, trace, faults } = this.env
@@ -439,12 +449,13 @@ export class SimNode {
       this.pendingTermination = cause
       return
     }
-    // The next incarnation only has the stored rows, so it cannot tell a jump from elapsed time.
+    // The next incarnation has only the stored rows and cannot tell a clock jump from elapsed time.
+    // Earlier jumps may therefore expire leases early by their full size.
     for (const jump of this.jumps) jump.ms = jump.by
     const { issued, durable } = this.disk
     let keep = durable
-    // The platform never evicts an object with pending timers. Treat this as a crash, which also
-    // closes the sockets.
+    // A member that holds messages in memory has pending timers, and the platform does not evict
+    // such an object. Simulate a crash instead, which also closes the sockets.
     if (cause === 'eviction' && incarnation?.member?.inspect().holdsMessages) {
       this.terminate('crash')
       return

@@ -1,18 +1,24 @@
 /**
- * Ports for servers that tests start. A server binds its ports some time after they were chosen, so
- * concurrent test files reserve them: ports come in blocks, and a process owns a block for as long
- * as it listens on the block's first port.
+ * Allocates ports for the servers that tests start. A server binds its ports some time after they
+ * were chosen, so test files that run concurrently have to reserve them. Ports are reserved in
+ * blocks. A process owns a block for as long as it listens on the block's first port.
  */
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:net'
 
 const BLOCK_SIZE = 20
 
-/** Both ranges lie above 10080, which fetch rejects, and below the kernel's ephemeral ports. */
+/**
+ * Both ranges are above port 10080, which fetch refuses to connect to, and below the kernel's
+ * ephemeral ports.
+ */
 const RANGES = {
   /** The range that `npm start --port 0` chooses from. */
   any: { first: 10_100, blocks: 1000 },
-  /** Nothing else chooses these, so they stay free while a test restarts its server. */
+  /**
+   * Only this module picks ports from this range. They therefore stay free while a test restarts
+   * its server.
+   */
   exclusive: { first: 30_200, blocks: 128 },
 } as const
 
@@ -24,7 +30,8 @@ export async function freePorts(
   if (count >= BLOCK_SIZE)
     throw new Error(`at most ${BLOCK_SIZE - 1} ports can be reserved at once`)
   const { first, blocks } = RANGES[range]
-  // Not seeded: a block that another process has just released should rarely be the next choice.
+  // The offset is deliberately not seeded, to make it unlikely that we pick a block that another
+  // process has just released.
   const offset = randomInt(blocks)
   for (let i = 0; i < blocks; i++) {
     const base = first + ((offset + i) % blocks) * BLOCK_SIZE

@@ -27,7 +27,10 @@ export interface StartedProcess {
   readonly exited: Promise<number | null>
 }
 
-/** Creates a directory. When the test ends, kills every process that uses it and removes it. */
+/**
+ * Creates a temporary directory. When the test ends, every process that uses the directory is
+ * killed and the directory is removed.
+ */
 export function temporaryDir(onFinished: (cleanUp: () => Promise<void>) => void): string {
   const dir = mkdtempSync(join(tmpdir(), 'quorate-test-'))
   onFinished(async () => {
@@ -39,15 +42,15 @@ export function temporaryDir(onFinished: (cleanUp: () => Promise<void>) => void)
 }
 
 /**
- * Returns the path of workerd's Unix socket for `npm start --data-dir dir`. On this socket a test
- * can set its own address with `cf-connecting-ip`, as Cloudflare would. The proxy always reports
- * the real address.
+ * Returns the path of workerd's Unix socket for `npm start --data-dir dir`. By connecting to this
+ * socket directly, a test can set its client address with `cf-connecting-ip`, as Cloudflare would.
+ * Requests through the proxy always carry the real address.
  */
 export function workerdSocket(dir: string): string {
   return join(dir, 'run', portSocket('cluster'))
 }
 
-/** Runs `npm start -- args` or, with `direct`, the same command without npm. */
+/** Runs `npm start -- args`. If `direct` is true, it runs the same command without npm. */
 export function start(
   args: readonly string[],
   { direct = false, env = {} }: { direct?: boolean; env?: Record<string, string> } = {},
@@ -122,7 +125,10 @@ function processesInProc(): Process[] {
   })
 }
 
-/** For macOS. An argument that contains a space is split. */
+/**
+ * Lists processes with `ps`, for macOS. An argument that contains a space is split into several
+ * arguments.
+ */
 function processesFromPs(): Process[] {
   const lines = execFileSync('ps', ['-Aww', '-o', 'pid=', '-o', 'args='], { encoding: 'utf8' })
   return lines.split('\n').map((line) => {

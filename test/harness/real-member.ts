@@ -94,7 +94,10 @@ export function toSimMember(member: Member, ports: Ports): SimMember {
   }
 }
 
-/** A cache: the membership is inspected after every event but rarely changes. */
+/**
+ * Caches membership descriptions, because the membership is inspected after every event but rarely
+ * changes.
+ */
 const memberships = new WeakMap<Membership, Inspection['membership']>()
 
 function describeMembership(membership: Membership): Inspection['membership'] {
@@ -119,7 +122,10 @@ function authHash(revision: number, sql: Sql): number {
   return hash
 }
 
-/** Runs `fn` in a transaction with fault injection suspended, because it belongs to a check. */
+/**
+ * Runs `fn` in a transaction with fault injection suspended. Use it for work that a check does,
+ * rather than the member.
+ */
 function withoutFaults<T>(sql: Sql, fn: () => T): T {
   if (!(sql instanceof Disk)) return sql.transaction(fn)
   const { throwIn } = sql

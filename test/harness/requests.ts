@@ -94,7 +94,10 @@ export function txn(
   return call(Method.TXN, etcd.TxnRequest, { success, failure }, rest)
 }
 
-/** With `physical`, the member responds only after the revisions are deleted from disk. */
+/**
+ * Builds a compaction call. If `physical` is set, the member responds only after it has deleted the
+ * revisions from disk.
+ */
 export function compact(
   revision: number,
   metadata: CallMetadata & { readonly physical?: boolean } = {},
@@ -103,7 +106,7 @@ export function compact(
   return call(Method.COMPACT, etcd.CompactionRequest, { revision, physical }, rest)
 }
 
-/** With an ID of 0, the member chooses the ID. */
+/** Builds a lease grant call. If `id` is 0, the member chooses the ID. */
 export function grant(id: number, ttl: number, metadata: CallMetadata = {}): ICall {
   return call(Method.LEASE_GRANT, etcd.LeaseGrantRequest, { ID: id, TTL: ttl }, metadata)
 }
