@@ -1,4 +1,7 @@
-/** The seed and the size of randomized tests. Only `npm run test:long` picks another seed. */
+/**
+ * The seed and the number of rounds for randomized tests. The seed is fixed, except in `npm run
+ * test:long`.
+ */
 
 /** Whether this is `npm run test:long`. */
 export const LONG = Boolean(process.env.QUORATE_TEST_LONG)
@@ -18,7 +21,7 @@ if (!Number.isSafeInteger(FACTOR) || FACTOR < 1)
   )
 
 /**
- * Returns how often a randomized test repeats: `short` times in `npm test`, `long` times in a long
+ * Returns how many times a randomized test repeats: `short` in `npm test`, and `long` in a long
  * run.
  */
 export function rounds(short: number, long: number): number {

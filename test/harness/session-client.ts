@@ -1,6 +1,6 @@
 /**
- * A minimal client for the session protocol (docs/reference/session-protocol.md). It batches the
- * calls of one event loop turn into one message and never retries.
+ * A minimal client for the session protocol (docs/reference/session-protocol.md). It batches all
+ * calls made in the same event loop turn into one message, and does not retry.
  */
 import { connect, type Socket } from 'node:net'
 import { quorate } from '../../packages/grpc/src/generated/session.js'
@@ -35,7 +35,10 @@ export interface SessionOptions {
 
 /** One session: its socket and the calls that are still in flight. */
 export class SessionClient {
-  /** Resolves with the status of the upgrade response, and with its body if the upgrade failed. */
+  /**
+   * Resolves with the status of the upgrade response. If the upgrade failed, the result also has
+   * the response body.
+   */
   readonly opened: Promise<{ readonly status: number; readonly body: string }>
   /** Resolves with the code and reason of the close frame, or with 1006 if none arrived. */
   readonly closed: Promise<{ readonly code: number; readonly reason: string }>

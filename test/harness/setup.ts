@@ -1,4 +1,4 @@
-/** Runs before every test file, so that no test depends on the ones that ran before it. */
+/** Runs before every test file, so that no test depends on the tests that ran before it. */
 import { beforeEach, expect, vi } from 'vitest'
 import { Prng } from './prng.ts'
 import { SEED } from './seed.ts'
@@ -9,15 +9,17 @@ vi.useRealTimers()
 vi.unstubAllGlobals()
 vi.unstubAllEnvs()
 
-// Each test gets its own sequence of jitter and random choices, the same on every run.
+// Give each test its own random sequence, so that jitter and random choices are the same on every
+// run.
 let prng = new Prng(BigInt(SEED), '')
 Math.random = () => prng.u32() / 2 ** 32
 beforeEach(({ task }) => {
   prng = new Prng(BigInt(SEED), task.fullName)
 })
 
-// `toEqual` compares bytes one by one through iterators, which is far slower. As in Vitest's own
-// comparison, a Buffer does not equal a plain Uint8Array. Testers accumulate, so add it only once.
+// Add a fast equality tester for byte arrays. By default, `toEqual` compares them byte by byte
+// through iterators, which is far slower. As in Vitest's own comparison, a Buffer does not equal a
+// plain Uint8Array. Testers accumulate across test files, so we add this tester only once.
 const ADDED = Symbol.for('quorate.bytesTester')
 if (!(ADDED in globalThis)) {
   Reflect.set(globalThis, ADDED, true)

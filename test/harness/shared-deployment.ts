@@ -1,4 +1,4 @@
-/** Clusters in the one workerd deployment that all test files of a run share. */
+/** Creates clusters in a single workerd deployment that is shared by all test files in a run. */
 import { randomUUID } from 'node:crypto'
 import { inject } from 'vitest'
 
@@ -11,8 +11,9 @@ export interface SharedCluster {
 }
 
 /**
- * Creates an empty cluster of three members. Start a server of your own instead (processes.ts) to
- * kill or pause processes, set flags or variables, measure memory, or reach a deployment-wide limit.
+ * Creates an empty three-member cluster. If a test needs to kill or pause processes, set flags or
+ * variables, measure memory, or reach a deployment-wide limit, it must start its own server instead
+ * (processes.ts).
  */
 export async function sharedCluster(): Promise<SharedCluster> {
   const origin = inject('deployment')

@@ -5,9 +5,15 @@ import type { ClientSocket, Sockets } from '../../src/ports.ts'
 export class FakeSocket implements ClientSocket {
   /** The text messages that the client has read, in order. */
   readonly received: string[] = []
-  /** Binary messages that the client has read, in order. They all precede the first text. */
+  /**
+   * The binary messages that the client has read, in order. All of them arrive before the first
+   * text message.
+   */
   readonly binary: Uint8Array[] = []
-  /** If true, the client reads every message immediately. Otherwise it reads only on `read`. */
+  /**
+   * If true, the client reads every message immediately. Otherwise it reads only when `read` is
+   * called.
+   */
   autoRead = true
   /** If false, `buffered` is always 0, as on a runtime that does not report it. */
   reportsBuffered = true

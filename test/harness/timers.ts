@@ -24,12 +24,12 @@ function pauseClockForCrypto(): () => void {
 }
 
 /**
- * Runs this file's tests on a fake clock that stands still during computation and then jumps to the
- * next timer. Timers therefore fire in order, however slow the machine is. The clock waits for
- * WebCrypto, but not for sockets.
+ * Runs this file's tests on a fake clock. The clock stands still while code runs, and then jumps to
+ * the next timer. This way, timers fire in order no matter how slow the machine is. The clock waits
+ * for WebCrypto, but not for sockets.
  *
- * Each test starts ten minutes after the previous one ended, so time-limited module state, such as
- * the edge's circuit breaker, has expired.
+ * Each test starts ten minutes after the previous test ended. By then, module state with a time
+ * limit, such as the edge's circuit breaker, has expired.
  */
 export function useJumpingClock(): void {
   let now = Date.now()

@@ -1,4 +1,7 @@
-/** A trace of a run: a hash that is equal for runs with the same seed, and optional text output. */
+/**
+ * Records the trace of a run as a hash, and optionally prints it. Runs with the same seed have the
+ * same hash.
+ */
 type Part = string | number | Uint8Array
 
 export class Trace {

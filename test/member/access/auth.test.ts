@@ -63,7 +63,8 @@ describe('a token', () => {
   it('is valid on every member, including one that has not applied the login yet', () => {
     const { cluster } = createAuthCluster()
     for (const member of cluster.members) {
-      // Do not wait here: the followers only learn of the commit with the next message.
+      // Use the token without waiting. The followers have not applied the login yet, because the
+      // commit index only reaches them with the next message.
       const ann = login(cluster, 'ann')
       member.as(ann).get('a', localRead)
       member.as(ann).put('b')
@@ -357,7 +358,8 @@ describe('user record lookups', () => {
       noPassword: false,
       password: new Uint8Array(0),
     })
-    // The decoy is root's hash. Checking against it keeps timing from revealing which users exist.
+    // The decoy is root's hash. The edge checks the password against it, so that response times do
+    // not reveal which users exist.
     expect(AuthRecord.decode(body ?? bytes('')).decoy?.length).toBeGreaterThan(0)
   })
 })
@@ -424,7 +426,8 @@ describe('a deployment that requires authentication', () => {
         .call({ method: Method.AUTH_BOOTSTRAP, body: bytes(hash) })
     bootstrap('hash')
     const root = cluster.m1.as({ ...login(cluster, 'root', cluster.m3), authRequired: true })
-    cluster.run(1000) // with authentication required, a member does not wait for unknown tokens
+    // if authentication is required, a member rejects a token that it has not applied yet
+    cluster.run(1000)
     root.put('a')
     bootstrap('another hash')
     const { body } = cluster.m1.call(authRecord('root'))
