@@ -175,10 +175,8 @@ export class Member {
     // This must come last, because it overwrites the turn's other writes.
     const { ending } = active
     if (ending?.kind === 'removed') {
-      const identity = {
-        ...replica.identity,
-        formerClusters: replica.removalNotices.formerClusters,
-      }
+      const { formerClusters } = replica.removalNotices
+      const identity = { ...replica.identity, formerClusters }
       writeRemoval(this.#ports, identity, replica.membership, ending.reason)
     } else if (ending?.kind === 'recover')
       ending.reply({

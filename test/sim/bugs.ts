@@ -82,8 +82,8 @@ export const BUGS: readonly Bug[] = [
       },
       {
         file: 'member/replica/wiring.ts',
-        find: '    onElected: () => replica.proposals.onElected(),\n',
-        replace: `    onElected: () => replica.proposals.onElected(),
+        find: '    onElected: () => replica.proposer.onElected(),\n',
+        replace: `    onElected: () => replica.proposer.onElected(),
     get peers() {
       return replica.peers
     },
@@ -806,8 +806,8 @@ export const BUGS: readonly Bug[] = [
     'force a new cluster without notifying the former members',
     150,
     'member/bootstrap/force-new-cluster.ts',
-    'const former = withUnnotified(identity, others)',
-    'const former = withUnnotified(identity, [])',
+    'const formerClusters = withUnnotified(identity, others)',
+    'const formerClusters = withUnnotified(identity, [])',
   ),
   bug(
     'apply a retry after its deduplication record has expired',

@@ -9,7 +9,7 @@ import {
   decodeMemberChange,
   encodeMemberChangeResponse,
 } from '../../etcd/cluster.ts'
-import type { Header, EtcdMember as ShownMember } from '../../etcd/convert.ts'
+import type { EtcdMember, Header } from '../../etcd/convert.ts'
 import { MEMBER_CHANGE_BYTES } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { MemberId, RequestId } from '../../types.ts'
@@ -24,7 +24,7 @@ const Method = quorate.member.Method
 /**
  * Converts a member to etcd's representation, in which a joining member has no name or client URLs.
  */
-export function toEtcdMember(m: MemberInfo): ShownMember {
+export function toEtcdMember(m: MemberInfo): EtcdMember {
   return {
     id: m.id,
     name: m.joining ? '' : (m.label ?? m.name),

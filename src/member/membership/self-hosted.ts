@@ -51,7 +51,7 @@ export class SelfHosted {
   }
 
   wakeReason(): WakeReason | null {
-    return this.#machine === null || this.#machine.sleeps ? null : 'ownMachine'
+    return this.#machine === null || this.#machine.sleeps ? null : 'selfHosted'
   }
 
   tick(now: number): void {

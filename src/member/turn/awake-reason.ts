@@ -20,7 +20,7 @@ export type WakeReason =
   | 'hashComparison'
   | 'absentMember'
   | 'compactionDue'
-  | 'ownMachine'
+  | 'selfHosted'
 
 /** Local work that keeps a member awake without waking the others. */
 export type BusyReason =
