@@ -1,4 +1,7 @@
-/** A transport to one URL. It uses HTTP requests at low call rates and a session at high ones. */
+/**
+ * The transport for a single URL. It sends calls as HTTP requests while the call rate is low, and
+ * switches to a session when the rate is high.
+ */
 import type { HTTPTransport } from './http.ts'
 import { Authenticate } from './rpc.ts'
 import type { Session } from './session.ts'
@@ -7,14 +10,14 @@ import { sleep } from './time.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** The number of calls per second at which a session is opened. */
+/** Open a session when the call rate reaches this many calls per second. */
 const SESSION_CALLS_PER_SECOND = 20
 /** An idle session is closed after this many milliseconds, because it keeps the process alive. */
 const IDLE_MS = 1000
 /** The delay before retrying a session that failed to open, in milliseconds. Doubles each time. */
 const FIRST_RETRY_MS = 500
 const MAX_RETRY_MS = 60_000
-/** How long calls wait for a session to open before they use HTTP, in milliseconds. */
+/** How long calls wait for a session to open before falling back to HTTP, in milliseconds. */
 const OPEN_WAIT_MS = 1000
 
 export class AdaptiveTransport implements Transport {
@@ -22,7 +25,8 @@ export class AdaptiveTransport implements Transport {
   readonly #platform: Platform
   readonly #heartbeat: number
   /**
-   * If true, a session is open from the first call until `close`. If undefined, it opens on demand.
+   * If true, the session stays open from the first call until `close`. If undefined, a session is
+   * opened on demand.
    */
   readonly #alwaysOn: boolean | undefined
   #session: Session | undefined

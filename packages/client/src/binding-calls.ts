@@ -71,7 +71,7 @@ export async function openSession(
   return new Session(webSocket, undefined, heartbeat)
 }
 
-/** Picks the location fields from `request.cf`, which has many others. */
+/** Copies only the location fields from `request.cf`, which also has many unrelated fields. */
 function pickLocation({ latitude, longitude, continent }: RequestLocation): RequestLocation {
   return { latitude, longitude, continent }
 }

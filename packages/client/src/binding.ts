@@ -17,7 +17,10 @@ export function isBinding(value: unknown): value is Binding {
   return typeof call === 'function' && typeof fetch === 'function'
 }
 
-/** Only the server knows a binding's props. Rejects if it is too old to report them. */
+/**
+ * Fetches the binding's scope from the server, because the client cannot read a binding's props.
+ * Rejects if the server is too old to support this call.
+ */
 export function scopeOfBinding(binding: Binding): Promise<string | null> {
   return (binding as unknown as { scope(): Promise<string | null> }).scope()
 }

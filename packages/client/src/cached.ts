@@ -16,9 +16,11 @@ export class PrefixCache {
   readonly #prefix: Bytes
   readonly #options: CachedOptions
   #snapshot: Snapshot | undefined
-  /** Returns the milliseconds since the last refresh was requested. */
+  /** Returns the time since a refresh was last requested, in milliseconds. */
   #sinceRefresh = (): number => Number.POSITIVE_INFINITY
-  /** The refresh in progress, and the milliseconds since it started. */
+  /**
+   * The refresh in progress, if any. `age` returns how long it has been running, in milliseconds.
+   */
   #pending: { readonly snapshot: Promise<Snapshot>; readonly age: () => number } | undefined
 
   constructor(caller: Caller, space: KeySpace, prefix: Bytes, options: CachedOptions) {
@@ -61,12 +63,14 @@ export class PrefixCache {
     const cached = this.#snapshot
     const { maxStale } = this.#options
     const age = cached?.age() ?? maxStale
-    // After half of `maxStale`, one reader refreshes while the others keep using the snapshot.
+    // Once the snapshot is older than half of `maxStale`, one reader refreshes it while the other
+    // readers keep using it.
     if (cached && age < (this.#sinceRefresh() < maxStale / 2 ? maxStale : maxStale / 2))
       return cached
     this.#sinceRefresh = stopwatch()
-    // In a Worker, a request cannot await I/O that another request started. Also, a refresh that
-    // started more than `maxStale` ago may return values that are too old.
+    // Share the pending refresh if possible. That is not possible in a Worker, where a request
+    // cannot await I/O that another request started. A refresh that started more than `maxStale`
+    // ago is not shared either, because its values may be too old.
     if (isWorker || this.#pending === undefined || this.#pending.age() > maxStale)
       this.#pending = { snapshot: this.#refresh(cached, timeout), age: stopwatch() }
     const pending = this.#pending.snapshot

@@ -34,9 +34,9 @@ export interface CallOptions {
    */
   readonly signal?: AbortSignal | undefined
   /**
-   * The deadline for the call, including retries, in milliseconds. An attempt is retried if its
-   * response has not started within a third of this time and a retry is safe. Defaults to the
-   * `timeout` passed to `connect`, or 15,000.
+   * The deadline for the call, including retries, in milliseconds. If the server has not started to
+   * respond after a third of this time, the client retries the call, provided that a retry is safe.
+   * Defaults to the `timeout` passed to `connect`, or 15,000.
    */
   readonly timeout?: number | undefined
 }
@@ -61,13 +61,13 @@ export interface ReadOptions extends CallOptions {
 }
 
 /**
- * Returns a string that is equal for two clients only if they call the same cluster with the same
- * credentials. Returns null if that cannot be determined.
+ * Returns a string that identifies the client's cluster and credentials. Two clients have the same
+ * scope only if both of these match. Returns null if the scope cannot be determined.
  */
 export type Scope = () => Promise<string | null>
 
 interface Context extends CallOptions {
-  /** The oldest revision at which a read may be served. */
+  /** The minimum revision that a member must have applied before it serves the read. */
   readonly minRevision?: bigint | undefined
 }
 
@@ -78,7 +78,7 @@ export interface OpenStream<Request> extends Stream<Request> {
   readonly shouldRetry: (error: QuorateError) => boolean
 }
 
-/** The reasons of errors that a new login resolves. */
+/** Error reasons that the client can resolve by logging in again. */
 const NEEDS_LOGIN = ['invalidAuthToken', 'authOldRevision', 'userEmpty']
 
 /** In a Worker, a request must not await another request's promise, which may never settle. */
@@ -86,7 +86,8 @@ const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?
 export const isWorker = navigator?.userAgent === 'Cloudflare-Workers'
 
 /**
- * The state that a client's calls share: the preferred endpoint, the token and the last revision.
+ * Sends and retries a client's calls. It holds the state that they share: the preferred endpoint,
+ * the auth token and the latest revision.
  */
 export class Caller {
   /** The highest revision seen in a response from `cluster`. */
@@ -99,14 +100,18 @@ export class Caller {
   readonly scope: Scope
   /** The number of times that the client has been closed. */
   closeCount = 0
-  /** Callbacks to run on close. Not an AbortSignal, which a Worker may tie to a single request. */
+  /**
+   * Callbacks to run when the client is closed. An AbortSignal would not work here, because the
+   * Workers runtime may tie a signal to a single request.
+   */
   readonly #closeCallbacks = new Set<() => void>()
   /** The index of the transport to try first. */
   #preferred = 0
   /** Null if no token is needed or available. Undefined if the client has to log in first. */
   #token: string | null | undefined
   /**
-   * Logins in progress, per transport, so that an unresponsive endpoint cannot block the others.
+   * The logins in progress. Each transport has its own, so that an unresponsive endpoint cannot
+   * block logins at the other endpoints.
    */
   readonly #logins = new Map<Transport, Promise<string | null>>()
 
@@ -150,7 +155,8 @@ export class Caller {
         isSent = true
         const ageMs = firstSentAt === undefined ? undefined : Math.ceil(age() - firstSentAt)
         firstSentAt ??= age()
-        // Do not retry once the response has started: a large one would be just as slow again.
+        // Stop the slow-attempt timer once the response starts to arrive. A large response would
+        // take just as long on a retry.
         const onBegin = cancelSlowTimer
         const context = { token, requestId, ageMs, minRevision, signal: deadline.signal, onBegin }
         const response = await abortable(deadline.signal, transport.call(rpc, request, context))
@@ -161,8 +167,8 @@ export class Caller {
         const error = toError(isAborted ? deadline.signal.reason : thrown)
         if (error.outcome === 'unknown' || (isAborted && isSent && rpc.writes))
           unknownOutcome ??= error
-        // Try the other endpoints without delay. If the backoff would pass the deadline, throw now,
-        // because a final attempt could only report a timeout.
+        // Try each endpoint once before backing off. If the backoff would run past the deadline,
+        // throw this error now, because another attempt could only time out.
         delayMs = failures < this.#transports.length ? 0 : backoff(failures)
         const shouldStop = isLast || signal?.aborted || age() + delayMs >= timeout
         if (shouldStop || !this.#shouldRetry(error, transport, token))
@@ -176,8 +182,8 @@ export class Caller {
   }
 
   /**
-   * Opens a stream to the preferred endpoint. The stream is not retried: its owner checks
-   * `shouldRetry` and opens a new one.
+   * Opens a stream to the preferred endpoint. This method does not retry. If the stream fails, the
+   * caller should check `shouldRetry` and open a new stream.
    */
   async open<Request, Response>(
     rpc: Rpc<Request, Response>,
@@ -196,7 +202,8 @@ export class Caller {
       return { send: undefined, close: () => {}, shouldRetry }
     }
     const stream = transport.open(rpc, first, { token }, listener)
-    // Close the stream from here, because its consumer may be busy or may never read again.
+    // Close the stream directly on abort or client close. Its consumer cannot be relied on to do
+    // so, because it may be busy or may have stopped reading.
     const close = (): void => {
       unregister()
       signal.removeEventListener('abort', close)
@@ -208,7 +215,8 @@ export class Caller {
   }
 
   /**
-   * Reports whether a retry may succeed. Drops the token or switches endpoints to prepare for it.
+   * Reports whether a retry may succeed. It also prepares for the retry by discarding a rejected
+   * token or switching to the next endpoint.
    */
   #shouldRetry(error: QuorateError, transport: Transport, token: string | undefined): boolean {
     if (NEEDS_LOGIN.includes(error.reason ?? '')) {
@@ -217,7 +225,7 @@ export class Caller {
       if ((this.#token ?? undefined) === token) this.#token = undefined
       return username !== undefined || typeof configuredToken === 'function'
     }
-    // The endpoint is healthy, and the next one may not be.
+    // An expired stream does not mean that the endpoint is unhealthy, so do not fail over.
     if (error.reason === 'streamExpired') return true
     const isUnreachable = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'
     // Another call may have failed over already.
@@ -249,8 +257,9 @@ export class Caller {
   }
 
   /**
-   * Aborts an attempt that has had no response for a third of the timeout, because the endpoint may
-   * be unreachable. A write is aborted only if the next endpoint can deduplicate its retry.
+   * Called when an attempt has received no response for a third of the timeout. Aborts the attempt,
+   * because the endpoint may be unreachable. A write is aborted only if the next endpoint can
+   * deduplicate the retry.
    */
   #onSlow(rpc: { readonly writes?: true }, { signal, abort: end }: Deadline): void {
     const next = this.#transports[(this.#preferred + 1) % this.#transports.length] as Transport

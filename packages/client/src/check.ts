@@ -18,7 +18,10 @@ export function check(method: string, args: ArrayLike<unknown>, parameters: Rule
     if (args[i] !== undefined) invalid(`${method}: unexpected argument ${show(args[i])}`)
 }
 
-/** Throws a TypeError. Its `code` distinguishes it from the TypeErrors of the runtime. */
+/**
+ * Throws a TypeError with a `code` property, which distinguishes it from TypeErrors thrown by the
+ * runtime.
+ */
 export function invalid(message: string): never {
   throw Object.assign(new TypeError(message), { code: 'INVALID_ARGUMENT' })
 }
@@ -75,8 +78,8 @@ export function listOf(rule: Rule): Rule {
 export const PLAIN = is('a plain object', isPlain)
 
 /**
- * A plain object with no fields except these. A field that is undefined counts as absent, except
- * for those in `strict`.
+ * Returns a rule that accepts a plain object with only the fields in `rules`. An undefined field is
+ * treated as absent, unless its name is listed in `strict`.
  */
 export function object(rules: Rules, ...strict: readonly string[]): Rule {
   return (value, path) => {
@@ -89,7 +92,7 @@ export function object(rules: Rules, ...strict: readonly string[]): Rule {
   }
 }
 
-/** An options object, which may be omitted. */
+/** Returns a rule for an optional options object. */
 export function settings(rules: Rules): Rule {
   return optional(object(rules))
 }
@@ -117,7 +120,10 @@ export const LEASE = is('the result of q.lease(seconds), or its bigint ID', (val
   return typeof id === 'bigint' && BigInt.asIntN(64, id) === id
 })
 
-/** Option rules for operations.ts. They live here because its exports are public as `op`. */
+/**
+ * Validation rules for the options in operations.ts. They are defined here because everything that
+ * operations.ts exports becomes public as part of `op`.
+ */
 export const GET = { revision: REVISION }
 export const GET_ALL = {
   ...GET,
@@ -163,9 +169,9 @@ const SCALARS = {
   uint32: integer(0),
 }
 
-/** A protobuf message with these fields. */
+/** Returns a rule for a protobuf message with the given fields. */
 export function message(fields: Fields): Rule {
-  // Built on use, because a transaction's message contains itself.
+  // Build the rules lazily, because the transaction message is recursive.
   return (value, path) => {
     const rules = Object.entries(fields).map(([name, field]) => [name, ruleOf(field)])
     object(Object.fromEntries(rules))(value, path)

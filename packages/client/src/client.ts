@@ -76,8 +76,9 @@ export interface ConnectOptions extends Credentials, Platform {
   /** The name of a cluster in a Quorate deployment. Omit it to use the default cluster. */
   readonly cluster?: string | undefined
   /**
-   * Added to every key that is sent, and removed from every key that is returned. `undefined` is a
-   * TypeError, so that a missing setting cannot expose all keys.
+   * A prefix that the client adds to every key it sends and strips from every key it returns.
+   * Passing `undefined` explicitly throws a TypeError, so that a missing setting cannot
+   * accidentally expose all keys.
    */
   readonly prefix?: Bytes
   /** The default deadline for a call, including retries, in milliseconds. Default: 15,000. */
@@ -373,8 +374,7 @@ export class Client {
 
   /**
    * Acquires a distributed lock, waiting until it is available. Waiters acquire the lock in the
-   * order in which they requested it. Rejects with code `DEADLINE_EXCEEDED` if `timeout` passes
-   * first.
+   * order they requested it. Rejects with code `DEADLINE_EXCEEDED` if `timeout` passes first.
    *
    * A holder can lose the lock if its lease expires, so make writes conditional on `lock.guard()`.
    *
@@ -438,8 +438,8 @@ export class Client {
 
   /**
    * Discards the history before `revision`, for all keys in the cluster. Current values are kept.
-   * Reads and watches at earlier revisions then fail with code `OUT_OF_RANGE`. With `physical:
-   * true`, the call waits until the old versions are removed from storage.
+   * Reads and watches at earlier revisions then fail with code `OUT_OF_RANGE`. If `physical` is
+   * true, the call waits until the old versions are removed from storage.
    *
    * ```ts
    * await q.compact(q.revision)
@@ -540,7 +540,8 @@ export class Client {
     let response = await this.#caller
       .call(RangeCall, request, { ...context, minRevision })
       .catch((error: QuorateError) => {
-        // The cluster may have been replaced by one that never reaches this revision.
+        // Fall back to a linearizable read below. The cluster may have been replaced, and the new
+        // cluster may never reach this revision.
         if (minRevision && error.retryable) return {}
         throw error
       })
@@ -563,7 +564,10 @@ async function asPromise<T>(run: () => Promise<T>): Promise<T> {
   return run()
 }
 
-/** Returns the first half of a chained call. Awaiting it throws, because nothing has been sent. */
+/**
+ * Returns the intermediate object of a chained call such as `q.put(key).value(value)`. Awaiting
+ * this object throws, because the call is incomplete and nothing has been sent.
+ */
 function builder<Methods extends object>(method: string, methods: Methods): Methods {
   const then = () =>
     invalid(
@@ -580,7 +584,7 @@ function rangeBuilder(
 ): RangeBuilder<unknown, object> {
   return builder<RangeBuilder<unknown, object>>(method, {
     prefix: (prefix, options) => select({ prefix }, options),
-    // `range(from, undefined)` is an error, not an open end.
+    // Only an omitted `to` means no upper bound. `range(from, undefined)` is an error.
     range: (from, ...rest) =>
       select((rest.length === 0 ? { from } : { from, to: rest[0] }) as Range, rest[1]),
     all: (options = {}) => {
@@ -604,7 +608,7 @@ const CLIENT = {
   timeout: DURATION,
   heartbeat: is('milliseconds > 0', (value) => typeof value === 'number' && value > 0),
 }
-/** A web page may use a path on its own origin. */
+/** Also accepts a plain path, which a web page can use to call its own origin. */
 const ENDPOINT = matching('an http(s) URL', /^(https?:\/\/[^/]|\/)/i)
 const CONNECT_OPTIONS = object(
   {

@@ -5,7 +5,9 @@ interface GatewayError {
   readonly code?: number
   readonly grpc_code?: number
   readonly message?: string
-  /** Set only in streams. A unary response uses the `quorate-reason` header. */
+  /**
+   * Set only in stream responses. A unary response has the reason in its `quorate-reason` header.
+   */
   readonly reason?: string
 }
 
@@ -25,14 +27,20 @@ export function parseBody(text: string): GatewayResponse | undefined {
   }
 }
 
-/** Returns the gRPC error in a body, or undefined if it has none, such as a proxy's response. */
+/**
+ * Returns the gRPC error in a response body. Returns undefined if the body has no such error, for
+ * example because it came from a proxy.
+ */
 export function findGatewayError(response: GatewayResponse | undefined): GatewayError | undefined {
   const error =
     typeof response?.error === 'object' ? response.error : (response as GatewayError | undefined)
   return (error?.grpc_code ?? error?.code) === undefined ? undefined : error
 }
 
-/** Returns the error in a body. If the body has none, the HTTP status determines the error. */
+/**
+ * Converts a response body to a QuorateError. If the body has no gRPC error, the error is derived
+ * from the HTTP status.
+ */
 export function errorFromBody(
   body: GatewayResponse | undefined,
   response?: Response,
