@@ -64,8 +64,8 @@ export class QuorateError extends Error {
   /** `'not done'` if the call had no effect, or `'unknown'` if a write may have been applied. */
   readonly outcome: ErrorOutcome
   /**
-   * Whether the same call may succeed later. The client has already retried it where that was safe,
-   * until the deadline.
+   * Whether the same call may succeed later. If retrying was safe, the client has already retried
+   * the call until its deadline.
    */
   readonly retryable: boolean
   /**
@@ -91,7 +91,7 @@ export function serverError(
   outcome: ErrorOutcome = 'not done',
 ): QuorateError {
   const reason = serverReason || reasonOfEtcdText(message)
-  // The code is not enough, because rate limits share it with size and quota errors.
+  // Check the reason, because rate limit errors have the same code as size and quota errors.
   const isRateLimit = reason === 'tooManyRequests' || reason === 'tooManyAttempts'
   const retryable = code === 'UNAVAILABLE' || isRateLimit
   return new QuorateError(code, message, { reason, retryable, outcome })
@@ -103,7 +103,7 @@ export function codeOf(status: unknown): Code {
   return name === undefined || name === 'OK' ? 'UNKNOWN' : name
 }
 
-/** Converts Go's name for a status code, such as `PermissionDenied`. */
+/** Converts Go's name for a status code, such as `PermissionDenied`, to a `Code`. */
 export function codeFromGoName(name: string): Code {
   return codeOf(CODES.findIndex((code) => code.replace('_', '') === name.toUpperCase()))
 }
@@ -120,7 +120,10 @@ export function toError(cause: unknown, outcome: ErrorOutcome = 'not done'): Quo
   return new QuorateError('UNAVAILABLE', describe(cause), { cause, outcome })
 }
 
-/** Joins the messages of an error and its causes. A fetch error alone says only "fetch failed". */
+/**
+ * Joins the messages of an error and its causes. Without its cause, the message of a fetch error is
+ * just "fetch failed".
+ */
 export function describe(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
   const { message, cause, code } = error as Error & { readonly code?: unknown }

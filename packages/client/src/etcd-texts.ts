@@ -1,7 +1,7 @@
 /**
- * Recognizes etcd's errors by their text, because etcd sends no reason. Quorate sends none in a
- * watch's `cancel_reason` either, since etcd defines that field. These texts are part of etcd's
- * API. Quorate's own texts may change and must not be listed here.
+ * Recognizes etcd's errors by their text, because etcd does not send a reason. This is also needed
+ * for Quorate when it cancels a watch, because etcd's `cancel_reason` field holds only text. These
+ * texts are part of etcd's API. Quorate's own texts may change and must not be listed here.
  */
 
 /** A substring of etcd's text for each reason. Lists only the errors that this client handles. */

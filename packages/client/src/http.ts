@@ -12,14 +12,20 @@ import { type ChannelOptions, openPost, openSocket, type Platform } from './stre
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
-/** Connection errors of the various runtimes. They prove that the request was never sent. */
+/**
+ * Matches the connection errors of each supported runtime. After one of these errors, the request
+ * was definitely not sent.
+ */
 const NEVER_SENT =
   /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|connect timeout|unable to connect|tcp connect error|dns error/i
 
 /** A watch request that etcd replies to immediately, used as a ping. */
 const PROGRESS_REQUEST = '{"progress_request":{}}'
 
-/** Status codes after which etcd may have applied a write, or may still apply it. */
+/**
+ * Status codes that leave the outcome of a write unknown: etcd may have applied it, or may still
+ * apply it.
+ */
 const AMBIGUOUS_CODES = /^(CANCELLED|DEADLINE_EXCEEDED|INTERNAL|UNAVAILABLE|DATA_LOSS)$/
 
 export class HTTPTransport implements Transport {
@@ -71,7 +77,8 @@ export class HTTPTransport implements Transport {
     listener: Listener<Response>,
   ): Stream<Request> {
     const headers = buildHeaders({ token }, false)
-    // Otherwise a member that has lost its leader would keep the stream open and send no events.
+    // Require a leader. Otherwise a member that has lost its leader would keep the stream open
+    // without sending any events.
     if (!this.#isCrossOrigin()) headers['grpc-metadata-hasleader'] = 'true'
     const options: ChannelOptions = {
       url: `${this.#base}/v3/${rpc.path}`,
@@ -119,7 +126,9 @@ export class HTTPTransport implements Transport {
 
   close(): void {}
 
-  /** Sends no content type, which saves browsers a CORS preflight request. */
+  /**
+   * Sends a POST request. It omits the content type so that browsers can skip the CORS preflight.
+   */
   #fetch(path: string, init: RequestInit): Promise<Response> {
     const fetch = this.#platform.fetch ?? globalThis.fetch
     return fetch(`${this.#base}/v3/${path}`, { ...init, method: 'POST' })
@@ -131,7 +140,8 @@ export class HTTPTransport implements Transport {
   }
 
   /**
-   * Sets the outcome of a failed write. Quorate reports it in a header. For etcd it is inferred.
+   * Sets the outcome of a failed write. Quorate reports the outcome in a header. etcd does not, so
+   * its outcome is inferred from the error.
    */
   #withOutcome(
     error: QuorateError,

@@ -30,7 +30,8 @@ function fromBase64(text: string): Uint8Array {
 
 /** Serializes a request. Bytes are encoded as base64, and 64-bit integers as strings. */
 export function toJSON(request: unknown): string {
-  // Read the original field: `value` is the result of its toJSON method, which a Buffer has.
+  // Read the original field instead of `value`. JSON.stringify has already called `toJSON` on
+  // `value`, which turns a Buffer into a plain object.
   return JSON.stringify(request, function (this: Readonly<Record<string, unknown>>, name, value) {
     const field = this[name]
     if (isBytes(field)) return toBase64(field)

@@ -16,7 +16,10 @@ const encoder = new TextEncoder()
 /** Without `ignoreBOM`, the decoder would strip a leading byte order mark. */
 const decoder = new TextDecoder('utf-8', { fatal: false, ignoreBOM: true })
 
-/** Works across realms. In jsdom, even the output of TextEncoder fails `instanceof Uint8Array`. */
+/**
+ * Reports whether `value` is a Uint8Array from any realm. `instanceof` is not enough: in jsdom, it
+ * fails even for the output of TextEncoder.
+ */
 export function isBytes(value: unknown): value is Uint8Array {
   return Object.prototype.toString.call(value) === '[object Uint8Array]'
 }
@@ -50,8 +53,8 @@ function isRange(keys: Bytes | Range): keys is Range {
 }
 
 /**
- * Reports whether a range effectively selects all keys, by covering at least `!` to `~`. This
- * includes the usual approximations, such as `{ from: '\0', to: '\xff' }`.
+ * Reports whether a range effectively selects all keys, meaning that it covers at least `!` to `~`.
+ * This catches common ways to write "all keys", such as `{ from: '\0', to: '\xff' }`.
  */
 export function coversAll(keys: Bytes | Range): boolean {
   if (!isRange(keys)) return false

@@ -1,6 +1,6 @@
 /**
- * Code that not every app needs, loaded on first use. It is a single chunk, because several small
- * ones would be larger in total.
+ * Code that only some apps need, loaded on first use. It is bundled as a single chunk because
+ * several small chunks would be larger in total.
  */
 export { callByBinding, openSession } from './binding-calls.ts'
 export { Session } from './session.ts'

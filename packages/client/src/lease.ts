@@ -28,9 +28,9 @@ export class Lease {
   /** The time to live that the cluster granted, in seconds. */
   readonly ttl: number
   /**
-   * Aborted when the lease has expired, when it may have expired because the cluster was
-   * unreachable for `ttl` seconds, or when the client is closed. After that, do not rely on its
-   * keys. Calling `revoke` does not abort this signal.
+   * Aborted when the lease is lost: it has expired, it may have expired because the cluster was
+   * unreachable for `ttl` seconds, or the client was closed. Do not rely on the lease's keys after
+   * that. Calling `revoke` does not abort this signal.
    */
   readonly lost: AbortSignal
   readonly #caller: Caller
@@ -38,7 +38,7 @@ export class Lease {
   /** Aborted to stop the keepalive loop. */
   readonly #ended = new AbortController()
 
-  /** `age` returns the milliseconds since the grant was requested. */
+  /** `age` returns the time since the grant was requested, in milliseconds. */
   constructor(caller: Caller, id: bigint, ttl: number, age: () => number) {
     this.#caller = caller
     this.id = id

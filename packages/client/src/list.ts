@@ -52,10 +52,10 @@ async function* pages(
   for (;;) {
     const limit = BigInt(pageSize)
     const request = { key, range_end, revision, limit, keys_only: keysOnly, serializable }
-    // A different member may serve this page, and it must have reached the revision.
+    // A different member may serve this page, so make it wait until it has applied the revision.
     const context = serializable && revision > 0n ? { ...options, minRevision: revision } : options
     const response = await caller.call(RangeCall, request, context)
-    // Read all later pages at the revision of the first.
+    // Read all later pages at the same revision as the first page.
     revision ||= revisionOf(response)
     yield Object.assign(entriesOf(space, response), { revision })
     const last = response.kvs.at(-1)

@@ -1,7 +1,7 @@
 /**
  * The wait queue behind locks and elections. Each waiter creates a key attached to its lease, and
- * the owner of the oldest key holds the lock. Keys are named as in etcd's own clients, so both
- * kinds of client can contend for the same lock.
+ * the waiter with the oldest key holds the lock. The keys follow the same naming scheme as in
+ * etcd's own clients, so those clients can contend for the same lock.
  */
 
 import type { Caller, CallOptions } from './caller.ts'
@@ -53,7 +53,7 @@ const LEAVE_OPTIONS = { timeout: 5000 } as const
  */
 export class LockHandle {
   /**
-   * A fencing token that is greater than that of every previous holder. Pass it to external systems
+   * A fencing token, which increases with each new holder of the lock. Pass it to external systems
    * so that they can reject requests from a stale holder.
    */
   readonly fence: bigint
@@ -128,9 +128,9 @@ export class LockHandle {
   }
 
   /**
-   * Like `release`, but ignores errors: if the cluster is unreachable, the lock expires with its
-   * lease. A lease that the caller supplied stays alive, so in that case the release is retried
-   * until it succeeds or the lease ends.
+   * Like `release`, but ignores errors. If the cluster is unreachable, the lock expires with its
+   * lease. If the caller supplied the lease, that lease keeps being renewed, so the release is
+   * retried until it succeeds or the lease ends.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     const release = () => this.release(LEAVE_OPTIONS)
@@ -198,8 +198,8 @@ export async function acquire(
     signal.throwIfAborted()
     const key = queue.key(`/${id.toString(16)}`)
     const waiter = { caller, waiters: queue.range(ALL_WAITERS), key, signal }
-    // The caller's lease outlives this call, so joining must not be aborted or left with an unknown
-    // outcome.
+    // If the caller supplied the lease, it outlives this call and would keep an abandoned key in
+    // the queue. In that case, do not abort the join, and retry it if its outcome is unknown.
     const joinOptions = isOwnLease ? { signal } : {}
     const join = () => enqueue(waiter, toBytes(value), id, shouldWait, joinOptions)
     const { revision: seenRevision } = caller
@@ -226,9 +226,9 @@ export async function acquire(
 }
 
 /**
- * Adds this waiter's key to the queue. Returns the create revisions of that key (`fence`, undefined
- * if it did not join) and of the first key. `isNew` is false if the lease already had a key in the
- * queue.
+ * Adds this waiter's key to the queue. In the result, `fence` is the create revision of that key,
+ * or undefined if the waiter did not join. `first` is the create revision of the first key in the
+ * queue. `isNew` is false if the lease already had a key in the queue.
  */
 async function enqueue(
   { caller, waiters, key }: Waiter,

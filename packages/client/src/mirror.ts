@@ -123,7 +123,7 @@ export class Mirror implements Iterable<Entry> {
         }
       } catch (thrown) {
         const error = toError(thrown)
-        // Changes that the mirror has not seen were compacted, so it has to reload.
+        // Reload if the changes that the mirror still needs have been compacted.
         if (error.code === 'OUT_OF_RANGE') needsReload = true
         else if (!error.retryable) this.#ended.abort(error)
         await sleep(backoff(failures), this.ended)

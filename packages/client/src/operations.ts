@@ -73,7 +73,10 @@ export interface PutOptions {
 
 /** Options for `delete`. */
 export interface DeleteOptions {
-  /** Allows deleting every key that the client can see. Otherwise such a range is a TypeError. */
+  /**
+   * Allows deleting every key that the client can see. Without this option, a range that covers all
+   * keys causes a TypeError.
+   */
   readonly all?: boolean | undefined
   /** Returns the deleted entries in the result's `previous` field. */
   readonly previous?: boolean | undefined
@@ -242,7 +245,7 @@ function remove(keys: Bytes | Range, options: DeleteOptions = {}): Operation<Del
   check('delete', arguments, { keys: KEYS, options: settings(DELETE) })
   const { previous = false, all = false } = options
   const range = copyOf(keys)
-  // The option is a separate argument, so that untrusted input in `keys` cannot supply it.
+  // `all` is passed separately from `keys`, so that untrusted input in `keys` cannot set it.
   if (!all && coversAll(range))
     invalid('delete: this range covers all keys. To delete them, pass the option { all: true }')
   return {

@@ -12,7 +12,8 @@ const INITIAL_SIZE = 1024
 const MAX_FAST_VARINT = 2 ** 49
 
 /**
- * Writes a buffer back to front, so that a message's length is known when its prefix is written.
+ * Writes a buffer from back to front. This way, a message's length is already known when its length
+ * prefix is written.
  */
 class Writer {
   #buffer = new Uint8Array(INITIAL_SIZE)

@@ -47,7 +47,7 @@ export class Session {
   #maxBytes = DEFAULT_MAX_MESSAGE_BYTES
   #cancelIdleTimer = (): void => {}
 
-  /** `socket` is open or connecting, and was created with `token`. */
+  /** `socket` must be open or connecting. `token` is the auth token that was used to open it. */
   constructor(
     socket: WebSocket,
     token: string | undefined,
@@ -209,8 +209,9 @@ export class Session {
   }
 
   /**
-   * Ends the keepalives of a draining session, so that they are retried elsewhere at once. The
-   * session has few subrequests left, and a lease could expire while its keepalive waits for one.
+   * Fails the pending keepalives of a draining session so that they are retried on another
+   * connection immediately. A draining session has few subrequests left, and a lease could expire
+   * while its keepalive waits for a subrequest.
    */
   #expireKeepAlives(): void {
     for (const [id, { isKeepAlive, listener }] of this.#calls) {

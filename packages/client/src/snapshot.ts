@@ -12,14 +12,14 @@ import type { Input } from './wire.ts'
 /** Options for `q.cached`. */
 export interface CachedOptions {
   /**
-   * The maximum age of the data that a read returns, in milliseconds. The first read after half of
-   * this time refreshes the cache, while other reads continue to use the cached data.
+   * The maximum age of the data that a read returns, in milliseconds. Once the data is half this
+   * old, the next read refreshes the cache while other reads continue to use the cached data.
    */
   readonly maxStale: number
   /**
-   * In Workers, a name under which the isolates of a data center share values through the Cache
-   * API. Values are shared only between clients with the same cluster, credentials and prefix, and
-   * never by a client with a custom `fetch` or a token function.
+   * Workers only. If set, the isolates in a data center share cached values under this name, using
+   * the Cache API. Values are shared only between clients with the same cluster, credentials and
+   * prefix. A client with a custom `fetch` or a token function does not share values.
    */
   readonly shared?: string | undefined
 }
@@ -29,7 +29,10 @@ interface Source {
   readonly revision: bigint
 }
 
-/** The largest value that revalidation sends for comparison, in bytes. */
+/**
+ * The maximum size of a value that is sent to the cluster for comparison during revalidation, in
+ * bytes.
+ */
 const MAX_COMPARED_BYTES = 16_384
 
 /** All keys under a prefix at one point in time. */
@@ -37,17 +40,18 @@ export interface Snapshot {
   /** Sorted and indexed by key, without the client's prefix. */
   readonly entries: ReadonlyMap<string, Entry>
   /**
-   * The cluster ID and revision at which this client read the entries. Absent if they came from the
-   * shared cache: revalidation does not compare every value, so it must not renew those.
+   * The ID of the cluster that this client read the entries from, and the revision of that read.
+   * Absent if the entries came from the shared cache. Such entries must be reloaded instead of
+   * revalidated, because revalidation does not compare every value.
    */
   readonly source?: Source | undefined
-  /** Returns the milliseconds since the read was sent to the cluster. */
+  /** Returns the time since the read was sent to the cluster, in milliseconds. */
   readonly age: () => number
 }
 
 /**
- * Returns a snapshot from the shared cache if it is younger than half of `maxStale`, and otherwise
- * from the cluster. `timeout` applies to each call, in milliseconds.
+ * Returns a fresh snapshot. It comes from the shared cache if the copy there is younger than half
+ * of `maxStale`, and from the cluster otherwise. `timeout` applies to each call, in milliseconds.
  */
 export async function refreshSnapshot(
   caller: Caller,
@@ -64,7 +68,8 @@ export async function refreshSnapshot(
   if (stored && stored.age() < maxStale / 2) return stored
   const range = { prefix }
   const age = stopwatch()
-  // An expired snapshot is not revalidated: the cluster may have been restored in the meantime.
+  // Reload an expired snapshot instead of revalidating it, because the cluster may have been
+  // restored from a backup in the meantime.
   const isCurrent =
     previous !== undefined &&
     previous.age() < maxStale &&
@@ -78,9 +83,10 @@ export async function refreshSnapshot(
 }
 
 /**
- * Reports whether the range is unchanged: no key is newer than the snapshot's newest, and none was
- * deleted. A restored etcd keeps its cluster ID and reuses revisions, so the newest key is compared
- * as well.
+ * Reports whether the range is unchanged since the snapshot, meaning that no key has been written
+ * or deleted. Revisions alone are not enough, because a restored etcd cluster keeps its ID and
+ * reuses revisions. The snapshot's newest key is therefore compared with the cluster's copy as
+ * well.
  */
 async function isUnchanged(
   caller: Caller,
@@ -118,7 +124,8 @@ async function readAll(caller: Caller, list: KeyIterator): Promise<Omit<Snapshot
   let source: Source | undefined
   for await (const page of list.pages()) {
     for (const entry of page) entries.set(entry.key, entry)
-    // From the first page: if another cluster serves a later one, revalidation fails.
+    // Record the source of the first page. If a different cluster serves a later page, the next
+    // revalidation then fails.
     source ??= { cluster: caller.cluster, revision: page.revision }
   }
   return { entries, source }
@@ -133,8 +140,8 @@ const sharedCache = (): SharedCache | undefined =>
   (globalThis as { readonly caches?: { readonly default?: SharedCache } }).caches?.default
 
 /**
- * Returns the cache key, a hash of the caller's scope and `name`, or undefined if the scope is
- * unknown.
+ * Returns the cache key, which is a hash of the caller's scope and `name`. Returns undefined if the
+ * scope is unknown.
  */
 async function cacheKey(
   caller: Caller,
@@ -149,7 +156,7 @@ async function cacheKey(
       'SHA-256',
       new TextEncoder().encode(toJSON([scope, name])),
     )
-    // The host does not exist: only the cache sees this URL.
+    // This host does not exist. The URL is used only as a cache key.
     return `https://cached.quorate.internal/${new Uint8Array(hash).join('-')}`
   } finally {
     release()
