@@ -50,8 +50,9 @@ export class TransactionContext {
   }
 
   /**
-   * Returns the entry for `key`, or null if the key does not exist. Reads see this attempt's own
-   * writes, and otherwise the revision of its first read.
+   * Returns the entry for `key`, or null if the key does not exist. If this attempt has written the
+   * key, the read sees that write. All other keys are read at the same revision as the attempt's
+   * first read.
    *
    * ```ts
    * await q.stm(async (tx) => (await tx.get('stock'))?.text())
@@ -102,7 +103,10 @@ export class TransactionContext {
     this.#writes.set(fullKey.join(), { key: fullKey, kv: undefined })
   }
 
-  /** Returns undefined on success, or the context for the next attempt after a conflict. */
+  /**
+   * Commits the buffered writes. Returns undefined on success. On a conflict, returns the context
+   * for the next attempt.
+   */
   async commit(): Promise<TransactionContext | undefined> {
     // A read-only transaction needs no validation, because all reads were at one revision.
     if (this.#writes.size === 0) return undefined
@@ -137,7 +141,8 @@ export class TransactionContext {
   }
 
   async #read(key: Uint8Array): Promise<KeyValue | undefined> {
-    // The first read must not await here, so that concurrent reads find `#firstRead` set.
+    // Later reads wait for the first read to choose the revision. The first read itself must not
+    // await here, because it has to set `#firstRead` before any concurrent read starts.
     if (this.#revision === 0n && this.#firstRead !== undefined) await this.#firstRead
     const pending = this.#caller.call(Range, { key, revision: this.#revision }, this.#options)
     this.#firstRead ??= pending.then((response) => {

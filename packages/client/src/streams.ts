@@ -40,9 +40,9 @@ function unavailable(error: string): QuorateError {
 }
 
 /**
- * Opens a WebSocket, and falls back to a POST if that fails. Unlike a failed WebSocket, the POST
- * reports the cause. It also works if WebSockets are blocked by a proxy, or by etcd before 3.5.32
- * with authentication enabled.
+ * Opens a WebSocket, and falls back to a streaming POST if that fails. A failed WebSocket does not
+ * report why it failed, but a POST does. A POST also works when WebSockets are blocked, either by a
+ * proxy or by etcd versions before 3.5.32 with authentication enabled.
  */
 export function openSocket(options: ChannelOptions): Channel {
   const { platform, token, first, heartbeat, pingMessage, onText, onEnd } = options
@@ -100,7 +100,8 @@ export function openSocket(options: ChannelOptions): Channel {
 }
 
 /**
- * Streams the response to a POST. It cannot be pinged, so it ends after `heartbeat` ms of silence.
+ * Sends a POST and streams its response. There is no way to ping the server on such a stream, so it
+ * ends if no data arrives for `heartbeat` milliseconds.
  */
 export function openPost(options: ChannelOptions): Channel {
   const { platform, url, headers, first, heartbeat, onText, onEnd } = options

@@ -1,7 +1,10 @@
 /** Timers, deadlines and backoff. */
 import { cancellationError, QuorateError } from './errors.ts'
 
-/** A signal that aborts with its parent signal, on timeout, or when `abort` is called. */
+/**
+ * Wraps a signal that is aborted when the parent signal is aborted, when the timeout passes, or
+ * when `abort` is called.
+ */
 export interface Deadline {
   readonly signal: AbortSignal
   readonly abort: (error: QuorateError) => void
@@ -15,8 +18,8 @@ export function timeoutError(): QuorateError {
 }
 
 /**
- * Calls `callback` after `ms`, and returns a function that cancels the timer. A delay too long for
- * `setTimeout` never fires.
+ * Calls `callback` after `ms`, and returns a function that cancels the timer. If `ms` is too large
+ * for `setTimeout`, the callback is never called.
  */
 export function after(ms: number, callback: () => void): () => void {
   if (ms >= 2 ** 31) return () => {}
@@ -73,8 +76,9 @@ export function backoff(failures: number): number {
 }
 
 /**
- * Returns a function that reports the elapsed milliseconds. It uses the larger of two clocks,
- * because the monotonic clock stops during system sleep and the wall clock can be set back.
+ * Returns a function that reports the elapsed time in milliseconds. It reads both the monotonic
+ * clock and the wall clock and uses the larger result, because the monotonic clock stops during
+ * system sleep and the wall clock can be set back.
  */
 export function stopwatch(): () => number {
   const [wall, monotonic] = [Date.now(), performance.now()]
@@ -82,8 +86,9 @@ export function stopwatch(): () => number {
 }
 
 /**
- * Calls `onSilence` after `ms` without a `reset`, then `onDead` after another third of `ms`. Before
- * the first `reset`, calls `onDead` after `ms`.
+ * Starts a watchdog timer. If `reset` is not called for `ms` milliseconds, it calls `onSilence`. If
+ * another third of that time passes, it calls `onDead`. Until the first `reset`, it skips
+ * `onSilence` and calls `onDead` after `ms`.
  */
 export function startWatchdog(ms: number, onSilence: () => void, onDead: () => void) {
   let stop = after(ms, onDead)

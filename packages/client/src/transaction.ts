@@ -127,7 +127,9 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
   }
 }
 
-/** A second call would silently drop the operations of the first. */
+/**
+ * Throws if a branch is already set, because setting it again would silently drop its operations.
+ */
 function assertUnset(method: string, operations: Operations): void {
   if (operations.length > 0) invalid(`${method}: called twice. Pass all operations in one call`)
 }
@@ -141,14 +143,21 @@ function conditionOf(condition: ConditionArguments): Condition {
   return condition[0]
 }
 
-/** Rejects other functions too, such as `lock.guard` without its parentheses. */
+/**
+ * Validates a condition. It calls the function in order to reject other functions, such as
+ * `lock.guard` passed without parentheses.
+ */
 export const CONDITION = is(
   'the result of op.compare() or guard()',
   (value: unknown) =>
     typeof value === 'function' && isBytes(value(new KeySpace(new Uint8Array(0)))?.key),
 )
 
-/** Catches `await` without `commit()`, which passes two functions, and `q.put(…)` for `op.put`. */
+/**
+ * Validates a list of operations. This catches two common mistakes: passing `q.put(…)` instead of
+ * `op.put(…)`, and awaiting a transaction without `commit()`, which calls `then` with two
+ * functions.
+ */
 const OPERATIONS = listOf(
   is(
     'an operation such as op.put() (a transaction runs on commit())',

@@ -11,11 +11,11 @@ export interface CallContext {
   readonly token: string | undefined
   /** A write's 16-byte idempotency key, the same for every attempt. Undefined for other calls. */
   readonly requestId?: Uint8Array | undefined
-  /** For a retry, the milliseconds since the first attempt was sent. */
+  /** Set only on a retry: the time since the first attempt was sent, in milliseconds. */
   readonly ageMs?: number | undefined
   /** Makes a read wait until the member has applied this revision. */
   readonly minRevision?: bigint | undefined
-  /** Aborted when the attempt is abandoned. Any error that it throws after that is ignored. */
+  /** Aborted when the attempt is abandoned. Any error from the attempt after that is ignored. */
   readonly signal: AbortSignal
   /** Called when the response starts to arrive, if the transport can detect that. */
   readonly onBegin?: () => void
@@ -39,8 +39,9 @@ export interface Stream<Request> {
 /** A connection to one endpoint of a cluster. Transports never retry. */
 export interface Transport {
   /**
-   * Makes a unary call. Rejects with a QuorateError, whose `outcome` must be `'not done'` only if a
-   * write was definitely not applied and never will be.
+   * Makes a unary call. On failure, rejects with a QuorateError. The transport may set its
+   * `outcome` to `'not done'` only if the write definitely has not been applied and cannot be
+   * applied later.
    */
   call<Request, Response>(
     rpc: Rpc<Request, Response>,

@@ -57,7 +57,10 @@ export interface WatchOptions {
   readonly previous?: boolean | undefined
 }
 
-/** The most messages buffered for a slow consumer. The stream then closes and resumes later. */
+/**
+ * The maximum number of messages to buffer for a slow consumer. When the buffer is full, the stream
+ * is closed, and the watch resumes after the consumer has caught up.
+ */
 const MAX_BUFFERED = 1000
 
 /** Buffers a stream's messages until they are read. */
@@ -100,19 +103,19 @@ class MessageBuffer implements Listener<WatchResponse> {
   }
 }
 
-/** Events, and the revision up to which all events have been delivered. */
+/** A batch of events. All events up to `revision` have been delivered. */
 interface EventBatch {
   readonly revision: bigint
   readonly events: readonly Event[]
   readonly header: ResponseHeader | undefined
 }
 
-/** A stream that stays open for this many milliseconds resets the backoff. */
+/** Reset the backoff if a stream stayed open for this many milliseconds. */
 const STABLE_STREAM_MS = 5000
 
 /**
- * Watches a range, opening a new stream whenever one fails. Calls `onCreated` with the revision
- * after which the watch starts.
+ * Watches a range, opening a new stream whenever the current stream fails. Once the watch is
+ * created, calls `onCreated` with the last revision before the watch's start.
  */
 async function* follow(
   caller: Caller,
@@ -120,7 +123,8 @@ async function* follow(
   signal: AbortSignal,
   onCreated: (revision: bigint) => void,
 ): AsyncGenerator<EventBatch> {
-  // A lagging member would otherwise start with changes that this client has already seen.
+  // Remember the client's latest revision. Otherwise a watch on a lagging member would start with
+  // changes that this client has already seen.
   let { revision: seen, cluster } = caller
   const age = stopwatch()
   let next = create.start_revision ?? 0n
@@ -156,9 +160,9 @@ async function* follow(
         events = events.concat(message.events)
         // Wait for the rest of the revision. If the stream breaks, the whole revision is resent.
         if (message.fragment) continue
-        // If a message has events, its header has the store's revision, and more events up to that
-        // revision may follow. So use the last event's revision, even if all are filtered out
-        // below.
+        // In a message with events, the header has the store's current revision, and more events up
+        // to that revision may still follow. Track progress by the last event's revision instead,
+        // even if the filter below drops every event.
         const lastRevision = events.at(-1)?.kv?.mod_revision ?? revision
         events = events.filter(({ kv }) => kv !== undefined && kv.mod_revision >= next)
         if (lastRevision >= next) next = lastRevision + 1n

@@ -36,7 +36,8 @@ export interface Rpc<Request, Response> {
   /** Set if the call may change state, and so must not be applied twice. */
   readonly writes?: true
   /**
-   * Set if the call may stay open for a long time: a watch, observer, snapshot, lock or campaign.
+   * Set if the call may stay open for a long time, as watch, observe, snapshot, lock and campaign
+   * calls do.
    */
   readonly waits?: true
 }

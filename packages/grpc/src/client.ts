@@ -9,11 +9,14 @@ export interface Client {
   readonly address: string
   /** The key for per-address limits: the address, or its /64 for IPv6. */
   readonly network: string
-  /** The common name of its certificate, which may be empty. Null without `clientCertAuth`. */
+  /**
+   * The common name in the client's certificate, which may be empty. Null if `clientCertAuth` is
+   * off.
+   */
   readonly user: string | null
 }
 
-/** The client on whose behalf a call is made. */
+/** The client that made a call, along with the call's token and abort signal. */
 export interface Caller {
   readonly client: Client
   /**
@@ -28,7 +31,8 @@ export interface Caller {
 export function clientOf(socket: Socket, clientCertAuth: boolean): Client {
   const user = clientCertAuth ? commonName(socket as TLSSocket) : null
   if (socket.remoteAddress === undefined) {
-    // A TCP connection that was reset immediately has no remote address, but it is not local.
+    // A Unix socket has no remote address. Neither does a TCP connection that was reset
+    // immediately, and that must not be mistaken for a local client.
     const address = socket.destroyed || socket.localAddress ? 'unknown' : 'unix'
     return { address, network: address, user }
   }

@@ -206,8 +206,9 @@ export class TestCluster {
 
   /**
    * Advances the cluster's clock by `ms` milliseconds (at most 30 days) without renewing any
-   * leases. Leases and locks with a shorter TTL have expired when the call resolves. As after a
-   * long process pause, their holders find out at the next keepalive or when a guarded write fails.
+   * leases. By the time the call resolves, leases and locks with a shorter TTL have expired. This
+   * simulates a long process pause: a holder only detects the loss at its next keepalive or when a
+   * guarded write fails.
    *
    * ```ts
    * await cluster.advance(60_000)

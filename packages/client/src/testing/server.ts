@@ -19,8 +19,8 @@ const START_TIMEOUT_MS = 30_000
 /** The number of lines of workerd's output to include in an error. */
 const MAX_OUTPUT_LINES = 20
 /**
- * A shell script that runs workerd. When its stdin closes, which happens however the parent process
- * exits, it kills workerd and removes the data directory.
+ * A shell script that runs workerd. When its stdin closes, the script kills workerd and removes the
+ * data directory. Stdin closes no matter how the parent process exits.
  */
 const SUPERVISOR = `directory=$1; shift
 "$@" </dev/null & child=$!
@@ -85,7 +85,8 @@ async function start(): Promise<string> {
       START_TIMEOUT_MS,
     )
     child.once('error', ({ message }) => fail(message))
-    // The supervisor outlives workerd, so detect the exit from its output.
+    // The supervisor script outlives workerd, so use the end of stdout to detect that workerd has
+    // exited.
     child.stdout.once('end', () => fail('workerd exited'))
     listen(child.stdio[3], (line) => {
       const { event, port } = JSON.parse(line) as { event: string; port: number }

@@ -1,4 +1,7 @@
-/** `Auth/Authenticate`. It uses the JSON API, because opening a session may require a token. */
+/**
+ * Handles `Auth/Authenticate`. The proxy forwards it to the JSON API instead of a session, because
+ * opening a session may itself require a token.
+ */
 import Long from 'long'
 import { etcd } from '../generated/etcd.js'
 import { RPCS } from '../generated/rpcs.ts'
@@ -16,8 +19,8 @@ interface JsonResponse {
 export async function authenticate(call: GrpcCall, { link }: Cluster): Promise<Uint8Array> {
   const { name, password } = decodeRequest(etcd.AuthenticateRequest, await call.receiveUnary())
   const release = await LOGINS.acquire(call.client, call.signal)
-  // Not aborted when the client cancels: the cluster hashes the password anyway, so the slot must
-  // stay held.
+  // Do not abort this request if the client cancels. The cluster would still hash the password, so
+  // the login slot must be held until the cluster responds.
   const response = link.post(RPCS.Authenticate.paths[0], { name, password }, call.client)
   const { header = {}, token = '' } = (await response.finally(release)) as JsonResponse
   return etcd.AuthenticateResponse.encode({

@@ -1,4 +1,4 @@
-/** One gRPC call, on its HTTP/2 stream. */
+/** The server side of a single gRPC call on an HTTP/2 stream. */
 import { once } from 'node:events'
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -10,22 +10,34 @@ import { frame, MessageReader, prefixOf } from './messages.ts'
 import { MAX_TIMER_MS, type Pings } from './pings.ts'
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc' }
-/** grpc-go sends no Date header either. */
+/** Omit the Date header, as grpc-go does. */
 const RESPOND_OPTIONS = { waitForTrailers: true, sendDate: false }
 export const TIMEOUT_HEADER = /^(\d{1,8})([HMSmun])$/
 const UNITS_MS = { H: 3_600_000, M: 60_000, S: 1000, m: 1, u: 0.001, n: 0.000_001 } as const
 /** The largest request: etcd's --max-request-bytes plus 512 KiB. */
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024
-/** How far the stream is read ahead of the handler, and the size at which a batch is full. */
+/**
+ * The number of bytes to read ahead of the handler. This is also the size limit for a batch of
+ * requests.
+ */
 const READ_AHEAD_BYTES = 64 * 1024
-/** A larger response is written separately from its prefix, which saves a copy. */
+/**
+ * A response larger than this is written separately from its length prefix, which avoids copying
+ * it.
+ */
 const MAX_COPIED_BYTES = 64 * 1024
-/** The longest `grpc-message`, in characters. An error may quote a large request. */
+/**
+ * The maximum length of `grpc-message`, in characters. Error texts are truncated because they may
+ * quote a large request.
+ */
 const MAX_TEXT_CHARS = 4096
-/** After a costly message, its slot is held for this multiple of the decompression time. */
+/**
+ * After decompressing a costly message, keep holding the slot for this multiple of the time that
+ * the decompression took.
+ */
 const COOLDOWN_FACTOR = 3
 const TIMED_OUT: Status = { code: Code.DeadlineExceeded, text: 'context deadline exceeded' }
-/** The abort reason of every call. It is shared, because creating an Error is slow. */
+/** The abort reason for all calls. They share one instance because creating an Error is slow. */
 const CANCELED = new StatusError({ code: Code.Canceled, text: 'context canceled' })
 
 /**
@@ -36,17 +48,20 @@ export class GrpcCall implements Caller {
   readonly path: string
   readonly client: Client
   readonly token: string | null
-  /** The `hasleader` metadata. */
+  /** Whether the client set the `hasleader` metadata. */
   readonly requireLeader: boolean
   /** The client's timeout, or null if it has none. */
   readonly timeoutMs: number | null
-  /** Set if the call may never end by itself, so that a shutdown does not wait for it. */
+  /** Set if the call can stay open indefinitely. A shutdown does not wait for such calls. */
   isOpenEnded = false
   readonly #stream: ServerHttp2Stream
   readonly #reader: MessageReader
   readonly #pings: Pings
   readonly #abort = new AbortController()
-  /** Aborted when the call ends, except by `respond`, after which nothing is left to stop. */
+  /**
+   * Aborted when the call ends. `respond` skips the abort, because no work is left to cancel by
+   * then.
+   */
   readonly signal: AbortSignal = this.#abort.signal
   readonly #timer: NodeJS.Timeout | undefined
   #wakeReader: (() => void) | null = null
@@ -75,7 +90,7 @@ export class GrpcCall implements Caller {
       this.#wake()
     })
     stream.on('close', () => this.end(CANCELED.status))
-    // With a timer of 0 ms, a response could still come first.
+    // Fail immediately. With a 0 ms timer, a response could be sent before the timer fires.
     if (this.timeoutMs === 0) this.end(TIMED_OUT)
     else if (this.timeoutMs !== null)
       this.#timer = setTimeout(() => this.end(TIMED_OUT), this.timeoutMs)
@@ -99,7 +114,10 @@ export class GrpcCall implements Caller {
     }
   }
 
-  /** Like `receive`, but also returns the requests that arrive in the same turn. */
+  /**
+   * Like `receive`, but also returns any further requests that arrive in the same event loop
+   * iteration.
+   */
   async receiveBatch(): Promise<Buffer[] | null> {
     const first = await this.receive()
     if (first === null) return null
@@ -121,7 +139,10 @@ export class GrpcCall implements Caller {
     return request
   }
 
-  /** Returns the request of a server stream. As in grpc-go, there must be exactly one. */
+  /**
+   * Returns the request of a server-streaming call. As in grpc-go, the client must send exactly one
+   * request.
+   */
   async receiveOnly(): Promise<Buffer> {
     const request = await this.receive()
     if (request !== null && (await this.receive()) === null) return request
@@ -130,7 +151,10 @@ export class GrpcCall implements Caller {
     throw new StatusError({ code: Code.Internal, text })
   }
 
-  /** A few compressed bytes can take long to decode, so other clients get a turn in between. */
+  /**
+   * Decompresses a message that expands to many times its size. Even a small message can take a
+   * long time to decompress, so this yields to other clients first.
+   */
   async #receiveCostly(): Promise<Buffer> {
     const release = await DECOMPRESSIONS.acquire(this.client, this.signal)
     await nextTurn()
@@ -168,7 +192,7 @@ export class GrpcCall implements Caller {
   async sendFrames(frames: Uint8Array): Promise<void> {
     if (this.#isEnded || isGone(this.#stream)) throw CANCELED
     if (this.#write(frames)) return
-    // The call also ends when the stream fails, so that error need not be reported.
+    // If the stream fails, the call ends too, so there is no need to report the stream's error.
     await once(this.#stream, 'drain', { signal: this.signal }).catch(() => Promise.reject(CANCELED))
   }
 
@@ -193,7 +217,7 @@ export class GrpcCall implements Caller {
     if (!this.#isEnded) await once(this.signal, 'abort')
   }
 
-  /** Returns false if the stream has backpressure. */
+  /** Writes frames to the stream. Returns false if the stream's buffer is full. */
   #write(frames: Uint8Array): boolean {
     const [stream, pings] = [this.#stream, this.#pings]
     if (!stream.headersSent) stream.respond(HEADERS, RESPOND_OPTIONS)
@@ -233,7 +257,7 @@ export function isGone(stream: ServerHttp2Stream): boolean {
   return stream.destroyed || stream.closed
 }
 
-/** Ends a stream on which nothing has been sent. */
+/** Ends a stream with only a status. The stream must not have sent anything yet. */
 export function sendTrailersOnly(
   stream: ServerHttp2Stream,
   status: Status,
@@ -260,7 +284,8 @@ function trailersOf({ code, text, reason }: Status): Record<string, string> {
 function tokenOf(headers: IncomingHttpHeaders): string | null {
   const token = headers.token ?? headers.authorization
   if (token !== undefined) return String(token)
-  // A browser presents its user's certificate on behalf of any page, so ignore the certificate.
+  // Ignore the certificate if the call comes from a browser, because a browser presents the user's
+  // certificate no matter which page makes the request.
   return headers.origin !== undefined || headers['sec-fetch-site'] !== undefined ? '' : null
 }
 

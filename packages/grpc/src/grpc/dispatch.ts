@@ -12,7 +12,7 @@ import { observe, snapshot } from './streams.ts'
 import { unary } from './unary.ts'
 import { watch } from './watch.ts'
 
-/** Only gRPC has this method. The cluster executes it as a Range. */
+/** This method exists only in the gRPC API. The cluster executes it as a Range. */
 const RANGE_STREAM = '/etcdserverpb.KV/RangeStream'
 
 const RPCS_BY_PATH = new Map<string, Rpc>([

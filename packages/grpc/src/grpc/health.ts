@@ -1,6 +1,7 @@
 /**
- * `grpc.health.v1.Health`, as etcd serves it. The only service is '', the server as a whole, and it
- * is always SERVING. `/health` reports the health of the cluster.
+ * Implements `grpc.health.v1.Health` as etcd does. The only service name is '', which stands for
+ * the whole server, and its status is always SERVING. Use `/health` to check the health of the
+ * cluster.
  */
 import { grpc } from '../generated/health.js'
 import { Code, StatusError } from '../status.ts'

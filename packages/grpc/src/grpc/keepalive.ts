@@ -1,4 +1,7 @@
-/** `Lease/LeaseKeepAlive`. Requests without a response are sent again in the next session. */
+/**
+ * Handles `Lease/LeaseKeepAlive`. If the session is lost, any requests that are still waiting for a
+ * response are resent in the next session.
+ */
 import { etcd } from '../generated/etcd.js'
 import { RPCS } from '../generated/rpcs.ts'
 import { Attempts } from '../upstream/attempts.ts'
@@ -9,7 +12,10 @@ import type { GrpcCall } from './call.ts'
 import { decodeRequest } from './messages.ts'
 import { resumeAcrossSessions } from './streams.ts'
 
-/** The request for lease 0. Its usual encoding is empty, which a session reads as no request. */
+/**
+ * A keepalive request for lease 0, with the ID encoded explicitly. The default encoding is zero
+ * bytes long, which a session would treat as no request at all.
+ */
 const LEASE_ZERO = Uint8Array.of(0x08, 0)
 
 export function keepAlive(call: GrpcCall, cluster: Cluster): Promise<void> {
@@ -20,7 +26,7 @@ export function keepAlive(call: GrpcCall, cluster: Cluster): Promise<void> {
 class KeepAliveStream {
   readonly #call: GrpcCall
   readonly #sessions: SessionPool
-  /** The requests without a response, by lease ID. */
+  /** The requests that are waiting for a response, by lease ID. */
   readonly #pending = new Map<string, { readonly request: Uint8Array; count: number }>()
   /** The read in progress. It outlives a lost session, so that no request is dropped. */
   #next: Promise<Buffer | null> | null = null
@@ -67,7 +73,7 @@ class KeepAliveStream {
     }
   }
 
-  /** Returns the client's next request, and the same one again until it is accepted. */
+  /** Returns the client's next request without consuming it. `#accept` consumes it. */
   #peek(): Promise<Buffer | null> {
     this.#next ??= this.#call.receive()
     return this.#next
