@@ -4,7 +4,10 @@
  */
 import { Code, type Status, StatusError } from './status.ts'
 
-/** Minimum time between two warnings, in milliseconds: a client may be able to cause them. */
+/**
+ * The minimum time between warnings, in milliseconds. Warnings are rate limited because a client
+ * may be able to trigger them.
+ */
 const WARNING_MS = 10_000
 
 let nextWarningAt = 0

@@ -33,8 +33,8 @@ export interface ProxyOptions extends ConnectionOptions {
   readonly tls?: TlsOptions
   /**
    * The cluster's `QUORATE_GRPC_SECRET`. If set, the cluster applies its per-address limits to each
-   * client's own address. With `tls.clientCertAuth`, the common name in a client's certificate also
-   * identifies the user of its gRPC calls, as in etcd.
+   * client's own address. If `tls.clientCertAuth` is also set, the common name in a client's
+   * certificate identifies the user for gRPC calls, as in etcd.
    */
   readonly secret?: string
 }

@@ -6,11 +6,13 @@ import { guard, statusOfFailure } from './guard.ts'
 const PREFACE = Buffer.from('PRI ')
 /** The first byte of a TLS handshake. */
 const HANDSHAKE = 22
-/** How long a closing connection discards what the client still sends. */
+/**
+ * How long a closing connection keeps reading and discarding the client's data, in milliseconds.
+ */
 const LINGER_MS = 1000
 /**
- * A half-closed connection is dropped once nothing has been sent on it for this many milliseconds.
- * etcd does not wait for such clients at all.
+ * How long a half-closed connection can stay idle before it is dropped, in milliseconds. etcd drops
+ * such connections immediately.
  */
 export const HALF_CLOSED_MS = 100
 const NO_TLS = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n\
@@ -21,12 +23,13 @@ function createSniffer(accept: (socket: Socket, start: Buffer) => void): Server 
   const server = createServer({ allowHalfOpen: true, keepAlive: true, noDelay: true }, (socket) => {
     let start: Buffer = Buffer.alloc(0)
     const onError = (): void => void socket.destroy()
-    // For example a probe that only checks whether the port is open.
+    // The client may disconnect without sending anything, for example if it is a port probe.
     const onEnd = (): void => void socket.end()
     const onReadable = guard((): void => {
       const chunk = socket.read() as Buffer | null
       if (chunk === null) return
-      // Unshifting too few bytes would emit 'readable' again at once, in an endless loop.
+      // Collect the bytes here until there are enough. Putting them back with `unshift` would
+      // immediately emit 'readable' again and loop forever.
       start = Buffer.concat([start, chunk])
       if (start.length < PREFACE.length && PREFACE.subarray(0, start.length).equals(start)) return
       socket.off('readable', onReadable).off('end', onEnd)
@@ -35,7 +38,8 @@ function createSniffer(accept: (socket: Socket, start: Buffer) => void): Server 
     }, onError)
     socket.on('error', onError).on('end', onEnd).on('readable', onReadable)
   })
-  // A failed accept, such as EMFILE, is an error event of the server and must not end the process.
+  // Node reports a failed accept, such as EMFILE, as an error event on the server. Handle the event
+  // so that it does not crash the process.
   return server.once('listening', () => server.on('error', statusOfFailure))
 }
 
@@ -77,7 +81,7 @@ export class OpenConnections {
     })
   }
 
-  /** Resolves when all are closed, or after `timeoutMs`. */
+  /** Resolves when all connections are closed, or after `timeoutMs`. */
   closed(timeoutMs: number): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
@@ -126,7 +130,7 @@ export function tunnel(client: Socket, server: Socket): void {
   server.on('close', () => closeGracefully(client))
 }
 
-/** Aborts a connection, with a reset if it is plain TCP and otherwise by destroying the socket. */
+/** Aborts a connection. Sends a reset on a plain TCP connection, and destroys any other socket. */
 export function reset(socket: Socket): void {
   if (socket.destroyed) return
   const hasReset = socket.remoteAddress !== undefined && !('encrypted' in socket)

@@ -5,7 +5,8 @@ import { Code, StatusError } from '../status.ts'
 const PREFIX_BYTES = 5
 const EMPTY: Buffer = Buffer.alloc(0)
 /**
- * A message is costly if it decompresses to over CHEAP_BYTES and over CHEAP_RATIO times its size.
+ * A message counts as costly if its decompressed size exceeds both CHEAP_BYTES and CHEAP_RATIO
+ * times its compressed size.
  */
 const [CHEAP_BYTES, CHEAP_RATIO] = [1024, 8]
 const DECOMPRESSORS = new Map([
@@ -41,7 +42,10 @@ export function decodeRequest<T>(type: { decode(bytes: Uint8Array): T }, message
 export class MessageReader {
   readonly #encoding: string
   readonly #maxBytes: number
-  /** The bytes from `#start` to `#end` are unread. Earlier bytes belong to returned messages. */
+  /**
+   * The bytes from `#start` to `#end` are unread. Earlier bytes must not be overwritten, because
+   * messages that were already returned still refer to them.
+   */
   #buffer = EMPTY
   #start = 0
   #end = 0
@@ -71,8 +75,9 @@ export class MessageReader {
   }
 
   /**
-   * Returns the next message, or null if it is incomplete. Unless `allowCostly` is set, a costly
-   * message stays unread and the result is 'costly'. Throws a StatusError.
+   * Returns the next message, or null if it has not fully arrived. If the message is costly to
+   * decompress and `allowCostly` is false, leaves it unread and returns 'costly'. Throws a
+   * StatusError if the message is invalid.
    */
   read(allowCostly: boolean): Buffer | null | 'costly' {
     if (this.bufferedBytes < PREFIX_BYTES) return null

@@ -1,10 +1,13 @@
-/** HTTP/2 keepalive in both directions, as grpc-go implements etcd's flags. */
+/**
+ * HTTP/2 keepalive pings in both directions. etcd's keepalive flags behave here as they do in
+ * grpc-go.
+ */
 import type { ServerHttp2Session } from 'node:http2'
 import { guard } from '../guard.ts'
 
 /** etcd's `--grpc-keepalive-*` flags, in milliseconds. As in etcd, 0 selects gRPC's default. */
 export interface Keepalive {
-  /** The shortest allowed time between a client's pings while it has calls open. Default: 5 s. */
+  /** The minimum time between a client's pings while it has open calls. Default: 5 s. */
   readonly minTimeMs?: number
   /** The time between the server's pings. Default: 2 h. */
   readonly intervalMs?: number
@@ -17,15 +20,18 @@ const GRPC_MIN_TIME_MS = 300_000
 const MIN_INTERVAL_MS = 1000
 /** The longest delay that a Node timer supports: about 24 days. */
 export const MAX_TIMER_MS = 2 ** 31 - 1
-/** The shortest allowed time between a client's pings while it has no call open. */
+/** The minimum time between a client's pings while it has no open calls. */
 const MIN_IDLE_MS = 2 * 3_600_000
 const MAX_STRIKES = 2
 
-/** Counts how often the client of one connection has pinged too soon. */
+/** Enforces the ping rate limit for one connection by counting the pings that arrive too early. */
 export class Pings {
   /** The number of open calls. */
   calls = 0
-  /** Writes in progress. A client pings while it receives data, to estimate the bandwidth. */
+  /**
+   * The number of writes in progress. Pings are allowed during a write, because clients use them to
+   * estimate bandwidth while receiving data.
+   */
   sending = 0
   #strikes = 0
   #last = Number.NEGATIVE_INFINITY
@@ -36,7 +42,9 @@ export class Pings {
     this.#minTimeMs = minTimeMs || GRPC_MIN_TIME_MS
   }
 
-  /** Records that the server has sent something, which excuses the next ping. */
+  /**
+   * Records that the server has sent data. The client's next ping then does not count as too early.
+   */
   onSent(): void {
     this.#hasSent = true
   }

@@ -1,6 +1,7 @@
 /**
- * `KV/RangeStream` of etcd 3.7: a Range whose response is sent in chunks as it is read. Every chunk
- * has keys, and only the last has the header, `more` and `count`.
+ * Handles `KV/RangeStream`, added in etcd 3.7. It works like Range, but sends the response in
+ * chunks as it is read. Every chunk contains keys. Only the last chunk has the header, `more` and
+ * `count`.
  */
 import { Reader, Writer } from 'protobufjs/minimal.js'
 import { etcd } from '../generated/etcd.js'
@@ -47,7 +48,7 @@ export async function rangeStream(call: GrpcCall, { sessions }: Cluster): Promis
 /** Throws etcd's error for a request that is valid for Range but not for RangeStream. */
 function checkSupported(request: etcd.RangeRequest): void {
   const { key, sortOrder, sortTarget } = request
-  // Range rejects these, and its error takes precedence.
+  // Let Range reject an invalid request, because its error takes precedence.
   if (key.length === 0 || sortOrder > SortOrder.DESCEND || sortTarget > SortTarget.VALUE) return
   const isByKey = sortTarget === SortTarget.KEY && sortOrder === SortOrder.ASCEND
   if (sortOrder !== SortOrder.NONE && !isByKey) throw unsupported('custom sort orders')
@@ -69,10 +70,16 @@ class RangeChunks {
   #rest: Uint8Array = new Uint8Array(0)
   /** All fields except keys. */
   readonly #others: Uint8Array[] = []
-  /** The newest keys. They are held back, because the last chunk must have keys too. */
+  /**
+   * The most recently received keys. They are held back until more keys arrive, because the last
+   * chunk must contain keys too.
+   */
   #keys: Uint8Array[] = []
 
-  /** Consumes the next bytes of the response. Returns a chunk with earlier keys, or null. */
+  /**
+   * Consumes the next bytes of the response. If they complete any keys, returns a chunk with the
+   * keys that were previously held back. Returns null if there is nothing to send yet.
+   */
   add(bytes: Uint8Array): Uint8Array | null {
     const keys = this.#split(this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]))
     if (keys.length === 0) return null
@@ -85,7 +92,10 @@ class RangeChunks {
     return chunkOf([...this.#others, ...this.#keys, this.#rest])
   }
 
-  /** Returns the complete keys in `bytes`, and keeps everything else. */
+  /**
+   * Returns the complete keys in `bytes`. Other fields and any incomplete field are saved for
+   * later.
+   */
   #split(bytes: Uint8Array): Uint8Array[] {
     const reader = Reader.create(bytes)
     const keys: Uint8Array[] = []

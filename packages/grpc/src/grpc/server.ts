@@ -1,6 +1,7 @@
 /**
- * A gRPC server on Node's HTTP/2 that behaves like grpc-go, which etcd uses. (grpc-js has other
- * error texts, rejects timeouts above 24 days, and does not limit a client's pings.)
+ * A gRPC server built on Node's HTTP/2 module. It behaves like grpc-go, which etcd uses. grpc-js is
+ * not suitable because its error texts differ, it rejects timeouts above 24 days, and it does not
+ * rate limit client pings.
  */
 import {
   constants,
@@ -27,7 +28,10 @@ const [STREAM_WINDOW_BYTES, CONNECTION_WINDOW_BYTES] = [1024 * 1024, 16 * 1024 *
 /** Options for HTTP/2 connections. */
 export interface ConnectionOptions {
   readonly keepalive?: Keepalive
-  /** etcd's `--max-concurrent-streams`: calls per connection. 0 or absent: no limit. */
+  /**
+   * etcd's `--max-concurrent-streams`: the maximum number of calls per connection. If 0 or omitted,
+   * there is no limit.
+   */
   readonly maxConcurrentStreams?: number
 }
 
@@ -37,7 +41,7 @@ interface Options extends ConnectionOptions {
   readonly http: HttpServer | null
 }
 
-/** The open HTTP/2 connections and their calls. */
+/** Serves gRPC calls, and tracks the open HTTP/2 connections and their calls. */
 export class GrpcServer {
   readonly #server: Http2Server
   readonly #clusters: Clusters
@@ -52,7 +56,8 @@ export class GrpcServer {
     const maxConcurrentStreams = options.maxConcurrentStreams || 2 ** 32 - 1
     this.#server = createServer({
       settings: { initialWindowSize: STREAM_WINDOW_BYTES, maxConcurrentStreams },
-      // In megabytes. Above this, new streams are rejected, and a connection may need 10,000.
+      // In megabytes. Node rejects new streams above this limit, and one connection may need 10,000
+      // streams.
       maxSessionMemory: 1000,
       // A client may cancel many watches or locks at once.
       streamResetBurst: 20_000,
@@ -70,7 +75,8 @@ export class GrpcServer {
 
   /** Serves a connection that speaks HTTP/2. */
   accept(socket: Socket): void {
-    // A half-close means that the client is gone, for example killed, so its calls must end.
+    // Treat a half-close as a disconnect and end the client's calls. It means that the client is
+    // gone, for example because it was killed.
     socket.allowHalfOpen = false
     this.#server.emit('connection', socket)
   }
@@ -81,7 +87,7 @@ export class GrpcServer {
     for (const connection of this.#connections) connection.close()
   }
 
-  /** Ends the calls that would never end by themselves, with a retryable error. */
+  /** Ends all open-ended calls, such as watches, with a retryable error. */
   endStreams(): void {
     for (const call of this.#calls) if (call.isOpenEnded) call.end(STOPPED)
   }

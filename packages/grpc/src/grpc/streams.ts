@@ -7,7 +7,10 @@ import type { Cluster } from '../upstream/cluster.ts'
 import { SessionLost } from '../upstream/session.ts'
 import type { GrpcCall } from './call.ts'
 
-/** `Maintenance/Snapshot`. It cannot be resumed: if its session ends, it gets Unavailable. */
+/**
+ * Handles `Maintenance/Snapshot`. A snapshot cannot be resumed, so the call fails with Unavailable
+ * if its session ends.
+ */
 export async function snapshot(call: GrpcCall, { sessions }: Cluster): Promise<void> {
   const { requireLeader, timeoutMs } = call
   const request = { method: RPCS.Snapshot.id, request: await call.receiveOnly(), requireLeader }
@@ -16,7 +19,10 @@ export async function snapshot(call: GrpcCall, { sessions }: Cluster): Promise<v
     await call.send(blob)
 }
 
-/** `Election/Observe`. In a new session it continues after the last leader that it has sent. */
+/**
+ * Handles `Election/Observe`. If the session is lost, the stream resumes in a new session, starting
+ * after the last leader that was sent to the client.
+ */
 export async function observe(call: GrpcCall, cluster: Cluster): Promise<void> {
   const request = await call.receiveOnly()
   const { requireLeader } = call
@@ -50,8 +56,8 @@ export async function resumeAcrossSessions(
     try {
       return await serve()
     } catch (error) {
-      // The token has expired since the stream began. After Unavailable the client opens a new
-      // stream with a new token, whereas it would treat the token error as final.
+      // The token has expired since the stream was opened. The client would treat a token error as
+      // final, so return Unavailable instead. The client then opens a new stream with a new token.
       if (isResumed && isTokenError(error)) throw new StatusError(STOPPED)
       if (!(error instanceof SessionLost)) throw error
     }

@@ -1,4 +1,7 @@
-/** Calls with one request and one response, such as a put. Both are forwarded undecoded. */
+/**
+ * Handles unary calls, such as a put. The request and the response are forwarded without being
+ * decoded.
+ */
 import { randomBytes } from 'node:crypto'
 import type { Rpc } from '../generated/rpcs.ts'
 import { Attempts } from '../upstream/attempts.ts'
@@ -25,7 +28,8 @@ export async function unary(call: GrpcCall, rpc: Rpc, { sessions }: Cluster): Pr
     try {
       return (await upstream.receive()) ?? EMPTY
     } catch (error) {
-      // Time spent waiting for another client does not count against the retries.
+      // A lock or campaign may have waited a long time for another client. That time should not
+      // count against the retry deadline.
       if (rpc.blocking) attempts.renew()
       if (!(error instanceof SessionLost) || attempts.isExpired) throw error
     }

@@ -1,6 +1,7 @@
 /**
- * `Watch/Watch`. Each stream has its own WebSocket to a member, which holds the watches. The proxy
- * keeps no state: if the member is lost, the stream ends with Unavailable and the client resumes.
+ * Handles `Watch/Watch`. Each stream has its own WebSocket to a member. That member holds the
+ * watches, and the proxy keeps no state. If the member is lost, the stream ends with Unavailable
+ * and the client resumes its watches.
  */
 import { etcd } from '../generated/etcd.js'
 import { Code, isTokenError, type Status } from '../status.ts'
@@ -32,8 +33,9 @@ async function forwardResponses(socket: WatchSocket, call: GrpcCall): Promise<ne
 }
 
 /**
- * The cluster rejects a bad token when the socket is opened. etcd accepts the stream instead and
- * cancels each new watch, and its clients log in again when they see this `cancel_reason`.
+ * Reports a bad token the way etcd does. Quorate rejects the token when the socket is opened, but
+ * etcd accepts the stream and then cancels each new watch. etcd clients rely on that
+ * `cancel_reason` to log in again.
  */
 async function rejectWatches(call: GrpcCall, { code, text }: Status): Promise<void> {
   const name = code === Code.Unauthenticated ? 'Unauthenticated' : 'InvalidArgument'

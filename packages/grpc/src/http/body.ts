@@ -1,8 +1,9 @@
 import type { Readable } from 'node:stream'
 
 /**
- * Reads a request body until it ends, exceeds `maxBytes` or has taken `timeoutMs`. Returns the
- * bytes read. If `body.readableEnded` is false, the rest is still in the paused stream.
+ * Reads a request body, and returns the bytes read. Stops early if the body exceeds `maxBytes` or
+ * takes longer than `timeoutMs`. In that case `body.readableEnded` is false, and the rest of the
+ * body is still in the paused stream.
  */
 export function readBody(body: Readable, maxBytes: number, timeoutMs: number): Promise<Buffer> {
   const chunks: Buffer[] = []

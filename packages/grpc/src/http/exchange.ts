@@ -23,19 +23,21 @@ const HOP_BY_HOP: ReadonlySet<string> = new Set([
   'transfer-encoding',
   'upgrade',
 ])
-/** Paths whose response is a stream, or waits for other clients. */
+/** Paths that stream their response or block on other clients. */
 const OPEN_ENDED =
   /^[^?]*\/v3\/(watch|lease\/keepalive|lock\/lock|election\/(campaign|observe))(\?|$)/
-/** Paths whose response is a line of JSON per message. */
+/** Paths that respond with one line of JSON per message. */
 const BY_LINE = /\/v3\/(watch|lease\/keepalive|election\/observe|maintenance\/snapshot)(\?|$)/
 /**
- * workerd closes a connection if it has responded without reading a large body. A connection that
- * carried more than this is not reused, so that the close cannot hit another client's request.
+ * Do not reuse a connection after sending a body larger than this. workerd closes a connection if
+ * it responds without reading a large body, and that could interrupt another client's request on
+ * the same connection.
  */
 const MAX_REUSED_BYTES = 32 * 1024
 /**
- * A request with a larger or slower body counts as an upload. Uploads have separate slots, because
- * a client can hold a slot for as long as it withholds the rest of the body.
+ * A request counts as an upload if its body is larger or slower than these limits. Uploads have
+ * their own pool of slots, because a client can hold a slot indefinitely by withholding the rest of
+ * the body.
  */
 const [MAX_SMALL_BYTES, SMALL_MS] = [32 * 1024, 500]
 const NEWLINE = 10
@@ -64,7 +66,10 @@ export interface Request {
   readonly onUpgrade?: (response: IncomingMessage, server: Socket, head: Buffer) => void
 }
 
-/** Holds a slot and a connection to the cluster until the client's response is closed. */
+/**
+ * Relays one request. It holds a concurrency slot and a connection to the cluster until the
+ * response to the client is closed.
+ */
 export class Exchange {
   readonly #cluster: Cluster
   readonly #request: Request
@@ -97,7 +102,7 @@ export class Exchange {
       .catch(this.#abort)
   }
 
-  /** Ends a request that would not end by itself, with a retryable error if possible. */
+  /** Ends the request if it is open-ended, such as a watch. Sends a retryable error if possible. */
   endIfStream(): void {
     if (this.#isStream) guard(() => this.#stop(), this.#abort)()
   }
@@ -150,7 +155,7 @@ export class Exchange {
     const onClose = (): void => this.#fail(unreachable('connection closed').status)
     upstream.once('close', guard(onClose, this.#abort))
     if (onUpgrade === undefined) {
-      // The cluster may respond before the first byte of the body.
+      // Send the headers now, because the cluster may respond before it receives any of the body.
       upstream.flushHeaders()
       if (bodyStart?.length) upstream.write(bodyStart)
       body.pipe(upstream)
@@ -175,9 +180,9 @@ export class Exchange {
     // A local cluster needs the client's Host header to detect DNS rebinding.
     const overrides: Record<string, string> = isLocal ? {} : { host: upstream.url.host }
     if (onUpgrade) Object.assign(overrides, { connection: 'Upgrade', upgrade: 'websocket' })
-    // Node marks the body of a POST as chunked, but not that of a GET. The cluster would parse such
-    // a body as the next request on this connection, and every later caller would get another
-    // caller's response.
+    // Set the header explicitly, because Node adds it for a POST but not for a GET. Without it, the
+    // cluster would parse the body as the next request on this connection, and every later caller
+    // would receive another caller's response.
     else if (isChunked) overrides['transfer-encoding'] = 'chunked'
     else if (length !== undefined || method === 'POST') overrides['content-length'] = length ?? '0'
     const kept = endToEnd(this.#request.headers).filter(([name]) => {
@@ -211,7 +216,8 @@ export class Exchange {
   }
 
   #disconnect(): void {
-    // Aborting creates an Error, which is too slow for every request.
+    // Skip the abort if the response is complete. Aborting creates an Error, which is too slow to
+    // do on every request.
     if (!this.#incoming?.readableEnded) this.#disconnected.abort()
     const upstream = this.#upstream
     if (upstream !== null && !upstream.destroyed) {

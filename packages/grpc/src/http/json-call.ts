@@ -27,7 +27,10 @@ const IGNORED_HEADERS: ReadonlySet<string> = new Set([
   ...['accept', 'accept-encoding', 'accept-language', 'cache-control', 'content-type'],
   ...['pragma', 'sec-fetch-mode', 'user-agent'],
 ])
-/** Headers that a session can express, and their valid values. Any other header needs the relay. */
+/**
+ * The headers that a session supports, with a pattern for their valid values. A request with any
+ * other header must be relayed over HTTP.
+ */
 const SUPPORTED_HEADERS: ReadonlyMap<string, RegExp> = new Map([
   ['host', /^(?:[\w.-]+|\[[\da-f:.]+\])(?::\d{1,5})?$/i],
   ['content-length', /^\d{1,15}$/],
@@ -39,7 +42,10 @@ const SUPPORTED_HEADERS: ReadonlyMap<string, RegExp> = new Map([
 const LOOPBACK = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d+)?$/i
 /** The body of a keepalive stream with a single request. */
 const ONE_KEEPALIVE = /^\s*\{\s*"ID"\s*:\s*("?)\d{1,19}\1\s*\}\s*$/
-/** A larger or slower body is relayed, so that the cluster's rules for uploads apply. */
+/**
+ * If a body is larger or slower than these limits, the request is relayed over HTTP so that the
+ * cluster's rules for uploads apply.
+ */
 const [MAX_BODY_BYTES, BODY_TIMEOUT_MS] = [256 * 1024, 1000]
 
 const COMMON_HEADERS = [
@@ -49,14 +55,14 @@ const COMMON_HEADERS = [
   ...['access-control-allow-methods', 'POST, GET, OPTIONS, PUT, DELETE'],
 ]
 
-/** A request that has to be relayed after all. */
+/** The state of a request that could not be sent over a session and must be relayed over HTTP. */
 export interface Fallback {
   /** The part of the body that has been read. */
   readonly bodyStart: Buffer
   readonly extraHeaders: readonly Header[]
 }
 
-/** Returns the RPC of a request that a session can carry, or null. */
+/** Returns the request's RPC if the request can be sent over a session, and null otherwise. */
 export function frequentRpcOf(request: IncomingMessage): Rpc | null {
   const { method, url, httpVersion, rawHeaders } = request
   const rpc = FREQUENT_RPCS.get(url)
@@ -73,7 +79,10 @@ export function frequentRpcOf(request: IncomingMessage): Rpc | null {
   return isSmall && seen.includes('host') ? rpc : null
 }
 
-/** Serves a request for which `frequentRpcOf` returned `rpc`. Returns null if it has responded. */
+/**
+ * Serves a request over a session. `rpc` is the result of `frequentRpcOf`. Returns null once the
+ * response has been sent, or a Fallback if the request must be relayed instead.
+ */
 export async function serveJsonCall(
   rpc: Rpc,
   request: IncomingMessage,
@@ -89,18 +98,20 @@ export async function serveJsonCall(
   const { 'quorate-request-id': id, 'quorate-min-revision': revision = 0 } = request.headers
   const requestId = id === undefined ? null : Buffer.from(String(id), 'hex')
   const start = { method: rpc.id, request: body, json: true, requestId, minRevision: +revision }
-  // Assigning every write an ID would make it retryable, but would add a seventh to a put's cost.
+  // A write is retried only if the client gave it a request ID. The proxy could generate an ID for
+  // every write, but that would make a put about one seventh more expensive.
   const isIdempotent = !rpc.write || requestId !== null
   const { sessions } = LOOPBACK.test(host) ? clusters.direct : clusters.forwarded
   if (sessions.isCongested) await sessions.drained()
 
-  // A cluster that has never accepted a session may still serve HTTP, so the call does not wait.
+  // If the cluster has not accepted a session yet, do not wait and retry. It may still be able to
+  // serve the call over HTTP.
   for (const attempts = new Attempts(null, { waits: sessions.hasConnected }); ; ) {
     let upstream: SessionCall
     try {
       upstream = await sessions.start(start, { client, token, signal }, attempts)
     } catch {
-      // The relay returns the cluster's own error.
+      // Fall back to the HTTP relay, so that the client gets the cluster's own error.
       const ageMs = requestId === null ? 0 : attempts.onSend()
       const extraHeaders: Header[] = ageMs === 0 ? [] : [['Quorate-Request-Age', String(ageMs)]]
       return { bodyStart: body, extraHeaders }
@@ -109,7 +120,8 @@ export async function serveJsonCall(
       await sendResponse(upstream, response, signal)
       return null
     } catch (error) {
-      // Throwing closes the connection, so that a truncated response cannot pass as complete.
+      // Throwing closes the connection, so that the client cannot mistake a truncated response for
+      // a complete response.
       if (!(error instanceof StatusError) || response.headersSent) throw error
       if (!(error instanceof SessionLost)) {
         sendError(error.status, upstream.timing, rpc, response)

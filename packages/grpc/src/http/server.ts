@@ -1,7 +1,7 @@
 /**
- * The HTTP side of the proxy, on `node:http`. Frequent JSON calls are sent over a session
- * (json-call.ts). All other requests are relayed individually (exchange.ts), so that each reports
- * its client's address, counts toward the limits, and can finish during a shutdown.
+ * The HTTP side of the proxy, built on `node:http`. Frequent JSON calls are sent over a session
+ * (json-call.ts). All other requests are relayed one by one (exchange.ts). This way, each request
+ * carries its client's address, counts toward the limits, and can finish during a shutdown.
  */
 import { once } from 'node:events'
 import {
@@ -23,7 +23,10 @@ import { frequentRpcOf, serveJsonCall } from './json-call.ts'
 
 /** workerd's own limit. */
 const MAX_HEADER_BYTES = 128 * 1024
-/** Node parses pipelined requests without backpressure. Beyond this the connection is closed. */
+/**
+ * Close a connection that has more than this many pipelined requests. The limit is needed because
+ * Node parses pipelined requests without backpressure.
+ */
 const MAX_PIPELINED = 1024
 const REQUEST_LINE = /^[A-Za-z]+ \S+ HTTP\/1\.[01]\r\n/
 
@@ -38,7 +41,9 @@ interface Connection {
   response?: ServerResponse
 }
 
-/** The HTTP/1.1 connections of clients, and the requests in flight. */
+/**
+ * Serves HTTP requests, and tracks the clients' HTTP/1.1 connections and the requests in flight.
+ */
 export class HttpServer {
   readonly #clusters: Clusters
   readonly #clientCertAuth: boolean
@@ -55,12 +60,13 @@ export class HttpServer {
     const { isLocal, upstream } = clusters.direct.link
     const isPlain = upstream.socketPath !== undefined || upstream.url.protocol === 'http:'
     this.#usesSessions = isLocal && isPlain && upstream.url.pathname === '/' && !clientCertAuth
-    // No timeouts, because a stream of keepalives is a single request.
+    // Disable timeouts, because a keepalive stream is a single long-running request.
     const timeouts = { requestTimeout: 0, keepAliveTimeout: 0 }
     const options = { ...timeouts, maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }
     this.#server = Object.assign(createServer(options), { httpAllowHalfOpen: true })
-    // Older versions of Node drop headers beyond this count but still frame the body by them, so
-    // the cluster would read the body as another request. MAX_HEADER_BYTES bounds the count.
+    // Remove the limit on the number of headers. Older versions of Node drop the headers beyond the
+    // limit but still use them to frame the body, so the cluster would read the body as another
+    // request. MAX_HEADER_BYTES still bounds the number of headers.
     this.#server.maxHeadersCount = 0
     this.#server.on('request', (request, response) => {
       const { socket } = request
@@ -99,7 +105,7 @@ export class HttpServer {
   #parse(socket: Socket, read?: Buffer): void {
     this.#server.emit('connection', socket)
     socket.resume()
-    // The socket may have ended, and `unshift` would then throw.
+    // Emit the bytes directly, because `unshift` throws if the socket has already ended.
     if (read?.length) socket.emit('data', read)
   }
 
@@ -110,7 +116,7 @@ export class HttpServer {
       if (response !== undefined) closeAfter(response)
   }
 
-  /** Closes idle connections, and ends the requests that would never end by themselves. */
+  /** Closes idle connections, and ends open-ended requests such as watches. */
   endStreams(): void {
     for (const [socket, { pending }] of this.#connections)
       if (pending === 0) closeGracefully(socket)
@@ -120,7 +126,7 @@ export class HttpServer {
   /** Relays an HTTP/2 request that is not gRPC. */
   relayStream(stream: ServerHttp2Stream, headers: IncomingHttpHeaders, client: Client): void {
     const { ':method': method, ':path': path, ':authority': host } = headers
-    // For HTTP/1.1, Node sends this itself.
+    // Node sends 100 Continue automatically for HTTP/1.1, but not for HTTP/2.
     if (headers.expect === '100-continue') stream.additionalHeaders({ ':status': 100 })
     const all = Object.entries(host === undefined ? headers : { ...headers, host })
     this.#relay({
@@ -144,7 +150,8 @@ export class HttpServer {
   #reject(socket: Socket, status: number): void {
     if (socket.writableEnded) return
     const { pending = 0, response } = this.#connections.get(socket) ?? {}
-    // The client must not mistake this for the response to an earlier request.
+    // If an earlier request is still pending, close without responding. The client would mistake
+    // the error for the response to that request.
     const isBusy = pending > 0 && (response?.headersSent || response?.req.complete)
     if (isBusy || !socket.writable) socket.destroy()
     else {
@@ -187,7 +194,7 @@ export class HttpServer {
       socket.destroy()
       return
     }
-    // Bytes that arrive from now on must wait for their next reader.
+    // Pause the socket, so that no bytes are lost before the next reader is attached.
     socket.pause()
     const { method, url, httpVersion, headers } = request
     if (method !== 'GET' || headers.upgrade?.toLowerCase() !== 'websocket') {
@@ -247,12 +254,15 @@ function relayedRequest(
   }
 }
 
-/** Announces that the connection closes after this response, unless it is too late for that. */
+/** Sets `Connection: close` on the response, unless its headers have already been sent. */
 function closeAfter(response: ServerResponse): void {
   if (!response.headersSent) response.setHeader('Connection', 'close')
 }
 
-/** The status for an error of Node's HTTP parser. An unknown method gets 501, as from etcd. */
+/**
+ * Returns the HTTP status for an error from Node's HTTP parser. As in etcd, an unknown method gets
+ * 501.
+ */
 function statusOf({ code, rawPacket }: Error & { code?: string; rawPacket?: Buffer }): number {
   if (code === 'HPE_HEADER_OVERFLOW') return 431
   return code === 'HPE_INVALID_METHOD' && REQUEST_LINE.test(String(rawPacket)) ? 501 : 400
