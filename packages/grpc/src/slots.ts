@@ -1,12 +1,13 @@
 /**
- * Limits on the upstream resources that clients can make the proxy use. They apply to the whole
- * process, as the file descriptor limit does. docs/guides/etcd-clients.md lists them.
+ * Limits on the upstream resources that the proxy uses on behalf of clients. Like the file
+ * descriptor limit, they apply to the whole process. They are listed in
+ * docs/guides/etcd-clients.md.
  */
 import type { Client } from './client.ts'
 import { Code, StatusError } from './status.ts'
 
 interface Bounds {
-  /** What is counted, for the error message. */
+  /** The name of the resource, for the error message. */
   readonly name: string
   readonly perConnection: number
   readonly perAddress: number
@@ -25,8 +26,9 @@ interface Queue {
 }
 
 /**
- * A semaphore with three levels: connection, address and total. A caller queues at a level only
- * after it has passed the one before, so one connection or address cannot fill a shared queue.
+ * A semaphore with limits at three levels: per connection, per address and in total. A caller must
+ * get a slot at each level before it can queue at the next. This prevents a single connection or
+ * address from filling a shared queue.
  */
 export class Slots {
   readonly #bounds: Bounds
@@ -143,7 +145,10 @@ function shared(total: number) {
   return { total: Math.floor(total), perAddress: Math.floor(total / 2) }
 }
 
-/** Open gRPC calls. A session carries 4,000, so this bounds the number of shared sessions. */
+/**
+ * Limits open gRPC calls. Each session carries up to 4,000 calls, so this also bounds the number of
+ * shared sessions.
+ */
 export const CALLS = new Slots({
   name: 'open calls',
   perConnection: 50_000,
@@ -151,7 +156,7 @@ export const CALLS = new Slots({
   waitMs: 0,
 })
 
-/** gRPC logins, and sessions that are being opened with a caller's own token. */
+/** Limits gRPC logins, and attempts to open a session with a caller's own token. */
 export const LOGINS = new Slots({
   name: 'concurrent logins',
   perConnection: 8,
@@ -159,7 +164,7 @@ export const LOGINS = new Slots({
   waitMs: WAIT_MS,
 })
 
-/** Sessions that carry a single call. */
+/** Limits dedicated sessions, which each carry a single snapshot call. */
 export const SNAPSHOTS = new Slots({
   name: 'concurrent snapshots',
   perConnection: 4,
@@ -167,7 +172,10 @@ export const SNAPSHOTS = new Slots({
   waitMs: WAIT_MS,
 })
 
-/** Turns of the event loop for messages that decompress to many times their size. */
+/**
+ * Limits how often the event loop is used to decompress messages that expand to many times their
+ * size.
+ */
 export const DECOMPRESSIONS = new Slots({
   name: 'highly compressed messages',
   perConnection: 1,
@@ -176,8 +184,8 @@ export const DECOMPRESSIONS = new Slots({
 })
 
 /**
- * Relayed HTTP requests that end by themselves, and the handshakes of watch sockets. Each uses up
- * to two of the proxy's file descriptors.
+ * Limits short-lived relayed HTTP requests and watch socket handshakes. Each uses up to two of the
+ * proxy's file descriptors.
  */
 export const REQUESTS = new Slots({
   name: 'concurrent HTTP requests',
@@ -186,7 +194,7 @@ export const REQUESTS = new Slots({
   waitMs: WAIT_MS,
 })
 
-/** Relayed HTTP requests whose body is large or slow. */
+/** Limits relayed HTTP requests with a large or slow body. */
 export const UPLOADS = new Slots({
   name: 'concurrent HTTP uploads',
   perConnection: 32,
@@ -197,8 +205,8 @@ export const UPLOADS = new Slots({
 const MAX_STREAMS = Math.min(FILES / 3, 40_000)
 
 /**
- * Long-lived connections: the sockets of gRPC watch streams, and relayed WebSockets, HTTP streams
- * and lock waits. Some clients open one gRPC stream per watch.
+ * Limits long-lived connections: gRPC watch streams, relayed WebSockets, HTTP streams and lock
+ * waits. Note that some clients open a separate gRPC stream for each watch.
  */
 export const STREAMS = new Slots({
   name: 'open watch streams, WebSockets and HTTP streams',

@@ -36,7 +36,7 @@ export interface Status {
 
 export const OK: Status = { code: Code.OK, text: '' }
 
-/** The status of an interrupted stream. Clients open a new stream after it. */
+/** The status for an interrupted stream. Clients react to it by opening a new stream. */
 export const STOPPED: Status = {
   code: Code.Unavailable,
   text: 'etcdserver: server stopped',
@@ -54,7 +54,8 @@ export class StatusError extends Error {
 }
 
 /**
- * Returns the error for a failed upstream connection, or for a response not sent by the cluster.
+ * Creates the error used when the connection to the cluster fails, or when a response came from
+ * something other than the cluster.
  */
 export function unreachable(cause: unknown): StatusError {
   const detail = cause instanceof Error ? cause.message : cause
@@ -69,7 +70,10 @@ export function isTokenError(error: unknown): error is StatusError {
   return code === Code.Unauthenticated || reason === 'userEmpty' || reason === 'authOldRevision'
 }
 
-/** Parses the cluster's JSON error, of a call or of a stream. Returns null for any other text. */
+/**
+ * Parses a JSON error from the cluster, in either the unary or the stream format. Returns null for
+ * any other text.
+ */
 export function parseError(json: string, reasonHeader?: unknown): StatusError | null {
   try {
     const body = JSON.parse(json)

@@ -24,8 +24,9 @@ export interface Certificate {
 }
 
 /**
- * Returns a server certificate for this machine and `hosts`. Unlike etcd's, it is not an authority,
- * so a stolen key cannot be used to impersonate other servers.
+ * Returns a self-signed server certificate for this machine and `hosts`. Unlike the certificate
+ * that etcd generates, it is not a CA certificate. A stolen key therefore cannot be used to
+ * impersonate other servers.
  */
 export function selfSigned(years: number, hosts: readonly string[] = []): Certificate {
   return issue([['organization', 'quorate']], years, [
@@ -36,7 +37,7 @@ export function selfSigned(years: number, hosts: readonly string[] = []): Certif
   ])
 }
 
-/** Returns a certificate with a new key. Without `issuer` it is self-signed. */
+/** Issues a certificate with a new key. If `issuer` is omitted, the certificate is self-signed. */
 export function issue(
   subject: readonly (readonly [keyof typeof ATTRIBUTES, string])[],
   years: number,

@@ -1,7 +1,10 @@
 /** Certificate revocation lists. As in etcd, only the serial numbers are compared. */
 import { fromBER, Integer, Sequence, UTCTime } from 'asn1js'
 
-/** The operator supplies the file, and the parser's defaults allow only about 3,000 entries. */
+/**
+ * Disable the parser's limits, which allow only about 3,000 entries. This is safe because the
+ * operator supplies the file.
+ */
 const NO_LIMITS = { maxNodes: Infinity, maxContentLength: Infinity }
 const NOT_A_LIST = 'not a certificate revocation list'
 

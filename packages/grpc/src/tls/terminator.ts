@@ -20,15 +20,18 @@ export interface TlsFiles {
 export interface TlsOptions {
   readonly files: TlsFiles
   /**
-   * `--client-cert-auth`: every client must present a certificate. Without `trustedCa`, Node's
-   * public authorities are trusted.
+   * `--client-cert-auth`: every client must present a certificate. If `trustedCa` is not set,
+   * certificates are verified against Node's public CAs.
    */
   readonly clientCertAuth?: boolean
   /** etcd's `--tls-min-version` and `--cipher-suites`. Defaults: TLS 1.2 and Node's ciphers. */
   readonly bounds?: Pick<SecureContextOptions, 'minVersion' | 'ciphers'>
-  /** Receives the reasons for rejected clients, and errors about changed files. */
+  /**
+   * Called with the reason when a client is rejected, and with the error when a changed file cannot
+   * be loaded.
+   */
   readonly log?: (line: string) => void
-  /** Receives the reasons for rejected clients instead of `log`. */
+  /** If set, client rejections are reported here instead of to `log`. */
   readonly onRefused?: (reason: string) => void
 }
 
@@ -79,7 +82,7 @@ export class TlsTerminator {
     })
     this.#server.on('tlsClientError', (error: Error & { reason?: string }, socket) => {
       this.#reportRejection(String(socket.authorizationError ?? error.reason ?? error.message))
-      // Node leaves this to the listener, even after a handshake timeout.
+      // Node does not close the socket itself, even after a handshake timeout.
       socket.destroy()
     })
   }
@@ -103,12 +106,16 @@ export class TlsTerminator {
       ...(trustedCa !== undefined && { ca: parseFile(trustedCa, validateCertificate) }),
       minVersion: 'TLSv1.2',
       ...this.#options.bounds,
-      // A resumed TLS session presents no certificate, so it would outlive a revocation.
+      // Disable session tickets. A client does not present its certificate when it resumes a TLS
+      // session, so it could keep connecting after the certificate is revoked.
       secureOptions: constants.SSL_OP_NO_TICKET,
     }
   }
 
-  /** If the new files are invalid or incomplete, the old ones stay in use. */
+  /**
+   * Reloads the files if they have changed. If the new files are invalid or incomplete, the old
+   * ones stay in use.
+   */
   #refresh(): void {
     const fingerprint = fingerprintOf(this.#options.files)
     if (fingerprint === this.#fingerprint) return
@@ -120,7 +127,10 @@ export class TlsTerminator {
     }
   }
 
-  /** Returns the reason to reject a client whose certificate is validly signed, or null. */
+  /**
+   * Checks a client after TLS has verified its certificate's signature. Returns the reason for
+   * rejecting the client, or null to accept it.
+   */
   #rejectionReason(socket: TLSSocket): string | null {
     let certificate = socket.getPeerX509Certificate()
     if (certificate === undefined) return 'the client presented no certificate'

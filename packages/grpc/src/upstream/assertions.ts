@@ -1,20 +1,26 @@
 /**
- * Signed statements about a client: the user that its certificate names, and its address. Only a
- * holder of the cluster's QUORATE_GRPC_SECRET can make them, so clients cannot forge them. The
- * Worker verifies them in src/worker/identity/certificate.ts and client-address.ts.
+ * Assertions are signed statements about a client: its address, or the user named in its
+ * certificate. Clients cannot forge them, because signing requires the cluster's
+ * QUORATE_GRPC_SECRET. The Worker verifies them in src/worker/identity/certificate.ts and
+ * client-address.ts.
  */
 import { createHmac } from 'node:crypto'
 
 /** The header that carries the assertion of a client's address. */
 export const CLIENT_HEADER = 'quorate-client-token'
-/** Asserted instead of an address when the proxy opens a session that all its clients share. */
+/**
+ * The placeholder address that the proxy asserts when it opens a session shared by all its clients.
+ */
 export const PROXY_ADDRESS = 'port'
 
-/** Short, so that a leaked assertion soon becomes useless. */
+/** The lifetime is short so that a leaked assertion soon becomes useless. */
 const LIFETIME_MS = 600_000
 const MAX_CACHED = 10_000
 
-/** Signs assertions. Each is reused for half its lifetime, so that a session needs few logins. */
+/**
+ * Signs and caches assertions. Each assertion is reused for half its lifetime, because a new
+ * assertion requires a new login in the session.
+ */
 export class Assertions {
   readonly #secret: string
   readonly #cache = new Map<string, { readonly jwt: string; readonly reuseUntil: number }>()

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** How long a call without a timeout of its own is retried: etcd's timeout for a write. */
+/** How long to retry a call that has no timeout of its own. This matches etcd's write timeout. */
 const DEFAULT_TIMEOUT_MS = 7000
 const [FIRST_BACKOFF_MS, MAX_BACKOFF_MS] = [20, 1000]
 
@@ -10,8 +10,9 @@ export class Attempts {
   #deadline: number
   #backoffMs = FIRST_BACKOFF_MS
   /**
-   * Read from two clocks, because an age that is too low could apply a write twice. The wall clock
-   * may be set back, and the monotonic clock stops while the machine sleeps.
+   * When the first attempt was sent. Underestimating a request's age could cause a write to be
+   * applied twice, and neither clock is reliable alone: the wall clock may be set back, and the
+   * monotonic clock stops while the machine sleeps.
    */
   #firstSent: { readonly wall: number; readonly monotonic: number } | null = null
 
@@ -31,7 +32,9 @@ export class Attempts {
     this.#backoffMs = FIRST_BACKOFF_MS
   }
 
-  /** Waits before the next attempt, with jitter. Throws `error` if no time is left for one. */
+  /**
+   * Waits before the next attempt, with jitter. Throws `error` if the wait would pass the deadline.
+   */
   async backOff(error: unknown, signal: AbortSignal): Promise<void> {
     const ms = this.#backoffMs
     if (!this.#waits || Date.now() + ms > this.#deadline) throw error
@@ -39,7 +42,10 @@ export class Attempts {
     await sleep(ms * (0.5 + Math.random()), undefined, { signal })
   }
 
-  /** Records an attempt. Returns the milliseconds since the first one, or 0 if it is the first. */
+  /**
+   * Records an attempt. Returns the time since the first attempt in milliseconds, or 0 if this is
+   * the first attempt.
+   */
   onSend(): number {
     const [wall, monotonic] = [Date.now(), performance.now()]
     const first = this.#firstSent

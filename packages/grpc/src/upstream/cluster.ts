@@ -8,8 +8,9 @@ import { SessionLost } from './session.ts'
 import { SessionPool } from './session-pool.ts'
 
 /**
- * The proxy reaches its cluster under two identities, which cannot share sessions. A cluster
- * without authentication may reject the calls that are `forwarded` for other machines.
+ * The proxy keeps two separate sets of connections to its cluster. `forwarded` is for calls that a
+ * reverse proxy forwarded from another machine, and `direct` is for all other calls. They cannot
+ * share sessions, because a cluster without authentication may reject forwarded calls.
  */
 export interface Clusters {
   readonly direct: Cluster
@@ -28,7 +29,10 @@ export class Cluster {
     this.leaderMonitors = new LeaderMonitors(link)
   }
 
-  /** Whether authentication is enabled. Assumes so if the cluster rejects an anonymous call. */
+  /**
+   * Reports whether authentication is enabled. If the cluster rejects the anonymous status call,
+   * authentication is assumed to be enabled.
+   */
   async isAuthEnabled(client: Client, signal: AbortSignal): Promise<boolean> {
     const caller = { client, token: '', signal }
     for (const attempts = new Attempts(); ; ) {

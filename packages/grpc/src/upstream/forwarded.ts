@@ -1,6 +1,6 @@
 /**
- * The headers in which a reverse proxy identifies the original client. The Worker checks the same
- * headers (src/worker/http/gate.ts), and its test compares the two lists.
+ * The headers that reverse proxies use to identify the original client. The Worker checks the same
+ * headers (src/worker/http/gate.ts), and a test verifies that the two lists match.
  */
 import type { IncomingHttpHeaders } from 'node:http2'
 

@@ -1,8 +1,8 @@
 /**
- * etcd ends a stream with the `hasleader` metadata when its member loses the leader, even if the
- * stream is idle. A Quorate member does that only for watch streams. For keepalive and observe
- * streams, the proxy therefore keeps one empty watch stream open per identity and forwards its
- * error.
+ * Detects leader loss for keepalive and observe streams. If a stream has the `hasleader` metadata,
+ * etcd ends it when the member loses its leader, even if the stream is idle. A Quorate member does
+ * that only for watch streams. The proxy therefore keeps one empty watch stream open per identity,
+ * and passes its "no leader" error on to the other streams.
  */
 import type { Caller } from '../client.ts'
 import { statusOfFailure } from '../guard.ts'
@@ -27,7 +27,10 @@ export class LeaderMonitors {
     this.#link = link
   }
 
-  /** Resolves to the "no leader" status. Stays pending if the call ends first. */
+  /**
+   * Resolves to the "no leader" status when the member loses its leader. If the call ends first,
+   * the promise stays pending.
+   */
   leaderLost(caller: Caller): Promise<Status> {
     const key = JSON.stringify([caller.token, caller.client.user])
     const monitor: Monitor = this.#monitors.get(key) ?? {

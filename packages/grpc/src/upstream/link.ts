@@ -19,7 +19,10 @@ export interface Upstream {
   readonly url: URL
   /** A Unix socket to connect to instead. The URL's host is then only the Host header. */
   readonly socketPath?: string
-  /** Returns where watch streams connect instead of `socketPath`, whose buffer is small. */
+  /**
+   * Returns a TCP route for watch streams. They use it instead of `socketPath`, because a Unix
+   * socket has a small buffer.
+   */
   readonly watchRoute?: () => TcpRoute | null
   /** The certificate authorities (PEM) to trust for an `https` URL, instead of Node's. */
   readonly ca?: string
@@ -27,7 +30,10 @@ export interface Upstream {
   readonly headers?: Readonly<Record<string, string>>
 }
 
-/** How long, and at what interval, a failed connection for an HTTP request is retried. */
+/**
+ * How long to keep retrying a failed connection for an HTTP request, and the delay between
+ * attempts, in milliseconds.
+ */
 const [CONNECT_MS, RETRY_MS] = [5000, 20]
 /** How long an idle connection to the cluster is kept. workerd closes it after 15 s. */
 const IDLE_MS = 10_000
@@ -35,11 +41,17 @@ const IDLE_MS = 10_000
 const MAX_IDLE = 32
 const POST_TIMEOUT_MS = 60_000
 const HANDSHAKE_TIMEOUT_MS = 10_000
-/** Idle time after which TCP probes a WebSocket, so that a vanished cluster is noticed. */
+/**
+ * How long a WebSocket can be idle before TCP sends keepalive probes, in milliseconds. The probes
+ * detect a cluster that has disappeared without closing the connection.
+ */
 const TCP_KEEPALIVE_MS = 15_000
 const MAX_TEXT_CHARS = 64 * 1024
 
-/** The cluster's address, the proxy's credentials, and pooled HTTP connections. */
+/**
+ * Connects to the cluster. It holds the cluster's address, the proxy's credentials and a pool of
+ * HTTP connections.
+ */
 export class Link {
   readonly upstream: Upstream
   /** Whether the cluster is on this machine. */
@@ -67,12 +79,15 @@ export class Link {
     return token ?? (user === null ? '' : (this.#assertions?.token(user) ?? ''))
   }
 
-  /** Returns the signed form of a client's address, or '' without the cluster's secret. */
+  /**
+   * Returns a signed assertion of a client's address, or '' if the proxy does not have the
+   * cluster's secret.
+   */
   assertAddress(address: string): string {
     return this.#assertions?.address(address) ?? ''
   }
 
-  /** Starts a request on behalf of a client. Throws if HTTP/1.1 cannot express it. */
+  /** Starts a request on behalf of a client. Throws if the request is not valid in HTTP/1.1. */
   request(
     method: string,
     path: string,
@@ -135,11 +150,12 @@ export class Link {
       },
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       perMessageDeflate: false,
-      // Masking protects old HTTP proxies from scripts in browsers. A zero mask saves a copy.
+      // Use a zero mask, which avoids a copy. Masking only exists to protect old HTTP proxies from
+      // scripts in browsers.
       generateMask: (mask) => mask.fill(0),
     })
     return new Promise((resolve, reject) => {
-      // Once the socket is open, its close event follows every error.
+      // Errors after the socket has opened can be ignored, because a close event always follows.
       socket.on('error', (error) => reject(unreachable(error)))
       socket.once('unexpected-response', (_, response) => {
         void readError(response).then((error) => {
@@ -160,7 +176,10 @@ export class Link {
   }
 }
 
-/** Waits for a cluster that is restarting. Retrying is safe, because nothing has been sent. */
+/**
+ * Connects to the cluster, retrying in case it is restarting. Retrying is safe because nothing has
+ * been sent yet.
+ */
 async function connectWithRetries(upstream: Upstream): Promise<Socket> {
   const deadline = Date.now() + CONNECT_MS
   for (;;) {

@@ -19,10 +19,12 @@ export class SessionPool {
   #opening: Promise<void> | null = null
   #drained: Promise<void> | null = null
   /**
-   * The token that opens the next shared session: none at first, then the last one that worked. If
-   * callers tried their own tokens in turn, each would wait for all the bad ones before it. Null if
-   * it was rejected, in which case each caller tries its own token. A proxy that has the cluster's
-   * secret needs no token.
+   * The token used to open the next shared session. It starts out empty, and is later the last
+   * token that worked. Sharing a token avoids having callers try their own tokens one at a time,
+   * which would make each caller wait for all the bad tokens ahead of it.
+   *
+   * Null if the cluster rejected the shared token. Each caller then tries its own token. A proxy
+   * that has the cluster's secret does not need a token.
    */
   #sharedToken: string | null = ''
   #isClosed = false
@@ -38,17 +40,22 @@ export class SessionPool {
       const failure = await this.#openShared(caller).catch(throwUnlessTransient)
       session = this.#available(request)
       if (session !== undefined) break
-      // Other waiting calls have filled the new session. The next one can be opened at once.
+      // If other waiting calls have already filled the new session, open another session without
+      // backing off.
       const isFilled = failure === undefined && this.#available() !== undefined
       if (isFilled && !attempts.isExpired && !caller.signal.aborted) continue
       await attempts.backOff(failure ?? unreachable('timed out opening a session'), caller.signal)
       session = this.#available(request)
     }
-    // No await since the check, so no other caller can have used up the session's capacity.
+    // There has been no await since the capacity check, so the session still has room for this
+    // call.
     return session.start(request, caller, attempts.onSend())
   }
 
-  /** Starts a call in a new session, so that it has a session's whole lifetime to itself. */
+  /**
+   * Starts a call in a new, dedicated session, so that the call can run for the session's full
+   * lifetime.
+   */
   async startDedicated(
     request: SessionRequest,
     caller: Caller,
@@ -106,7 +113,7 @@ export class SessionPool {
     if (this.#sharedToken !== null) return
     const release = await LOGINS.acquire(caller.client, caller.signal)
     try {
-      // Another caller may have opened one while this one waited.
+      // Another caller may have opened a session while this caller waited for a slot.
       if (this.#sharedToken !== null || caller.signal.aborted) return
       const token = this.#link.tokenOf(caller)
       await this.#open(token)
@@ -116,7 +123,7 @@ export class SessionPool {
     }
   }
 
-  /** All callers wait for the same attempt. */
+  /** Opens a session with the shared token. Concurrent callers wait for the same attempt. */
   #openWithSharedToken(token: string): Promise<void> {
     const open = async (): Promise<void> => {
       try {

@@ -1,6 +1,6 @@
 /**
- * A session with the cluster (docs/reference/session-protocol.md): one WebSocket that carries many
- * calls. Everything that is queued within one turn of the event loop is sent as one message.
+ * A session with the cluster (docs/reference/session-protocol.md), which multiplexes many calls
+ * over one WebSocket. Everything queued in one event loop iteration is sent as a single message.
  */
 
 import { WebSocket } from 'ws'
@@ -19,16 +19,22 @@ const [INITIAL_WINDOW_BYTES, MAX_WINDOW_BYTES] = [256 * 1024, 8 * 1024 * 1024]
 /** Consumed bytes are acknowledged in steps of at least this size. */
 const ACK_BYTES = INITIAL_WINDOW_BYTES / 4
 /**
- * A message is sent once it has this many bytes. The server closes the session above 8 MiB, and one
- * call adds up to 2 MiB of request and up to 2 MiB of `resumeAfter`.
+ * Flush the outgoing message when it reaches this size. The server closes the session if a message
+ * exceeds 8 MiB, and the last call added can contribute up to 2 MiB for its request and another 2
+ * MiB for `resumeAfter`.
  */
 const MESSAGE_BYTES = 3 * 1024 * 1024
-/** Upper bound for the encoding of one call, login, request or cancel, without its payload. */
+/**
+ * An upper bound on the encoded size of one call, login, request or cancel, excluding its payload.
+ */
 const PART_BYTES = 96
-/** Below the server's limits of 4096 calls and 1024 logins per session. */
+/** These stay below the server's limits of 4096 calls and 1024 logins per session. */
 const MAX_CALLS = 4000
 const MAX_LOGINS = 1000
-/** Locks, campaigns and observers. The server drains a session that has 250 of them. */
+/**
+ * The maximum number of lock, campaign and observe calls per session. The server drains a session
+ * when it reaches 250 of them.
+ */
 const MAX_WAITING_CALLS = 200
 const WAITING_METHODS: ReadonlySet<number | null | undefined> = new Set(
   [RPCS.Lock, RPCS.Campaign, RPCS.Observe].map(({ id }) => id),
@@ -38,7 +44,10 @@ const PING_MS = 15_000
 const EMPTY = new Uint8Array(0)
 
 export interface SessionRequest extends Omit<quorate.session.Call.$Properties, 'id' | 'login'> {
-  /** The stream loses nothing by moving to another session, so it leaves a draining one at once. */
+  /**
+   * Set if the stream can move to another session without losing anything. Such a stream is moved
+   * as soon as its session starts draining.
+   */
   readonly isMovable?: boolean
 }
 
@@ -55,7 +64,7 @@ export class SessionLost extends StatusError {
   }
 }
 
-/** The open calls of one session, and the message that is being assembled. */
+/** Manages one session. It tracks the open calls and assembles the next outgoing message. */
 export class Session {
   /** Resolves when the WebSocket has closed. */
   readonly closed: Promise<void>
@@ -71,13 +80,19 @@ export class Session {
   #isSilent = false
   #message = new ClientMessage()
   #messageBytes = 0
-  /** After an exception the session cannot be trusted. Its calls are retried in another one. */
+  /**
+   * If sending throws, the session's state is unknown, so close it. Its calls are then retried in
+   * another session.
+   */
   readonly #flush = guard(
     () => this.#send(),
     () => this.close(),
   )
 
-  /** `token` only admits the session: each call has its own login. Rejects with a StatusError. */
+  /**
+   * Opens a session. `token` authorizes only the session itself, and each call has its own login.
+   * Rejects with a StatusError.
+   */
   static async open(link: Link, token: string): Promise<Session> {
     const socket = await link.openWebSocket('/v3/session', { token, address: PROXY_ADDRESS })
     return new Session(socket, link)
@@ -125,7 +140,8 @@ export class Session {
    */
   start(request: SessionRequest, caller: Caller, ageMs = 0): SessionCall {
     caller.signal.throwIfAborted()
-    // The server reads a message's calls before its cancels, so it still counts canceled calls.
+    // The server processes a message's calls before its cancels, so the canceled calls would still
+    // count toward its limits. Send the cancels first if that could matter.
     const cancels = this.#message.cancels.length
     const isWaiting = WAITING_METHODS.has(request.method)
     if (this.#calls.size + cancels >= MAX_CALLS || (isWaiting && cancels > 0)) this.#flush()
@@ -139,7 +155,7 @@ export class Session {
     return call
   }
 
-  /** Accepts no more calls, and closes when the open ones have ended. */
+  /** Stops accepting calls, and closes the session once its open calls have ended. */
   retire(): void {
     this.#isRetired = true
     this.#closeIfDone()
@@ -180,7 +196,8 @@ export class Session {
     const known = this.#logins.get(key)
     if (known !== undefined) return known
     if (this.#logins.size >= MAX_LOGINS) {
-      // Login numbers are reused. Calls that the server has read keep the login they began with.
+      // Start reusing login numbers. Flush first, because a call keeps its login only once the
+      // server has read the call.
       this.#flush()
       this.#logins.clear()
     }
@@ -221,7 +238,7 @@ export class Session {
 
   #onMessage(data: Buffer): void {
     const { responses, drain } = ServerMessage.decode(data)
-    // A session whose stream has expired has used up its subrequests, like one that drains.
+    // An expired stream means that the session has used up its subrequests. Treat that as a drain.
     if (drain || responses.some(({ reason }) => reason === 'streamExpired')) this.#drain()
     for (const response of responses) {
       const id = response.call ?? 0
@@ -251,7 +268,10 @@ export class Session {
   }
 }
 
-/** One call in a session: its unread responses and its flow-control window. */
+/**
+ * A single call in a session. It buffers unread responses and manages the call's flow-control
+ * window.
+ */
 export class SessionCall {
   readonly isMovable: boolean
   /** The value of the `Server-Timing` header. Only JSON calls have one. */
@@ -313,7 +333,7 @@ export class SessionCall {
     return message?.length ? message : EMPTY
   }
 
-  /** Stops the call in the cluster. Its reader gets `error`. */
+  /** Cancels the call in the cluster. Reading from the call then throws `error`. */
   cancel(error: unknown): void {
     if (!this.#isOpen) return
     this.fail(error)

@@ -1,7 +1,7 @@
 /**
- * A watch stream at a member, on a WebSocket of its own. The edge only hands the socket over, so
- * the stream lasts as long as the member does. Binary messages hold gRPC frames in both directions,
- * and TCP provides the backpressure.
+ * A watch stream to a member, over a dedicated WebSocket. The edge only hands the socket over to
+ * the member, so the stream stays open for as long as the member is running. Binary messages carry
+ * gRPC frames in both directions, and TCP provides backpressure.
  */
 import { on } from 'node:events'
 import type { WebSocket } from 'ws'
@@ -27,7 +27,8 @@ export class WatchSocket {
       try {
         return new WatchSocket(await connect(link, caller, requireLeader), caller.signal)
       } catch (error) {
-        // The cluster may be restarting. Its own errors go to the client.
+        // Retry if the cluster is unreachable, because it may be restarting. Errors that the
+        // cluster itself returns are passed on to the client.
         if (!(error instanceof StatusError) || error.status.reason !== 'unreachable') throw error
         await attempts.backOff(error, caller.signal)
       }
@@ -55,8 +56,8 @@ export class WatchSocket {
   }
 
   /**
-   * Returns the next framed WatchResponses. Throws the error with which the member ends the
-   * stream, or Unavailable if the member is lost.
+   * Returns the next framed WatchResponses. If the member ends the stream with an error, throws
+   * that error. Throws Unavailable if the member is lost.
    */
   async receive(): Promise<Buffer> {
     const next = await this.#messages.next().catch(() => null)
@@ -70,8 +71,9 @@ export class WatchSocket {
 
 async function connect(link: Link, caller: Caller, requireLeader: boolean): Promise<WebSocket> {
   const { client, signal } = caller
-  // The caller is not authenticated until the handshake is over, so only a few run at a time. A
-  // handshake is not aborted when the caller cancels, or canceling would bypass that limit.
+  // Limit concurrent handshakes, because the caller is not authenticated until the handshake
+  // completes. A handshake continues even if the caller cancels. Otherwise a client could bypass
+  // the limit by canceling.
   const releaseHandshake = await REQUESTS.acquire(client, signal)
   let releaseStream = (): void => {}
   try {

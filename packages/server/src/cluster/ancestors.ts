@@ -1,4 +1,7 @@
-/** Detects that the npm process which started the server has died. npm cannot forward SIGKILL. */
+/**
+ * Detects when the npm process that started the server has died. This is needed because npm cannot
+ * forward SIGKILL.
+ */
 import { readFileSync } from 'node:fs'
 
 /**

@@ -72,8 +72,9 @@ export function wrapMember(Member: Class): Class {
 }
 
 /**
- * Handles requests from other processes to this process's objects. A request without an object name
- * comes from the starter, and sets the list of partitioned processes.
+ * Handles requests from other processes to the objects in this process. A request without an object
+ * name comes from the starter (the parent Node process), and sets the list of partitioned
+ * processes.
  */
 export const inside: ExportedHandler<Env> = {
   async fetch(request, { MEMBERS }) {
