@@ -9,7 +9,10 @@ import { FlagError, HELP as MEMBER_HELP, readFlags } from './member/flags.ts'
 import { runMember } from './member/run.ts'
 import { DataDirError } from './runtime/data-dir.ts'
 
-/** Errors whose message is enough for the user. All others are printed with their stack. */
+/**
+ * Expected errors, which are printed with only their message. All other errors are printed with a
+ * stack trace.
+ */
 const EXPECTED = [
   DataDirError,
   DistancesError,

@@ -19,8 +19,8 @@ import {
 import { DEFAULT_MEMBERS, DEFAULT_REGIONS, OptionError, type Options } from './options.ts'
 
 /**
- * The data directory formats: one store for all members, or one per member. Any other format is
- * rejected.
+ * The supported data directory formats. FORMAT has one store for all members, and SEPARATE_FORMAT
+ * has one store per member. Any other format is rejected.
  */
 const FORMAT = 1
 const SEPARATE_FORMAT = 2
@@ -70,8 +70,8 @@ export function objectsDir({ path }: DataDir, member: string | null): string {
 }
 
 /**
- * Writes the bootstrap record. Nothing else is written before it, so after a rejected start the
- * next one can still choose different settings.
+ * Writes the bootstrap record. Nothing else is written before this record. If a start is rejected
+ * earlier, the user can therefore still start again with different settings.
  */
 export function initDataDir({
   path,

@@ -3,8 +3,8 @@ export interface Distances {
   /** The region of the clients. */
   readonly caller: string
   /**
-   * Round-trip times in milliseconds, indexed by two regions in either order. A missing pair has no
-   * latency.
+   * Round-trip times in milliseconds, indexed by a pair of regions in either order. Pairs that are
+   * not listed have zero latency.
    */
   readonly rtt: Readonly<Record<string, Readonly<Record<string, number>>>>
 }

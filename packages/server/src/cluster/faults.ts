@@ -56,7 +56,8 @@ export function readFaultCommands(
     if (fault === 'p') signal(pid(), 'SIGCONT')
   }
   const inject = (member: FaultyMember, fault: Fault) => {
-    // A killed member cannot be killed or paused, and healing it first would restart it.
+    // Ignore a kill or pause for a member that is already killed. The `heal` call below would
+    // restart it.
     if (faults.get(member.name) === 'k' && fault !== 'c') return
     heal(member)
     faults.set(member.name, fault)
@@ -105,7 +106,8 @@ export function readFaultCommands(
 }
 
 /**
- * Reports whether this is a background job, which would be stopped if it read from the terminal.
+ * Reports whether this process is a background job. A background job is suspended if it reads from
+ * the terminal.
  */
 function isInBackground(): boolean {
   const { stdout } = spawnSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)])

@@ -60,7 +60,8 @@ function memberTable(
 }
 
 function examples(url: string, dir: string, { tls, authRequired }: Mode): string {
-  // Even the default endpoint is spelled out: QUORATE_ENDPOINTS may point to another cluster.
+  // Always pass --endpoints, even for the default URL, because the user's QUORATE_ENDPOINTS may
+  // point to another cluster.
   const flags = [`--endpoints ${url}`]
   const notes: string[] = []
   if (tls?.pair === null) flags.push(`--cacert ${shellQuote(join(dir, TLS_DIR, 'cert.pem'))}`)

@@ -18,7 +18,10 @@ export interface Options {
   /** The cluster's port, or 0 to pick a free one. */
   readonly port: number
   readonly dataDir: string
-  /** If undefined, the value recorded in the data directory, or {@link DEFAULT_MEMBERS}. */
+  /**
+   * The number of members. Defaults to the value recorded in the data directory, or to {@link
+   * DEFAULT_MEMBERS} for a new cluster.
+   */
   readonly members: number | undefined
   readonly regions: readonly string[] | undefined
   /** etcd's --auto-compaction-mode and --auto-compaction-retention, passed on to the members. */
@@ -44,7 +47,10 @@ export interface Options {
   readonly entry: string
   /** The unparsed value of --rtt. Undefined if no latency is emulated. */
   readonly rtt: string | undefined
-  /** Whether each member runs in its own process. If undefined, the data directory decides. */
+  /**
+   * Whether each member runs in its own process. Defaults to the setting recorded in the data
+   * directory.
+   */
   readonly separate: boolean | undefined
   /** Whether to restart a process that exits. */
   readonly restarts: boolean
@@ -68,7 +74,10 @@ export const DEFAULT_REGIONS = [
   'apac-se',
   'sam',
 ] as const
-/** The highest cluster port that leaves room for the member ports, which start two above it. */
+/**
+ * The highest allowed cluster port. It leaves room for the member ports, which start at the cluster
+ * port plus 2.
+ */
 export const HIGHEST_PORT = 65535 - 1 - MAX_MEMBERS
 
 export const HELP = `Usage: quorate dev [options]

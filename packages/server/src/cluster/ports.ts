@@ -29,8 +29,8 @@ export async function choosePorts(
 ): Promise<Ports> {
   if (requestedPort !== 0) return portsFrom(requestedPort, initialMembers, scheme)
   for (let attempts = 0; ; attempts++) {
-    // Stay below the kernel's ephemeral port range, and above 10080, the highest port that browsers
-    // and fetch block.
+    // Stay below the kernel's ephemeral port range. Also stay above 10080, which is the highest
+    // port blocked by browsers and fetch.
     const base = 10_100 + Math.floor(Math.random() * Math.min(20_000, HIGHEST_PORT - 10_100))
     try {
       return await portsFrom(base, initialMembers, scheme)

@@ -1,6 +1,6 @@
 /**
- * The gRPC proxies of a local cluster. Each port has one, which serves gRPC and JSON in front of a
- * workerd process.
+ * The gRPC proxies of a local cluster. Each port has its own proxy, which serves gRPC and JSON in
+ * front of a workerd process.
  */
 import { once } from 'node:events'
 import { join } from 'node:path'

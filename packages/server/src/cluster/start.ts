@@ -41,8 +41,8 @@ import { readDistances } from './rtt.ts'
 export class StartError extends Error {}
 
 /**
- * Starts a local cluster and resolves when it is ready. The cluster takes over the process: it
- * changes the working directory and the umask, and exits after SIGINT, SIGTERM or SIGHUP.
+ * Starts a local cluster and resolves when it is ready. This takes over the process: it changes the
+ * working directory and the umask, and exits the process on SIGINT, SIGTERM or SIGHUP.
  */
 export async function startCluster(options: Options): Promise<void> {
   // Make all new files private, including those that workerd creates (see runtime/data-dir.ts).
@@ -131,15 +131,21 @@ function setUpProxies(
   }
 }
 
-/** A workerd process, with its sockets and the member whose data it stores. */
+/** Describes a workerd process: its sockets and the member that it hosts. */
 interface Process {
   readonly name: string
   readonly sockets: readonly Socket[]
-  /** The member that it hosts, or null if it hosts all members without their own process. */
+  /**
+   * The member that this process hosts. Null for the shared process, which hosts every member that
+   * does not have its own process.
+   */
   readonly member: string | null
 }
 
-/** Returns a single process, or with --separate, one for the edge and one per initial member. */
+/**
+ * Returns the workerd processes to run. By default there is only one. If --separate is set, the
+ * edge and each initial member get their own process.
+ */
 function processesOf(
   { founders: initialMembers, separate }: DataDir,
   ports: Ports,
@@ -207,7 +213,8 @@ function prepare(
         QUORATE_SUBREQUEST_LIMIT: String(LOCAL_SUBREQUEST_LIMIT),
         QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
         QUORATE_LEADERS: options.leaders,
-        // There is no outbound network access, and no data center to look up.
+        // Disable the data center lookup. A local cluster has no data center and no outbound
+        // network access.
         QUORATE_TRACE_URL: '',
         QUORATE_CLIENT_URLS: ports.members
           .map((member) => `${member.name}=${urlAt(ports, member.port)}`)
@@ -260,10 +267,12 @@ function describeMembers(data: DataDir, ports: Ports, pids: ReadonlyMap<string, 
 }
 
 /**
- * Returns the environment variables passed on to the Worker: password hashing, JWT keys, access
- * control and backup retention, as in a deployment. The setting that trusts Cloudflare's client
- * certificate checks is excluded, because the gRPC proxies verify certificates here. The proxies
- * share a secret with the members, which by default is generated on each start.
+ * Returns the environment variables to pass on to the Worker. As in a deployment, they configure
+ * password hashing, JWT keys, access control and backup retention.
+ *
+ * The setting that trusts Cloudflare's client certificate checks is not passed on, because a local
+ * cluster verifies certificates in its gRPC proxies. The result also includes the secret that the
+ * proxies share with the members. By default, a new secret is generated on each start.
  */
 function authEnv(source: Readonly<Record<string, string | undefined>>): Record<string, string> {
   const env: Record<string, string> = { [GRPC_SECRET]: randomBytes(32).toString('hex') }

@@ -14,9 +14,9 @@ import type { Log } from './log.ts'
 import type { Address, ListenURL } from './urls.ts'
 
 /**
- * Starts a gRPC proxy to `upstream` for each URL, and adds it to `proxies` for the shutdown.
- * `options.tls` applies only to TLS URLs. As in etcd, an address that is listed both with and
- * without TLS accepts both. Throws if an address is in use.
+ * Starts a gRPC proxy to `upstream` for each URL, and adds it to `proxies` so that it can be shut
+ * down later. `options.tls` applies only to TLS URLs. As in etcd, if an address is listed both with
+ * and without TLS, it accepts both kinds of connection. Throws if an address is in use.
  */
 export async function serveClients(
   urls: readonly ListenURL[],

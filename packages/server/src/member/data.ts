@@ -7,10 +7,14 @@ import { FlagError } from './flags.ts'
 import type { InitialMember } from './urls.ts'
 
 /**
- * How the member was bootstrapped. As in etcd, the flags for this apply only on the first start.
+ * Records how the member was bootstrapped. As in etcd, the bootstrap flags apply only on the first
+ * start.
  */
 export interface BootstrapRecord {
-  /** The member's name within its object name. Null if it joined an existing cluster. */
+  /**
+   * The name that identifies the member in its Durable Object name. Null if the member joined an
+   * existing cluster.
+   */
   readonly key: string | null
   readonly founders: readonly InitialMember[]
   /** For an initial member, the SHA-256 hash of its `--initial-cluster-token`, in hex. */
@@ -26,7 +30,10 @@ export interface MemberDir {
 /** The subdirectory of the data directory in which workerd stores the member. */
 export const MEMBER_DIR = 'member'
 
-/** Reads the locked directory. If it has no member yet, `newMember` describes the new one. */
+/**
+ * Opens a member's data directory, which must already be locked. If the directory has no member
+ * yet, calls `newMember` to create the bootstrap record.
+ */
 export function openMemberDir(
   path: string,
   lock: number,
@@ -38,7 +45,8 @@ export function openMemberDir(
       `${path} belongs to a cluster created by npm start. To migrate its keys, save a snapshot and pass it to --initial-snapshot`,
     )
   const members = join(path, MEMBER_DIR)
-  // Ignore the record of a start that failed before creating a member, such as on a busy port.
+  // Use the existing record only if a member was actually created. An earlier start may have failed
+  // before that, for example because a port was in use.
   if (existing !== undefined && existsSync(members) && readdirSync(members).length > 0)
     return { path, lock, bootstrap: existing as unknown as BootstrapRecord }
   const bootstrap = newMember()
@@ -46,7 +54,7 @@ export function openMemberDir(
   return { path, lock, bootstrap }
 }
 
-/** Replaces a file atomically, and durably once this resolves. */
+/** Replaces a file atomically. The new content is durable once the promise resolves. */
 export async function replaceFile(file: string, text: string): Promise<void> {
   const temporary = `${file}.new`
   const content = await open(temporary, 'w', 0o600)
