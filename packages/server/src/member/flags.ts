@@ -6,11 +6,11 @@ import { readFileSync } from 'node:fs'
 import { parse as parseYAML } from 'yaml'
 import { MAX_REQUEST_BYTES } from '../../../../src/limits.ts'
 
-/** A configuration that etcd would also reject, or that Quorate cannot honor. */
+/** Thrown for a configuration that etcd would also reject, or that Quorate does not support. */
 export class FlagError extends Error {
   readonly exitCode: number
 
-  /** Like etcd, exits with 2 if a flag cannot be parsed and with 1 if its value is invalid. */
+  /** As in etcd, the exit code is 2 if a flag cannot be parsed, and 1 if its value is invalid. */
   constructor(message: string, exitCode = 1) {
     super(message)
     this.exitCode = exitCode
@@ -97,23 +97,34 @@ discovery-keepalive-timeout discovery-insecure-transport discovery-insecure-skip
 distributed-tracing-address distributed-tracing-service-name distributed-tracing-instance-id
 distributed-tracing-sampling-rate enable-pprof`.split(/\s+/)
 
-/** Switches of etcd 3.3 to 3.5, and those that etcd itself ignores. None has an effect here. */
+/**
+ * Boolean flags from etcd 3.3 to 3.5, and boolean flags that etcd itself ignores. They have no
+ * effect in Quorate.
+ */
 const OLD_SWITCHES = `initial-corrupt-check compact-hash-check-enabled enable-lease-checkpoint
 enable-lease-checkpoint-persist txn-mode-write-with-shared-buffer stop-grpc-service-on-defrag debug
 cluster-active-size cluster-remove-delay cluster-sync-interval config force max-result-buffer
 max-retry-attempts peer-heartbeat-interval peer-election-timeout retry-interval snapshot v
 vv`.split(/\s+/)
-/** Flags with a value that are old, or that matter only together with a flag that is rejected. */
+/**
+ * Flags that take a value but are not used. They are either obsolete, or only matter in combination
+ * with a flag that Quorate rejects.
+ */
 const UNUSED = `enable-v2v3 wait-cluster-ready-timeout log-output log-package-levels
 proxy-failure-wait proxy-refresh-interval proxy-dial-timeout proxy-write-timeout proxy-read-timeout
 discovery-srv-name discovery-proxy discovery-cert discovery-key discovery-cacert discovery-user
 discovery-password`.split(/\s+/)
 
-/** Flags with only one supported value. `why` is shown for any other. */
+/**
+ * Flags that have only one supported value. If another value is set, `why` is shown to the user.
+ */
 type Fixed = Readonly<Record<string, { readonly value: string; readonly why: string }>>
 
 const NO_SELF_CONNECTIONS = 'a member never connects to its own client port'
-/** Another value is ignored with a warning: the member is at least as safe without it. */
+/**
+ * Flags whose other values are ignored with a warning. Ignoring them does not make the member any
+ * less safe.
+ */
 const IGNORED: Fixed = {
   'wal-dir': { value: '', why: 'the log and the keys are in one database in --data-dir' },
   'unsafe-no-fsync': { value: 'false', why: 'acknowledged writes are always on disk' },
@@ -134,7 +145,10 @@ const IGNORED: Fixed = {
 
 const ALL_CLIENTS = 'any certificate signed by --trusted-ca-file may connect. Use users and roles'
 const DISCOVERY = 'list the members in --initial-cluster instead'
-/** Another value is rejected: ignoring it would weaken security or start the wrong cluster. */
+/**
+ * Flags whose other values are rejected. Ignoring them would weaken security or start the wrong
+ * cluster.
+ */
 const FIXED: Fixed = {
   'enable-grpc-gateway': { value: 'true', why: 'the JSON API cannot be turned off' },
   cors: { value: '*', why: 'origins cannot be restricted. Enable auth, or use a proxy' },
@@ -214,7 +228,8 @@ function checkUnsupported(name: string, text: string, warn: (text: string) => vo
   const { value, why } = fixed
   const actual = SWITCHES.has(name) ? String(parseBoolean(name, text)) : text
   if (actual === value || actual === '') return
-  // A cost above the default requests stronger hashes than the member creates.
+  // Reject a bcrypt cost above the default, because the member would create weaker hashes than the
+  // operator requested.
   if (name in FIXED || (name === 'bcrypt-cost' && Number(actual) > Number(value)))
     throw new FlagError(`--${name} ${JSON.stringify(text)} is not supported: ${why}`)
   warn(`--${name} is ignored: ${why}`)

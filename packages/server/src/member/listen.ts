@@ -11,8 +11,8 @@ export async function listen(server: Server, address: Address): Promise<void> {
 }
 
 /**
- * Reports whether `path` is a socket file left by a dead process. etcd skips this check, and so
- * removes another process's live socket too.
+ * Reports whether `path` is a socket file left by a dead process. etcd does not check this, and
+ * removes the file even if another process is still listening on it.
  */
 async function isStaleSocket(path: string): Promise<boolean> {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isSocket()) return false

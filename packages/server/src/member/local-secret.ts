@@ -1,8 +1,10 @@
 /**
- * A random secret in the user's home directory. Members that run as the same user on one machine
- * authenticate each other with it if there is a root password and no peer authentication is
- * configured. The password alone cannot be the key: a TLS handshake would let a hostile server
- * test guesses of the key offline.
+ * A random secret stored in the user's home directory. It is used when a root password is set but
+ * no peer authentication is configured. Members that run as the same user on one machine then use
+ * it to authenticate each other.
+ *
+ * The root password alone is not safe to use as the key, because a hostile server could use the TLS
+ * handshake to test password guesses offline.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, linkSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -25,7 +27,10 @@ export function localSecret(env: Readonly<Record<string, string | undefined>>): 
   return secret
 }
 
-/** Members may start at the same time: the first complete file wins. */
+/**
+ * Creates the secret file. Several members may start at the same time, and the first to finish
+ * writing its file wins.
+ */
 function create(file: string): void {
   const temporary = `${file}.${randomBytes(8).toString('hex')}`
   try {

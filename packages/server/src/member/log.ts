@@ -46,7 +46,10 @@ export function openLog(
 /** workerd's routine error and stack trace for a connection to a peer that is down. */
 const ROUTINE = /^workerd\/.* error: |^stack: \//
 
-/** The member sees some of these only as "internal error". */
+/**
+ * SQLite errors that indicate a damaged database. They must stay visible in the log, because the
+ * member receives some of them only as "internal error".
+ */
 const DAMAGE = /SQLITE_(CORRUPT|NOTADB)/
 
 function parseLine(text: string): Record<string, unknown> {

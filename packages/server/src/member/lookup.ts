@@ -10,10 +10,11 @@ const TIMEOUT_MS = 500
 type Addresses = readonly LookupAddress[]
 
 /**
- * Returns a lookup function that runs at most one query per name at a time, and falls back to the
- * last result if DNS is slow or fails. Node has two threads for all lookups, and the query for a
- * dead machine can take ten seconds to fail. Repeating it for every call would block the lookups
- * for live peers.
+ * Returns a DNS lookup function that runs at most one query per name at a time. If DNS is slow or
+ * fails, it falls back to the last result.
+ *
+ * Node runs all lookups on two threads, and a query for a dead machine can take ten seconds to
+ * fail. Repeating that query for every call would block the lookups for live peers.
  */
 export function peerLookup(
   resolveName: (name: string) => Promise<Addresses> = (name) => lookup(name, { all: true }),

@@ -1,7 +1,8 @@
 /**
- * Wraps the Worker for a self-hosted member, which is the only Durable Object in its process. Other
- * members are reached at the peer URLs in the membership, through the starter (peers.ts). The code
- * in src/ is unaware of this.
+ * Wraps the Worker for a self-hosted member, which is the only Durable Object in its process.
+ * Requests for other members go to the starter (the parent Node process, see peers.ts), which
+ * forwards them to the peer URLs in the membership. The code in src/ does not depend on any of
+ * this.
  */
 
 import { parseMachine } from '../../../../src/cluster/machine.ts'
@@ -30,12 +31,17 @@ import { findCorruption, findDataLoss, type Position, positionOf } from './posit
 import { PEER_URLS_HEADER, TOKEN_HEADER, type WorkerStatus } from './wire.ts'
 
 interface MemberEnv extends Env {
-  /** This member's object name until it is initialized, as `<cluster>/<name>`. */
+  /**
+   * The object name that this member uses until it is initialized, in the form `<cluster>/<name>`.
+   */
   readonly QUORATE_SELF: string
   readonly QUORATE_MACHINE: string
   /** The hash of `--initial-cluster-token`. Empty if this is not an initial member. */
   readonly QUORATE_CLUSTER_TOKEN: string
-  /** The recorded `Position` when workerd started, as JSON; `null` if there is none. */
+  /**
+   * The `Position` that was on record when workerd started, as JSON. It is `null` if no position
+   * was recorded.
+   */
   readonly QUORATE_POSITION: string
   /** The starter's relay for requests to peers. */
   readonly PROCESS_peers: Fetcher
@@ -55,14 +61,17 @@ let instance: QuorateMember | null = null
 /** Peer URLs by object name. Removed members are kept, because they still need to be notified. */
 const knownUrls = new Map<string, readonly string[]>()
 
-/** The state of the database. It outlives the object, which reopens the file on a restart. */
+/**
+ * The state of the database. It is kept at module level because it must survive a restart of the
+ * object, which reopens the same file.
+ */
 const storage = {
   /** The latest durable position; undefined until it is read from the environment. */
   position: undefined as Position | null | undefined,
-  /** Whether the full check has passed, with no storage error since. */
+  /** Whether the full integrity check has passed and no storage error has occurred since. */
   isChecked: false,
   damage: null as string | null,
-  /** Why the member last restarted itself, until the starter has fetched it. */
+  /** The reason for the member's last self-restart. Cleared once the starter has fetched it. */
   failure: null as string | null,
   /** The process is shutting down, and the database must stay closed. */
   isClosed: false,
@@ -83,7 +92,10 @@ function checkStorage(ctx: DurableObjectState, env: MemberEnv): void {
   if (storage.damage !== null) throw new Error(storage.damage)
 }
 
-/** An error's text may quote a caller, so it only causes a check when the object restarts. */
+/**
+ * Schedules an integrity check for the next restart if `reason` looks like a storage error. The
+ * text alone does not prove damage, because an error message may quote a caller's input.
+ */
 function recheckIfStorageError(reason: string): void {
   if (/SQLITE_(CORRUPT|NOTADB|IOERR)/.test(reason)) storage.isChecked = false
 }
@@ -145,11 +157,15 @@ function onFailed(error: unknown): never {
 
 export class QuorateMember extends Member {
   readonly #name: string
-  /** The last reading of the object's clock, and the outside time at which it was first seen. */
+  /**
+   * Used to detect a stalled clock. `here` is the last reading of the object's clock, and `since`
+   * is the time outside the object when that reading was first seen.
+   */
   #time = { here: 0, since: 0 }
 
   constructor(ctx: DurableObjectState, env: MemberEnv) {
-    // Every event passes here first, alarms too: a member with lost storage never votes or serves.
+    // Every event, including an alarm, has to construct the object first. Checking here ensures
+    // that a member with lost storage cannot vote or serve requests.
     if (storage.isClosed) throw new Error(SHUTTING_DOWN)
     checkStorage(ctx, env)
     super(ctx, withPeers(env))
@@ -208,7 +224,10 @@ export class QuorateMember extends Member {
     if (this.member === null) await this.fetch(new Request(`http://starter/${this.#name}`))
   }
 
-  /** Publishes the position only after the writes that led to it are on disk. */
+  /**
+   * Waits until all pending writes are on disk, and then publishes the member's position for the
+   * starter to record.
+   */
   async #publishPosition(): Promise<void> {
     const replica = this.member?.replica
     if (!replica) return
@@ -217,7 +236,10 @@ export class QuorateMember extends Member {
     storage.position = position
   }
 
-  /** Closes the database, which makes SQLite checkpoint it. Always rejects, as `abort` does. */
+  /**
+   * Closes the database, which makes SQLite checkpoint it. Always rejects, because it aborts the
+   * object.
+   */
   async closeStorage(): Promise<void> {
     await this.#open()
     storage.isClosed = true
@@ -248,8 +270,9 @@ export class QuorateMember extends Member {
 const TOKEN_MISMATCH = 'a peer has a different --initial-cluster-token'
 
 /**
- * As in etcd, initial members with different tokens cannot form a cluster. A member that was added
- * later has no token, and once the cluster exists, its ID keeps other clusters out.
+ * Reports whether a peer has a different cluster token. As in etcd, initial members with different
+ * tokens cannot form a cluster. The check applies only during bootstrap: members added later have
+ * no token, and an existing cluster uses its cluster ID to reject other clusters.
  */
 function hasTokenMismatch(
   { headers }: Request,
@@ -332,8 +355,9 @@ export const starter: ExportedHandler<MemberEnv> = {
       return new Response(message, { status: code ? 503 : 200 })
     }
     if (!pathname.endsWith('/recover')) return worker.fetch(request, withPeers(env), ctx)
-    // Anyone who can reach this socket can already read the member's data. So, as in etcd, recovery
-    // needs no root password, which the lost members may have changed.
+    // As in etcd, recovery does not require the root password, because the lost members may have
+    // changed it. This is safe because anyone who can reach this socket can already read the
+    // member's data.
     const password = crypto.randomUUID()
     const authorized = new Request(request)
     authorized.headers.set('authorization', `Basic ${btoa(`root:${password}`)}`)
@@ -353,8 +377,9 @@ function errorResponse(status: number, code: Code, message: string): Response {
 }
 
 /**
- * Removes `cf-connecting-ip`. Cloudflare sets that header, but here a client could forge it and
- * falsify the audit log. It is kept for a loopback host, where it only marks a forwarded call.
+ * Removes the `cf-connecting-ip` header. On Cloudflare the platform sets it, but here a client
+ * could forge it to falsify the audit log. The header is kept if the request's host is a loopback
+ * address, because it then only marks the call as forwarded.
  */
 function stripClientAddress(request: Request): Request {
   if (!request.headers.has(ADDRESS) || isLoopback(new URL(request.url).host)) return request
@@ -369,8 +394,10 @@ export default {
     const [, named] = /^\/clusters\/([^/]+)/.exec(new URL(request.url).pathname) ?? []
     const cluster = named ?? request.headers.get('quorate-cluster') ?? DEFAULT_CLUSTER
     if (cluster !== DEFAULT_CLUSTER) return errorResponse(501, Code.Unimplemented, OTHER_CLUSTER)
-    // Otherwise a local call could bootstrap a new cluster on a member that is meant to join one.
-    // Also, a member that responds must be a voter, because an operator may then stop another.
+    // Reject calls until the member has joined, for two reasons. A local call could otherwise
+    // bootstrap a new cluster on a member that is meant to join an existing cluster. Also, an
+    // operator may stop another member as soon as this member responds, so it must be a voter by
+    // then.
     if (instance?.self === undefined || instance.self.joining)
       return errorResponse(503, Code.Unavailable, NO_MEMBER_YET)
     const port = memberPort(worker as ExportedHandler, instance.self.name)

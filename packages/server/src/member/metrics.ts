@@ -10,7 +10,10 @@ import type { ListenURL } from './urls.ts'
 const PATHS = /^\/(metrics|health|(livez|readyz)(\/[\w-]+)?)(\?.*)?$/
 /** Bounds the connections to workerd. */
 const agent = new Agent({ maxSockets: 32 })
-/** Node parses pipelined requests without backpressure. Beyond this the connection is closed. */
+/**
+ * Close a connection that has more than this many pipelined requests. The limit is needed because
+ * Node parses pipelined requests without backpressure.
+ */
 const MAX_PIPELINED = 1024
 
 /**

@@ -3,9 +3,9 @@ import { lookup, lookupService } from 'node:dns/promises'
 import type { TLSSocket } from 'node:tls'
 
 /**
- * Returns the reason to reject the peer's certificate, or null. The peer's address must be in the
- * certificate, or belong to a host name in it. A certificate with no addresses or host names is
- * accepted from anywhere.
+ * Returns the reason for rejecting the peer, or null to accept it. The peer's address must either
+ * be listed in its certificate or belong to a host name that is listed. A certificate with no
+ * addresses or host names is accepted from any address.
  */
 export async function checkPeerAddress(socket: TLSSocket): Promise<string | null> {
   const certificate = socket.getPeerX509Certificate()

@@ -30,11 +30,17 @@ import { PEER_URLS_HEADER } from './wire.ts'
 
 /** How long to try connecting to a peer URL before moving on to the next, in milliseconds. */
 const CONNECT_MS = 5000
-/** How long a peer may take to respond: at least the longest timeout of a member. */
+/**
+ * How long a peer may take to respond, in milliseconds. Must be at least as long as the longest
+ * timeout that a member uses.
+ */
 const RESPONSE_MS = 60_000
 /** The minimum interval between warnings about failed peer connections, which are retried often. */
 const WARN_MS = 10_000
-/** A request option that the agent passes on to `dial`: the peer's URL is https or unixs. */
+/**
+ * A request option that is set if the peer's URL is https or unixs. The agent passes it on to
+ * `dial`.
+ */
 const REQUIRES_TLS = 'wantsTls'
 
 /** Forwards peer connections to the Worker's Unix socket at `path`. Throws if a port is in use. */
@@ -74,12 +80,13 @@ export async function relayToPeers(path: string, security: PeerSecurity, log: Lo
     log('warn', text, fields)
   }
   const agent = new Agent({ keepAlive: true, lookup: peerLookup() })
-  // The agent gets a socket only after the peer is authenticated, so it cannot write earlier.
+  // Give the socket to the agent only after the peer is authenticated. This way, no request can be
+  // sent to an unauthenticated peer.
   agent.createConnection = (options, done) => {
     dial(options, security).then(
       (socket) => done?.(null, socket),
       (error: NodeJS.ErrnoException) => {
-        // Peers that are down are reported by the member.
+        // Do not warn about a peer that is down, because the member already reports that.
         if (error.syscall !== 'connect' && error.syscall !== 'getaddrinfo')
           warn('cannot connect to peer', { url: formatAddress(options), why: error.message.trim() })
         done?.(error, null as never)
@@ -134,7 +141,8 @@ async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise
     throw new Error(
       "the peer's URL requires TLS, but this member's --listen-peer-urls is not https",
     )
-  // Node would take it from the Host header, which is the Worker's.
+  // Set the server name explicitly. Node would otherwise take it from the Worker's Host header,
+  // which does not name the peer.
   const servername = isIP(options.host ?? '') === 0 ? (options.host ?? '') : ''
   const socket =
     tls === null
@@ -144,7 +152,7 @@ async function dial(options: ClientRequestArgs, security: PeerSecurity): Promise
     () => socket.destroy(new Error(`connection timed out after ${CONNECT_MS / 1000} s`)),
     CONNECT_MS,
   )
-  // Covers the time until the agent has added its own listener.
+  // Ignore errors until the agent has added its own listener.
   socket.on('error', () => {})
   await once(socket, tls === null ? 'connect' : 'secureConnect').finally(() => clearTimeout(timer))
   const { remoteAddress: host = '', remotePort: port = 0 } = socket
@@ -169,8 +177,8 @@ function urlsOf({ headers }: IncomingMessage): readonly string[] {
 }
 
 /**
- * Sends a request to the first of the URLs that accepts a connection. Calls `onAttempt` for each
- * attempt, and `onFailure` if all fail or the connection breaks.
+ * Sends a request to a peer, trying its URLs in order until one accepts the connection. Calls
+ * `onAttempt` for each attempt. Calls `onFailure` if all URLs fail or the connection breaks.
  */
 function sendToPeer(
   agent: Agent,

@@ -1,6 +1,7 @@
 /**
- * A member's identity and progress, as recorded outside its database, and the comparison of a
- * database with that record. The comparison runs in workerd; storage-guard.ts keeps the file.
+ * A position is a record of a member's identity and progress that is stored outside its database.
+ * This module compares the database with that record to detect data loss. The comparison runs in
+ * workerd, and storage-guard.ts manages the file.
  */
 import type { Replica } from '../../../../src/member/replica/replica.ts'
 import { LogSlots } from '../../../../src/member/storage/log-slots.ts'
@@ -14,21 +15,24 @@ import { firstRow, type Sql } from '../../../../src/ports.ts'
 import { toU64 } from '../../../../src/proto/int64.ts'
 import { NO_MEMBER } from '../../../../src/types.ts'
 
-/** Holds only values that an intact database never falls behind. IDs are hexadecimal. */
+/**
+ * A member's identity and progress. It contains only values that cannot go backward in an intact
+ * database. IDs are hexadecimal.
+ */
 export interface Position {
   readonly member: string
-  /** The cluster's first ID, which `--force-new-cluster` does not change. */
+  /** The cluster's original ID, which `--force-new-cluster` does not change. */
   readonly origin: string
   readonly term: number
-  /** The vote in that term; empty if there was none yet. */
+  /** The member's vote in that term. Empty if it has not voted yet. */
   readonly vote: string
   /** A committed log index. Entries after it may be truncated by a new leader. */
   readonly commit: number
 }
 
 /**
- * Returns a member's current position. The commit index is not stored with every write and may be
- * lower after a restart, so the `previous` one is kept if it is higher.
+ * Returns a member's current position. The commit index is not persisted on every write and may be
+ * lower after a restart. In that case, the higher index from `previous` is kept.
  */
 export function positionOf(replica: Replica, previous: Position | null): Position {
   const { identity, term, vote, commit } = replica
@@ -47,7 +51,10 @@ export function findCorruption(sql: Sql): string | null {
   return result === 'ok' ? null : `the database is corrupt (${result.replaceAll('\n', ' ')})`
 }
 
-/** Returns what the database has lost since `recorded`, or null if it has lost nothing. */
+/**
+ * Compares the database with the `recorded` position. Returns a description of the data loss, or
+ * null if nothing was lost.
+ */
 export function findDataLoss(sql: Sql, recorded: Position): string | null {
   if (isUninitialized(sql)) return `the database is empty, but held member ${recorded.member}`
   const removed = loadRemovedMember(sql)
@@ -61,7 +68,7 @@ export function findDataLoss(sql: Sql, recorded: Position): string | null {
   if (term < recorded.term) return `${older}: it is at term ${term}, not ${recorded.term}`
   if (term === recorded.term && recorded.vote !== '' && recorded.vote !== vote.toString(16))
     return `${older}: it lacks the vote of term ${term}`
-  // The limits apply only to writing.
+  // The tail limits only affect writes, so their values do not matter here.
   const { last } = new LogSlots(sql, { tailRows: 0, tailBytes: 0 })
   return last < recorded.commit
     ? `${older}: its log ends at index ${last}, but index ${recorded.commit} was committed`

@@ -1,6 +1,7 @@
 /**
- * `quorate etcd`: runs one self-hosted member, as the etcd binary does. This process, the starter,
- * owns the ports, and the member's Worker runs in a workerd child process.
+ * Implements `quorate etcd`, which runs one self-hosted member as the etcd binary does. This Node
+ * process is called the starter. It listens on the ports, and runs the member's Worker in a workerd
+ * child process.
  */
 import { createHash } from 'node:crypto'
 import { chmodSync, rmSync } from 'node:fs'
@@ -42,8 +43,9 @@ const workerd: number[] = []
 const proxies: Pick<GrpcProxy, 'shutdown'>[] = []
 
 /**
- * Runs one member until it is stopped or removed from its cluster, and then ends the process.
- * `warnings` are logged first, because the flags decide where the log goes.
+ * Runs one member until it is stopped or removed from its cluster, and then exits the process.
+ * `warnings` come from parsing the flags. They are logged here because the log cannot be opened
+ * until the flags are parsed.
  */
 export async function runMember(flags: Flags, warnings: readonly string[] = []): Promise<void> {
   // Make all new files private, including those that workerd creates.

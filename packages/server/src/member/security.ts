@@ -1,6 +1,7 @@
 /**
- * Peer authentication for self-hosted members, with either a shared secret (a TLS 1.3 pre-shared
- * key) or certificates configured by etcd's flags. A peer that has neither fails the handshake.
+ * Peer authentication for self-hosted members. Peers authenticate either with a shared secret (a
+ * TLS 1.3 pre-shared key) or with certificates configured by etcd's flags. A peer without valid
+ * credentials fails the handshake.
  */
 import { hkdfSync, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -38,9 +39,11 @@ export interface PeerSecurity {
   guard(serve: Serve, onRejected: Warn): Serve
   /** Returns the TLS options for an outgoing peer connection, or null for plaintext. */
   dialOptions(): ConnectionOptions | null
-  /** Peers are not authenticated, so only those on this machine may be dialed. */
+  /**
+   * Set if peers are not authenticated. The member may then connect only to peers on this machine.
+   */
   readonly isLocalOnly?: boolean
-  /** A warning for the log: the settings do not do what the operator may expect. */
+  /** A warning to log if the settings may not do what the operator expects. */
   readonly warning?: string
 }
 
@@ -138,8 +141,10 @@ function verifiesPeers(flags: Flags): boolean {
 }
 
 /**
- * Peer authentication for a member with a root password and none configured: an open peer port
- * would bypass the password. Throws a FlagError if the member has peers that this cannot cover.
+ * Sets up peer authentication for a member that has a root password but no peer authentication
+ * configured. Without it, an open peer port would let anyone bypass the password. Throws a
+ * FlagError if the member has peers that cannot use the local secret, such as peers on other
+ * machines.
  */
 function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): PeerSecurity {
   const isAlone = birth.founders.length === 1
@@ -155,7 +160,8 @@ function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): 
   ].find((url) => isRemote({ address: addressOf(url) }))
   if (!isAlone && remote !== undefined) fail(`${remote} is not a loopback address`)
   try {
-    // Including the password keeps different clusters of the same user apart.
+    // Include the password, so that members of different clusters run by the same user cannot
+    // connect to each other.
     return withHttpError(secretAuth(`${localSecret(env)} ${env.QUORATE_ROOT_PASSWORD}`))
   } catch (error) {
     const reason = `the local peer secret is unavailable (${error instanceof Error ? error.message : error})`
@@ -165,14 +171,18 @@ function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): 
   }
 }
 
-/** Responds to plain HTTP with an error, since the operator did not configure TLS on this port. */
+/**
+ * Makes the peer port respond to plain HTTP with an explanatory error. The operator did not
+ * configure TLS on this port and may not expect it.
+ */
 function withHttpError({ guard, dialOptions: call }: PeerSecurity): PeerSecurity {
   return {
     dialOptions: call,
     guard: (serve, onRejected) => {
       const listener = createTlsListener(guard(serve, onRejected))
       return (socket) => {
-        // The handshake's own timeout starts with the first byte.
+        // Time out a connection that sends nothing. The handshake timeout only starts with the
+        // first byte.
         setTimeout(() => socket.bytesRead === 0 && socket.destroy(), HANDSHAKE_MS).unref()
         listener.emit('connection', socket)
       }
@@ -207,7 +217,7 @@ function secretAuth(secret: string): PeerSecurity {
       server.on('secureConnection', serve)
       server.on('tlsClientError', (_, socket) => {
         onRejected('the peer has a different peer secret, or none')
-        // Node leaves this to the listener after a handshake timeout.
+        // Node does not close the socket itself after a handshake timeout.
         socket.destroy()
       })
       return (socket) => server.emit('connection', socket)
@@ -215,8 +225,9 @@ function secretAuth(secret: string): PeerSecurity {
     dialOptions: () => ({
       ...version,
       pskCallback: () => ({ psk, identity: IDENTITY }),
-      // A server may ignore the offered key and present a certificate. Node runs this check only
-      // in that case. It is explicit so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable it.
+      // A server may ignore the pre-shared key and present a certificate instead. Node runs this
+      // check only in that case, so the check always fails. `rejectUnauthorized` is set explicitly
+      // so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable the check.
       rejectUnauthorized: true,
       checkServerIdentity: () =>
         new Error('the peer presented a certificate instead of the peer secret'),
@@ -308,8 +319,8 @@ function certificateAuth(flags: Flags, files: TlsFiles): PeerSecurity {
       key: readFileSync(key),
       ...(files.trustedCa !== undefined && { ca: readFileSync(files.trustedCa) }),
       rejectUnauthorized: flags['peer-cert-file'] !== '',
-      // A server must pass the same checks as a caller. Node skips this check on a resumed session,
-      // so sessions are never offered.
+      // Apply the same checks to the server as to an incoming peer. Node skips this callback on a
+      // resumed TLS session, so sessions are not resumed.
       checkServerIdentity: (host, certificate) => {
         const reason =
           checkPeerName(certificate, allowed) ?? checkRevocation(certificate, files.crl)
@@ -328,7 +339,8 @@ function checkRevocation(leaf: PeerCertificate, crl: string | undefined): string
   } catch (error) {
     return `--peer-crl-file cannot be read: ${error instanceof Error ? error.message : error}`
   }
-  // A root is its own issuer. Iterating over a set visits each added element exactly once.
+  // A root certificate is its own issuer. Using a set ends the loop there, because each element is
+  // visited only once.
   const chain = new Set([leaf as DetailedPeerCertificate])
   for (const { serialNumber, issuerCertificate } of chain) {
     if (revoked.has(serialOf(serialNumber))) return `certificate ${serialNumber} is revoked`
@@ -337,7 +349,10 @@ function checkRevocation(leaf: PeerCertificate, crl: string | undefined): string
   return null
 }
 
-/** As in etcd, only alternative names identify a host. Node would fall back to the common name. */
+/**
+ * Checks that the certificate is valid for `host`. As in etcd, only subject alternative names
+ * count. The subject is cleared because Node would otherwise fall back to the common name.
+ */
 function hostError(host: string, certificate: PeerCertificate): Error | undefined {
   return checkServerIdentity(host, { ...certificate, subject: {} as PeerCertificate['subject'] })
 }
@@ -347,7 +362,10 @@ interface AllowedNames {
   readonly hosts: readonly string[]
 }
 
-/** The common names or the hosts that a peer's certificate must have. Throws a FlagError. */
+/**
+ * Parses the flags that list the allowed common names or host names for peer certificates. Throws a
+ * FlagError if both flags are set.
+ */
 function parseAllowedNames(flags: Flags): AllowedNames {
   const [names = [], hosts = []] = [
     flags['peer-cert-allowed-cn'],
