@@ -67,8 +67,9 @@ export function buildSettings(
   duration(flags, 'corrupt-check-time')
   checkCompaction(flags)
   const secrets = collectSecrets(flags, env)
-  // As in etcd, remote clients need no credentials unless there is a root password. A member that
-  // listens only on loopback does not need this setting, and without it web pages are blocked.
+  // As in etcd, remote clients need no credentials unless there is a root password. QUORATE_OPEN is
+  // left unset for a member that listens only on loopback. Such a member does not need it, and
+  // leaving it unset blocks requests from web pages.
   const isOpen = clients.some(isRemote) && secrets.QUORATE_ROOT_PASSWORD === undefined
   return {
     vars: {
@@ -151,12 +152,13 @@ function collectSecrets(
     if (/^QUORATE_(OPEN|(PASSWORD|ROOT|BACKUP|JWT)_[A-Z0-9_]+)$/.test(name) && value)
       secrets[name] = value
   const { QUORATE_ROOT_PASSWORD: password = '', QUORATE_OPEN } = secrets
-  // The Worker would reject every request with so short a password, including the bootstrap.
+  // If the password is too short, the Worker would reject every request, including the bootstrap.
   if (password !== '' && password.length < MIN_ROOT_PASSWORD_CHARS && QUORATE_OPEN !== 'true')
     throw new FlagError(
       `QUORATE_ROOT_PASSWORD must have at least ${MIN_ROOT_PASSWORD_CHARS} characters`,
     )
-  // Bitnami's image enables auth with these. Ignoring them would leave the cluster open.
+  // Bitnami's etcd image uses these variables to enable auth. Ignoring them would leave the cluster
+  // unprotected.
   const foreign = ['ETCD_ROOT_PASSWORD', 'ETCD_ROOT_PASSWORD_FILE'].find((name) => env[name])
   if (foreign !== undefined && password === '')
     throw new FlagError(`${foreign} is not supported: set QUORATE_ROOT_PASSWORD instead`)
@@ -182,8 +184,9 @@ const JWT_KEYS: Readonly<Record<string, string>> = {
 }
 
 /**
- * Converts the JWT options to the Worker's variables. etcd accepts more key formats than the Worker
- * does. A key that the Worker cannot use is rejected here, because every login would fail.
+ * Converts the JWT options to Worker variables. etcd accepts more key formats than the Worker does.
+ * A key that the Worker cannot use is rejected at startup, because otherwise every login would
+ * fail.
  */
 function jwtVars(options: ReadonlyMap<string, string>): Record<string, string> {
   const method = options.get('sign-method') ?? ''

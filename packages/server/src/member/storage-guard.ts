@@ -17,16 +17,19 @@ import type { Position } from './position.ts'
 const RECORD = 'position.json'
 /** The subdirectory in which workerd stores the objects of the member class. */
 const OBJECTS_DIR = join(MEMBER_DIR, 'quorate-QuorateMember')
-/** The member's database, with or without the suffix of SQLite's other files. */
+/** Matches the member's database file and SQLite's companion files, such as -wal and -shm. */
 const DATABASE = /^[0-9a-f]{64}\.sqlite/
 /** After this many failures in a row the member exits instead of retrying. */
 const MAX_FAILURES = 10
 /** Failures more than this many milliseconds apart do not count as consecutive. */
 const FAILURE_GAP_MS = 30_000
-/** With fewer free bytes than this, a failure is attributed to the full disk. */
+/** If less than this much disk space is free, a failure is assumed to be caused by a full disk. */
 const FULL_DISK_BYTES = 1024 * 1024
 
-/** The recorded position of one data directory, and the checks of its files. */
+/**
+ * Records the member's position in its data directory, and checks the database files for loss or
+ * damage.
+ */
 export class StorageGuard {
   readonly #path: string
   readonly #log: Log
@@ -60,7 +63,10 @@ export class StorageGuard {
     return bavail * bsize < FULL_DISK_BYTES
   }
 
-  /** Call before each start of workerd: SQLite would replace a missing or empty database. */
+  /**
+   * Checks the database files, and exits if they are lost or damaged. Call this before each start
+   * of workerd, because SQLite would silently replace a missing or empty database.
+   */
   checkBeforeStart(): void {
     this.checkDatabaseExists()
     const database = this.#database()
@@ -69,14 +75,19 @@ export class StorageGuard {
       if (!sizeOf(database)) this.fail(`${database} is missing or empty`)
       return
     }
-    // SQLite creates the -shm file after the log and removes it before the log.
+    // SQLite creates the -shm file after the -wal file and removes it first. A -shm file on its own
+    // therefore means that the -wal file was lost.
     if (existsSync(`${database}-shm`)) this.fail(`${database}-wal is missing`)
-    // Without a record, the database may have been killed halfway through its creation.
+    // Skip the header check if no position has been recorded. The process may have been killed
+    // while it was still creating the database.
     const defect = this.#position === null ? null : headerDefect(database)
     if (defect !== null) this.fail(`${database} ${defect}`)
   }
 
-  /** Also safe while workerd runs, which would keep writing to a deleted file. */
+  /**
+   * Exits if the database file is missing or empty. This is safe to call while workerd is running,
+   * and is needed then because workerd would keep writing to a deleted file.
+   */
   checkDatabaseExists(): void {
     if (this.#position === null) return
     const database = this.#database()
@@ -85,8 +96,9 @@ export class StorageGuard {
   }
 
   /**
-   * Records a position that is durable in the database, if it has changed. Never rejects, because a
-   * stale record only weakens the check.
+   * Writes the position to position.json if it has changed. The position must already be durable in
+   * the database. Write errors are only logged, because a stale record just makes the check less
+   * strict.
    */
   record(position: Position): Promise<void> {
     this.#writing = this.#writing.then(async () => {
@@ -128,7 +140,7 @@ export class StorageGuard {
     )
   }
 
-  /** The path of the database if any of its files exists. */
+  /** Returns the path of the database, or null if none of its files exist. */
   #database(): string | null {
     const dir = join(this.#path, OBJECTS_DIR)
     const names = existsSync(dir) ? readdirSync(dir) : []
@@ -151,8 +163,9 @@ export class StorageGuard {
 }
 
 /**
- * Checks a checkpointed database against its header (sqlite.org/fileformat.html, 1.3). workerd
- * reports a file that it cannot open only as an internal error.
+ * Checks a checkpointed database against its header (sqlite.org/fileformat.html, 1.3), and returns
+ * the defect or null. This gives a useful message, whereas workerd only reports an internal error
+ * if it cannot open the file.
  */
 function headerDefect(database: string): string | null {
   const header = Buffer.alloc(32)

@@ -18,7 +18,7 @@ const SLOW_POLL_MS = 1000
 const HAND_OVER_MS = 3000
 /** How long a stopping member waits for its database to be checkpointed, in milliseconds. */
 const CLOSE_MS = 10_000
-/** The pause after the member has failed to report its status, in milliseconds. */
+/** How long to wait before polling again after a failed status request, in milliseconds. */
 const RETRY_MS = 500
 /** How often to log what the startup is waiting for, in milliseconds. */
 const LOG_INTERVAL_MS = 10_000
@@ -51,13 +51,14 @@ export async function superviseMember(supervision: Supervision): Promise<void> {
       return
     }
     if (status?.state === 'uninitialized' && mayBootstrap) {
-      // Not awaited: it waits for absent members, and this one's position must be recorded
-      // meanwhile.
+      // Do not await the bootstrap. It blocks until all initial members are up, and this loop must
+      // keep recording the member's position in the meantime.
       isBootstrapping = true
       void bootstrapCluster(supervision).then(() => (isBootstrapping = false))
     }
     const isReady = status?.state === 'ready' && !hasServed
-    // Any member may do this, because the one that bootstrapped may have stopped halfway.
+    // Any member may enable auth, because the member that bootstrapped the cluster may have stopped
+    // before it could do so.
     if (isReady && status.needsAuth) await enableAuth(supervision)
     else if (isReady) {
       hasServed = true
@@ -76,12 +77,13 @@ export async function superviseMember(supervision: Supervision): Promise<void> {
 }
 
 /**
- * Returns the member's status after recording its position, or null if there is none right now.
- * Exits the process if the storage is damaged.
+ * Fetches the member's status and records its position. Returns null if the status is currently
+ * unavailable. Exits the process if the storage is damaged.
  */
 async function poll({ socket, storage }: Supervision): Promise<WorkerStatus | null> {
   storage.checkDatabaseExists()
-  // No response: workerd is being restarted. 503: the member is shutting down.
+  // The request fails while workerd is restarting, and returns 503 while the member is shutting
+  // down.
   const response = await callWorker(socket, 'GET', '/status').catch(() => null)
   if (response === null || response.status === 503) return null
   if (response.status !== 200) {
@@ -116,12 +118,13 @@ export async function handOver(socket: string): Promise<void> {
 export async function closeStorage(socket: string, storage: StorageGuard): Promise<void> {
   let isTimedOut = false
   const close = async (): Promise<void> => {
-    // A service manager may signal workerd too. The request is repeated until it has restarted.
+    // A service manager may have signaled workerd too. Retry the request until workerd has
+    // restarted.
     for (; !isTimedOut; await sleep(FAST_POLL_MS)) {
       const response = await callWorker(socket, 'POST', '/close').catch(() => null)
       const position: Position | null = response?.status === 200 ? JSON.parse(response.body) : null
       if (position !== null) await storage.record(position)
-      // On a full disk the checkpoint fails and the log stays.
+      // On a full disk the checkpoint fails and the write-ahead log remains, so stop retrying.
       if (!storage.hasWal || storage.isDiskFull) return
     }
   }
@@ -155,10 +158,12 @@ async function enableAuth({ socket, log }: Supervision): Promise<void> {
 }
 
 /**
- * Applies `--force-new-cluster`, once per data directory: a flag that stays in a unit file would
- * otherwise remove members that were added since. A start with nothing to remove also uses the flag
- * up. Call this before the ports are open, so that no member can be added in between. `start`
- * starts workerd.
+ * Applies `--force-new-cluster`. The flag takes effect only once per data directory. Otherwise,
+ * leaving it in a systemd unit file would remove any members that were added later. It counts as
+ * applied even if there were no other members to remove.
+ *
+ * Call this before opening the ports, so that no member can be added while it runs. `start` starts
+ * workerd.
  */
 export async function forceNewCluster(
   supervision: Supervision,

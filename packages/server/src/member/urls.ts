@@ -83,15 +83,18 @@ export function isRemote({ address }: Pick<ListenURL, 'address'>): boolean {
 
 /** A member of `--initial-cluster`. */
 export interface InitialMember {
-  /** The name used for the member's object, since an etcd member name may contain any character. */
+  /**
+   * The name that identifies the member in its Durable Object name. It can differ from `name`,
+   * because an etcd member name may contain any character.
+   */
   readonly key: string
   readonly name: string
   readonly peerURLs: readonly string[]
 }
 
 /**
- * Parses `--initial-cluster`. The order is the same on all machines, and the first member
- * bootstraps the cluster.
+ * Parses `--initial-cluster`. The members are sorted so that all machines get the same order. The
+ * first member bootstraps the cluster.
  */
 export function parseInitialCluster(text: string): readonly InitialMember[] {
   const byName = new Map<string, string[]>()
@@ -108,8 +111,9 @@ export function parseInitialCluster(text: string): readonly InitialMember[] {
 }
 
 /**
- * The peer URLs to listen on. Many single-member setups list 0.0.0.0 without peer authentication.
- * Such a member has no peers, so it listens on loopback instead of exposing the port.
+ * Returns the peer URLs to listen on. Many single-member setups list 0.0.0.0 without configuring
+ * peer authentication. Such a member has no peers, so it listens on loopback instead of exposing
+ * the port.
  */
 export function peerListenURLs(
   urls: readonly ListenURL[],

@@ -1,7 +1,7 @@
 /** The protocol between the starter and the Worker (member.worker.ts). */
 import type { Position } from './position.ts'
 
-/** The header with the target member's peer URLs, from which the starter picks one. */
+/** The header that lists the target member's peer URLs. The starter connects to one of them. */
 export const PEER_URLS_HEADER = 'quorate-peer-urls'
 
 /** The header in which an initial member sends the hash of its `--initial-cluster-token`. */
@@ -20,7 +20,10 @@ export interface WorkerStatus {
     | 'removed'
     /** The member's storage is lost or damaged, so it takes no part in the cluster. */
     | 'damaged'
-  /** What is wrong with the storage; in other states, why the member last restarted itself. */
+  /**
+   * If the state is 'damaged', describes the damage. In other states, the reason for the member's
+   * last self-restart.
+   */
   readonly failure?: string
   /** The latest position that is durable in the database. */
   readonly position?: Position
@@ -28,7 +31,7 @@ export interface WorkerStatus {
   readonly needsAuth?: boolean
   readonly member?: string
   readonly cluster?: string
-  /** The member's name within its object name. */
+  /** The name that identifies the member in its Durable Object name. */
   readonly name?: string
   readonly members?: number
 }

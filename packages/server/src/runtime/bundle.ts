@@ -10,7 +10,8 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url))
 export const WORKER_BUILD_OPTIONS = {
   bundle: true,
   format: 'esm',
-  // As in Wrangler. On any other platform, bcryptjs imports Node's crypto module.
+  // Use the same platform as Wrangler. On any other platform, bcryptjs imports Node's crypto
+  // module.
   platform: 'browser',
   mainFields: ['module', 'main'],
   conditions: ['workerd', 'worker', 'browser'],

@@ -11,7 +11,10 @@ export interface WorkerdSetup {
   readonly compatibility: { readonly date: string; readonly flags: readonly string[] }
   readonly sockets: readonly Socket[]
   readonly vars: Readonly<Record<string, string>>
-  /** The names of the variables that workerd reads from its environment, so they stay off disk. */
+  /**
+   * The names of secret variables. workerd reads them from its environment so that they are not
+   * written to disk.
+   */
   readonly secrets: readonly string[]
   /** The other processes that the Worker can call, each bound as `PROCESS_<name>`. */
   readonly others: readonly string[]
@@ -22,27 +25,37 @@ export interface WorkerdSetup {
 /** The prefix of a Unix socket address. */
 export const UNIX = 'unix:'
 
-/** Returns the socket on which a process serves the others, relative to workerd's directory. */
+/**
+ * Returns the path of the socket that other processes use to call `process`, relative to workerd's
+ * working directory.
+ */
 export function insideSocket(process: string): string {
   return `${process}.sock`
 }
 
-/** Returns the socket to which a port's gRPC proxy connects, relative to workerd's directory. */
+/**
+ * Returns the path of the upstream socket for a port's gRPC proxy, relative to workerd's working
+ * directory.
+ */
 export function portSocket(name: string): string {
   return `${name}.port.sock`
 }
 
 /**
- * The socket for gRPC watch streams, and the only upstream socket that uses TCP. workerd cannot
- * enlarge the 208 KiB buffer of a Unix socket, so a busy workerd sends no more than that per
- * event-loop iteration. Writers get the same rate, and a watch with `prev_kv` needs twice as much.
+ * The socket for gRPC watch streams. It is the only upstream socket that uses TCP, because a Unix
+ * socket is too slow for watches. workerd cannot enlarge a Unix socket's 208 KiB buffer, so under
+ * load it sends at most that much per event loop iteration. Clients can write at that same rate,
+ * and a watch with `prev_kv` needs twice the write rate to keep up.
  */
 export const WATCH_SOCKET: Socket = {
   name: 'watch',
   address: '127.0.0.1:0',
   entrypoint: 'watchPort',
 }
-/** The variable with the watch socket's key, and the header that must carry it. */
+/**
+ * The variable that holds the watch socket's access key, and the request header that must carry the
+ * key.
+ */
 export const WATCH_KEY = 'WATCH_SOCKET_KEY'
 export const WATCH_HEADER = 'quorate-watch-socket'
 
@@ -52,9 +65,9 @@ export const DATA_SERVICE = 'data'
 export const BACKUPS_SERVICE = 'backups'
 
 /**
- * Returns the configuration. The sockets have no `cfBlobHeader` or `capnpConnectHost`, so a client
- * can neither forge `request.cf` nor call anything but `fetch`. Outbound network access is
- * disabled, because members only call each other through bindings.
+ * Returns the workerd configuration. The sockets do not set `cfBlobHeader` or `capnpConnectHost`,
+ * which prevents clients from forging `request.cf` or calling anything other than `fetch`. Outbound
+ * network access is disabled because members only call each other through bindings.
  */
 export function workerdConfig(setup: WorkerdSetup): string {
   const { compatibility, sockets, vars, secrets, others, pinned = false } = setup

@@ -28,7 +28,8 @@ const LOST_AND_FOUND = 'lost+found'
 export const TLS_DIR = 'tls'
 const LOCK_TIMEOUT_MS = 1500
 /**
- * The directory holds keys, values, password hashes and valid tokens, so it is private, as in etcd.
+ * As in etcd, only the owner can access the directory, because it holds keys, values, password
+ * hashes and valid tokens.
  */
 const PRIVATE_DIR_MODE = 0o700
 export const PRIVATE_FILE_MODE = 0o600
@@ -90,8 +91,9 @@ function unusable(path: string, error: unknown): DataDirError {
 }
 
 /**
- * Recursively removes group and other permissions, which an earlier version left in place, and
- * warns if there were any. Symbolic links are not followed, unless `path` itself is one.
+ * Recursively removes group and other permissions, and prints a warning if it found any. An earlier
+ * version of Quorate left these permissions in place. Symbolic links are not followed, unless
+ * `path` itself is a link.
  */
 function makePrivate(path: string): void {
   let tightened = 0
@@ -132,7 +134,8 @@ function makePrivate(path: string): void {
  * `.quorate/apart` may exist before `.quorate` itself is used.
  */
 function checkNoForeignFiles(path: string, allowsDotfiles: boolean): void {
-  // A service's data directory is often its user's home. `npm start` would overwrite .gitignore.
+  // `quorate etcd` allows dotfiles, because a service's data directory is often its user's home
+  // directory. `npm start` does not, because it would overwrite .gitignore.
   const names = readdirSync(path).filter((name) => !(allowsDotfiles && name.startsWith('.')))
   const isOurs = (name: string): boolean =>
     name === LOCK ||
@@ -188,9 +191,12 @@ export function writeBootstrapFile(path: string, record: object): void {
 }
 
 /**
- * Tries to lock an open file with flock(2). Node has no binding for it, so a helper program locks
- * the inherited descriptor. The lock belongs to the open file and lasts until every process that
- * inherited it has exited, so an orphaned workerd keeps it and a dead starter does not.
+ * Tries to lock an open file with flock(2). Node has no binding for flock, so a helper program
+ * inherits the descriptor and locks it.
+ *
+ * The lock belongs to the open file, and is released when every process that inherited the
+ * descriptor has exited. An orphaned workerd therefore keeps the directory locked, but a dead
+ * starter leaves no stale lock behind.
  */
 function tryLock(fd: number): boolean {
   const perl = 'open(my $f, "+<&=", 3) or exit 2; exit(flock($f, 6) ? 0 : 1)'

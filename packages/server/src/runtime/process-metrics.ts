@@ -7,7 +7,10 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { insideSocket } from './config.ts'
 
-/** The name of the socket. In `others` of workerd's configuration it binds `PROCESS_METRICS`. */
+/**
+ * The name of the metrics socket. Listing it in `others` in the workerd setup creates the
+ * `PROCESS_METRICS` binding.
+ */
 export const METRICS = 'METRICS'
 /** The unit of CPU times in /proc (USER_HZ). */
 const TICKS_PER_SECOND = 100
@@ -21,7 +24,8 @@ interface Usage {
 }
 
 /**
- * Listens in the current directory, which must be workerd's. `pids` returns workerd's processes.
+ * Serves the metrics on a Unix socket in the current directory, which must be workerd's working
+ * directory. `pids` returns the IDs of the workerd processes.
  */
 export async function serveProcessMetrics(pids: () => Iterable<number>): Promise<void> {
   const server = createServer((_, response) => {
@@ -40,7 +44,8 @@ function processMetrics(pids: readonly number[]): string {
     ['cpu_seconds_total', 'Total user and system CPU time spent in seconds.', sum('cpuSeconds')],
     ['resident_memory_bytes', 'Resident memory size in bytes.', sum('residentBytes')],
     ['virtual_memory_bytes', 'Virtual memory size in bytes.', sum('virtualBytes')],
-    // The limit is per process, so alerts need the process that is closest to it.
+    // The file limit applies per process. Report the process that is closest to the limit, so that
+    // alerts fire in time.
     ['open_fds', 'Number of open file descriptors.', Math.max(...values('openFiles'))],
     ['max_fds', 'Maximum number of open file descriptors.', Math.min(...values('maxFiles'))],
     [

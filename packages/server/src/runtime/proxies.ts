@@ -1,7 +1,10 @@
 /** Helpers for the gRPC proxies of both a local cluster and a self-hosted member. */
 import type { GrpcProxy } from '@quorate/grpc'
 
-/** The secret with which the proxy signs client addresses and certificate names for the members. */
+/**
+ * The variable that holds the secret shared by the proxy and the members. The proxy uses the secret
+ * to sign client addresses and certificate names.
+ */
 export const GRPC_SECRET = 'QUORATE_GRPC_SECRET'
 
 /** Shuts the proxies down gracefully. workerd must keep running until this resolves. */

@@ -16,7 +16,7 @@ export interface RuntimeOptions {
   /** Whether to restart workerd when it exits. */
   readonly autoRestart: boolean
   readonly configFile: string
-  /** Its Unix sockets, which must be removed before each start. */
+  /** The paths of workerd's Unix sockets, which must be removed before each start. */
   readonly socketFiles: readonly string[]
   readonly dataPath: string
   /** The directory for backups. */
@@ -26,8 +26,9 @@ export interface RuntimeOptions {
   /** The environment variables passed to workerd. */
   readonly env: Readonly<Record<string, string>>
   /**
-   * Called before each start of workerd; returns more environment variables. `exitCode` is that of
-   * the previous workerd, or null if there was none or it was killed.
+   * Called before each start of workerd, and returns additional environment variables. `exitCode`
+   * is the exit code of the previous workerd process. It is null on the first start, or if that
+   * process was killed.
    */
   readonly beforeStart?: (exitCode: number | null) => Readonly<Record<string, string>>
   /** Receives workerd's output and messages about its state, one line at a time. */
@@ -39,9 +40,10 @@ export interface RuntimeOptions {
 /** How long a start may take before it counts as failed. */
 const START_MS = 30_000
 /**
- * A workerd that ran for this many milliseconds is restarted immediately. So are the first two that
- * exit sooner. After that the delay doubles, up to a second, so that a killed process recovers
- * quickly and a crash loop does not use up the CPU.
+ * If workerd ran for at least this many milliseconds, it is restarted immediately. The first two
+ * early exits in a row also get an immediate restart. After that, the delay doubles each time, up
+ * to one second. This way, a killed process recovers quickly and a crash loop does not use up the
+ * CPU.
  */
 const STABLE_MS = 1000
 const IMMEDIATE_RESTARTS = 2
@@ -74,7 +76,9 @@ export class Runtime {
     this.#options = options
   }
 
-  /** Starts workerd and restarts it from then on. Resolves to false if the first start fails. */
+  /**
+   * Starts workerd, and restarts it whenever it exits. Resolves to false if the first start fails.
+   */
   async start(): Promise<boolean> {
     const incarnation = this.#spawn()
     if (!(await incarnation.ready)) {
@@ -95,7 +99,7 @@ export class Runtime {
     return port === null ? null : { port, headers: { [WATCH_HEADER]: `${key} ${name}` } }
   }
 
-  /** Kills workerd, which stays dead until {@link revive}. */
+  /** Kills workerd. It is not restarted until {@link revive} is called. */
   kill(): void {
     this.#held ??= Promise.withResolvers()
     if (this.#incarnation) terminate(this.#incarnation)
@@ -183,7 +187,7 @@ function spawnWorkerd({
   const args = ['serve', '--control-fd=3', `--directory-path=${DATA_SERVICE}=${dataPath}`]
   args.push(`--directory-path=${BACKUPS_SERVICE}=${backupsPath}`, configFile)
   const watch: Incarnation['watch'] = { port: null, key: randomBytes(32).toString('hex') }
-  // Detach, so that Ctrl-C reaches only the starter, which then shuts down in order.
+  // Detach the child so that Ctrl-C reaches only this process, which can then shut down gracefully.
   const guard = spawn(
     '/bin/sh',
     [fileURLToPath(new URL('guard.sh', import.meta.url)), workerd, ...args],
@@ -209,7 +213,7 @@ function spawnWorkerd({
     if (event.socket === WATCH_SOCKET.name) watch.port = event.port ?? null
     if (waiting.size === 0) ready.resolve(true)
   })
-  // Another process may take the port as soon as workerd is gone.
+  // Forget the port when workerd exits, because another process may take it immediately.
   control.once('close', () => (watch.port = null))
   const gone = Promise.all([
     pipeLines(guard.stdout, log),

@@ -38,7 +38,10 @@ export function tlsOptions(
   }
 }
 
-/** Returns the self-signed pair. It is reused until its last day, so that clients can pin it. */
+/**
+ * Returns the paths of the self-signed certificate and its key. The certificate is reused until one
+ * day before it expires, so that clients can pin it.
+ */
 function selfSignedPair(dataDir: string, years: number, hosts: readonly string[]) {
   const dir = makeDir(dataDir, TLS_DIR)
   const [cert, key] = [join(dir, 'cert.pem'), join(dir, 'key.pem')]
@@ -51,7 +54,7 @@ function selfSignedPair(dataDir: string, years: number, hosts: readonly string[]
 }
 
 function isUsable(file: Buffer, hosts: readonly string[]): boolean {
-  // A start on a full disk leaves an empty file.
+  // An earlier start may have left an empty file if the disk was full.
   if (file.length === 0) return false
   const certificate = new X509Certificate(file)
   const covers = (host: string): boolean =>

@@ -4,8 +4,9 @@ import { WATCH_HEADER, WATCH_KEY } from './config.ts'
 const encoder = new TextEncoder()
 
 /**
- * Any local process can connect to this socket, so it serves only requests that carry the key. The
- * header also names the port that the client called: a member's port or the cluster's.
+ * Creates the handler for the watch socket. Any local process can connect to this socket, so the
+ * handler serves only requests that carry the access key. The key's header also identifies which
+ * port the client called, either a member's port or the cluster's port.
  */
 export function createWatchHandler(
   app: ExportedHandler,
