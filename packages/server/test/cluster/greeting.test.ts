@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { greeting } from '../../src/cluster/greeting.ts'
 import { DEFAULT_REGIONS, MAX_MEMBERS, parseOptions } from '../../src/cluster/options.ts'
 
-function banner(flags: string, authRequired = false, dir = '.quorate'): string {
+function bannerFor(flags: string, authRequired = false, dir = '.quorate'): string {
   const options = parseOptions(flags.split(' ').filter(Boolean), {})
   if (options === 'help') throw new Error('expected options')
   const { port, tls, members: count = 3, separate = false } = options
@@ -28,7 +28,7 @@ test.each([
   '--cert-file a.pem --key-file a.key',
   '--auto-tls --client-cert-auth --trusted-ca-file ca.pem --separate --port 65000',
 ])('shows the dashboard and a put within 80 columns, with flags "%s"', (flags) => {
-  for (const text of [banner(flags), banner(flags, true)]) {
+  for (const text of [bannerFor(flags), bannerFor(flags, true)]) {
     const url = /serves etcd's v3 API on (\S+)/.exec(text)?.[1]
     expect(text).toContain(`${url}/ui\n`)
     expect(text).toContain(`npx quorate put hello world --endpoints ${url}`)
@@ -37,5 +37,5 @@ test.each([
 })
 
 test('quotes the path of the certificate for the shell', () => {
-  expect(banner('--auto-tls', false, "Ann's data")).toContain(`--cacert 'Ann'\\''s data/`)
+  expect(bannerFor('--auto-tls', false, "Ann's data")).toContain(`--cacert 'Ann'\\''s data/`)
 })
