@@ -20,7 +20,7 @@ interface Mode extends Pick<Options, 'rtt' | 'tls'> {
  * Returns the banner. `dir` is the data directory, relative to the user's working directory.
  * Scripts and tests read the cluster's URL from the "serves etcd's v3 API on" line.
  */
-export function greeting(
+export function banner(
   cluster: Cluster,
   ports: Ports,
   pids: ReadonlyMap<string, number>,

@@ -29,7 +29,7 @@ import {
   writeMembers,
 } from './data.ts'
 import { readFaultCommands } from './faults.ts'
-import { greeting } from './greeting.ts'
+import { banner } from './greeting.ts'
 import { isRoutineLine } from './log-filter.ts'
 import { OptionError, type Options } from './options.ts'
 import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'
@@ -90,7 +90,7 @@ export async function startCluster(options: Options): Promise<void> {
   }
   if (stopping) return
   const authRequired = 'QUORATE_ROOT_PASSWORD' in env
-  process.stdout.write(greeting(data, ports, pids, relativeDir, { ...options, authRequired }))
+  process.stdout.write(banner(data, ports, pids, relativeDir, { ...options, authRequired }))
   if (data.separate) enableFaultCommands(options, data, ports, pids, runtimes)
 }
 

@@ -1,6 +1,6 @@
 /** The start banner. test/integration/start/banner.test.ts runs the commands that it prints. */
 import { expect, test } from 'vitest'
-import { greeting } from '../../src/cluster/greeting.ts'
+import { banner } from '../../src/cluster/greeting.ts'
 import { DEFAULT_REGIONS, MAX_MEMBERS, parseOptions } from '../../src/cluster/options.ts'
 
 function bannerFor(flags: string, authRequired = false, dir = '.quorate'): string {
@@ -12,7 +12,7 @@ function bannerFor(flags: string, authRequired = false, dir = '.quorate'): strin
     region,
     port: port + 2 + i,
   }))
-  return greeting(
+  return banner(
     { founders: members.slice(0, count), separate },
     { scheme: tls === undefined ? 'http' : 'https', common: port, members },
     new Map(members.map(({ name }) => [name, 4_194_304])),
