@@ -19,6 +19,7 @@ import { GRPC_SECRET, shutDown } from '../runtime/proxies.ts'
 import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { watchNpm } from './ancestors.ts'
+import { banner } from './banner.ts'
 import {
   type DataDir,
   initDataDir,
@@ -29,7 +30,6 @@ import {
   writeMembers,
 } from './data.ts'
 import { readFaultCommands } from './faults.ts'
-import { banner } from './greeting.ts'
 import { isRoutineLine } from './log-filter.ts'
 import { OptionError, type Options } from './options.ts'
 import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'

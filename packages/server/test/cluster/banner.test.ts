@@ -1,6 +1,6 @@
 /** The start banner. test/integration/start/banner.test.ts runs the commands that it prints. */
 import { expect, test } from 'vitest'
-import { banner } from '../../src/cluster/greeting.ts'
+import { banner } from '../../src/cluster/banner.ts'
 import { DEFAULT_REGIONS, MAX_MEMBERS, parseOptions } from '../../src/cluster/options.ts'
 
 function bannerFor(flags: string, authRequired = false, dir = '.quorate'): string {
