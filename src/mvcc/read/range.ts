@@ -26,8 +26,8 @@ const EMPTY = new Uint8Array(0)
 const PAIR_BYTES = 200
 
 /**
- * Reports whether a range is in key order, so the scan can stop at the limit (etcd's
- * IsDefaultOrdering).
+ * Reports whether a range is returned in key order, in which case the scan can stop at the limit
+ * (etcd's IsDefaultOrdering).
  */
 function inKeyOrder(r: RangeRequest): boolean {
   return (
@@ -54,16 +54,16 @@ function matchesFilters(r: RangeRequest, kv: KeyValue): boolean {
 }
 
 /**
- * etcd serves keys_only from its index, which has no leases, unless it needs the values for
- * sorting.
+ * Reports whether etcd would serve the request from its index, which does not store leases. It does
+ * so for keys_only requests, unless it needs the values for sorting.
  */
 function fromIndex(r: RangeRequest): boolean {
   return r.keysOnly && r.sortTarget !== SortTarget.Value
 }
 
 /**
- * Returns the sort function, or null for key order. Without a sort order, any target other than the
- * key sorts ascending, after the limit is applied.
+ * Returns the sort function, or null for key order. If the request has a sort target other than the
+ * key but no sort order, the results are sorted in ascending order after the limit is applied.
  */
 function comparator(r: RangeRequest): ((a: KeyValue, b: KeyValue) => number) | null {
   const order =
@@ -93,7 +93,8 @@ function compareBy(target: SortTarget): (a: KeyValue, b: KeyValue) => number {
 }
 
 /**
- * Charges a pair to the response size and the budget. The job's runner enforces the total limit.
+ * Counts a key-value pair against the response size and the slice budget. The code that runs the
+ * job enforces the overall size limit.
  */
 export function chargeKeyValue(responseSize: ResponseSize, budget: Budget, kv: KeyValue): number {
   const bytes = kv.key.length + kv.value.length + PAIR_BYTES
@@ -125,7 +126,7 @@ export function* readWholeRange(
   return yield* rangeFullScan(store, r, span, at, budget, responseSize)
 }
 
-/** Reads in key order up to the limit, and only counts the remaining keys. */
+/** Reads keys in order up to the limit. Keys beyond the limit are counted but not read. */
 function* rangeInOrder(
   store: StoreState,
   r: RangeRequest,
@@ -136,7 +137,8 @@ function* rangeInOrder(
 ): Work<RangeResponse> {
   const limit = r.limit > 0 ? r.limit : Number.MAX_SAFE_INTEGER
   const sort = comparator(r)
-  // etcd truncates to limit + 1 before sorting, so these may not be the smallest overall.
+  // etcd truncates the result to limit + 1 pairs before sorting it. The pairs returned may
+  // therefore not be the smallest in the whole range.
   const maxPairs = sort === null ? limit : limit + 1
   const kvs: KeyValue[] = []
   const scan = new Scan(store, span, at, fromIndex(r) ? 'meta' : 'value')
@@ -182,7 +184,10 @@ function* rangeDescending(
   return { kind: 'range', kvs: finish(r, kvs), more: count > r.limit, count }
 }
 
-/** Executes a sorted or filtered range. It visits every key, but keeps only up to the limit. */
+/**
+ * Executes a sorted or filtered range. It visits every key in the range but keeps at most `limit`
+ * results.
+ */
 function* rangeFullScan(
   store: StoreState,
   r: RangeRequest,
@@ -200,7 +205,7 @@ function* rangeFullScan(
   let kept: Candidate[] = []
   let matches = 0
   let seen = 0
-  // In key order, a cached count lets the scan stop at the limit.
+  // If the results are in key order and the count is cached, the scan can stop at the limit.
   const cached = sort === null ? store.cachedCount(span, at) : null
   for (;;) {
     const ended = scan.run(budget, Number.MAX_SAFE_INTEGER, (version) => {
@@ -255,8 +260,8 @@ export function isPageable(r: RangeRequest): boolean {
 }
 
 /**
- * Reads one page of a range, or the whole result if it cannot be paginated. The first page stops
- * before any value larger than a page, so it may be empty.
+ * Reads one page of a range, or the whole result if the range cannot be paginated. The first page
+ * ends before any value that is larger than a page, which means that it can be empty.
  */
 export function* rangePage(
   store: StoreState,
@@ -321,8 +326,8 @@ function* collect(
 }
 
 /**
- * Returns the total count, given that `collected` keys precede `rest`. Caches both the total and
- * the count of the remainder.
+ * Returns the range's total key count by adding the keys from `rest` onward to the `collected` keys
+ * already read. Caches both the total and the remaining count.
  */
 function* countRest(
   store: StoreState,

@@ -1,10 +1,11 @@
 /**
- * Reads the state for a backup in chunks, in etcd's order: all versions by revision, then leases,
- * then auth.
+ * Reads the store's state in chunks for a backup. The order is the same as in etcd: all versions by
+ * revision, then leases, then auth data.
  *
- * The backup stays consistent while more entries are applied. A pin retains its history, and the
- * backup keeps the auth data (which is small) and any leases revoked since in memory. The reader
- * makes two passes, the first for sizes only, so the same cursor always yields the same chunk.
+ * The backup stays consistent while new entries are applied. It pins the history that it needs, and
+ * holds the auth data (which is small) and any leases revoked since it started in memory. The same
+ * cursor must always yield the same chunk, because the reader makes two passes: first for the
+ * sizes, then for the data.
  */
 import { type AuthRow, isPermanentRow, readAuthRows } from '../../auth/index.ts'
 import { compareBytes } from '../../base/bytes.ts'
@@ -61,8 +62,8 @@ export interface BackupPosition {
 }
 
 /**
- * The cursor sent to the reader. It includes the header, so a backup lost in a restart can be
- * reopened if the state has not changed.
+ * The cursor sent to the reader. It includes the header so that the member can reopen the backup
+ * after a restart, provided that the state has not changed.
  */
 export interface BackupCursor extends BackupHeader {
   readonly id: Uint8Array
@@ -230,7 +231,10 @@ export class Backup implements ExportHold {
     return { ...from, stage: Stage.Leases }
   }
 
-  /** Adds the row's retained versions after `from`. Returns the position of the last one added. */
+  /**
+   * Adds the row's retained versions that come after `from`. Returns the position of the last
+   * version added.
+   */
   #addRow(chunk: Chunk, row: Uint8Array, from: BackupPosition, sizes: boolean): BackupPosition {
     const record = new RecordReader(row)
     let { main, sub } = from
@@ -243,8 +247,8 @@ export class Backup implements ExportHold {
     while (chunk.rows > 0 && chunk.bytes > 0 && record.next()) {
       const { rev } = record
       if (rev > this.header.revision) break
-      // Only retained versions count, so chunk boundaries do not depend on how much has been
-      // purged.
+      // Count only the retained versions. This keeps chunk boundaries the same no matter how much
+      // has been purged.
       if (rev < main || (rev === main && record.sub <= sub) || !this.#isRetained(record)) continue
       main = rev
       sub = record.sub
@@ -272,8 +276,8 @@ export class Backup implements ExportHold {
   }
 
   /**
-   * Adds a page of the leases that existed when the backup started, including any revoked since.
-   * The same position always yields the same page.
+   * Adds a page of leases. It covers the leases that existed when the backup started, even if they
+   * have been revoked since. The same position always yields the same page.
    */
   #addLeases(chunk: Chunk, from: BackupPosition): BackupPosition {
     const last = from.lease.length === 0 ? null : leaseIdFromBytes(from.lease)

@@ -38,15 +38,15 @@ const LEASE_PAGE = 1000
 const LEASE_BYTES = 24
 
 /**
- * An outgoing snapshot. It exists only in memory, so after a restart the receiver has to start a
- * new one.
+ * An outgoing snapshot. It is held only in memory. If the sender restarts, the receiver has to
+ * request a new snapshot.
  */
 export interface Export {
   readonly header: SnapshotHeader
   /**
-   * Returns the chunk at `cursor`, or the first chunk if it is empty. The same cursor yields the
-   * same rows. Throws the EtcdError `compacted` if the export has expired, was closed or has lost
-   * its history, in which case the receiver must start over.
+   * Returns the chunk at `cursor`. An empty cursor selects the first chunk, and the same cursor
+   * always yields the same rows. Throws the `compacted` EtcdError if the export has expired or been
+   * closed, or if its history has been purged. The receiver must then start over.
    */
   chunk(cursor: Uint8Array, rowBudget: number, byteBudget: number): ExportedChunk
   /** Extends the export's lifetime while the receiver is still fetching chunks. */
@@ -61,7 +61,7 @@ export interface ExportedChunk {
   readonly next: Uint8Array | null
 }
 
-/** A chunk, cached under a key made of the snapshot header, the cursor and the budgets. */
+/** A cached chunk. The cache key combines the snapshot header, the cursor and the budgets. */
 interface CachedChunk {
   readonly cacheKey: string
   readonly chunk: ExportedChunk
@@ -79,12 +79,13 @@ interface Chunk {
 }
 
 /**
- * Keeps a snapshot consistent while more entries are applied. A pin retains its history.
+ * Produces the chunks of a snapshot, and keeps the snapshot consistent while new entries are
+ * applied. It pins the history that it needs, and holds the auth data (which is small) and any
+ * leases revoked since it started in memory.
  *
- * Versions that were already compacted are identified up front and never sent, whether or not they
- * have been purged. Otherwise the receiver could get a version without its tombstone, which would
- * resurrect the key. The auth data (which is small) and any leases revoked since the start are kept
- * in memory.
+ * Versions that were already compacted are identified up front and left out, even if they have not
+ * been purged yet. Otherwise, the receiver could get an old version without its tombstone, which
+ * would resurrect the key.
  */
 export class Exporter implements Export, ExportHold {
   readonly header: SnapshotHeader
@@ -153,16 +154,16 @@ export class Exporter implements Export, ExportHold {
     const chunk = this.#findCached(cacheKey) ?? this.#buildChunk(cursor, rowBudget, byteBudget)
     // Building the chunk flushes the store, which may have closed this export.
     if (!this.#store.exports.has(this)) throw Errors.compacted()
-    // A chunk that does not advance the cursor only worked on the superseded set. Do not cache it,
-    // so that the next request continues that work.
+    // If the cursor did not advance, this call spent its whole budget building the superseded set.
+    // Do not cache the chunk, because the next request has to continue that work.
     const advances = chunk.next === null || !equalBytes(chunk.next, cursor)
     this.#last = advances ? { cacheKey, chunk } : null
     return chunk
   }
 
   /**
-   * Looks for the chunk in all exports. The members of a new cluster catch up at the same time and
-   * request the same chunks.
+   * Checks whether any open export has already built this chunk. This is common in a new cluster,
+   * where all members catch up at the same time and request the same chunks.
    */
   #findCached(cacheKey: string): ExportedChunk | null {
     for (const hold of this.#store.exports)
@@ -209,13 +210,17 @@ export class Exporter implements Export, ExportHold {
     }
   }
 
-  /** Adds the versions and entries of the next row that the receiver lacks. */
+  /**
+   * Reads the next history row, and adds any versions and entries that the receiver does not have
+   * yet.
+   */
   #addRow(chunk: Chunk, position: ExportPosition): ExportPosition {
     const { index, revision } = this.header
     if (!this.#compacted.build(chunk)) return position
     const row = nextRow(this.#store.sql, position.row)
     const stored = row === null || row.versions === null ? [] : decodeRecords(blob(row.versions))
-    // After a merge, a row may also contain changes made after the snapshot started.
+    // If compaction has merged rows, a row may also contain changes made after the snapshot
+    // started.
     if (row === null || (stored[0]?.rev ?? row.key.rev) > revision)
       return { ...position, stage: this.header.withKeys ? ExportStage.Keys : ExportStage.Leases }
     const records = stored.filter(
@@ -271,7 +276,8 @@ export class Exporter implements Export, ExportHold {
   }
 
   /**
-   * Adds a page of the leases that existed when the snapshot started, including any revoked since.
+   * Adds a page of leases. It covers the leases that existed when the snapshot started, even if
+   * they have been revoked since.
    */
   #addLeases(chunk: Chunk, position: ExportPosition): ExportPosition {
     const last = position.lease.length === 0 ? null : leaseIdFromBytes(position.lease)

@@ -1,6 +1,6 @@
 /**
- * Loads a full snapshot into initially empty tables. Most keys occur only once and need no lookup
- * of an older version. The sender's history rows are stored unchanged.
+ * Loads a full snapshot into empty tables. Most keys appear only once in a snapshot and can be
+ * written without looking up an older version. The sender's history rows are stored unchanged.
  */
 
 import { compareBytes } from '../../base/bytes.ts'
@@ -39,7 +39,10 @@ interface ReceivedVersion {
   readonly hash: number
 }
 
-/** `seenKeys` holds the keys of earlier rows. If it is null, any key may have occurred. */
+/**
+ * Writes received history rows and their keys. `seenKeys` tracks the keys that appeared in earlier
+ * rows. If it is null, every key is treated as a possible repeat.
+ */
 export function fillTables(
   store: StoreState,
   rows: readonly SentRow[],
@@ -81,7 +84,8 @@ export function fillTables(
     const last = rowVersions.at(-1)
     if (last === undefined && row.entries === null) continue
     store.history.add(row.rev, {
-      // A sub revision from another revision would imply that the row has versions of this one.
+      // Use 0 if the last version belongs to an earlier revision. Otherwise, the row would appear
+      // to contain versions of its own revision.
       sub: last?.rev === row.rev ? last.sub : 0,
       idx: row.idx,
       entries: row.entries,
@@ -94,7 +98,7 @@ export function fillTables(
   )
 }
 
-/** Reads the current rows of the keys that may have occurred before. */
+/** Reads the current rows for keys that may have appeared earlier in the snapshot. */
 function readRepeatedKeys(
   { sql }: StoreState,
   sent: readonly ReceivedVersion[],

@@ -13,8 +13,8 @@ const wire = quorate.storage
 export const SNAPSHOT_FORMAT = 2
 
 /**
- * Describes a snapshot's state and the state that it builds on. `fromRevision` and `fromIndex` are
- * 0 for a full snapshot.
+ * Describes the state that a snapshot contains and, for an incremental snapshot, the state that it
+ * starts from. `fromRevision` and `fromIndex` are 0 for a full snapshot.
  */
 export interface SnapshotHeader {
   readonly index: LogIndex
@@ -24,7 +24,10 @@ export interface SnapshotHeader {
   readonly fromIndex: LogIndex
   /** Whether the snapshot may still contain compacted versions. */
   readonly unpurged: boolean
-  /** Whether the keys follow the history, so that the receiver need not derive them from it. */
+  /**
+   * If true, the keys are sent after the history, and the receiver does not have to derive them
+   * from the history.
+   */
   readonly withKeys: boolean
 }
 

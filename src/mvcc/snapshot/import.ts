@@ -1,6 +1,6 @@
 /**
- * Imports a snapshot. Conflicting rows are removed first. Chunks are then written, and stay
- * invisible until the last one arrives.
+ * Imports a snapshot. The import first removes conflicting rows and then writes the chunks. The new
+ * data stays invisible until the last chunk arrives.
  */
 import { commitStagedAuth, dropStagedAuth, stageAuth } from '../../auth/index.ts'
 import { equalBytes } from '../../base/bytes.ts'
@@ -46,11 +46,14 @@ const EMPTY = new Uint8Array(0)
 /** The state of an incoming snapshot. It survives a restart. */
 export interface ImportState {
   readonly header: SnapshotHeader
-  /** The caller's ID for the snapshot and its sender, as passed to `beginImport`. */
+  /** The ID that the caller passed to `beginImport` to identify the snapshot and its sender. */
   readonly id: Uint8Array
-  /** Old rows are being removed. Call `importSlice` until it returns true, then request chunks. */
+  /**
+   * True while old rows are being removed. Call `importSlice` until it returns true, then request
+   * chunks.
+   */
   readonly clearing: boolean
-  /** The import is being aborted. Call `abortImport` until it returns true. */
+  /** True while the import is being aborted. Call `abortImport` until it returns true. */
   readonly aborting: boolean
   /** The cursor of the next chunk to request. */
   readonly cursor: Uint8Array
@@ -105,8 +108,8 @@ export function importSlice(store: StoreState, rowBudget: number): boolean {
 }
 
 /**
- * Runs one slice of aborting an import. Returns true when the store is back in its previous state,
- * or is empty if a full import had already cleared it.
+ * Runs one slice of work to abort an import. Returns true when the abort is complete. The store is
+ * then back in its previous state, or empty if a full import had already cleared it.
  */
 export function abortImport(store: StoreState, rowBudget: number): boolean {
   const state = currentImport(store)
@@ -126,7 +129,7 @@ function currentImport(store: StoreState): ImportRow {
   return store.importing
 }
 
-/** Returns the cursors of a chunk and of its successor, in hex. */
+/** Returns a chunk's own cursor and the next chunk's cursor, in hex. */
 export function chunkCursors(data: Uint8Array): { readonly cursor: string; readonly next: string } {
   const { cursor, next } = wire.SnapshotChunk.decode(data)
   return { cursor: hexOf(cursor), next: hexOf(next) }
@@ -188,7 +191,8 @@ function appendRows({ versions, writer }: StoreState, rows: readonly SentRow[]):
 /** Makes the imported state visible, in the same transaction as the last chunk. */
 function finish(store: StoreState, state: ImportRow): void {
   const { sql, compact, exports } = store
-  // The entries that revoked these leases are covered by the snapshot and are never applied here.
+  // Notify open exports of the leases that this snapshot removes. The snapshot replaces the entries
+  // that revoked them, so this member will not apply those entries.
   if (exports.size > 0)
     for (const lease of listUnstaged(sql)) for (const hold of exports) hold.leaseRevoked(lease)
   installStagedLeases(sql)
@@ -199,7 +203,7 @@ function finish(store: StoreState, state: ImportRow): void {
       compacted,
       purged: unpurged ? revision(0) : higher(revision(0), compacted),
       target: revision(0),
-      // This state has never been read, so compaction needs no grace period.
+      // No reader can have pinned this new state, so compaction needs no grace period.
       waiting: higher(revision(0), compacted),
       waitingUntil: 0,
     }
@@ -226,8 +230,8 @@ function clear(store: StoreState, state: ImportRow, rowBudget: number): boolean 
 }
 
 /**
- * Rolls back the rows that an import or an unfinished entry wrote after the import's base state,
- * newest first.
+ * Rolls the store back to the import's base state. It removes any rows written since then by an
+ * import or an unfinished entry, newest first.
  */
 function undo(store: StoreState, state: ImportRow, rowBudget: number): boolean {
   const { sql } = store
@@ -255,7 +259,8 @@ function undoVersion(store: StoreState, record: StoredVersion): void {
   if (before === null) removeKey(sql, key, record.rev, record.sub)
   else {
     const version = recordToVersion(before)
-    // The skew-list roots are lost, so lookups have to follow the links in the history.
+    // The skew-binary list's roots cannot be restored here. Lookups will follow the links in the
+    // history instead.
     const older = before.prev === null ? NO_OLDER : [{ ...before.prev, weight: 1 }]
     writeNewest(sql, [{ ...version, size: version.value.length, older }])
     if (version.lease !== NO_LEASE) attach(sql, version.lease, key)

@@ -1,6 +1,7 @@
 /**
- * The keys of a full snapshot. They are sent in key order so that the receiver writes its table
- * sequentially. In history order, each key would touch a different page.
+ * Transfers the keys in a full snapshot. They are sent in key order so that the receiver can write
+ * its `key` table sequentially. If they were sent in history order, each key would touch a
+ * different page.
  */
 import { attach } from '../../lease/index.ts'
 import { blob, readKeyRows, rowLimitAfter, SHORT_KEY, type Sql } from '../../ports.ts'
@@ -31,7 +32,10 @@ export interface KeysPage {
   readonly last: Uint8Array | null
 }
 
-/** Reads the keys after `from` as of the snapshot, as far as the budget allows. */
+/**
+ * Reads a page of keys after `from`, as they were at the snapshot's revision. The page size is
+ * limited by `budget`.
+ */
 export function readKeysPage(
   store: StoreState,
   { revision, compactRevision }: SnapshotHeader,

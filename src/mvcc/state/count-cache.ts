@@ -6,14 +6,14 @@ import { COUNTS_LIVE, COUNTS_PINNED } from '../model/limits.ts'
 interface LiveCount {
   readonly span: Span
   /**
-   * Null while the count is in progress. It is as of the revision at which counting started, and
-   * `delta` is the change since then.
+   * The count at the revision where counting started, or null while counting is in progress.
+   * `delta` tracks the change since that revision.
    */
   count: number | null
   delta: number
 }
 
-/** A count in progress, as of the revision that was current when it started. */
+/** A count in progress. It counts the keys at the revision that was current when it started. */
 export type CountInProgress = LiveCount
 
 /**
@@ -65,7 +65,7 @@ export class CountCache {
     return counting
   }
 
-  /** Finishes a count. `count` is as of the revision at which it started. */
+  /** Finishes a count. `count` is the number of keys at the revision where counting started. */
   end(counting: CountInProgress, count: number): void {
     counting.count = count
     this.#live = this.#live.filter(
@@ -78,7 +78,10 @@ export class CountCache {
     for (const c of this.#live) if (inSpan(key, c.span)) c.delta += delta
   }
 
-  /** Drops the counts for the current revision, after a change that was too large to track. */
+  /**
+   * Drops the counts for the current revision. Call this after a change that was too large to track
+   * key by key.
+   */
   clearCurrent(): void {
     this.#live = []
   }

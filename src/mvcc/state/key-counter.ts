@@ -15,8 +15,8 @@ const MIN_PAGE_ROWS = 512
 const MAX_PAGE_ROWS = 16_384
 
 /**
- * Counts the live keys of a span at a read point. SQLite counts a page of keys directly if none of
- * them has changed since. Otherwise the page's keys are resolved individually.
+ * Counts the live keys in a span at a read point. If no key in a page has changed since the read
+ * point, SQLite counts the page directly. Otherwise, each key in the page is resolved individually.
  */
 export class KeyCounter {
   total = 0

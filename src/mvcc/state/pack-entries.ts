@@ -6,9 +6,9 @@ import type { HistoryEnd } from '../tables/history-end.ts'
 import { takeEntryRows } from '../tables/history-table.ts'
 
 /**
- * Repacks the entry-only rows after the newest versions into fewer rows. Without this, a long run
- * of entries that change no keys (logins, leases, failed compares) would use up the revision's row
- * IDs. Entries up to index `expired` are dropped.
+ * Repacks the trailing history rows, which contain entries but no versions, into fewer rows.
+ * Without this, a long run of entries that change no keys (logins, leases, failed compares) would
+ * use up the revision's row IDs. Entries up to index `expired` are dropped.
  */
 export function packEntries(
   sql: Sql,

@@ -6,16 +6,17 @@ import type { RecentEntry } from '../model/types.ts'
 import { decodeEntries, type EntryRecord } from '../tables/entries.ts'
 
 /**
- * The deduplication window: the results of entries with an index above applied − `size`, regardless
- * of batch boundaries. The `history` table is the source of truth, and is read on the first lookup.
+ * The deduplication window. It holds the results of the last `size` applied entries, regardless of
+ * batch boundaries. The `history` table is the source of truth, and the window is loaded from it on
+ * the first lookup.
  */
 export class RequestWindow {
   readonly size: number
   readonly #sql: Sql
   /**
-   * The cache has two generations. When the current one holds a full window, it becomes the older
-   * one. Items are never deleted individually, because a Map becomes slow at finding its first
-   * entry after many deletions from the front.
+   * The cache has two generations. When the current generation holds a full window, it replaces the
+   * older generation. We avoid deleting items individually, because finding a Map's first entry
+   * gets slow after many deletions from the front.
    */
   #current: Map<RequestId, RecentEntry> | null = null
   #older = new Map<RequestId, RecentEntry>()
