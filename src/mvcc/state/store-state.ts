@@ -52,24 +52,29 @@ function coversAllKeys({ start, end }: Span): boolean {
   return end === null && (start.length === 0 || (start.length === 1 && start[0] === 0))
 }
 
-/** A count in progress. Every reader that needs it advances it in its own slices. */
+/**
+ * A count in progress that several readers share. Each reader advances it during its own slices.
+ */
 interface SharedCount {
   readonly counter: KeyCounter
   live: CountInProgress | null
   ended: boolean
 }
 
-/** Prevents physical compaction from passing a revision. */
+/** Prevents physical compaction from advancing past a revision. */
 export interface Pin {
   readonly revision: Revision
-  /** When the pin expires, in milliseconds on the clock passed to `compactSlice`. */
+  /**
+   * When the pin expires, in milliseconds. Uses the same clock as the `now` argument of
+   * `compactSlice`.
+   */
   expiresAt: number
 }
 
 /** The store's handle on an outgoing snapshot or a backup. */
 export interface ExportHold {
   readonly expiresAt: number
-  /** Called when an entry after the snapshot revokes a lease. */
+  /** Called when a lease is revoked after the snapshot was taken. */
   leaseRevoked(lease: GrantedLease): void
   /** Called when the state can no longer be retained. The reader has to start over. */
   close(): void
@@ -111,8 +116,8 @@ export class StoreState implements ScanSource {
   /** Roughly how many rows the unflushed entries have visited. */
   unwrittenRows = 0
   /**
-   * Whether the open batch has written rows for entries that are not fully flushed. If so, the
-   * batch must flush when it finishes.
+   * True if the open batch has written rows for entries that are not fully flushed. The batch must
+   * then flush when it finishes.
    */
   wroteRows = false
   /** The number of versions that compaction has removed since the last restart. */
@@ -171,7 +176,8 @@ export class StoreState implements ScanSource {
     if (!versions.unwritten && entries.isEmpty) return
     versions.flushHistory(revision, appliedIndex, entries.take(this.keys))
     if (this.history.rows >= PACKED_FROM_ROWS) {
-      // An export continues after the last row it has read, so it would miss the repacked entries.
+      // Close all exports. An export resumes after the last row that it read, and would miss
+      // entries that repacking moves into earlier rows.
       for (const hold of this.exports) hold.close()
       packEntries(this.sql, this.history, this.revision, this.appliedIndex - this.window.size)
     }
@@ -192,12 +198,15 @@ export class StoreState implements ScanSource {
     return this.entries.count >= UNWRITTEN_ENTRIES
   }
 
-  /** Reports whether at most this many entries and bytes are unflushed. */
+  /** Reports whether the unflushed data is within both the `entries` and `bytes` limits. */
   isUnwrittenWithin(entries: number, bytes: number): boolean {
     return this.entries.count <= entries && this.versions.unwrittenBytes <= bytes
   }
 
-  /** Whether a full import is in progress, so that there is nothing to read. */
+  /**
+   * True while a full snapshot is being imported into this state. There is nothing to read until
+   * the import finishes.
+   */
   get restoring(): boolean {
     return this.importing !== null && this.importing.header.fromRevision === 0
   }
@@ -227,9 +236,9 @@ export class StoreState implements ScanSource {
   }
 
   /**
-   * Like `checkReadable`, for a later page of a response. The revision may have been compacted
-   * since, as long as it has not been purged. Throws a future revision error if another member
-   * served the earlier pages and this one is behind.
+   * Like `checkReadable`, but for the later pages of a response. It allows a revision that has been
+   * compacted since the first page, as long as it has not been purged. Throws a future revision
+   * error if this member is behind the member that served the earlier pages.
    */
   checkContinued(revision: Revision): void {
     this.checkReadable(revision)
@@ -271,7 +280,9 @@ export class StoreState implements ScanSource {
     return total
   }
 
-  /** Lets other readers that need the same count continue it. */
+  /**
+   * Publishes a count in progress so that other readers can continue it instead of starting over.
+   */
   #share(name: string, counting: SharedCount): void {
     this.#counting.set(name, counting)
     if (this.#counting.size <= COUNTS_SHARED) return
@@ -341,8 +352,8 @@ export class StoreState implements ScanSource {
 }
 
 /**
- * Reports whether a count can be cached. It must be for a whole revision and have a small cache
- * key.
+ * Reports whether a count can be cached. The read point must be at the end of a revision, and the
+ * span's keys must be short.
  */
 function isCacheable({ start, end }: Span, at: ReadPoint): boolean {
   if (at.sub !== Number.MAX_SAFE_INTEGER) return false

@@ -1,9 +1,9 @@
 /**
- * Manages a member's active state and its replacement by a snapshot.
+ * Manages a member's active state, and replaces it when a snapshot arrives.
  *
- * A full snapshot is written to the spare tables. Until the last chunk arrives, the active state
- * keeps serving reads and applying entries, so losing the sender loses nothing else. The two sets
- * of tables then swap names in one transaction, and the old state is deleted in slices.
+ * A full snapshot is written to the spare tables. The active state keeps serving reads and applying
+ * entries until the last chunk arrives, so it is still intact if the sender fails. The two sets of
+ * tables then swap names in one transaction, and the old state is deleted in slices.
  *
  * If the database cannot hold both states, the tables are swapped early. The old state is deleted,
  * and the member has no state until the snapshot is complete (`StoreState.restoring`).
@@ -47,7 +47,9 @@ export class StateManager {
   /** An incoming full snapshot or a state being deleted. Null if the spare tables are unused. */
   #spare: StoreState | null = null
 
-  /** `twoStatesBytes` is the maximum database size while it holds two states. */
+  /**
+   * `twoStatesBytes` limits the size of the database while it holds both the old and the new state.
+   */
   constructor(sql: Sql, requestWindow: number, twoStatesBytes: number) {
     this.#sql = sql
     this.#spareSql = new SpareSql(sql)
@@ -92,7 +94,7 @@ export class StateManager {
     }
   }
 
-  /** Drops the state. The store has none until a full snapshot arrives. */
+  /** Drops the current state. The store has no state until a full snapshot arrives. */
   drop(): void {
     this.#abortSpare()
     beginImport(this.state, NO_SNAPSHOT_ID, NO_STATE)

@@ -1,6 +1,6 @@
 /**
- * The store's second set of tables. The same SQL works on either set, with only the table names
- * rewritten.
+ * The store's spare set of tables. Both sets use the same SQL statements, and only the table names
+ * are rewritten.
  */
 import { hasTable, type RowCount, type Sql, type SqlValue } from '../../ports.ts'
 import { STORE_TABLES } from '../tables/schema.ts'

@@ -51,13 +51,16 @@ export interface StoreOptions {
    * to REQUEST_WINDOW_ENTRIES.
    */
   readonly requestWindow?: number
-  /** The maximum database size while it holds two states. Defaults to TWO_STATES_BYTES. */
+  /**
+   * Limits the size of the database while it holds both its old state and an incoming snapshot.
+   * Defaults to TWO_STATES_BYTES.
+   */
   readonly twoStatesBytes?: number
 }
 
 /**
- * Opens the store, creating its tables if the database is empty. The time and memory needed do not
- * depend on the amount of data. Throws if a newer version wrote the database.
+ * Opens the store, creating its tables if the database is empty. Opening takes constant time and
+ * memory, regardless of the amount of data. Throws if the database was written by a newer version.
  */
 export function openStore(sql: Sql, options: StoreOptions = {}): Store {
   const { requestWindow = REQUEST_WINDOW_ENTRIES, twoStatesBytes = TWO_STATES_BYTES } = options
@@ -99,8 +102,8 @@ export class Store {
   }
 
   /**
-   * The last entry whose effects are in the tables. Later entries must stay in the log, because the
-   * applied index falls back to this one after a restart.
+   * The index of the last entry whose effects have been written to the tables. Later entries must
+   * stay in the log, because the applied index reverts to this index after a restart.
    */
   get writtenIndex(): LogIndex {
     return this.#state.writtenIndex
@@ -112,14 +115,14 @@ export class Store {
   }
 
   /**
-   * Reports whether at most this many entries, and this many bytes of keys and values, are
-   * unflushed.
+   * Reports whether the unflushed data is within the given limits. `bytes` limits the total size of
+   * keys and values.
    */
   isUnwrittenWithin(entries: number, bytes: number): boolean {
     return this.#state.isUnwrittenWithin(entries, bytes)
   }
 
-  /** The approximate memory that `clearCache` frees. */
+  /** Roughly how many bytes `clearCache` would free. */
   get cacheBytes(): number {
     return this.#state.versions.cacheBytes
   }
@@ -128,7 +131,7 @@ export class Store {
     this.#state.versions.clearCache()
   }
 
-  /** The approximate memory of unwritten versions and of the deduplication window. */
+  /** Roughly how many bytes the unflushed versions and the deduplication window use. */
   get heldBytes(): number {
     return this.#state.versions.unwrittenBytes + this.#state.window.bytes
   }
@@ -139,7 +142,7 @@ export class Store {
   }
 
   /**
-   * Whether entries can be applied, which requires that no import is writing to the active state.
+   * Whether entries can be applied. This is false while an import is writing to the active state.
    */
   get isWritable(): boolean {
     return this.#state.importing === null
@@ -150,19 +153,23 @@ export class Store {
     return this.#state.keys
   }
 
-  /** The number of states since the last restart. Each full snapshot adds one. */
+  /**
+   * How many states have been active since the last restart. Each full snapshot increments this
+   * number.
+   */
   get states(): number {
     return this.#states.count
   }
 
-  /** Whether the database holds a second state, or the remains of one. */
+  /** Whether the database holds a second state, even a partly deleted one. */
   get hasTwoStates(): boolean {
     return this.#states.hasTwo
   }
 
   /**
-   * The partly applied entry, which must be the next one passed to `Batch.write`. Lease reads
-   * should wait until this is null, because a long revoke removes the lease's keys in slices.
+   * The entry that is partly applied, if any. The next call to `Batch.write` must pass this entry.
+   * Lease reads should wait until this is null, because revoking a large lease removes its keys
+   * over several slices.
    */
   get pendingJob(): PendingJob | null {
     const { job } = this.#state
@@ -176,12 +183,13 @@ export class Store {
   }
 
   /**
-   * Executes a range at its revision or at the current one. Throws an EtcdError for a compacted or
-   * future revision.
+   * Executes a range request at the requested revision, which defaults to the current revision.
+   * Throws an EtcdError for a compacted or future revision.
    *
-   * `pageBytes` splits results in key order into pages of about that size. By default there is a
-   * single page. `cursor` continues a paginated range even if its revision has been compacted
-   * since, and fails only if that history has been purged.
+   * If `pageBytes` is set and the results are in key order, they are split into pages of about that
+   * size. By default there is a single page. Pass `cursor` to read the next page. This works even
+   * if the revision has been compacted in the meantime, and only fails once the history has been
+   * purged.
    */
   read(
     request: RangeRequest,
@@ -225,8 +233,8 @@ export class Store {
   }
 
   /**
-   * Recovers the outcome for a retried request. It is null if the required history has been
-   * compacted.
+   * Reconstructs the outcome for a retried request. The outcome is null if the required history has
+   * been compacted.
    */
   recover(
     request: WriteRequest,
@@ -244,8 +252,8 @@ export class Store {
   }
 
   /**
-   * Reports whether the deduplication window covers every request after index `since`, once entry
-   * `applied` has been applied.
+   * Reports whether the deduplication window still covers every request after index `since` when
+   * the applied index is `applied`.
    */
   canDeduplicate(since: LogIndex, applied = this.#state.appliedIndex): boolean {
     return since >= applied - this.#state.window.size
@@ -253,8 +261,8 @@ export class Store {
 
   /**
    * Runs one slice of physical compaction in the caller's transaction. Returns true if there is
-   * nothing more to do for now. Pinned revisions are kept. All revisions are kept for `graceMs`,
-   * because pins may have been lost in a restart.
+   * nothing more to do for now. Pinned revisions are not purged. If pins may have been lost in a
+   * restart, pass `graceMs` to delay all purging while readers renew them.
    */
   compactSlice(rowBudget: number, now: number, graceMs = 0): boolean {
     return compactSlice(this.#state, rowBudget, now, graceMs)
@@ -271,8 +279,8 @@ export class Store {
   }
 
   /**
-   * Revisions below this may be partly purged. It trails `compactRevision` and is held back by
-   * pins.
+   * Revisions below this one may be partly purged. The floor lags behind `compactRevision`, and
+   * pins keep it from advancing.
    */
   get floor(): Revision {
     return this.#state.floor
@@ -305,9 +313,9 @@ export class Store {
 
   /**
    * Iterates over the events from revision `from` to the current revision. Each step returns zero
-   * or more events and reports which revisions are complete. The iteration ends when `next` exceeds
-   * the revision that was current at the call. Throws the EtcdError `compacted` if `from` is below
-   * `floor`.
+   * or more events and reports which revisions are complete. The iteration ends when `next` is past
+   * the revision that was current when this method was called. Throws the `compacted` EtcdError if
+   * `from` is below `floor`.
    */
   history(from: Revision): History {
     return new History(this.#state, from)
@@ -378,8 +386,9 @@ export class Store {
 
   /**
    * Starts exporting the current state. `from` is the receiver's revision and applied index. The
-   * export is incremental if that revision is at least `compactRevision`, and full if it is lower
-   * or `from` is null. It holds back compaction until it is closed or expires. `renew` extends it.
+   * export is incremental if the receiver's revision is at least `compactRevision`. Otherwise, or
+   * if `from` is null, it is a full export. The export holds back compaction until it is closed or
+   * expires. Call `renew` to extend its lifetime.
    */
   beginExport(
     from: { readonly revision: Revision; readonly index: LogIndex } | null,
@@ -415,7 +424,8 @@ export class Store {
   }
 
   /**
-   * Drops the state in the caller's transaction. The store has none until a full snapshot arrives.
+   * Drops the current state in the caller's transaction. The store has no state until a full
+   * snapshot arrives.
    */
   awaitSnapshot(): void {
     this.#states.drop()
@@ -427,23 +437,27 @@ export class Store {
     return this.#states.wipeSlice(rowBudget)
   }
 
-  /** Runs one slice of clearing in the caller's transaction. Returns true when ready for chunks. */
+  /**
+   * Clears one slice of old rows ahead of an import, in the caller's transaction. Returns true when
+   * the store is ready for chunks.
+   */
   importSlice(rowBudget: number): boolean {
     return this.#states.clearSlice(rowBudget)
   }
 
   /**
-   * Returns the cursors of an encoded chunk and of its successor, in hex. `next` is '' for the last
-   * chunk.
+   * Returns an encoded chunk's own cursor and the next chunk's cursor, in hex. `next` is '' for the
+   * last chunk.
    */
   chunkCursors(data: Uint8Array): { readonly cursor: string; readonly next: string } {
     return chunkCursors(data)
   }
 
   /**
-   * Imports the chunk at `importing.cursor` in the caller's transaction, and throws for any other
-   * chunk. Returns true if it was the last one and the new state is visible. If the database grows
-   * too large for two states, the old state is dropped and `restoring` becomes true.
+   * Imports a chunk in the caller's transaction. Throws unless it is the chunk at
+   * `importing.cursor`. Returns true if this was the last chunk and the new state is now visible.
+   * If the database grows too large to hold two states, the old state is dropped and `restoring`
+   * becomes true.
    */
   importChunk(data: Uint8Array): boolean {
     const before = this.#state
@@ -453,8 +467,8 @@ export class Store {
   }
 
   /**
-   * Runs one slice of aborting an import. Returns true when the previous state has been restored.
-   * Throws if there is no previous state.
+   * Runs one slice of work to abort an import. Returns true when the previous state has been
+   * restored. Throws if there is no previous state.
    */
   abortImport(rowBudget: number): boolean {
     return this.#states.abort(rowBudget)

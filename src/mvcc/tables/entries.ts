@@ -37,7 +37,7 @@ export function revisionBefore({ wrote, revision }: EntryRecord): Revision {
 
 /**
  * Encodes entry records. `base` is the revision before the first entry. `keys` is the key count
- * after the last, or null if unknown.
+ * after the last entry, or null if unknown.
  */
 export function encodeEntries(
   base: Revision,

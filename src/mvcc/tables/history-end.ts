@@ -13,13 +13,14 @@ import {
 
 interface LastRow extends RowKey {
   readonly idx: LogIndex
-  /** The size of its versions, or infinity if the row is closed. */
+  /** The total size of the row's versions, or infinity if the row is closed. */
   readonly bytes: number
 }
 
 /**
- * Appends rows to `history`. A revision can have at most 65,536 rows. To stay below that, each
- * slice of a long write extends the previous slice's row, and very long writes use larger rows.
+ * Appends rows to `history`. A revision can have at most 65,536 rows. To stay under this limit,
+ * each slice of a long write appends to the previous slice's row, and very long writes switch to
+ * larger rows.
  */
 export class HistoryEnd {
   readonly #sql: Sql
@@ -30,7 +31,8 @@ export class HistoryEnd {
   }
 
   /**
-   * The number of rows of the last revision written, or 0 if none was written since the restart.
+   * How many rows the most recently written revision has, or 0 if nothing has been written since
+   * the restart.
    */
   get rows(): number {
     return this.#last === null ? 0 : this.#last.part + 1
@@ -42,7 +44,8 @@ export class HistoryEnd {
   }
 
   /**
-   * Appends a row to its revision, or appends its versions to the last row if that is still open.
+   * Adds a new row for the revision. If the last row is still open, the versions are appended to
+   * that row instead.
    */
   add(rev: Revision, row: RowContent): void {
     const { idx, sub, entries, versions } = row

@@ -11,7 +11,8 @@ import { findRecord, type StoredVersion } from './record.ts'
 const EMPTY = new Uint8Array(0)
 
 /**
- * Identifies a row by the revision of its last version and its position among that revision's rows.
+ * Identifies a history row. `rev` is the revision of the row's last version, and `part` is the
+ * row's position within that revision.
  */
 export interface RowKey {
   readonly rev: Revision
@@ -46,10 +47,10 @@ export interface RowContent {
 }
 
 /*
- * The ID holds the revision in its upper 47 bits and the part in its lower 16. `HistoryEnd` ensures
- * that no revision needs more parts. IDs are computed only in SQL, because a double would lose the
- * low bits. With a composite primary key, SQLite would read whole rows to compare keys, since the
- * rows are larger than a page.
+ * The row ID holds the revision in its upper 47 bits and the part in its lower 16 bits.
+ * `HistoryEnd` ensures that a revision does not run out of parts. IDs are computed in SQL, because
+ * a JavaScript number would lose the low bits. We avoid a composite primary key because the rows
+ * are larger than a page, and SQLite would have to read whole rows to compare keys.
  */
 export const HISTORY_TABLE = `CREATE TABLE IF NOT EXISTS history(
     id INTEGER PRIMARY KEY, sub INTEGER NOT NULL, idx INTEGER NOT NULL, entries BLOB, versions BLOB)`
@@ -86,8 +87,8 @@ export function nextRow(sql: Sql, key: RowKey): HistoryRow | null {
 }
 
 /**
- * Returns up to `count` rows after a key. Batching helps, because a query's overhead equals the
- * cost of reading one row of small versions.
+ * Returns up to `count` rows after the given key. Batching is worthwhile because the overhead of a
+ * query is about the same as reading one row of small versions.
  */
 export function nextRows(sql: Sql, { rev, part }: RowKey, count: number): HistoryRow[] {
   const text = `SELECT ${COLUMNS} FROM history WHERE id > ${ID} ORDER BY id LIMIT +?3`
@@ -131,8 +132,8 @@ export class HistoryReader {
   #at = 0
 
   /**
-   * Set `linksOnly` if only the links are needed. The reader then loads just the start of a row
-   * that ends in a large value, so that following many links does not load every value.
+   * Set `linksOnly` if the values are not needed. When a row ends in a large value, the reader then
+   * loads only the start of the row. This keeps it cheap to follow many links.
    */
   constructor(sql: Sql, linksOnly = false) {
     this.#sql = sql
@@ -211,8 +212,8 @@ export function trimEntries(sql: Sql, rev: Revision, upTo: number): void {
 }
 
 /**
- * Deletes the rows of a revision that follow its last versions. Returns them in order, omitting
- * those that end at or before log index `upTo`.
+ * Deletes the rows at the end of a revision that contain no versions, and returns them in order.
+ * Rows that end at or before log index `upTo` are deleted but not returned.
  */
 export function takeEntryRows(sql: Sql, rev: Revision, upTo: number): HistoryRow[] {
   const trailing = `id < ${NEXT} AND id > (SELECT coalesce(max(id), ${FIRST} - 1) FROM history

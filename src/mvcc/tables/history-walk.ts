@@ -5,8 +5,9 @@ import { decodeRecords, type StoredVersion } from './record.ts'
 import type { ScanSource } from './scan.ts'
 
 /**
- * Iterates over the history row by row, in revision order. It returns each version once, even if
- * rows are merged in the meantime. Compaction may have removed some versions.
+ * Iterates over the history row by row, in revision order. Each version is returned once, even if
+ * compaction merges rows during the iteration. Versions that compaction has already removed are not
+ * returned.
  */
 export class HistoryWalk {
   readonly #store: ScanSource
@@ -23,7 +24,7 @@ export class HistoryWalk {
     this.#main = from <= 0 ? revision(0) : from
   }
 
-  /** Returns the versions of the next row, which may be empty, or null at the end. */
+  /** Returns the next row's versions, or null at the end. The list may be empty. */
   next(): StoredVersion[] | null {
     this.#store.flush()
     const row = nextRow(this.#store.sql, this.#row)

@@ -1,7 +1,8 @@
 /**
- * Bulk access to the `key` table. A read aggregates many rows into one result row, and a write
- * packs them into two parameters. The platform takes about 3 µs to return a row and 1 µs to bind a
- * value, while SQLite itself reads a row in 0.5 µs and writes one in 2 µs.
+ * Bulk access to the `key` table. Reads aggregate many rows into one result row, and writes pack
+ * many rows into two parameters. This reduces the platform's overhead, which is about 3 µs per
+ * returned row and 1 µs per bound value. By comparison, SQLite itself reads a row in 0.5 µs and
+ * writes a row in 2 µs.
  */
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
 import { NO_LEASE, revision } from '../../types.ts'
@@ -9,15 +10,18 @@ import { NO_OLDER } from '../model/older-versions.ts'
 import { type NewestVersion, writeNewest } from './key-table.ts'
 import { decodeOlder, maxOlderBytes, RecordWriter } from './record.ts'
 
-/** The fields of a key's newest version that are needed to write the next one. */
+/** The fields from a key's newest version that are needed to write its next version. */
 export type KeyState = Pick<NewestVersion, 'key' | 'rev' | 'sub' | 'version' | 'lease' | 'older'>
 
 /**
- * Longer keys are read and written row by row, because a page is a single value and the platform
- * limits values to 2 MB.
+ * The maximum key length for bulk access. Longer keys are read and written row by row, because a
+ * whole page is passed as a single value and the platform limits values to 2 MB.
  */
 const MAX_BULK_KEY_BYTES = 512
-/** This many inline values fit within the platform's value size limit. */
+/**
+ * The maximum number of rows in a page that includes inline values. It keeps the page within the
+ * platform's value size limit.
+ */
 export const MAX_FULL_PAGE_ROWS = 2048
 const EMPTY = new Uint8Array(0)
 

@@ -1,6 +1,7 @@
 /**
- * The `key` table. It stores each key's newest version and the roots of its older versions, so a
- * put overwrites one small row and a range at the current revision reads one row per key.
+ * The `key` table. Each row stores a key's newest version and the roots of its list of older
+ * versions. With this layout, a put overwrites one small row, and a range at the current revision
+ * reads one row per key.
  */
 import { leaseBytes, leaseColumn, leaseIdFromBytes } from '../../lease/index.ts'
 import { blob, firstRow, type Sql, type SqlValue } from '../../ports.ts'
@@ -17,8 +18,8 @@ export const KEY_TABLE = `CREATE TABLE IF NOT EXISTS key(
     version INTEGER NOT NULL, lease BLOB, size INTEGER NOT NULL, value BLOB, older BLOB) WITHOUT ROWID`
 
 /**
- * A key's newest version. `value` is empty despite a nonzero `size` if it was not requested or is
- * stored only in the history.
+ * A key's newest version. If the value was not requested or is stored only in the history, `value`
+ * is empty even though `size` is nonzero.
  */
 export interface NewestVersion extends Version {
   /** The length of the value in bytes. */
@@ -86,7 +87,7 @@ export function isInline({ version, size }: Pick<NewestVersion, 'version' | 'siz
   return version > 0 && size <= INLINE_VALUE_BYTES
 }
 
-/** A bound parameter is sent once it reaches this size. The platform's limit is 2 MB. */
+/** Run the statement when its packed parameter reaches this size. The platform's limit is 2 MB. */
 const BOUND_BYTES = 256 * 1024
 /** ?1 has the concatenated keys. ?2 has one number per key that encodes its offset and length. */
 const KEY_LENGTHS = 2 ** 21
@@ -119,16 +120,20 @@ const WRITE_ONE = `${WRITE} VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)`
 /** Lengths are encoded in ten bits. Rows with a longer key or value are written individually. */
 const MAX_PART_BYTES = 1023
 const LEASE_BYTES = 8
-/** The sizes of the header before a row's key, and of the optional fields before `older`. */
+/**
+ * The size of the header that precedes a row's key, and the size of the optional fields that
+ * precede `older`.
+ */
 const HEADER_BYTES = 2 * DECIMAL_BYTES
 const OPTIONAL_BYTES = 3 * DECIMAL_BYTES + LEASE_BYTES
 
 const bytesAt = (at: string, length: string | number) => `substr(?1, ${at} + 1, ${length})`
 const decimalAt = (at: string) => `CAST(${bytesAt(at, DECIMAL_BYTES)} AS INTEGER)`
 /**
- * Writes many rows using two parameters, because binding a value costs 1 µs while SQLite writes a
- * row in 1.5 µs. ?1 has the rows as encoded by `addRow`, and ?2 has the numbers that it returns.
- * The LIMIT clauses make SQLite evaluate each number once instead of at every use.
+ * Writes many rows using only two parameters. Binding each value separately would cost 1 µs per
+ * value, while SQLite writes a whole row in 1.5 µs. ?1 contains the rows encoded by `addRow`, and
+ * ?2 contains the numbers that `addRow` returned. The LIMIT clauses make SQLite evaluate each
+ * number once instead of at every use.
  */
 const WRITE_MANY = `${WRITE}
   SELECT ${bytesAt(`at + ${HEADER_BYTES}`, 'keys')}, rev, ${decimalAt(`at + ${DECIMAL_BYTES}`)},
