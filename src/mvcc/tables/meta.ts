@@ -19,8 +19,8 @@ export interface CompactState {
   /** The revision up to which versions are being removed, or 0 if compaction is idle. */
   target: Revision
   /**
-   * Revisions up to this one may be purged after `waitingUntil` (milliseconds since the epoch).
-   * Nothing is waiting unless it exceeds `purged`.
+   * Revisions up to this one can be purged once `waitingUntil` (milliseconds since the epoch) has
+   * passed. If this is not greater than `purged`, no revisions are waiting.
    */
   waiting: Revision
   waitingUntil: number
@@ -51,7 +51,7 @@ export interface ImportRow {
   clearing: boolean
   cursor: Uint8Array
   aborting: boolean
-  /** The keys received so far. It is not stored, so it is absent after a restart. */
+  /** The keys received so far. The filter is kept only in memory and is absent after a restart. */
   readonly seenKeys?: KeyFilter
 }
 

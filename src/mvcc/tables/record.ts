@@ -1,7 +1,8 @@
 /**
- * The encoding of a version in a `history` row (HistoryVersion in storage.proto): etcd's KeyValue
- * message plus links to two older versions. The codec is handwritten to avoid intermediate objects,
- * because every write and every history read goes through it.
+ * Encodes and decodes the versions in a `history` row (HistoryVersion in storage.proto). Each
+ * record consists of etcd's KeyValue message and links to two older versions. The codec is
+ * handwritten to avoid allocating intermediate objects, because every write and every history read
+ * goes through it.
  */
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import { leaseId, NO_LEASE, revision } from '../../types.ts'
@@ -9,8 +10,8 @@ import type { Links, OlderVersions, Root, VersionRef } from '../model/older-vers
 import type { Version } from '../model/version.ts'
 
 /**
- * The key lengths in etcd's `key` bucket: main revision, separator and sub revision, plus one byte
- * for a tombstone.
+ * The length of a key in etcd's `key` bucket, which consists of the main revision, a separator and
+ * the sub revision. A tombstone's key is one byte longer.
  */
 export const KEY_BYTES = 17
 export const TOMBSTONE_KEY_BYTES = 18
@@ -75,7 +76,10 @@ export class RecordWriter {
     this.length += whole.length
   }
 
-  /** Appends zero-padded decimal digits, the only form of bytes that SQL can cast to a number. */
+  /**
+   * Appends numbers as zero-padded decimal digits. SQL can only cast bytes to a number if they are
+   * in decimal.
+   */
   decimals(...values: readonly number[]): void {
     this.#reserve(values.length * DECIMAL_BYTES)
     for (const value of values) {
@@ -86,8 +90,8 @@ export class RecordWriter {
   }
 
   /**
-   * Writes eight digits that end at `end`. Eight digits fit in a small integer, which divides
-   * quickly.
+   * Writes eight digits, ending at offset `end`. An eight-digit number fits in a small integer,
+   * which makes the division fast.
    */
   #digits(value: number, end: number): void {
     let rest = value | 0
@@ -154,7 +158,10 @@ export class RecordWriter {
     return this.length++
   }
 
-  /** Writes the length. Only one byte was reserved, so a longer varint shifts the contents. */
+  /**
+   * Fills in the field's length. `#open` reserved only one byte, so the contents are shifted if the
+   * length needs more.
+   */
   #close(at: number): void {
     const length = this.length - at - 1
     const extra = varintSize(length) - 1
@@ -227,8 +234,8 @@ export function decodeOlder(bytes: Uint8Array): OlderVersions {
 }
 
 /**
- * A cursor over the versions of a row. It exposes the current version's fields directly, so large
- * scans allocate no object per version.
+ * A cursor over the versions in a row. The current version's fields are exposed on the reader
+ * itself, which lets large scans avoid allocating an object per version.
  */
 export class RecordReader implements VersionRef {
   rev = revision(0)
@@ -246,7 +253,10 @@ export class RecordReader implements VersionRef {
   #jumpSub = 0
   readonly #reader: WireReader
 
-  /** `row` may be a prefix of a row whose full length is `length`. */
+  /**
+   * To read a truncated row, pass the available prefix as `row` and the full row length as
+   * `length`.
+   */
   constructor(row: Uint8Array, begin = 0, length = row.length) {
     this.#reader = new WireReader(row, begin, length)
   }
@@ -337,9 +347,9 @@ export function decodeRecords(row: Uint8Array): StoredVersion[] {
 }
 
 /**
- * Searches a row from offset `begin` for the version at (rev, sub), and returns null if it is
- * absent. `row` may be a prefix of a row of `length` bytes. In that case the returned message may
- * be truncated, and null is inconclusive.
+ * Searches a row for the version at (rev, sub), starting at offset `begin`. Returns null if it is
+ * not found. `row` may be just a prefix of a row that is `length` bytes long. In that case, the
+ * returned message may be truncated, and a null result does not prove that the version is absent.
  */
 export function findRecord(
   row: Uint8Array,

@@ -42,7 +42,7 @@ const EMPTY = new Uint8Array(0)
 /** After this many consecutive non-live keys, the scan filters them out in SQL. */
 const DEAD_ROWS_THRESHOLD = 64
 
-/** The variants of a statement for a bounded and for an unbounded span. */
+/** Two variants of a statement: one for bounded spans and one for unbounded spans. */
 interface SpanStatements {
   readonly bounded: string
   readonly unbounded: string
@@ -56,7 +56,10 @@ function statements(order: string) {
   })
   const select = (mode: keyof typeof COLUMNS) => (where: string) =>
     `SELECT ${COLUMNS[mode]} FROM key WHERE ${where} ORDER BY key ${order} LIMIT +?`
-  /** Omits keys that cannot be live at the read point, because returning rows is the main cost. */
+  /**
+   * Filters out keys that cannot be live at the read point. Doing this in SQL is cheaper, because
+   * most of the cost is in returning rows.
+   */
   const present = (mode: Mode) => (where: string) =>
     select(mode)(`${where} AND CASE WHEN ${SEEN} THEN version > 0 ELSE older IS NOT NULL END`)
   return {
@@ -78,7 +81,10 @@ function statements(order: string) {
 const FORWARD = statements('ASC')
 const BACKWARD = statements('DESC')
 
-/** A page of keys and the remainder of the span, which is null at the end. */
+/**
+ * A page of keys, along with the part of the span that is left to scan. `remainder` is null at the
+ * end.
+ */
 interface Page {
   readonly page: readonly NewestVersion[]
   readonly remainder: Span | null
@@ -98,9 +104,9 @@ export interface ScanSource {
 }
 
 /**
- * Iterates over the live keys of a span at a read point, in ascending or descending order. The cost
- * is proportional to the keys visited. A key that changed after the read point costs a few extra
- * history rows.
+ * Iterates over the live keys in a span at a read point, in ascending or descending order. The cost
+ * is proportional to the number of keys visited. If a key changed after the read point, resolving
+ * it takes a few extra history reads.
  */
 export class Scan {
   /** The remainder of the span, or null at the end. */
@@ -120,8 +126,8 @@ export class Scan {
   hitLargeValue = false
 
   /**
-   * An ascending scan stops before a key whose newest value exceeds `largest` bytes, without
-   * reading that value.
+   * An ascending scan stops when it reaches a key whose newest value is larger than `largest`
+   * bytes. That value is not read.
    */
   constructor(
     store: ScanSource,
@@ -144,9 +150,9 @@ export class Scan {
   }
 
   /**
-   * Emits live versions until the span ends, the row budget runs out or `emit` returns false. The
-   * version passed to that last call counts as consumed. `expected` estimates how many keys the
-   * caller needs. Returns true at the end of the span.
+   * Passes live versions to `emit` until the span ends, the row budget runs out or `emit` returns
+   * false. Even if `emit` returns false, the scan resumes after that version. `expected` is an
+   * estimate of how many keys the caller needs. Returns true at the end of the span.
    */
   run(budget: Budget, expected: number, emit: (version: Version) => boolean): boolean {
     if (this.#rest?.single === true) return this.#runSingle(this.#rest.start, budget, emit)
@@ -211,9 +217,10 @@ export class Scan {
   }
 
   /**
-   * Returns a function that resolves each key to its version at the read point, or to null if it
-   * was absent or deleted. It must be called in the order of `keys`. Versions in the history are
-   * prefetched together, up to the byte budget.
+   * Returns a function that resolves a key to its version at the read point, or to null if the key
+   * was absent or deleted. The function must be called once per key, in the order of `keys`.
+   * Versions that have to be read from the history are prefetched in one batch, up to the byte
+   * budget.
    */
   #resolveVersions(
     keys: readonly NewestVersion[],
@@ -271,7 +278,10 @@ export class Scan {
     return { page, remainder: ended || last === undefined ? next : this.#restAfter(rest, last.key) }
   }
 
-  /** Splits a span into the part before `key` in scan order and the part that starts with it. */
+  /**
+   * Splits a span at `key`. In scan order, the first part ends just before `key` and the second
+   * part starts with it.
+   */
   #split(rest: Span, key: Uint8Array): [Span, Span] {
     if (!this.#backward)
       return [
@@ -287,8 +297,8 @@ export class Scan {
 }
 
 /**
- * Returns the statement for a span and its parameters. `before` and `after` are the parameters that
- * surround the span's bounds.
+ * Picks the statement variant for a span and builds its parameter list. The span's bounds are
+ * placed between the `before` and `after` parameters.
  */
 function bindSpan(
   { bounded, unbounded }: SpanStatements,
@@ -356,7 +366,10 @@ export class NewestScan {
     return { keys: decodeKeyRows(rows), ended }
   }
 
-  /** Advances to the next live key, or past the examined rows if none of them is live. */
+  /**
+   * Skips ahead to the next live key. Only a limited number of rows is examined. If they are all
+   * deleted, the scan continues after them.
+   */
   skipDeleted(budget: Budget): void {
     const from = this.#from
     if (from === null || from.length > LONG_KEY_BYTES) return

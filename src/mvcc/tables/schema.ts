@@ -1,6 +1,6 @@
 /**
- * The store's tables. Every row written is billed, and each index counts as another row, so only
- * leases have a secondary index.
+ * The store's tables. Only leases have a secondary index, because every row written is billed and
+ * each index entry counts as an extra row.
  */
 import { AUTH_TABLES } from '../../auth/index.ts'
 import { LEASE_TABLES } from '../../lease/index.ts'

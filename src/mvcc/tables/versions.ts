@@ -94,8 +94,9 @@ function missingVersion(): never {
 }
 
 /**
- * Returns the key's visible version if its row references it directly. Otherwise returns a newer
- * version from which the history links lead to it. Returns null if there is none.
+ * Returns the key's visible version if the key's row references it directly. Otherwise, it returns
+ * a newer version, and the caller follows the history links from there. Returns null if the key has
+ * no visible version.
  */
 function nearestRef(newest: KeyState, isVisible: (ref: VersionRef) => boolean): VersionRef | null {
   const { rev, sub, version, older } = newest
@@ -122,9 +123,9 @@ export interface VersionsHost {
 }
 
 /**
- * Provides access to all key versions, whether they are in the `key` and `history` tables or still
- * buffered. It also caches recently used keys, so that the next put or get of such a key needs no
- * query.
+ * Provides access to all key versions, whether they are stored in the `key` and `history` tables or
+ * still buffered in memory. It also caches recently used keys so that repeated puts and gets can
+ * skip the query.
  */
 export class Versions {
   readonly #sql: Sql
@@ -135,10 +136,10 @@ export class Versions {
   /** The newest unflushed version of each key. */
   #newest = new Map<string, NewestVersion>()
   /**
-   * Caches each key's newest stored version, or null if the key has none. The value is included
-   * only if it has been read. There are two generations: when the current one is full, it becomes
-   * the older one. Entries are not evicted individually, because a Map becomes slow at finding its
-   * first entry after many deletions from the front.
+   * Caches each key's newest stored version, or null if the key has no row. The value is cached
+   * only if it has been read. The cache has two generations, and the current generation replaces
+   * the older one when it is full. We avoid evicting entries individually, because finding a Map's
+   * first entry gets slow after many deletions from the front.
    */
   #cache = new Map<string, NewestVersion | null>()
   #older = new Map<string, NewestVersion | null>()
@@ -174,7 +175,8 @@ export class Versions {
   }
 
   /**
-   * Loads these keys into the cache for `newest`. One bulk query costs little more than one lookup.
+   * Loads these keys into the cache ahead of calls to `newest`. A bulk query costs only slightly
+   * more than a single lookup.
    */
   prefetch(keys: readonly Uint8Array[]): void {
     const missing = new Map<string, Uint8Array>()
@@ -257,16 +259,16 @@ export class Versions {
       if (left <= 0) break
       const record = reader.find(ref.rev, ref.sub) ?? missingVersion()
       left -= record.message.length
-      // Copy the message, or each retained version would keep its whole row alive.
+      // Copy the message. Otherwise, each retained version would keep its whole row in memory.
       found.set(ref, recordToVersion({ ...record, message: record.message.slice() }))
     }
     return found
   }
 
   /**
-   * Returns a reference to each key's version at a read point, or null if there is none or it has
-   * been compacted. The keys' links are followed in lockstep, so that nearby versions share row
-   * reads.
+   * Returns a reference to each key's version at a read point. The reference is null if the key had
+   * no version there or the version has been compacted. Links are followed for all keys in lockstep
+   * so that nearby versions can share a row read.
    */
   refsAt(keys: readonly KeyState[], at: ReadPoint): (VersionRef | null)[] {
     const isVisible = (ref: VersionRef) => isVisibleAt(ref.rev, ref.sub, at)
@@ -307,7 +309,7 @@ export class Versions {
     this.#newest.set(byteString(newest.key), newest)
   }
 
-  /** Returns the older versions of the version that follows `before`. */
+  /** Builds the list of older versions for the version that replaces `before`. */
   #olderAfter(before: KeyState | null): OlderVersions {
     if (before === null) return NO_OLDER
     const { rev, sub, version, older } = before
@@ -339,9 +341,9 @@ export class Versions {
   }
 
   /**
-   * Writes the buffered versions up to revision `upTo`, and stores `entries` in the last row.
-   * `index` is the log index of the rows. `end` overrides the last row's revision, which by default
-   * is that of its last version.
+   * Writes the buffered versions up to revision `upTo` to the history, and stores `entries` in the
+   * last row. Each row is tagged with log index `index`. The last row normally takes the revision
+   * of its last version. Pass `end` to override that.
    */
   flushHistory(
     upTo: Revision,
@@ -361,7 +363,8 @@ export class Versions {
       if (!last && writer.length < history.remainingBytes(version.rev, index)) continue
       const rev = last && end !== null ? end : version.rev
       history.add(rev, {
-        // A sub revision from another revision would imply that the row has versions of this one.
+        // Use 0 if the last version belongs to an earlier revision. Otherwise, the row would appear
+        // to contain versions of its own revision.
         sub: rev === version.rev ? version.sub : 0,
         idx: index,
         entries: last ? entries : null,

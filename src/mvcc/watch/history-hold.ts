@@ -5,16 +5,18 @@ import type { Store } from '../store/store.ts'
 import type { Watcher } from './watcher.ts'
 
 /**
- * Pins the history needed by watchers that were synced and fell behind only because too many events
- * arrived at once. As in etcd, a compaction does not cancel them. The events that they missed stay
- * on disk until they catch up.
+ * Keeps history from being purged for watchers that were synced and only fell behind because too
+ * many events arrived at once. As in etcd, compaction does not cancel these watchers. The events
+ * that they missed stay on disk until they catch up.
  */
 export class HistoryHold {
   readonly #store: Store
   readonly #now: () => number
   #pin: Pin | null = null
 
-  /** `now` returns milliseconds on the clock that expires the store's pins. */
+  /**
+   * `now` returns the time in milliseconds. It must use the same clock as the store's pin expiry.
+   */
   constructor(store: Store, now: () => number) {
     this.#store = store
     this.#now = now
@@ -25,7 +27,10 @@ export class HistoryHold {
     this.#pin ??= this.#store.pin(delivered, this.#now() + PIN_MS)
   }
 
-  /** Advances the pin to what these watchers still need. Call it in every turn. */
+  /**
+   * Moves the pin forward to the oldest revision that these watchers still need. Call this in every
+   * turn.
+   */
   settle(unsynced: Iterable<Watcher>): void {
     if (this.#pin === null) return
     let next = MAX_REVISION
@@ -40,7 +45,7 @@ export class HistoryHold {
     return this.#pin === null ? this.#store.compactRevision : this.#store.floor
   }
 
-  /** Reports whether the history that this watcher needs from `next` on has been compacted. */
+  /** Reports whether compaction prevents the watcher from resuming at revision `next`. */
   isCompacted(watcher: Watcher, next: Revision): boolean {
     const { floor, compactRevision } = this.#store
     return next < compactRevision && !(watcher.isHeld && next > floor)

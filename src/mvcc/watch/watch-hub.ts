@@ -1,8 +1,9 @@
 /**
- * Delivers applied changes to watchers, as etcd does. Synced watchers are up to date and receive
- * each revision as it is applied. Unsynced watchers are behind, and share one history scan until
- * they catch up. Stalled watchers have a client that has stopped reading. They wait without
- * buffering any events.
+ * Delivers applied changes to watchers, as etcd does. Each watcher is in one of three groups:
+ * - Synced watchers are up to date and receive each revision as it is applied.
+ * - Unsynced watchers are behind. They share a single history scan until they catch up.
+ * - Stalled watchers are waiting for their client to resume reading. No events are buffered for
+ *   them.
  */
 import { failInvariant } from '../../base/invariant.ts'
 import {
@@ -24,14 +25,17 @@ import { WatchEvent, type Watcher, type WatchOutlet, type WatchResponse } from '
 /** One scan of the history, shared by all watchers that were unsynced when it started. */
 interface Scan {
   readonly history: History
-  /** `Store.states` at the start. If a snapshot replaces the state, the scan is invalid. */
+  /**
+   * The value of `Store.states` when the scan started. If it changes, a snapshot has replaced the
+   * state and the scan is invalid.
+   */
   readonly states: number
   readonly from: Revision
   /** The last revision to scan, which was the current revision at the start. */
   readonly to: Revision
   /** All revisions below this have been delivered. */
   at: Revision
-  /** The first revision of which the scan has read no events. */
+  /** The first revision that the scan has not started reading. */
   unread: Revision
   /** The watchers that share this scan. */
   readonly watchers: WatchIndex<Watcher>
@@ -41,13 +45,19 @@ interface Scan {
 
 /** Responses that are still being built. */
 interface PendingResponses {
-  /** Their watchers. Some of these may no longer have a pending response. */
+  /**
+   * The watchers that these responses belong to. Some of the watchers may no longer have a pending
+   * response.
+   */
   watchers: Watcher[]
-  /** Their total size. */
+  /** The total size of the responses, in bytes. */
   bytes: number
 }
 
-/** Tracks a member's watchers and their progress. It is called only within turns. */
+/**
+ * Tracks a member's watchers and their progress. Its methods must only be called during a member's
+ * turn.
+ */
 export class WatchHub {
   readonly #store: Store
   readonly #synced = new WatchIndex<Watcher>()
@@ -64,8 +74,8 @@ export class WatchHub {
   #scans = 0
   #unmatched = 0
   /**
-   * Ends the store subscription. Null if no watcher is synced, so that batches need not collect
-   * events.
+   * Unsubscribes from the store. The hub only subscribes while it has synced watchers, which saves
+   * batches from collecting events unnecessarily. Otherwise, this is null.
    */
   #unsubscribe: (() => void) | null = null
   /** The number of events sent since the last restart, counted once per receiving watcher. */
@@ -75,9 +85,9 @@ export class WatchHub {
   readonly #hold: HistoryHold
 
   /**
-   * `isReadable` reports whether the store has a state at least as new as any it has served. Until
-   * then, watchers receive nothing. `now` returns milliseconds on the clock that expires the
-   * store's pins.
+   * `isReadable` reports whether the store's state is at least as new as any state that it has
+   * served before. While it returns false, watchers receive no events. `now` returns the time in
+   * milliseconds, and must use the same clock as the store's pin expiry.
    */
   constructor(store: Store, isReadable = () => !store.restoring, now = () => 0) {
     this.#store = store
@@ -129,14 +139,20 @@ export class WatchHub {
     watcher.state = 'gone'
   }
 
-  /** Returns the watcher's next revision. It has received all of its events below that. */
+  /**
+   * Returns the next revision to deliver to the watcher. All of its earlier events have been
+   * delivered.
+   */
   nextOf(watcher: Watcher): Revision {
     if (watcher.state === 'synced') return higher(watcher.next, following(this.#syncedRevision))
     const scan = this.#scan
     return scan?.watchers.members.has(watcher) ? higher(watcher.next, scan.at) : watcher.next
   }
 
-  /** Resumes the stalled watchers of an outlet that has capacity again. Returns their number. */
+  /**
+   * Resumes an outlet's stalled watchers once the outlet has capacity again. Returns the number of
+   * watchers resumed.
+   */
   drained(outlet: WatchOutlet): number {
     const waiting = [...(this.#stalled.get(outlet) ?? [])]
     for (const watcher of waiting) this.#unsync(watcher)
@@ -149,8 +165,8 @@ export class WatchHub {
   }
 
   /**
-   * Runs up to `slices` slices of a single scan for the unsynced watchers, at the end of a turn.
-   * Returns true if any are still unsynced.
+   * Advances the shared scan for unsynced watchers by up to `slices` slices. Call this at the end
+   * of a turn. Returns true if any watchers are still unsynced.
    */
   run(slices: number): boolean {
     if (!this.#isReadable()) {
@@ -162,16 +178,17 @@ export class WatchHub {
     if (this.#hasCompactedWatcher) this.#cancelCompacted()
     for (let n = 0; n < slices && this.#unsynced.size > 0; n++) {
       this.#slice()
-      // Watchers that arrived during this scan share the next one with later arrivals. The caller
-      // decides when it starts.
+      // Do not start another scan right away. The caller decides when the next scan starts, so that
+      // watchers added during this scan can share it with watchers added later.
       if (this.#scan === null) break
     }
     return this.#unsynced.size > 0
   }
 
   /**
-   * Advances `syncedRevision` to the store's. They differ after a snapshot, after writes while no
-   * watcher was subscribed, and when the store has just become readable.
+   * Advances `syncedRevision` to the store's revision. The two can differ after a snapshot, after
+   * writes that happened while the hub was not subscribed, or when the store has just become
+   * readable.
    */
   followStore(): void {
     if (!this.#isReadable()) return
@@ -267,7 +284,7 @@ export class WatchHub {
     this.#syncedRevision = batch.last
   }
 
-  /** Sends each revision as one response to every watcher that it matches. */
+  /** Sends the events to all matching watchers, with one response per revision. */
   #sendLive(events: readonly Event[]): void {
     for (let i = 0; i < events.length; ) {
       const revision = (events[i] as Event).kv.modRevision
@@ -298,9 +315,9 @@ export class WatchHub {
   }
 
   /**
-   * Adds an event to a watcher's response. If there is no capacity, the watcher catches up from the
-   * history later. This limits the buffered data to about one turn's output, or to one watcher's
-   * events of a single revision.
+   * Adds an event to a watcher's response. If there is no capacity for the event, the watcher
+   * catches up from the history later instead. This limits buffered data to about one turn's
+   * output, or to the events that one watcher receives from a single revision.
    */
   #add(watcher: Watcher, event: WatchEvent, to: PendingResponses): void {
     const { outlet } = watcher
@@ -375,8 +392,8 @@ export class WatchHub {
     if (scan === null) return
     const { events, next } = scan.history.step(SLICE_ROWS, SLICE_BYTES)
     const advanced = next > scan.at
-    // Advance first. A watcher without capacity for an event resumes from a revision that this scan
-    // has already read, so it must not rejoin the scan.
+    // Advance the scan before dispatching. If a watcher runs out of capacity, it has to resume from
+    // a revision that this scan has already read. Advancing first keeps it from rejoining the scan.
     scan.at = next
     scan.unread = following(next)
     let i = 0
@@ -411,8 +428,8 @@ export class WatchHub {
   }
 
   /**
-   * Syncs the watchers that have caught up, and starts a scan from the lowest revision that the
-   * others need. Returns null if no unsynced watchers remain.
+   * Moves the watchers that have caught up to the synced group, then starts a scan from the lowest
+   * revision that the remaining watchers need. Returns null if no unsynced watchers remain.
    */
   #startScan(): Scan | null {
     const store = this.#store
@@ -440,8 +457,8 @@ export class WatchHub {
   }
 
   /**
-   * Ends the scan. Its watchers continue from the scan's position, and the buffered events of an
-   * incomplete revision are dropped. Watchers that have caught up become synced.
+   * Ends the scan and drops any buffered events from an incomplete revision. Watchers that have
+   * caught up become synced. The others later continue from where the scan stopped.
    */
   #endScan(): void {
     const scan = this.#scan
@@ -462,7 +479,7 @@ export class WatchHub {
   }
 }
 
-/** Reports whether a response is full, so that the next revision needs a new one. */
+/** Reports whether a response is full. If so, the next revision starts a new response. */
 function isLarge({ revisions, bytes }: WatchResponse): boolean {
   return revisions >= WATCH_BATCH_REVISIONS || bytes >= WATCH_BUFFER_BYTES
 }

@@ -1,7 +1,7 @@
 /**
- * Finds the watchers of a key. Single-key watchers are in a map. Range watchers are in an AVL
- * interval tree, in which each node stores the maximum end of its subtree so that lookups can skip
- * subtrees. Keys are strings from `byteString`.
+ * An index for finding the watchers of a key. Single-key watchers are stored in a map, and range
+ * watchers in an AVL interval tree. Each tree node stores the maximum end in its subtree, which
+ * lets lookups skip whole subtrees. Keys are strings produced by `byteString`.
  */
 
 /** A single key, or the keys in [start, end). A null `end` means unbounded. */
