@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// Plain JavaScript, so that it starts on any version of Node. An installed package runs dist/. In
-// the repository, the TypeScript in src/ runs directly, using the Node binary from npm install if
-// the current one cannot run TypeScript.
+// This file is plain JavaScript so that it starts on any version of Node. In an installed package,
+// it runs dist/. In the repository, it runs the TypeScript in src/ directly. If the current Node
+// cannot run TypeScript, it uses the Node binary that npm install provides.
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import * as module from 'node:module'

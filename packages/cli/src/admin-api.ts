@@ -26,7 +26,7 @@ export interface AdminRequestOptions {
   readonly isText?: boolean
   /** Called for each line of a streamed response. The last line is the result. */
   readonly onLine?: OnLine
-  /** In milliseconds. The default of 0 means no timeout. */
+  /** The request timeout in milliseconds. The default of 0 means no timeout. */
   readonly timeout?: number
 }
 

@@ -28,7 +28,8 @@ export async function* readPages(
 }
 
 /**
- * etcd's default limit on operations per transaction. The byte limit stays below its request limit.
+ * MAX_TXN_OPS is etcd's default limit on operations per transaction. MAX_TXN_BYTES is below etcd's
+ * request size limit.
  */
 export const MAX_TXN_OPS = 128
 const MAX_TXN_BYTES = 1_000_000

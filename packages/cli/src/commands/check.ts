@@ -21,7 +21,7 @@ interface CheckOptions {
   readonly autoDefrag?: boolean
 }
 
-/** Lets concurrent calls share a WebSocket session. */
+/** Client options that let concurrent calls share a WebSocket session. */
 const SHARED_SESSION = { session: undefined } as const
 
 /** The same workloads as etcdctl's. */
@@ -45,7 +45,7 @@ const LOAD_ALIASES: Readonly<Record<string, string>> = {
 }
 
 const PERF_SECONDS = 60
-/** The fraction of the target write rate that is needed to pass. */
+/** The check passes only if it reaches this fraction of the target write rate. */
 const MIN_THROUGHPUT_RATIO = 0.9
 const MAX_LATENCY_SECONDS = 0.5
 const MAX_STDDEV_SECONDS = 0.1

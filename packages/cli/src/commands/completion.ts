@@ -24,7 +24,8 @@ interface Word {
 }
 
 /**
- * A command and the words that may follow it. `path` is like ` lease grant`, or empty for the root.
+ * A command and the words that may follow it. `path` lists the command names, each preceded by a
+ * space, as in ` lease grant`. It is empty for the root command.
  */
 interface CommandNode {
   readonly path: string

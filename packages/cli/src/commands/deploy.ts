@@ -35,7 +35,7 @@ interface DeployOptions {
   readonly dryRun?: boolean
 }
 
-/** The parsed command line. Undefined fields were not given. */
+/** The parsed command line. A field is undefined if its flag was not passed. */
 interface Plan {
   readonly globals: Globals
   readonly name: string
@@ -45,7 +45,7 @@ interface Plan {
   /** The address of an existing deployment. */
   readonly url: string | undefined
   readonly binding: ReturnType<typeof serviceEntry>
-  /** Whether to create the binding's user in an existing cluster too. */
+  /** Whether to create the binding's user even if the cluster already exists. */
   readonly wantsUser: boolean
 }
 
@@ -119,7 +119,7 @@ function buildPlan(command: Command, { name, regions, appUser }: DeployOptions):
     throw usageError(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
   if (!/^\w[\w-]*$/.test(name))
     throw usageError(`invalid Worker name "${name}". Use letters, digits, "_" and "-".`)
-  // wrangler trims the end of a secret.
+  // Reject trailing whitespace, because wrangler would trim it from the secret.
   if (password !== undefined && (password.length < MIN_ROOT_PASSWORD_CHARS || /\s$/.test(password)))
     throw usageError(
       `the password needs at least ${MIN_ROOT_PASSWORD_CHARS} characters and must not end with whitespace`,
@@ -183,7 +183,7 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
   warn('Updating the code. Bindings, crons and routes are kept, even if wrangler warns below.\n')
   await updateWorker(worker, deployed, variables)
   const notes = ['Updated the code and kept the configuration.']
-  // A deployment may be without a password on purpose, so it gets one only on request.
+  // The owner may have left the password unset on purpose, so set it only if one was passed.
   const isUnset = !deployed.bindings.some(
     ({ name, text = 'true' }) => name === SECRET || (name === 'QUORATE_OPEN' && text === 'true'),
   )
@@ -199,10 +199,13 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
   return { url, password: isUnset ? password : undefined, notes }
 }
 
-/** The variables that `--regions` changes in an existing Worker. A named cluster needs none. */
+/**
+ * Returns the variables that `--regions` changes in an existing Worker. These variables apply only
+ * to the default cluster.
+ */
 function changedVariables(deployed: Version, { cluster, regions }: Plan): Record<string, string> {
   if (regions === undefined || cluster !== DEFAULT_CLUSTER) return {}
-  // The edge finds the default cluster by these names, so they must not change.
+  // The edge uses the member names to find the default cluster, so they must not change.
   const members = deployed.bindings.find(({ name }) => name === 'QUORATE_MEMBERS')?.text
   const count = members?.split(',').length ?? DEFAULT_REGIONS.length
   if (count !== regions.length)
@@ -243,7 +246,9 @@ async function setUp(plan: Plan, url: string, password: string, waitMs: number):
     : [`The user ${user} already exists. Its permissions were not changed.`]
 }
 
-/** Returns false if a named cluster already exists. Retries for `waitMs`. */
+/**
+ * Creates a cluster, retrying for up to `waitMs`. Returns false if a named cluster already exists.
+ */
 async function createCluster(
   admin: Globals,
   cluster: string,
@@ -266,7 +271,10 @@ async function createCluster(
   }
 }
 
-/** The error for a failure after the upload. It includes the password if we generated it. */
+/**
+ * Creates the error for a setup step that failed after the upload. If the password was generated,
+ * the error includes it.
+ */
 function setupError(error: unknown, plan: Plan, url = '<url>', password?: string): unknown {
   if (!(error instanceof CommandError || error instanceof QuorateError)) return error
   const retryCommand = [
