@@ -86,7 +86,8 @@ function healthLine({ endpoint, took, error }: Health): string {
 }
 
 /**
- * Checks an endpoint with a linearizable read. A permission error also proves that it has a quorum.
+ * Checks an endpoint with a linearizable read. A permission error counts as healthy, because it
+ * still proves that the endpoint has a quorum.
  */
 async function checkHealth({ name, client }: Endpoint): Promise<Health> {
   const startedAt = performance.now()
@@ -111,7 +112,8 @@ async function checkAlarms(client: Endpoint['client']): Promise<string | undefin
 }
 
 /**
- * Calls every endpoint and prints the responses. If any call fails, logs it and throws at the end.
+ * Calls every endpoint and prints the responses. Failures are logged as they occur, and an error is
+ * thrown after all endpoints have been called.
  */
 async function callEach<T>(
   endpoints: readonly Endpoint[],

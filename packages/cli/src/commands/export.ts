@@ -72,7 +72,7 @@ async function* readEntries(
         yield { key: keyBytes.subarray(length), value }
       }
     }
-    // Progress would be mixed into the exported text if both went to the terminal.
+    // Hide the progress line if the export is going to the terminal, where the two would be mixed.
     if (output !== undefined || !process.stdout.isTTY)
       progress(counts.keys + counts.leased, total, `${total} keys`)
   }

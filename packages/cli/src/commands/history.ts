@@ -56,7 +56,10 @@ async function printHistory(
 ): Promise<void> {
   const paint = paintFor(process.stdout)
   let printed = 0
-  /** Printed once the next older version is known, because the diff needs both. */
+  /**
+   * The version waiting to be printed. Its diff cannot be shown until the next older version has
+   * been fetched.
+   */
   let newer: Version | undefined
   const next = async (older?: Version) => {
     if (newer !== undefined) await print(formatVersion(newer, paint))

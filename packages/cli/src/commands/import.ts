@@ -63,7 +63,9 @@ interface ImportEntry {
   readonly item: Item
 }
 
-/** The number of concurrent transactions, to hide the latency of a distant cluster. */
+/**
+ * How many transactions run concurrently. Running several hides the latency of a distant cluster.
+ */
 const CONCURRENCY = 4
 
 /** Applies an import and counts its changes. */
@@ -144,8 +146,8 @@ class Import {
   }
 
   /**
-   * Runs a batch, and splits it in half recursively if the server's limits are below etcd's
-   * defaults.
+   * Runs a batch. If the server rejects it as too large, splits it in half and retries each half.
+   * This can happen if the server's limits are lower than etcd's defaults.
    */
   async #runSplitting<T>(
     entries: readonly T[],

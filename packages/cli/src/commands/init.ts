@@ -104,7 +104,8 @@ The binding acts as the cluster user in props.user. To check that user:
 `
 
 /**
- * Returns a reminder if there are wrangler environments, which do not inherit top-level bindings.
+ * Returns a reminder that wrangler environments do not inherit top-level bindings, if the
+ * configuration has any environments.
  */
 function environmentsNote({ data }: Config): string {
   const names = Object.keys((data.env ?? {}) as object).map((name) => `env.${name}`)
@@ -148,7 +149,8 @@ function serviceBindingEdits(
 }
 
 /**
- * Returns the edits that embed a cluster, whose members are Durable Objects of the Worker itself.
+ * Returns the edits that embed a cluster in the Worker. The members then run as the Worker's own
+ * Durable Objects.
  */
 function embeddedEdits(config: Config): Edit[] {
   const { data, file } = config
@@ -174,7 +176,8 @@ function embeddedEdits(config: Config): Edit[] {
 const SIGNAL: Addition = { path: ['compatibility_flags'], entry: 'enable_request_signal' }
 
 /**
- * Declares the Durable Object class in `exports` if the configuration uses it, or as a migration.
+ * Declares the Durable Object class. Uses `exports` if the configuration already has that section,
+ * and adds a migration otherwise.
  */
 function storage({ data }: Config): Addition[] {
   if (typeof data.exports === 'object' && data.exports !== null) {

@@ -167,7 +167,7 @@ function keepAlive(lease: Command): void {
         if (once) return
         const third = (Number(TTL) * 1000) / 3
         await sleep(third)
-        // The lease survives this long without a renewal, so keep trying until then.
+        // Keep retrying for as long as the lease can survive without a renewal.
         timeout = Math.max(commandTimeout, 2 * third)
       }
       if (globalsOf(command).writeOut === 'simple')

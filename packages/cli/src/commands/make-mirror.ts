@@ -14,7 +14,7 @@ interface MirrorOptions {
   readonly prefix: string
   readonly rev?: bigint
   readonly maxTxnOps: number
-  /** False with `--no-dest-prefix`. */
+  /** False if `--no-dest-prefix` is set. */
   readonly destPrefix?: string | false
   readonly destUser?: string
   readonly destPassword?: string
@@ -143,7 +143,10 @@ class Destination {
       : { request_put: { key: destKey, value } }
   }
 
-  /** Retries even after an unknown outcome, which is safe because the mirror is the only writer. */
+  /**
+   * Commits a transaction. It retries even after an unknown outcome, which is safe because the
+   * mirror is the only writer.
+   */
   async #commit(success: readonly Input<RequestOp>[]): Promise<void> {
     for (;;) {
       try {
