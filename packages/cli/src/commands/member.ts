@@ -49,7 +49,10 @@ export function register(program: Command): void {
   })
 }
 
-/** Prints the result of a membership change. `done` is the message up to the cluster ID. */
+/**
+ * Prints the result of a membership change. `done` is the part of the message that precedes the
+ * cluster ID.
+ */
 function printChange<T extends MemberResponse>(
   command: Command,
   message: Message<T>,
@@ -67,7 +70,9 @@ function paddedId(id: bigint): string {
   return id.toString(16).padStart(16)
 }
 
-/** With --hex, IDs are hexadecimal in JSON too. */
+/**
+ * Builds the JSON output. If `--hex` is set, IDs are hexadecimal, as they are in the text output.
+ */
 function jsonResponse<T extends MemberResponse>(
   command: Command,
   message: Message<T>,
@@ -133,7 +138,10 @@ function fieldsOfMember(member: Member, hex?: boolean): string {
   ].join('\n')
 }
 
-/** Validates peer URLs here, because servers accept even URLs that other members cannot reach. */
+/**
+ * Parses and validates peer URLs. The CLI checks them because servers accept URLs that other
+ * members cannot reach.
+ */
 function parsePeerURLs(list: string | undefined): string[] {
   if (!list) throw usageError('member peer urls not provided: use --peer-urls')
   const urls = list.split(',').map((url) => url.trim())
@@ -207,7 +215,10 @@ function byId(
   example(command, `quorate member ${name} 8e9e05c52164694d`)
 }
 
-/** Quotes as etcdctl does. Scripts source these lines, so `$` and backticks are escaped too. */
+/**
+ * Quotes text as etcdctl does. It also escapes `$` and backticks, because scripts source these
+ * lines.
+ */
 function shellQuoted(text: string): string {
   return quoted(text).replace(/[$`]/g, '\\$&')
 }

@@ -77,7 +77,7 @@ async function migrate(
   })
   const { cluster = '', revision = '0' } = response as Readonly<Record<string, string>>
   log(`Created cluster ${cluster} at revision ${revision}. Comparing hashes`)
-  // The new cluster has the users of the source.
+  // The new cluster has the same users as the source.
   const globals = globalsOf(command)
   const targetGlobals = fromUser === undefined ? globals : withUser(globals, fromUser)
   const target = await clientTo(endpointUrls(globals), targetGlobals)
@@ -136,7 +136,8 @@ async function compare(
         'Run "quorate endpoint hashkv" against both clusters and compare the results.',
       )
     })
-  // For its last compacted revision, etcd returns the hash from before that compaction.
+  // When etcd is asked to hash its last compacted revision, it returns the hash from before that
+  // compaction.
   const isSame = sourceResponse !== undefined && sourceResponse.compact_revision === compactRevision
   const sourceHash = isSame ? sourceResponse.hash : await hashOfFile(file)
   if (sourceHash === targetHash) return targetHash

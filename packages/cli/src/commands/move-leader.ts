@@ -23,7 +23,10 @@ export function register(program: Command): void {
   example(command, 'quorate move-leader 8e9e05c52164694d')
 }
 
-/** Finds the leader among `--endpoints`, or among all members. Only it can transfer leadership. */
+/**
+ * Finds the leader among `--endpoints`, or among all members. Only the leader can transfer
+ * leadership.
+ */
 async function findLeader(command: Command, cluster = false) {
   for (const { client } of await eachEndpoint(command, cluster)) {
     const { header, leader } = await client.call(Status, {})

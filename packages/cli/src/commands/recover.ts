@@ -30,7 +30,10 @@ interface Recovered {
 }
 
 const MEMBER_TIMEOUT_MS = 3000
-/** Longer, because the request may time out on each lost member before it reaches a live one. */
+/**
+ * The timeout for listing members. It is longer than usual because the request may time out on each
+ * lost member before it reaches a live member.
+ */
 const LIST_TIMEOUT_MS = 15_000
 
 export function register(program: Command): void {
@@ -85,9 +88,9 @@ member remove" instead. Prompts for confirmation.`),
 }
 
 /**
- * Returns a positive number if `a` is more up to date than `b`, by Raft's election rule. The most
- * up-to-date log has every committed write that any of the logs has, even if no member knows yet
- * that the write is committed.
+ * Returns a positive number if `a` is more up to date than `b`, by Raft's election rule. If any of
+ * the logs contains a committed write, the most up-to-date log contains it too, even if no member
+ * has marked it as committed yet.
  */
 function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
   if (a === null || b === null) return Number(a !== null) - Number(b !== null)
@@ -95,8 +98,9 @@ function compareLogs(a: LogEnd | null, b: LogEnd | null): number {
 }
 
 /**
- * Returns the end of each member's log, or an empty list if the members are unknown. Login and
- * MemberList need a quorum, so this reads the metrics, which each member serves on its own.
+ * Returns the last entry in each member's log, or an empty list if the members are unknown. It
+ * reads them from the metrics, which each member can serve by itself. Logging in or calling
+ * MemberList would need a quorum.
  */
 async function fetchMemberLogs(command: Command): Promise<MemberLog[]> {
   const metrics = (path: string, timeout: number) =>

@@ -22,7 +22,7 @@ export function register(program: Command): void {
   )
 }
 
-/** Shared with `quorate snapshot restore`. */
+/** Defines the restore command. `quorate snapshot restore` uses the same definition. */
 export function defineRestore(command: Command): Command {
   return initialMembersOptions(command)
     .description(

@@ -109,7 +109,7 @@ function permissionLines(name: string, permissions: readonly Permission[]): Part
   return ['KV Read:\n', ...linesWith('READ'), 'KV Write:\n', ...linesWith('WRITE')]
 }
 
-/** Returns bytes, because keys may be binary. */
+/** Formats a key range for display. Returns bytes, because keys may be binary. */
 function rangeText(key: Uint8Array, end: Uint8Array): Uint8Array {
   if (end.length === 0) return key
   const [from, to] = [key, end].map((item) => Buffer.from(item).toString('latin1'))

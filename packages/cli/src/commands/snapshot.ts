@@ -93,7 +93,8 @@ export function receiveSnapshot(
       try {
         write(blob)
       } catch (error) {
-        // If this were thrown, the client would treat it as the end of the stream.
+        // Reject instead of throwing, because the client would treat an exception as the end of the
+        // stream.
         reject(error)
         return
       }

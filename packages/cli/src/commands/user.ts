@@ -49,7 +49,7 @@ async function newPassword(user: string, isInteractive: boolean): Promise<string
 interface AddOptions {
   readonly interactive: boolean
   readonly newUserPassword?: string
-  /** False with `--no-password`. */
+  /** False if `--no-password` is set. */
   readonly password: boolean
 }
 
