@@ -67,7 +67,10 @@ export class EditBuffer {
     return Buffer.from(this.#hasFinalNewline ? bytes : bytes.replace(/\r?\n$/, ''), 'latin1')
   }
 
-  /** The reason why the content should probably not be saved, if any. */
+  /**
+   * Describes a problem that suggests the content should not be saved. Undefined if there is no
+   * problem.
+   */
   get problem(): string | undefined {
     const text = readFileSync(this.file, 'utf8')
     if (text.startsWith(CONFLICT_MARKER)) return 'The value still contains conflict markers'

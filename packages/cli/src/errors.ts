@@ -95,7 +95,7 @@ function adviceFor(error: QuorateError): string | undefined {
   return error.reason === undefined ? connectionAdvice(messageOf(error)) : undefined
 }
 
-/** Returns advice for an error of Node or OpenSSL, by its text. */
+/** Returns advice for a Node or OpenSSL error, based on its message. */
 function connectionAdvice(message: string): string | undefined {
   if (/key values mismatch|no start line|DECODER/.test(message))
     return 'Check that --cert and --key are a certificate and its matching private key.'

@@ -10,8 +10,8 @@ import { text } from 'node:stream/consumers'
 import { QuorateError } from '@quorate/client'
 import { warn } from './output/terminal.ts'
 
-// An import would also load everything that these modules export lazily, including Node's fetch,
-// which takes 45 ms.
+// Load these modules with `require`. An `import` would also load all of their lazy exports,
+// including Node's fetch, which takes 45 ms.
 const require = createRequire(import.meta.url)
 
 export interface TLS {
@@ -33,7 +33,7 @@ export function fetchWith(tls: TLS): (url: string, init: RequestInit) => Promise
         if (!signal?.aborted) onFailure(error.message)
         reject(tlsError(error) ?? error)
       })
-      // Errors of the body stream are also reported on the request.
+      // The callback ignores errors, because body stream errors are also emitted on the request.
       if (body instanceof Readable) pipeline(body, request, () => {})
       else request.end(body as string | undefined)
     })
@@ -88,7 +88,8 @@ function startRequest<T>(start: () => T): T {
 }
 
 /**
- * Returns a non-retryable error for a TLS failure, which the client would retry until its timeout.
+ * Returns a non-retryable error for a TLS failure. Otherwise, the client would keep retrying until
+ * it timed out.
  */
 function tlsError({ code = '', message }: NodeJS.ErrnoException): QuorateError | undefined {
   if (!/CERT|^ERR_(SSL|TLS)|UNABLE_TO_VERIFY/.test(code)) return undefined

@@ -67,7 +67,10 @@ function defineWatch(command: Command): Command {
     .option('--progress-notify', 'print periodic progress notifications')
 }
 
-/** `words` are the positional arguments. `raw` also has the flags and the first `--`. */
+/**
+ * Parses the arguments of a watch. `words` holds the positional arguments, and `raw` also includes
+ * the flags and the first `--`.
+ */
 function parseWatchSpec(
   words: readonly string[],
   raw: readonly string[],

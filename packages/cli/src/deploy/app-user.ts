@@ -1,4 +1,4 @@
-/** The cluster user that apps act as through a service binding. */
+/** Creates the cluster user for apps that connect through a service binding. */
 import { type Client, QuorateError } from '@quorate/client'
 import { RoleAdd, RoleGrantPermission, UserAdd, UserGrantRole, UserList } from '@quorate/client/rpc'
 
@@ -23,7 +23,10 @@ export async function createAppUser(client: Client, name: string): Promise<boole
   return true
 }
 
-/** etcd rejects a name that is taken with FAILED_PRECONDITION. */
+/**
+ * Reports whether a call created the user or role. etcd returns FAILED_PRECONDITION if the name is
+ * already taken.
+ */
 async function isCreated(call: Promise<unknown>): Promise<boolean> {
   try {
     await call

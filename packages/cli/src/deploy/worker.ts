@@ -1,10 +1,11 @@
 /**
  * Creates or updates the Worker through wrangler.
  *
- * `wrangler deploy` makes the Worker match the configuration file: it drops other bindings and
- * resets workers.dev, observability and tail consumers. So only a new Worker is deployed that way.
- * An existing one gets a new version, which leaves triggers and those settings alone, and the
- * bindings of that version are copied from the version that serves traffic.
+ * `wrangler deploy` makes the Worker match the configuration file. It drops any other bindings and
+ * resets workers.dev, observability and tail consumers, so we use it only for a new Worker. To
+ * update an existing Worker, we upload a new version, which does not affect triggers or those
+ * settings. The new version's bindings are copied from the version that is currently serving
+ * traffic.
  */
 import { cpSync, existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,7 +17,7 @@ import { withTemporaryDir } from '../temporary.ts'
 
 export interface Worker {
   readonly name: string
-  /** Contains the code and wrangler.toml. */
+  /** The folder that contains the code and wrangler.toml. */
   readonly folder: string
 }
 
@@ -42,7 +43,7 @@ type Variables = Readonly<Record<string, string>>
 const NOT_FOUND: readonly unknown[] = [10007, 10090]
 const UNCHANGED = 'The deployed Worker was not changed.'
 
-/** Calls `use` with a folder that has the Worker's code. wrangler writes its cache there. */
+/** Calls `use` with a folder that contains the Worker's code. wrangler writes its cache there. */
 export function withWorker<T>(name: string, use: (worker: Worker) => Promise<T>): Promise<T> {
   const built = fileURLToPath(new URL('worker', import.meta.url))
   if (!existsSync(built))
@@ -53,12 +54,16 @@ export function withWorker<T>(name: string, use: (worker: Worker) => Promise<T>)
   })
 }
 
-/** The version that serves traffic, or null if there is no Worker. Throws if that is unclear. */
+/**
+ * Returns the version that is serving traffic, or null if the Worker does not exist. Throws if the
+ * version cannot be determined.
+ */
 export async function deployedVersion(worker: Worker): Promise<Version | null> {
   const { name, folder } = worker
   const status = ['deployments', 'status', '--name', name]
   try {
-    // This first call is not captured, so that wrangler can log in and ask for the account.
+    // Do not capture the output of this first call, so that wrangler can prompt the user to log in
+    // and choose an account.
     await runWrangler(folder, status)
   } catch (error) {
     if (!(error instanceof WranglerError)) throw error
@@ -145,7 +150,8 @@ export async function updateWorker(
   await withTemporaryDir(async (dir) => {
     const file = join(dir, 'wrangler.json')
     writeFileSync(file, JSON.stringify(updateConfig(worker, { ...deployed, bindings })))
-    // With empty stdin, wrangler does not ask about dashboard settings that the file leaves out.
+    // Pass an empty stdin so that wrangler does not prompt about dashboard settings that are
+    // missing from the file.
     const run = (...args: string[]) =>
       runWrangler(worker.folder, ['versions', ...args, '--config', file], { input: '' })
     const { reports } = await run('upload')
@@ -156,13 +162,16 @@ export async function updateWorker(
   })
 }
 
-/** The wrangler configuration for this release's code with the settings of the deployed version. */
+/**
+ * Builds a wrangler configuration that combines this release's code with the settings of the
+ * deployed version.
+ */
 function updateConfig({ name, folder }: Worker, { bindings, script, script_runtime }: Version) {
   const { data } = findConfig(folder)
   const placement = script?.placement ?? (script?.placement_mode && { mode: script.placement_mode })
   const limits = script_runtime?.limits
   const metadata = limits || placement ? { limits, placement } : undefined
-  // Secrets have no readable value. The API keeps them.
+  // Skip secrets. Their values cannot be read, and the API preserves them anyway.
   const others = bindings.filter(
     (item) => item.name !== 'MEMBERS' && !isVariable(item) && !item.type.startsWith('secret_'),
   )
@@ -187,7 +196,10 @@ function isVariable({ type }: Binding): boolean {
   return type === 'plain_text' || type === 'json'
 }
 
-/** Secrets are inherited from the latest upload, which may not be the deployed version. */
+/**
+ * Checks that the uploaded version has the expected bindings. They can differ because a new version
+ * inherits its secrets from the latest upload, which may not be the deployed version.
+ */
 function checkBindings(expected: readonly Binding[], uploaded: readonly Binding[]): void {
   const [before = [], after = []] = [expected, uploaded].map((all) => all.map(({ name }) => name))
   const changed = [...before, ...after].filter(

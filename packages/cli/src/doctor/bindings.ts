@@ -1,4 +1,7 @@
-/** Checks an app's service bindings to Quorate, by themselves and against the cluster. */
+/**
+ * Checks an app's service bindings to Quorate, first in the configuration and then against the
+ * cluster.
+ */
 
 import { QuorateError } from '@quorate/client'
 import { AuthStatus, RoleGet, UserGet } from '@quorate/client/rpc'
@@ -13,21 +16,29 @@ import { type Finding, failure, warning } from './finding.ts'
 const PROPS = ['user', 'cluster', 'prefix']
 
 interface Binding {
-  /** `the binding QUORATE`, with its environment if it has one. */
+  /**
+   * The binding's name in messages, such as `the binding QUORATE`. It includes the environment, if
+   * there is one.
+   */
   readonly title: string
   readonly service: unknown
   readonly entrypoint: unknown
   readonly props: unknown
 }
 
-/** The deployment that `--endpoints` names. */
+/** The deployment that `--endpoints` points to. */
 export interface Deployment {
   readonly globals: Globals
-  /** Whether it rejects unauthenticated calls. Undefined if it is unreachable or not Quorate. */
+  /**
+   * Whether the deployment rejects unauthenticated calls. Undefined if it is unreachable or is not
+   * Quorate.
+   */
   readonly needsUser: boolean | undefined
 }
 
-/** The bindings to Quorate at the top level and in every environment. */
+/**
+ * Returns the Quorate bindings from the top level of the configuration and from every environment.
+ */
 export function bindingsIn(data: Config['data']): Binding[] {
   const environments = Object.keys(data.env ?? {}).map((name) => ['env', name])
   return [[], ...environments].flatMap((path) =>
@@ -40,7 +51,7 @@ export function bindingsIn(data: Config['data']): Binding[] {
   )
 }
 
-/** Errors that can be found without calling the cluster. */
+/** Returns the errors in a binding that can be found without calling the cluster. */
 export function bindingFindings({ title, entrypoint, props }: Binding): Finding[] {
   if (entrypoint !== ENTRYPOINT)
     return [
@@ -68,7 +79,10 @@ export function bindingFindings({ title, entrypoint, props }: Binding): Finding[
   })
 }
 
-/** Whether the deployment accepts the user of a binding that has no other errors. */
+/**
+ * Checks that the deployment accepts the binding's user. The binding must have passed the other
+ * checks.
+ */
 export async function userFindings(binding: Binding, deployment: Deployment): Promise<Finding[]> {
   const { title, service, props } = binding
   const { user, cluster = DEFAULT_CLUSTER } = props as { user?: string; cluster?: string }

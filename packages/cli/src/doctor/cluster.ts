@@ -12,7 +12,10 @@ import { hasReason } from '../reason.ts'
 import type { Deployment } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
 
-/** The tolerated clock skew. The Date header has whole seconds and is delayed by the network. */
+/**
+ * The maximum clock skew to tolerate. It allows for network delay and for the Date header's
+ * one-second resolution.
+ */
 const MAX_SKEW_MS = 5000
 /** How many log entries a healthy member may lag behind under write load. */
 const MAX_LAG = 1000n
@@ -31,7 +34,8 @@ export async function clusterFindings(
     response = await fetch(`${url}/version`, { signal: signal() })
   } catch (error) {
     const isExplicit = command.parent?.getOptionValueSource('endpoints') !== 'default'
-    // An app with an embedded cluster has nothing at the default endpoint.
+    // Only warn if no endpoint was specified. An app with an embedded cluster runs nothing at the
+    // default endpoint.
     const report = isExplicit ? failure : warning
     const finding = report(
       `Cannot reach ${url}: ${(error as Error).message}`,
@@ -154,7 +158,8 @@ async function alarmFindings(client: Client): Promise<Finding[]> {
 }
 
 /**
- * `url` is the Quorate edge, which routes to members by name. If null, their client URLs are used.
+ * Checks each member. If `url` is set, it is a Quorate edge that routes to members by name.
+ * Otherwise, each member is contacted at its client URL.
  */
 async function membersFindings(
   command: Command,

@@ -17,7 +17,10 @@ import { type Finding, failure, faultToleranceFindings, passed, warning } from '
  */
 const KEEP_ALIVE_DATE = '2026-10-01'
 
-/** With a `deployment`, the users of service bindings are checked against it. */
+/**
+ * Checks the project in `dir`. If `deployment` is set, also checks that it accepts the user of each
+ * service binding.
+ */
 export async function projectFindings(dir: string, deployment?: Deployment): Promise<Finding[]> {
   return [...(await configFindings(dir, deployment)), ...dataFindings(join(dir, '.quorate'))]
 }

@@ -1,10 +1,12 @@
 /**
- * Maps keys to files: `flags/dark` is the file `dark` in the directory `flags`. Keys are untrusted,
- * so a path never escapes the target directory and no two keys share a file.
+ * Maps a key to a file path. For example, `flags/dark` becomes the file `dark` in the directory
+ * `flags`. Keys are untrusted, so the mapping ensures that a path stays inside the target directory
+ * and that no two keys share a file.
  *
- * Everything except ASCII letters, digits and safe punctuation is percent-encoded. So is a leading
- * dot, so that a key cannot become `..` or `.git`. A trailing `%` is ignored on import, which lets
- * `a` coexist with `a/b` and gives `a/` a file inside `a`.
+ * Everything except ASCII letters, digits and safe punctuation is percent-encoded. A leading dot is
+ * encoded too, so that a key cannot become `..` or `.git`. A trailing `%` is ignored on import.
+ * This allows both `a` and `a/b` to be exported, and lets the key `a/` be stored as a file inside
+ * the directory `a`.
  */
 import {
   mkdirSync,
@@ -75,8 +77,8 @@ export async function writeFolder(root: string, items: AsyncIterable<Item>): Pro
 }
 
 /**
- * Creates or finds a subdirectory. Its name may be taken by a file or, on a case-insensitive file
- * system, by a different directory.
+ * Finds or creates a subdirectory. It uses another name if this name is taken by a file or, on a
+ * case-insensitive file system, by a different directory.
  */
 function ensureFolder(parent: string, name: string): string {
   return firstFree(join(parent, name), (folder) => {
