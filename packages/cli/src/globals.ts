@@ -11,7 +11,7 @@ export interface Globals {
   readonly authJwtToken?: string
   readonly writeOut: Format
   readonly hex?: boolean
-  /** In milliseconds. */
+  /** The command timeout, in milliseconds. */
   readonly commandTimeout: number
   readonly cacert?: string
   readonly cert?: string
@@ -80,8 +80,8 @@ function formatOption(): Option {
 }
 
 /**
- * Returns the environment variable for an option, such as `QUORATE_ENDPOINTS`, or the `ETCDCTL_`
- * one if only that is set. An empty variable counts as unset.
+ * Returns the name of an option's environment variable, such as `QUORATE_ENDPOINTS`. If only the
+ * `ETCDCTL_` equivalent is set, returns that name instead. An empty variable counts as unset.
  */
 function envVariable(option: Option): string {
   const name = option.name().replace(/^no-/, '').toUpperCase().replaceAll('-', '_')

@@ -141,7 +141,8 @@ function addAbbreviations(program: Command, words: readonly string[]): void {
 }
 
 /**
- * Builds the program with only the named command, or with all commands if there is no such command.
+ * Builds the program with only the command called `name`. If there is no such command, all commands
+ * are included.
  */
 export async function programWith(name?: string): Promise<Command> {
   const program = addGlobals(new Command('quorate'))

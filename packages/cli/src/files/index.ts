@@ -40,7 +40,7 @@ async function textFormat(name: Exclude<Name, 'folder'>): Promise<Format> {
   return (await import('./text.ts'))[name]
 }
 
-/** Writes to stdout if `file` is undefined. A file is replaced atomically. */
+/** Writes items to `file`, replacing it atomically. Writes to stdout if `file` is undefined. */
 export async function writeItems(
   items: AsyncIterable<Item>,
   file: string | undefined,
@@ -71,7 +71,7 @@ async function writeFile(file: string, text: AsyncIterable<string>): Promise<voi
   })
 }
 
-/** Reads from stdin if `file` is `-`. */
+/** Reads items from `file`, or from stdin if `file` is `-`. */
 export async function readItems(
   file: string,
   explicit: Name | undefined,

@@ -42,8 +42,9 @@ function decodeBase64(base64: string): Uint8Array {
 }
 
 /**
- * Returns a value as it is written in JSON and YAML: a `$base64` object if it is binary, the parsed
- * JSON if that round-trips exactly, or else a string.
+ * Converts a value to its JSON or YAML representation. Binary data becomes a `$base64` object. JSON
+ * text is parsed if serializing it again gives exactly the same text. Anything else becomes a
+ * string.
  */
 export function encodeValue(value: Uint8Array): unknown {
   if (!isUtf8(value)) return { [BASE64_TAG]: Buffer.from(value).toString('base64') }

@@ -55,7 +55,7 @@ export const yaml: Format = {
     if (isEmpty) yield '{}\n'
   },
   read(text) {
-    // The parser's own duplicate check is quadratic.
+    // Disable the parser's check for duplicate keys, which takes quadratic time.
     const document = parseDocument(text, { uniqueKeys: false })
     const { contents, errors, warnings } = document
     const [problem] = [...errors, ...warnings]
@@ -80,7 +80,7 @@ function nodeValue(node: unknown, document: Document.Parsed): unknown {
   return isPlain ? (node.source ?? '') : node.value
 }
 
-/** Supports only keys and values that can be environment variables. */
+/** The .env format. It supports only keys and values that are valid as environment variables. */
 export const env: Format = {
   async *write(items) {
     for await (const item of items) yield envLine(item)
@@ -93,7 +93,10 @@ export const env: Format = {
   },
 }
 
-/** Variables that make a shell or the programs it starts run other code, whatever their value. */
+/**
+ * Variables that can make a shell or its child processes run other code. They are unsafe with any
+ * value.
+ */
 const RUNS_CODE =
   /^(BASH(_\w+|OPTS|PID)?|SHELL(OPTS)?|PS[0-4]|PROMPT_COMMAND|IFS|HOME|ZDOTDIR|(CD|F|MAIL|MODULE_|GCONV_)?PATH|(f|module_)?path|\w+_functions|(READ)?NULLCMD|HISTFILE|LD_(PRELOAD|AUDIT|LIBRARY_PATH)|DYLD_\w+|NODE_(OPTIONS|PATH))$/
 /** Variables that bash or zsh evaluates as arithmetic, which can run commands: `a[$(id)]`. */
@@ -117,10 +120,12 @@ function envLine({ key, value }: Item): string {
     throw inputError(
       `${name} cannot be exported to .env: setting it could run code in a shell that sources the file. Rename the key, or export to JSON or YAML.`,
     )
-  // Shells and dotenv parsers share no escape syntax, so only values that need none are written.
+  // Shells and dotenv parsers have no escape syntax in common, so we only write values that need no
+  // escaping.
   const quote = /^[\w./:@%+,-]*$/.test(text) ? '' : text.includes("'") ? '"' : "'"
   const line = `${name}=${quote}${text}${quote}\n`
-  // After a final backslash, the dotenv package misses the closing quote and misreads later lines.
+  // If a value ends with a backslash, the dotenv package misses the closing quote and misreads the
+  // following lines.
   const isLiteral = !/\0|\\$/.test(text) && (quote !== '"' || !/["$`\\]/.test(text))
   if (isLiteral && Buffer.from(parseEnv(line)[name] ?? '').equals(value)) return line
   throw inputError(

@@ -2,7 +2,9 @@ import { type StructuredPatchHunk, structuredPatch } from 'diff'
 import type { Paint } from './terminal.ts'
 import { formatValue } from './values.ts'
 
-/** After this many milliseconds, the diff gives up and shows every line as changed. */
+/**
+ * How long to spend computing a diff, in milliseconds. After that, every line is shown as changed.
+ */
 const TIMEOUT_MS = 2000
 
 /** Returns a unified diff of two values, or an empty string if they are equal. */

@@ -21,7 +21,10 @@ function escapedBytes(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('')
 }
 
-/** `prefix` is `Prev` for a previous key-value pair. */
+/**
+ * Formats a key-value pair for `-w fields`. Pass `Prev` as the `prefix` for a previous key-value
+ * pair.
+ */
 export function kvFields(kv: KeyValue, hex = false, prefix = ''): string {
   const lease = hex ? kv.lease.toString(16).padStart(16, '0') : kv.lease
   return [

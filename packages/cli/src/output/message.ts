@@ -10,7 +10,10 @@ interface WithHeader {
   readonly header?: ResponseHeader
 }
 
-/** Like `show`, with defaults: the message for `-w json`, and its header for `-w fields`. */
+/**
+ * Like `show`, but by default it prints the whole message for `-w json` and the message's header
+ * for `-w fields`.
+ */
 export function reply<T extends WithHeader>(
   command: Command,
   message: Message<T>,

@@ -10,7 +10,10 @@ import { printable } from './terminal.ts'
 export type Text = string | Parts | Styled
 export type Parts = readonly (string | Uint8Array)[]
 
-/** Text with our own colors. The caller has already passed untrusted parts through `printable`. */
+/**
+ * Text that contains color codes added by the CLI. The caller must already have escaped any
+ * untrusted parts with `printable`.
+ */
 interface Styled {
   readonly styled: string
 }
@@ -34,8 +37,9 @@ export function show(command: Command, output: CommandOutput): void {
 }
 
 /**
- * Writes to stdout. Keys, values, names and error messages come from the cluster, so control
- * characters are escaped on a terminal. Files and pipes get the exact bytes.
+ * Writes to stdout. On a terminal, control characters are escaped, because keys, values, names and
+ * error messages come from the cluster and cannot be trusted. Files and pipes receive the exact
+ * bytes.
  */
 export function write(text: Text): void {
   const isStyled = typeof text === 'object' && 'styled' in text

@@ -40,7 +40,10 @@ function escaped(char: string): string {
   return ESCAPES[char] ?? (code < 0x100 ? `\\x${digits.padStart(2, '0')}` : `\\u{${digits}}`)
 }
 
-/** Writes a message to stderr with control characters escaped: it may quote the server. */
+/**
+ * Writes a message to stderr. Control characters are escaped because the message may include text
+ * from the server.
+ */
 export function warn(text: string): void {
   process.stderr.write(printable(text, true))
 }
