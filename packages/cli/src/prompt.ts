@@ -25,7 +25,7 @@ async function readHiddenLine(): Promise<string | undefined> {
   }
 }
 
-/** Shared by all prompts, because a reader buffers input beyond the line that it returns. */
+/** All prompts share one reader, because a reader buffers input beyond the line that it returns. */
 let reader: AsyncIterator<string> | undefined
 
 async function nextLine(): Promise<string | undefined> {
@@ -62,7 +62,7 @@ async function prompt(question: string): Promise<string | undefined> {
   }
 }
 
-/** Resolves on end of input or Ctrl-C, when a pending `question()` would never settle. */
+/** Resolves on end of input or Ctrl-C. A pending `question()` does not settle in those cases. */
 function whenClosed(lines: Interface): Promise<undefined> {
   return new Promise((resolve) => lines.once('close', () => resolve(undefined)))
 }

@@ -4,8 +4,8 @@ import type { Reason } from '../../../src/errors.ts'
 export type { Reason }
 
 /**
- * A fragment of etcd's error text for each reason. Commands also work with etcd, which sends no
- * reasons.
+ * Maps each reason to a fragment of etcd's error message. The CLI needs these because it also works
+ * with etcd, which does not send reasons.
  */
 export const ETCD_TEXTS: Readonly<Partial<Record<Reason, string>>> = {
   authFailed: 'invalid user ID or password',

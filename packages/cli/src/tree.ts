@@ -19,11 +19,14 @@ export interface Branch {
   readonly name: Uint8Array
   /** The number of keys in the folder. Undefined for a key. */
   readonly count?: number
-  /** For each level down to this one, whether the entry is the last in its folder. */
+  /**
+   * One flag per tree level, down to this entry. Each is true if the entry at that level is the
+   * last in its folder.
+   */
   readonly lasts: readonly boolean[]
 }
 
-/** The number of keys in a folder beyond the limit. */
+/** The number of keys in a folder that are not shown because of the limit. */
 export interface Rest {
   readonly rest: number
   readonly lasts: readonly boolean[]
@@ -90,7 +93,10 @@ function hasPrefix({ keyBytes }: Entry, prefix: Uint8Array): boolean {
   return Buffer.compare(keyBytes.subarray(0, prefix.length), prefix) === 0
 }
 
-/** Returns the number of keys under `prefix` and their tree, rooted at its last separator. */
+/**
+ * Returns the keys under `prefix` as a tree, along with their count. The tree's root is at the last
+ * separator in the prefix.
+ */
 export async function readTree(
   client: Client,
   prefix: Uint8Array,

@@ -90,8 +90,8 @@ async function findDeletions(
 const PROGRESS = '{"progress_request":{}}'
 
 /**
- * Returns the client options that `keyHistory` needs: WebSockets that request watch progress. They
- * repeat the request, because etcd ignores it while a watch is catching up.
+ * Returns the client options that `keyHistory` needs. They make each WebSocket request watch
+ * progress repeatedly, because etcd ignores a progress request while a watch is catching up.
  */
 export function progressPolling(): Pick<ConnectOptions, 'WebSocket'> {
   if (globalThis.WebSocket === undefined) return {}

@@ -1,4 +1,4 @@
-/** File edits that are previewed first and then applied all or nothing. */
+/** Previews a set of file edits and then applies either all of them or none. */
 import { readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import { CommandError } from '../errors.ts'

@@ -13,8 +13,8 @@ const HEAD =
   /^(?:\s+|\/\/.*|\/\*[\s\S]*?\*\/|['"]use \w+['"];?|import\b(?!\s*\()[^'"]*(['"])[^'"\n]*\1(?:\s*with\s*\{[^}]*\})?[^\S\n]*;?)/
 
 /**
- * Inserts `export { name } from 'from'` after the leading imports, in their quote and semicolon
- * style.
+ * Inserts `export { name } from 'from'` after the leading imports, matching their quote and
+ * semicolon style.
  */
 export function withExport(source: string, name: string, from: string): string {
   let [at, end, last] = [0, 0, '']

@@ -7,9 +7,12 @@ import { CommandError } from '../errors.ts'
 import { withTemporaryDir } from '../temporary.ts'
 
 interface Run {
-  /** Its stdin. Without it wrangler may prompt at the terminal, for instance to log in. */
+  /**
+   * The text to send to wrangler's stdin. If omitted, wrangler may prompt in the terminal, for
+   * example to log in.
+   */
   readonly input?: string
-  /** Returns its stdout instead of showing it. wrangler then never prompts. */
+  /** If true, wrangler's stdout is returned instead of shown, and wrangler does not prompt. */
   readonly capture?: boolean
 }
 

@@ -16,7 +16,9 @@ interface ScreenSize {
   readonly rows: number
 }
 
-/** Renders a sample, with rates since the previous one, as lines that fit the screen. */
+/**
+ * Renders a sample as lines that fit the screen. Rates are calculated since the previous sample.
+ */
 export function renderTop(
   sample: ClusterSample,
   before: ClusterSample | undefined,

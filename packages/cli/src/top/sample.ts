@@ -28,7 +28,7 @@ export interface ClusterSample {
 
 /** A member that does not respond within this time is shown as unreachable. */
 const TIMEOUT_MS = 2000
-/** The interval between lease counts, in milliseconds. */
+/** How often to count the leases, in milliseconds. */
 const LEASE_INTERVAL_MS = 10_000
 
 /** Returns a function that takes a sample of the cluster selected by the global flags. */

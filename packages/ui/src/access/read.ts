@@ -41,7 +41,10 @@ export interface Access {
   readonly roles: readonly Role[]
 }
 
-/** Returns all users and roles for root, and only the user's own otherwise. */
+/**
+ * Loads the users and roles. Root sees all of them, and other users see only their own account and
+ * roles.
+ */
 export async function readAccess({ client, user, isRoot }: Session): Promise<Access> {
   const ownUser = isRoot ? null : user
   // A non-root session exists only if authentication is enabled.
