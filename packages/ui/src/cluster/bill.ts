@@ -6,7 +6,8 @@ const ZERO_USAGE: Usage = { requests: 0, awakeSeconds: 0, rowsRead: 0, rowsWritt
 /** Cloudflare bills every Durable Object for 128 MB of memory. */
 export const GB = 0.128
 /**
- * Dollars per million units beyond the paid plan's included usage. See docs/reference/pricing.md.
+ * Prices in dollars per million units, for usage beyond what the paid plan includes. See
+ * docs/reference/pricing.md.
  */
 export const PRICES = { requests: 0.15, gbSeconds: 12.5, rowsRead: 0.001, rowsWritten: 1 } as const
 

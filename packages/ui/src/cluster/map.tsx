@@ -1,4 +1,4 @@
-/** Shows the members on a world map, with the leader's round-trip time to each. */
+/** Shows the members on a world map, with the round-trip time from the leader to each member. */
 
 import { memberCoordinates } from './coordinates.ts'
 import { land, NORTH, SOUTH, STEP } from './land.ts'

@@ -37,7 +37,10 @@ export interface MemberInfo {
 export interface ClusterInfo {
   readonly atMs: number
   readonly members: readonly MemberInfo[]
-  /** The leader according to the highest term. Null if there is none or it is unreachable. */
+  /**
+   * The leader reported by the member with the highest term. Null if there is no leader or it is
+   * unreachable.
+   */
   readonly leader: MemberInfo | null
   readonly revision: bigint
   /** Null until there is enough data, or if the user may not read metrics. */

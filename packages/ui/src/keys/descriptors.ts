@@ -1,6 +1,6 @@
 /**
- * Decodes protobuf messages with a descriptor set from protoc. It uses reflection, because the page
- * is not allowed to generate code. This module is loaded on first use.
+ * Decodes protobuf messages with a descriptor set from protoc. It uses reflection because the page
+ * is not allowed to generate code at runtime. This module is loaded on first use.
  */
 import { createFileRegistry, fromBinary, toJsonString } from '@bufbuild/protobuf'
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt'

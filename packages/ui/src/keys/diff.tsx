@@ -5,8 +5,9 @@ import { availableFormats, type Format, format } from './value.ts'
 /** Comparing more characters than this would freeze the page. */
 const MAX_DIFF_CHARS = 200_000
 /**
- * Beyond this many added and removed lines, the whole value is shown as replaced. Diff time grows
- * quadratically with them: two lists of 8000 numbers take seconds.
+ * If more than this many lines were added or removed, the whole value is shown as replaced. The
+ * time to compute a diff is quadratic in the number of changed lines. For example, comparing two
+ * lists of 8000 numbers takes seconds.
  */
 const MAX_EDIT_LENGTH = 500
 

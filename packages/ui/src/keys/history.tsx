@@ -51,8 +51,8 @@ export function History({ session, entry, onRestore }: HistoryProps) {
   const [past, setPast] = useState<HistoryPage | null>(null)
   const [error, setError] = useState<string | null>(null)
   /**
-   * The revision that all versions are compared with. If null, each is compared with its
-   * predecessor.
+   * The revision to compare every version against. If null, each version is compared with the one
+   * before it.
    */
   const [base, setBase] = useState<bigint | null>(null)
   const read = (versions: readonly Entry[]) =>
