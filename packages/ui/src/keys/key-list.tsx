@@ -23,7 +23,10 @@ const SEPARATORS = [
   ['', 'Flat list'],
 ] as const
 
-/** Returns the live tree of keys with this prefix, and the error if its watch has failed. */
+/**
+ * Returns a live tree of the keys with this prefix. Also returns an error if the tree's watch has
+ * failed.
+ */
 function useTree(session: Session, prefix: Raw, separator: string) {
   const [tree, setTree] = useState<KeyTree | null>(null)
   const [failed, setFailed] = useState<LoadFailure | null>(null)

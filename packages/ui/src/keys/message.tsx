@@ -12,7 +12,8 @@ declare const DESCRIPTORS: string
 const STORAGE_KEY = 'quorate descriptors'
 
 /**
- * Kept until the page is closed. The type is remembered per folder, whose keys usually share one.
+ * This state is kept until the page is closed. The message type is remembered per folder, because
+ * keys in the same folder usually have the same type.
  */
 let descriptors: Descriptors | null = null
 const typeByFolder = new Map<Raw, string>()

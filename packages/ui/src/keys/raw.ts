@@ -30,7 +30,7 @@ export function prefixEnd(prefix: Raw): Raw | null {
 
 /** Invisible characters: control codes and bidirectional formatting. */
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu
-/** In keys, also all whitespace except single spaces between words. */
+/** In keys, whitespace also counts as invisible, except for single spaces between words. */
 const INVISIBLE_IN_KEY = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]|(?! )\p{Zs}|^ | (?= |$)/gu
 
 /**

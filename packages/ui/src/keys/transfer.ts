@@ -9,7 +9,8 @@ export interface Exported {
   readonly file: Blob
   readonly count: number
   /**
-   * The number of keys skipped because they have a lease, and would never expire after an import.
+   * The number of keys skipped because they have a lease. If they were imported, they would never
+   * expire.
    */
   readonly skipped: number
 }

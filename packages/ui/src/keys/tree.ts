@@ -22,7 +22,7 @@ export interface Folder {
   next: Raw | null
   isOpen: boolean
   loading: Promise<void> | null
-  /** Whether a check is pending to see if a deletion has emptied this folder. */
+  /** Whether a check is scheduled to find out if a deletion has left this folder empty. */
   isCheckPending: boolean
 }
 
@@ -41,13 +41,16 @@ export interface PlaceholderRow {
 }
 
 /**
- * Keys per request. A list shows every key, but in a tree a whole page may collapse into one
- * folder.
+ * The number of keys per request. Tree pages are smaller because a whole page may collapse into one
+ * folder, whereas a list shows every key.
  */
 const PAGE_SIZE = { list: 1000, tree: 200 }
-/** One load stops after this many new children. */
+/** Loading a folder stops after it has added this many children. */
 const CHILDREN_PER_LOAD = 100
-/** The number of recent changes kept to replay onto a page that was read before they happened. */
+/**
+ * How many recent changes to keep. If a page was read before some of these changes happened, they
+ * are replayed onto it.
+ */
 const MAX_RECENT_CHANGES = 1000
 
 function folder(raw: Raw, childOffset: number, parent: Folder | null): Folder {
@@ -67,7 +70,8 @@ export class KeyTree {
   readonly #controller = new AbortController()
   #recent: Change[] = []
   /**
-   * Pages wait for the count. The watch starts at the count's revision, so no page may be older.
+   * Pages are not loaded until the keys have been counted. The watch starts at the revision of the
+   * count, so a page from an older revision could miss changes.
    */
   #counting: Promise<unknown> = Promise.resolve()
   #rows: readonly Row[] | null = null

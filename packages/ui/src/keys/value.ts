@@ -38,11 +38,15 @@ function prettyJson(text: string): string | null {
 /** Longer text is never treated as YAML, because parsing it would freeze the page. */
 const MAX_YAML_CHARS = 100_000
 
-/** Converts JSON to YAML, and returns YAML unchanged. Returns null unless it is a map or a list. */
+/**
+ * Converts JSON to YAML, and returns YAML unchanged. Returns null if the value is not a map or a
+ * list.
+ */
 function toYaml(text: string): string | null {
   if (text.length > MAX_YAML_CHARS) return null
   try {
-    // The check for duplicate keys takes quadratic time, so it waits until the value is saved.
+    // Skip the check for duplicate keys, which takes quadratic time. It runs when the value is
+    // saved.
     if (prettyJson(text) === null)
       return isStructure(parseYaml(text, { uniqueKeys: false })) ? text : null
     const structure: unknown = JSON.parse(text)
@@ -54,7 +58,7 @@ function toYaml(text: string): string | null {
   }
 }
 
-/** Throws if the text is empty or invalid, or has a tag that the parser does not know. */
+/** Parses YAML. Throws if the text is empty or invalid, or has an unknown tag. */
 function parseYaml(text: string, options: { readonly uniqueKeys: boolean }): unknown {
   const document = parseDocument(text, options)
   const [problem] = [...document.errors, ...document.warnings]
@@ -119,7 +123,7 @@ export function parse(edited: string, as: Format, before: Uint8Array): Uint8Arra
   return as === 'yaml' ? fromYaml(edited, before) : new TextEncoder().encode(edited)
 }
 
-/** A value that was JSON is saved as JSON. */
+/** Parses edited YAML. If the original value was JSON, the result is converted back to JSON. */
 function fromYaml(edited: string, before: Uint8Array): Uint8Array {
   let structure: unknown
   try {

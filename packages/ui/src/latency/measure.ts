@@ -12,7 +12,9 @@ export const KINDS = {
 export type Kind = keyof typeof KINDS
 
 export const ROUNDS = 5
-/** The lease TTL in seconds, which removes the key if the page is closed early. */
+/**
+ * The lease TTL in seconds. The lease ensures that the key is removed if the page is closed early.
+ */
 const TTL = 60
 /** A member that does not respond within this time counts as unreachable. */
 const TIMEOUT_MS = 5000
@@ -34,8 +36,9 @@ export async function readMembers({ client }: Session): Promise<readonly string[
 }
 
 /**
- * Measures the members one at a time, so that they do not affect each other. `key` must not exist,
- * and is deleted afterward. A failure of one member goes to `onFailure`. Other errors are thrown.
+ * Measures the members one at a time, so that the measurements do not affect each other. `key` must
+ * not exist, and is deleted afterward. If a single member fails, the error is passed to
+ * `onFailure`. Other errors are thrown.
  */
 export async function measure(
   session: Session,
