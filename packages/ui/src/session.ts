@@ -16,8 +16,8 @@ export interface Session {
   /** Returns a client for one member, or for the nearest if null. The caller must close it. */
   readonly member: (name: string | null) => Client
   /**
-   * Calls one of Quorate's own endpoints, by a path relative to the cluster. Throws on an error
-   * status.
+   * Calls one of Quorate's own endpoints. `path` is relative to the cluster's URL. Throws on an
+   * error status.
    */
   readonly request: (path: string, init?: RequestInit) => Promise<Response>
   /** The Authorization header for such requests. Undefined if authentication is disabled. */
@@ -73,8 +73,9 @@ export function logOut(session: Session | null): void {
 const KEEP_ALIVE_MS = 100_000
 
 /**
- * Keeps the token alive while the page is visible or an editor is open, whose text would be lost on
- * logout. The read does not wake any member. Returns a function that stops it.
+ * Keeps the token alive while the page is visible or an editor is open, because a logout would
+ * discard the editor's text. It refreshes the token with a read that does not wake any member.
+ * Returns a function that stops the refreshing.
  */
 export function keepAlive({ client }: Session): () => void {
   const use = () => {
@@ -143,7 +144,8 @@ export function httpError(status: number, text: string, reason: string | null): 
 }
 
 /**
- * Provides the token once. The client asks again only after it has expired, which ends the session.
+ * Returns a token provider that supplies the token only once. The client calls it again only when
+ * the token has expired, so a second call ends the session.
  */
 function once(token: string, onEnd: () => void): () => string {
   let isUsed = false

@@ -85,7 +85,10 @@ export interface RestoreOptions {
 }
 
 export interface Progress {
-  /** A file is uploaded first, and then the new cluster reads it. */
+  /**
+   * The current step. The file is uploaded first (`send`), and then the new cluster reads it
+   * (`read`).
+   */
   readonly step: 'send' | 'read'
   /** In bytes. */
   readonly done: number
@@ -96,7 +99,7 @@ export interface Progress {
 export function restore(options: RestoreOptions): Promise<string> {
   const { name, from, authorization, signal, onProgress } = options
   const query = typeof from === 'string' ? `&from=${encodeURIComponent(from)}` : ''
-  // `fetch` does not report upload progress.
+  // Use XMLHttpRequest, because `fetch` does not report upload progress.
   const request = new XMLHttpRequest()
   return new Promise((resolve, reject) => {
     request.open('POST', `${deploymentURL}/clusters/${name}/restore?progress=true${query}`)

@@ -84,7 +84,7 @@ export async function readChanges(
   const found = new Map<string, AdminChange>()
   for (const { changes } of await fetchEvents(session, members))
     for (const change of changes) {
-      // A retry on another member is the same change.
+      // A change that was retried on another member is recorded by both members. List it only once.
       const key = `${change.trace} ${change.change}`
       found.set(key, { ...change, at: new Date(change.time ?? 0) } as AdminChange)
     }

@@ -1,9 +1,11 @@
 import { describeError } from './describe-error.ts'
 
 /**
- * Calls `poll` immediately and again `ms` after each call ends, except while the page is hidden.
- * `onError` receives the error message, or null after a success. Returns a function that stops
- * polling. A call in flight may still finish, and should check `isStopped`.
+ * Calls `poll` immediately, and again `ms` milliseconds after each call finishes. Polling pauses
+ * while the page is hidden. `onError` receives the error message, or null after a success.
+ *
+ * Returns a function that stops polling. A call that is already in flight may still finish, so it
+ * should check `isStopped`.
  */
 export function startPolling(
   poll: (isStopped: () => boolean) => Promise<void>,
