@@ -11,43 +11,56 @@ import type { Clock, MemberMemory, Memory, Owner, Reservation } from '../ports.t
 
 type BudgetClock = Pick<Clock, 'now' | 'setTimer'>
 
-/** Milliseconds without progress after which a reservation with `onEvict` may be evicted. */
+/**
+ * How long a reservation with `onEvict` can stay idle before it may be evicted, in milliseconds.
+ */
 export const STALLED_MS = 5000
 
 /**
- * Milliseconds without a `touch` after which a reservation of the edge may be reclaimed. The
- * platform can cancel a request at any `await`, without running its `finally` blocks. A holder that
- * lives longer must call `touch` from a timer, which stops when the request does.
+ * How long an edge reservation can stay idle before it may be reclaimed, in milliseconds. This is
+ * needed because the platform can cancel a request at any `await` without running its `finally`
+ * blocks. A request that runs longer must call `touch` from a timer, which stops when the request
+ * ends.
  */
 export const ABANDONED_MS = 90_000
 
 /** Reservations up to this size get a larger share, so bulk transfers never block small calls. */
 const SMALL_BYTES = 64 * 1024
 
-/** How many times the free memory a principal and a cluster may hold. */
+/** The most that a principal or a cluster may hold, as a multiple of the free memory. */
 const LARGE_SHARE = { principal: 4, cluster: 8 }
 const SMALL_SHARE = { principal: 8, cluster: 16 }
-/** For a principal that holds almost nothing, even if others have used up its cluster's share. */
+/**
+ * A larger share for a principal that holds almost nothing. It lets the principal in even if others
+ * have used up the cluster's normal share.
+ */
 const NEWCOMER_SHARE = { principal: 8, cluster: 64 }
 
-/** A waiter polls, because one request cannot reliably wake another. The interval doubles. */
+/**
+ * Waiters poll for memory, because one request cannot reliably wake another. The interval doubles
+ * after each poll.
+ */
 const FIRST_POLL_MS = 5
 const LONGEST_POLL_MS = 80
 /** A waiter that has not polled for this long is assumed to be canceled, and loses its priority. */
 const WAITER_LOST_MS = 250
-/** Minimum time between two searches that find too little to evict. A search is O(n). */
+/**
+ * The minimum delay before searching again after an eviction search freed too little memory. Each
+ * search is O(n).
+ */
 const SEARCH_INTERVAL_MS = 100
 
 /** The eviction callbacks of one holder. */
 type Callbacks = WeakMap<Reservation, () => void>
 
-/** The edge, or one incarnation of a member. */
+/** The code that opened a reservation: either the edge or one incarnation of a member. */
 interface Holder {
   /** The member's object; null for the edge. */
   readonly object: string | null
   /**
-   * Weak, because the platform discards an idle object without notice. The budget must not keep it
-   * alive, and reclaims its reservations after it has been garbage collected.
+   * This is a weak reference because the platform discards idle objects without notice, and the
+   * budget must not keep them alive. Once an object has been garbage collected, the budget reclaims
+   * its reservations.
    */
   readonly callbacks: WeakRef<Callbacks>
 }
@@ -76,12 +89,15 @@ export class MemoryBudget implements Memory {
     return this.#ledger.spare
   }
 
-  /** Opens a reservation of the edge. See {@link ABANDONED_MS}. */
+  /** Opens an edge reservation. See {@link ABANDONED_MS}. */
   open(owner: Owner, onEvict?: () => void): Reservation {
     return this.#edge.open(owner, onEvict)
   }
 
-  /** Starts a new incarnation of a member, and releases what its previous one still holds. */
+  /**
+   * Returns the memory interface for a new incarnation of a member. Any reservations left over from
+   * the previous incarnation are released.
+   */
   forMember(object: string): MemberMemory {
     for (const entry of this.#ledger.entries) if (entry.holder.object === object) entry.release()
     // An object's name is `<cluster>[.<generation>]/<member>`.
@@ -169,7 +185,7 @@ class Ledger {
   used = 0
   readonly #limit: number
   readonly #clusters = new Map<string, ClusterUsage>()
-  /** The waiter that is served next: the one whose owner would hold the least. */
+  /** The waiter to serve next. Priority goes to the owner that would hold the least memory. */
   #waiter: { readonly entry: Entry; readonly bytes: number; readonly seenAt: number } | null = null
   #searchedAt = Number.NEGATIVE_INFINITY
   #reclaimedAt = Number.NEGATIVE_INFINITY
@@ -242,7 +258,10 @@ class Ledger {
     return principal <= share.principal * free && cluster <= share.cluster * free
   }
 
-  /** Whether another reservation is waiting whose owner would hold no more than this one's. */
+  /**
+   * Reports whether `entry` must yield to a waiting reservation. It must if its owner would hold at
+   * least as much memory as the waiter's owner.
+   */
   #mustYield(entry: Entry, bytes: number): boolean {
     const waiter = this.#waiter
     if (waiter === null || waiter.entry === entry) return false

@@ -15,7 +15,10 @@ export function networkOf(caller: string): string {
   return suffix === undefined ? network : `${network} ${suffix}`
 }
 
-/** Captures the /48 prefix of an IPv6 network. A site typically owns a /48, and so many /64s. */
+/**
+ * Captures the /48 prefix of an IPv6 network. A site typically owns a whole /48, which contains
+ * many /64s.
+ */
 const SITE = /^((?:[0-9a-f]+:){3})[0-9a-f]+::\/64$/
 
 /**

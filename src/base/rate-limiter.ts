@@ -186,8 +186,8 @@ export class LoginRateLimiter {
   readonly #known = new KnownNetworks()
   readonly #knownPairs: RateLimiter
   /**
-   * Each unknown network's share of a user's attempts. It refills at half the user's rate, so that
-   * one network cannot keep the user locked out of all others.
+   * Limits how many of a user's attempts a single unknown network can use up. These buckets refill
+   * at half the user's rate, so one network cannot keep the user from logging in everywhere else.
    */
   readonly #shares: RateLimiter | null
 
@@ -235,7 +235,10 @@ export class LoginRateLimiter {
       : [this.#names, name]
   }
 
-  /** The limiter that charged a pending attempt. The network may have become known since. */
+  /**
+   * Returns the limiter that was charged for a pending attempt. It can differ from `#limiterFor` if
+   * the network has become known since the attempt started.
+   */
   #chargedLimiter(name: string, network: string | null): readonly [RateLimiter, string] {
     const key = pairKey(name, network)
     return this.#knownPairs.hasPending(key) ? [this.#knownPairs, key] : [this.#names, name]

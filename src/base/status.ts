@@ -35,7 +35,10 @@ export function grpcText(error: EtcdError): string {
   return `rpc error: code = ${name} desc = ${error.message}`
 }
 
-/** Returns an error as a line of a stream: the fields of etcd 3.4 to 3.7, and the reason. */
+/**
+ * Formats an error as one line of a response stream. The line has the fields used by etcd 3.4 to
+ * 3.7, plus `reason`.
+ */
 export function streamError(error: EtcdError): string {
   const [http_code, http_status] = STATUS[error.code] ?? STATUS[Code.Unknown]
   const { code, message, reason } = error

@@ -94,7 +94,8 @@ export class CallServer {
   }
 
   /**
-   * Resolves when all calls have a response, or when waiting longer would delay the finished ones.
+   * Runs the calls. Resolves when all of them have a response, or earlier if waiting for the slow
+   * calls would delay the finished responses.
    */
   #run(calls: readonly Call[]): Promise<Slot[]> {
     const { promise, resolve } = Promise.withResolvers<Slot[]>()
@@ -123,7 +124,8 @@ export class CallServer {
           onWorking(slots[i] as Slot)
           send()
         },
-        // The member rejects a queued call in time, so the edge need not try another member.
+        // The member rejects a queued call before it times out, so the edge does not need to try
+        // another member.
         (i) => {
           onWorking(slots[i] as Slot)
           if (calls.length > 1) sendSoon()
@@ -143,7 +145,8 @@ export class CallServer {
   /** Takes over the memory that the member has just released for this response. */
   #charge(slot: Slot): void {
     if (slot.response === null || slot.owner === null) return
-    // The expiry timer belongs to this object's request context, so eviction leaves it alone.
+    // Eviction can run in another request context, so it must not touch the expiry timer, which
+    // belongs to this object's context.
     slot.reservation = this.#memory.open(slot.owner, () => {
       slot.response = LOST
     })
@@ -190,7 +193,10 @@ export class CallServer {
   }
 }
 
-/** The response was evicted, has expired, or belongs to an earlier incarnation. */
+/**
+ * The error returned if a deferred response was evicted, has expired, or belongs to an earlier
+ * incarnation.
+ */
 const LOST: CallResponse = { ...Errors.timeout().fields, unknown: true }
 
 function onWorking(slot: Slot): void {
@@ -214,8 +220,9 @@ function polledTicket(calls: readonly Call[]): bigint {
 }
 
 /**
- * Decoded fields are views into the batch. Without a copy, one small call that waits would keep a
- * large batch in memory and be charged only for itself.
+ * Copies each call's data out of a large batch. Decoded fields are views into the batch's buffer,
+ * so a small pending call would otherwise keep the whole batch in memory while being charged only
+ * for its own size.
  */
 function withOwnBuffers(calls: readonly Call[], batchBytes: number): readonly Call[] {
   if (calls.length === 1 || batchBytes <= SMALL_RESPONSE_BYTES) return calls
@@ -226,7 +233,10 @@ function withOwnBuffers(calls: readonly Call[], batchBytes: number): readonly Ca
   return calls
 }
 
-/** Streams `bytes`, which stay charged to `owner` until the edge has read them or stalls. */
+/**
+ * Streams `bytes` to the edge. They are charged to `owner` until the edge has read them all, or
+ * until it stalls and they are evicted.
+ */
 function streamResponse(
   bytes: Uint8Array,
   memory: Memory,
