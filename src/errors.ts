@@ -79,8 +79,9 @@ const FIXED = {
     'etcdserver: cluster has a downgrade job in progress',
   ],
   notLeader: [Code.FailedPrecondition, 'etcdserver: not leader'],
-  // Temporary overload. etcd's clients retry a read or resume a watch only after Unavailable, and
-  // clientv3 would replace the code if we used etcd's message.
+  // Signals temporary overload. The code is Unavailable because etcd's clients retry a read or
+  // resume a watch only on that code. The message differs from etcd's, because clientv3 would
+  // otherwise replace the code.
   tooManyRequests: [Code.Unavailable, 'quorate: too many requests: retry later'],
   // Unlike with other ResourceExhausted errors, the write was applied.
   writeResponseTooLarge: [
@@ -250,7 +251,10 @@ export class EtcdError extends Error {
     return { code, message, reason }
   }
 
-  /** Whether the message has the prefix by which etcd's Go client recognizes server errors. */
+  /**
+   * Whether the message starts with the prefix that etcd's Go client uses to recognize server
+   * errors.
+   */
   get hasEtcdPrefix(): boolean {
     return this.message.startsWith('etcdserver: ')
   }
@@ -259,7 +263,7 @@ export class EtcdError extends Error {
 /** An error that is known to have one of these reasons. */
 export type ErrorFor<R extends Reason> = EtcdError & { readonly reason: R }
 
-/** An error after which the write may or may not have been applied. */
+/** An error that leaves the outcome of a write unknown: it may or may not have been applied. */
 export class UnknownOutcome extends EtcdError {}
 
 /** Returns the same error, marked as an unknown outcome. */

@@ -58,14 +58,14 @@ export const MAX_USER_NAME_BYTES = 1024
 export const MAX_BCRYPT_COST = 12
 
 /**
- * The minimum length of `QUORATE_ROOT_PASSWORD`. With a shorter one, every call fails with HTTP
- * 403. Test: `test/worker/identity/unauthenticated.test.ts`
+ * The minimum length of `QUORATE_ROOT_PASSWORD`. If the password is shorter, every call fails with
+ * HTTP 403. Test: `test/worker/identity/unauthenticated.test.ts`
  */
 export const MIN_ROOT_PASSWORD_CHARS = 8
 
 /**
- * The minimum length of `QUORATE_GRPC_SECRET`, of an HS256 `QUORATE_JWT_KEY`, and of the secret
- * that self-hosted members share. With a shorter one, calls that need it fail with code 13, or the
+ * The minimum length of `QUORATE_GRPC_SECRET`, an HS256 `QUORATE_JWT_KEY`, and the secret that
+ * self-hosted members share. If a secret is shorter, calls that need it fail with code 13, or the
  * process does not start. Test: `test/worker/identity/certificate.test.ts`
  */
 export const MIN_SECRET_CHARS = 32

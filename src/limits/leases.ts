@@ -12,7 +12,8 @@ export const MAX_RENEWED = 50_000
 export const MAX_EXPIRING = 1000
 
 /**
- * The largest step by which the lease clock advances. It bounds the effect of a wall clock jump.
+ * The maximum amount that the lease clock advances in one step. This limits the effect of a wall
+ * clock jump.
  */
 export const LEASE_CLOCK_STEP_MS = 1000
 
@@ -28,8 +29,11 @@ export const LEASE_RETRY_TICKS = 5
 /** The interval at which the leader announces the next lease expiry. */
 export const LEASE_ANNOUNCE_TICKS = 100
 
-/** The offset between the lease alarms of the leader and of each successive follower. */
+/**
+ * The delay that staggers lease alarms. The leader's alarm fires first, and each follower's fires
+ * this much later than the previous alarm.
+ */
 export const LEASE_SLACK_MS = 4000
 
-/** The maximum backoff between a leaderless member's attempts to find a leader to expire leases. */
+/** The maximum backoff when a member has leases to expire and is retrying to find a leader. */
 export const LEASE_SEEK_BACKOFF_MAX_MS = 600_000

@@ -1,13 +1,13 @@
 /** Logging and metrics. */
 
 /**
- * The time from commit to apply above which an entry is logged as slow (etcd's
+ * An entry is logged as slow if it takes this long from commit to apply (etcd's
  * --warning-apply-duration).
  */
 export const SLOW_APPLY_MS = 100
 
 /**
- * The duration above which a call is logged as slow. etcd's --warning-unary-request-duration is 300
+ * A call is logged as slow if it takes this long. etcd's --warning-unary-request-duration is 300
  * ms, but assumes that members are close together.
  */
 export const SLOW_CALL_MS = 1000

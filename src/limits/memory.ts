@@ -24,7 +24,8 @@ export const CALL_OVERHEAD_BYTES = 8 * KiB
 export const MEMBER_OVERHEAD_BYTES = 256 * KiB
 
 /**
- * The number of copies of a large response that are reserved while it is built. The member keeps
- * one. The edge needs the other two, so an edge in the same isolate can always fetch the response.
+ * How many times its own size a large response reserves while it is being built. One copy is for
+ * the member. The other two are for the edge, so that an edge in the same isolate always has enough
+ * memory to fetch the response.
  */
 export const RESPONSE_COPIES = 3

@@ -2,9 +2,9 @@
 import { MiB } from './units.ts'
 
 /**
- * The number of log entries within which a retry is deduplicated by its request ID. If exceeded: an
- * older attempt is dropped and its outcome is unknown. An ID that is reused without its age is
- * applied again.
+ * The size of the window for deduplicating retries by request ID, in log entries. If exceeded: an
+ * attempt older than the window is dropped and its outcome is unknown. If a client reuses an ID
+ * without reporting the request's age, the request is applied again.
  */
 export const REQUEST_WINDOW_ENTRIES = 10_000
 

@@ -32,8 +32,8 @@ export const MAX_RESPONSE_BYTES = 32 * MiB
 export const MAX_RESPONSE_SHARE = 0.2
 
 /**
- * The size up to which a response never waits behind a larger one. If exceeded: the member builds
- * such responses one at a time, round-robin by user.
+ * The maximum size of a small response, which does not have to wait behind larger responses. If
+ * exceeded: the member builds such responses one at a time, round-robin by user.
  */
 export const SMALL_RESPONSE_BYTES = 64 * KiB
 
@@ -50,8 +50,9 @@ export const MEMORY_WAIT_SHARE = 0.8
 export const MAX_PAGE_PINS = 256
 
 /**
- * The interval at which the edge renews the pin of a paged response on all members, or of a
- * snapshot on the member that serves it.
+ * How often the edge renews a pin, which keeps compaction from deleting data that is still being
+ * read. A paged response is pinned on all members, and a snapshot only on the member that serves
+ * it.
  */
 export const PAGE_HOLD_MS = 5000
 

@@ -20,9 +20,7 @@ export const SESSION_LOGIN_BYTES = 1 * KiB
  */
 export const RUNNING_CALL_BYTES = 8 * KiB
 
-/**
- * The amount of unsent data in a WebSocket's buffer that the socket's fixed memory charge covers.
- */
+/** How much unsent data a WebSocket can buffer before it is charged for additional memory. */
 export const SOCKET_IDLE_BYTES = 4 * KiB
 
 /** The interval at which a WebSocket's buffer is polled while it exceeds SOCKET_IDLE_BYTES. */

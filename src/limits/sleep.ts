@@ -4,7 +4,7 @@ import { KiB } from './units.ts'
 /** How long a cluster must be idle before the leader asks the members to sleep. */
 export const SLEEP_AFTER_TICKS = 10
 
-/** The maximum factor by which SLEEP_AFTER_TICKS grows after failed attempts to sleep. */
+/** The maximum backoff after failed attempts to sleep, as a multiple of SLEEP_AFTER_TICKS. */
 export const SLEEP_BACKOFF_MAX = 64
 
 /** How long the leader stops sending messages before it asks the members to sleep. */
@@ -75,7 +75,9 @@ export const PLACEMENT_WRITES = 12
 /** How long a member leads before it transfers leadership to a preferred leader. */
 export const PLACEMENT_LIST_TICKS = 300
 
-/** The maximum factor by which the wait before a leader move grows after repeated moves. */
+/**
+ * The maximum backoff after repeated leader moves, as a multiple of the normal wait before a move.
+ */
 export const PLACEMENT_WAIT_FACTOR = 64
 
 /**
@@ -84,5 +86,5 @@ export const PLACEMENT_WAIT_FACTOR = 64
  */
 export const PLACEMENT_RESET_FACTOR = 8
 
-/** The maximum number of entries by which a member may lag and still receive leadership. */
+/** How many entries a member can lag behind and still be eligible for a leadership transfer. */
 export const PLACEMENT_LAG_ENTRIES = 256

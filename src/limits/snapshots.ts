@@ -25,8 +25,8 @@ export const DEFAULT_BACKUPS_KEPT = 14
 
 /**
  * The minimum retention of a backup requested by a cluster's admin. These backups are counted
- * separately from the owner's. A backup that would replace one sooner fails with HTTP 429. Test:
- * `test/worker/admin/many-backups.test.ts`
+ * separately from the account owner's. A request that would replace a more recent backup fails with
+ * HTTP 429. Test: `test/worker/admin/many-backups.test.ts`
  */
 export const ADMIN_BACKUP_MIN_AGE_MS = 7 * 86_400_000
 
@@ -48,7 +48,7 @@ export const RESTORE_BLOCKS_REMOVED = 16
 /** How long an uploaded snapshot is kept if no cluster is created from it. */
 export const RESTORE_ABANDONED_MS = 600_000
 
-/** How long a restore must make no progress before another cluster may be created in its place. */
+/** How long a restore must be stalled before another cluster can be created in its place. */
 export const RESTORE_SILENCE_MS = 30_000
 
 /**
@@ -70,9 +70,10 @@ export const RESTORE_CHUNK_ROWS = 2048
 export const RESTORE_CHUNK_BYTES = 512 * KiB
 
 /**
- * The maximum key or auth revision of a restored cluster. This leaves as many revisions again: a
- * revision has 40 bits in version numbers (mvcc/compaction/superseded.ts) and 47 bits in row IDs.
- * If exceeded: HTTP 400, before anything is restored.
+ * The maximum key or auth revision of a restored cluster. It is half of the available range, which
+ * leaves room for new writes: a revision has 40 bits in version numbers
+ * (mvcc/compaction/superseded.ts) and 47 bits in row IDs. If exceeded: HTTP 400, before anything is
+ * restored.
  */
 export const MAX_RESTORED_REVISION = 2 ** 39
 

@@ -13,8 +13,9 @@ export const APPLY_SLICE_ROWS = 512
 export const SLICE_BYTES = 1 * MiB
 
 /**
- * The key length up to which scans are limited by row count alone. etcd allows keys as long as a
- * request. If exceeded: the surrounding rows are read SLICE_BYTES at a time.
+ * The maximum length of a short key. Scans over short keys are limited only by row count, but etcd
+ * allows a key to be as long as a request. If exceeded: the surrounding rows are read SLICE_BYTES
+ * at a time.
  */
 export const LONG_KEY_BYTES = 1024
 
@@ -30,8 +31,8 @@ export const MAX_SLICES_PER_TURN = 1
 export const PIN_MS = 60_000
 
 /**
- * The maximum time that any pin delays physical compaction. A pin that expires later than this
- * predates a backward clock jump and is ignored.
+ * The maximum time that a reader's pin can delay physical compaction. If a pin expires further in
+ * the future, the clock must have jumped backward since it was set, and the pin is ignored.
  */
 export const MAX_HOLD_MS = 20 * PIN_MS
 

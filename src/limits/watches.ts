@@ -24,9 +24,9 @@ export const WATCH_OVERHEAD_BYTES = 768
 export const WATCH_UNRESTRICTED_BYTES = 4 * MiB
 
 /**
- * The memory budget divided by this value (16 MiB by default) limits a stream's send window, and
- * the size of one revision's events for one watch. If exceeded: the stream ends with
- * `responseTooLarge`. Test: `test/member/watch/limits.test.ts`
+ * Divide the memory budget by this value to get the maximum size of a stream's send window (16 MiB
+ * by default). The same limit applies to the events that one revision produces for one watch. If
+ * exceeded: the stream ends with `responseTooLarge`. Test: `test/member/watch/limits.test.ts`
  */
 export const WATCH_BUDGET_DIVISOR = 5
 
@@ -101,8 +101,9 @@ export const WATCH_SCAN_PAUSE_MS = 5
 export const WATCH_SCAN_PAUSE_MAX_MS = 1000
 
 /**
- * The number of scanned events that match no watch for which the next pause grows by a millisecond.
- * This limits wasted scanning to a fifth of a member's time, however many watches reconnect.
+ * The pause after a history scan grows by one millisecond for every this many scanned events that
+ * matched no watch. This limits wasted scanning to a fifth of a member's time, no matter how many
+ * watches reconnect.
  */
 export const WATCH_SCAN_PAUSE_EVENTS = 100
 
@@ -140,7 +141,7 @@ export const WATCH_OPEN_MS = 7000
  */
 export const DISCONNECT_CHECK_MS = 2
 
-/** The number of those checks. */
+/** How many times to check that a local client is still connected to receive its lock. */
 export const DISCONNECT_CHECKS = 3
 
 /**
