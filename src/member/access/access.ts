@@ -23,8 +23,8 @@ import { permitsLease } from './permissions.ts'
 export type Credentials = Pick<quorate.member.ICall, 'token' | 'verified' | 'authRequired'>
 
 /**
- * Several members may be serving the same token. Each waits this much longer than the previous one
- * before it renews the token, so that usually only the first proposes a renewal.
+ * Staggers token renewals, because several members may be serving the same token. Each member waits
+ * this much longer than the previous member, so usually only the first has to propose a renewal.
  */
 const STAGGER_MS = 5000
 /** How long to wait before proposing a token renewal again. */
@@ -77,8 +77,8 @@ export class Access {
 
   /**
    * Reports whether the member may run a ReadIndex round before it has authenticated the call. If
-   * the deployment requires authentication, a token that could be forged must not trigger one. In
-   * that case the edge asks all members, and sets `tokenSeen` if one recognizes the token.
+   * the deployment requires authentication, a possibly forged token must not trigger a round.
+   * Instead, the edge queries all members and sets `tokenSeen` if any of them recognizes the token.
    */
   mayConfirmToken(
     call: Pick<quorate.member.ICall, 'verified' | 'authRequired' | 'tokenSeen'>,
@@ -136,8 +136,9 @@ export class Access {
   }
 
   /**
-   * The user that a call is charged to, or the empty string. The result may be stale and grants
-   * nothing. It is cached, because looking up a token reads a row. It may run outside a turn.
+   * Returns the user to charge for a call, or the empty string. The result is cached because
+   * looking up a token reads a row. It may therefore be stale and must not be used to grant access.
+   * This method is safe to call outside a turn.
    */
   principalOf({ token, verified }: Credentials): string {
     const { auth } = this.#host.store

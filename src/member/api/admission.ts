@@ -1,6 +1,6 @@
 /**
- * Reserves the memory of a request until it has a response. This bounds every queue in which calls
- * wait at a member, and gives each user a share of it.
+ * Reserves memory for each request until its response is ready. The reservations bound all of a
+ * member's call queues and limit each user to a share of them.
  */
 import { Errors } from '../../errors.ts'
 import { CALL_OVERHEAD_BYTES, REQUEST_WINDOW_ENTRIES } from '../../limits.ts'
@@ -8,14 +8,17 @@ import type { TxnRequest } from '../../mvcc/index.ts'
 import type { Memory } from '../../ports.ts'
 import type { IncomingCall } from './call-meter.ts'
 
-/** The memory of one decoded operation or comparison, which can be 5 bytes on the wire. */
+/**
+ * The memory used by one decoded operation or comparison. Its encoded form can be as small as 5
+ * bytes.
+ */
 const OPERATION_BYTES = 400
 
 /** Returns false if the request exceeds its user's share. */
 export function reserveRequest(call: IncomingCall, { limit }: Memory): boolean {
   const request = (call.body?.length ?? 0) + (call.token?.length ?? 0)
-  // A write is copied into its log entry. Its fixed charge keeps the number of pending writes
-  // within the deduplication window, whatever the size of the budget.
+  // A write counts twice because it is copied into its log entry. Its fixed charge scales with the
+  // budget, so that the number of pending writes always fits in the deduplication window.
   const bytes = call.requestId?.length
     ? Math.ceil(limit / REQUEST_WINDOW_ENTRIES) + 2 * request
     : CALL_OVERHEAD_BYTES + request

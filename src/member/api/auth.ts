@@ -65,9 +65,9 @@ export class AuthCalls {
   }
 
   /**
-   * Returns a function that builds the response to a read, to be called after a ReadIndex round, or
-   * null if the call is not a read. etcd sends these calls through its log, which has the same
-   * effect. Both this method and the function may throw an EtcdError.
+   * Prepares an auth read. Returns a function that builds the response and must be called after a
+   * ReadIndex round, or null if the call is not a read. etcd sends these calls through its log,
+   * which has the same effect. Both this method and the returned function may throw an EtcdError.
    */
   read(method: Method, body: Uint8Array, call: AuthCaller): (() => Uint8Array) | null {
     switch (method) {
@@ -162,8 +162,8 @@ export class AuthCalls {
 
   #authRecord(name: string, { authRequired }: AuthCaller): Uint8Array {
     const { auth } = this.#replica.store
-    // If the deployment requires authentication, do not reveal which named clusters exist: one with
-    // auth disabled responds as if the password were wrong.
+    // If the deployment requires authentication, do not reveal which named clusters exist. A named
+    // cluster with auth disabled responds as if the password were wrong.
     if (!auth.enabled && (!authRequired || this.#replica.key === DEFAULT_CLUSTER))
       throw Errors.authNotEnabled()
     const user = auth.enabled ? auth.user(name) : null

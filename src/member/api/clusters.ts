@@ -75,8 +75,8 @@ export class ClusterCalls {
   }
 
   /**
-   * Responds to an applied change. A deletion responds once the cluster's members have been
-   * notified, or after WIPE_WAIT_MS.
+   * Responds to an applied change. For a deletion, the response is delayed until the cluster's
+   * members have been notified or WIPE_WAIT_MS has passed.
    */
   respond({ replies }: Pick<PendingWrite, 'replies'>, request: ListRequest, result: number): void {
     const { change } = request

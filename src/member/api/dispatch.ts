@@ -335,8 +335,9 @@ export class CallDispatcher {
   }
 
   /**
-   * Returns the error that apply would return now if the user may not make this write, or null.
-   * This check only saves a log entry: apply checks every entry again.
+   * Checks a write's permissions before it is proposed. Returns the error that applying it now
+   * would produce, or null if it may be proposed. This only avoids a wasted log entry, since every
+   * entry is checked again when it is applied.
    */
   #checkPermission(
     call: Call,
@@ -346,8 +347,9 @@ export class CallDispatcher {
   ): EtcdError | null {
     const { store, flags, writes } = this.#replica
     if (isStateRequest(request)) return null
-    // An earlier attempt may still be applied, and only the log can order this one after it. A
-    // caller can mark its own request IDs as retries at will, so that mark does not count.
+    // Skip the check if an earlier attempt may still be applied, because only the log can order
+    // this attempt after it. The retry flag is ignored for client-assigned request IDs, since a
+    // client could set it on any request.
     if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
     const permission = permitsWrite(store, principal ?? ANONYMOUS_PRINCIPAL, request)
     return permission === AuthResult.Ok
@@ -357,8 +359,8 @@ export class CallDispatcher {
 
   /**
    * Determines where in the log earlier attempts of a write could be. `recent` is an attempt that
-   * this member has already applied, if any. `since` is at least 1 because 0 means unknown, which
-   * is safe because a log never starts with a write.
+   * this member has already applied, if any. Because 0 means unknown, `since` is raised to at least
+   * 1. This is safe because the first entry of a log is never a write.
    */
   #attemptBounds(
     call: Call,
@@ -373,9 +375,10 @@ export class CallDispatcher {
   }
 
   /**
-   * Milliseconds since the edge sent this attempt. A first attempt can be delayed until its retry
-   * has been applied and has left the request window. A send time in the future shows that the
-   * clocks disagree and could hide such a delay, so it counts like one in the past.
+   * Returns how long ago the edge sent this attempt, in milliseconds. This matters because a first
+   * attempt can be delayed until its retry has been applied and has left the deduplication window.
+   * A send time in the future means that the clocks disagree, which could hide such a delay, so we
+   * use the absolute difference.
    */
   #transitMs(call: Call): number {
     const sentAt = toNumber(call.sentAt)
@@ -395,7 +398,7 @@ export class CallDispatcher {
     )
   }
 
-  /** See `CallContext.whenMemoryAvailable`. */
+  /** See `HandlerContext.whenMemoryAvailable`. */
   #whenMemoryAvailable(call: Call, reply: Reply, build: () => CallResponse | null): void {
     const respond = (): void => {
       const built = build()
