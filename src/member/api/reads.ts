@@ -154,7 +154,8 @@ export class ReadCalls {
   }
 
   /**
-   * Pins a paged response's revision, since the edge may request the next page from this member.
+   * Pins a paged response's revision to delay its compaction, since the edge may request the next
+   * page from this member.
    */
   hold(body: Uint8Array, reply: Reply): void {
     this.#replica.pagePins.hold(this.#decodeContinuation(body).cursor.revision)

@@ -1,8 +1,8 @@
 /**
- * Derives a request ID from a client's idempotency key (`Quorate-Request-Id`). The key must not act
- * as a capability: the same key from another user, or with other content, is a different request.
- * The ID in the log is therefore a digest of the key, the identity and the request, so a client
- * cannot produce the ID of another user's request.
+ * Derives a request ID from a client's idempotency key (`Quorate-Request-Id`). Knowing a key must
+ * not give access to someone else's request, so the same key counts as a different request if the
+ * user or the content differs. The ID in the log is a digest of the key, the identity and the
+ * request. This way, a client cannot produce the ID of another user's request.
  */
 import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
 import { quorate } from '../../proto/generated/member.js'

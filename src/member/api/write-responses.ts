@@ -120,9 +120,9 @@ export class WriteResponses {
       createJob: () => this.#replica.store.recover(request, recent),
       done: ({ outcome }) => {
         if (outcome !== null) this.#respondApplied(write, outcome, request)
-        // The history has been compacted, so only the header is available. That is not enough for a
-        // transaction, where it would read as "not succeeded", or for a delete, where it would read
-        // as "nothing deleted".
+        // The history has been compacted, so only the response header can be rebuilt. That is not
+        // enough for a transaction, which would appear to have failed, or for a delete, which would
+        // appear to have deleted nothing.
         else if (isHeaderSufficient(request)) {
           const { revision, wrote } = recent
           this.#respondApplied(

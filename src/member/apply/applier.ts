@@ -1,13 +1,14 @@
 /**
- * Applies committed entries in order. The entries of one turn form one store batch, which records
- * the applied index. A long entry, such as a delete of very many keys, takes several turns and
- * blocks the entries after it.
+ * Applies committed entries in order. The entries applied in one turn form one store batch, which
+ * records the applied index. A long entry, such as a delete of a large number of keys, takes
+ * several turns and blocks the entries after it.
  *
- * It does not block reads, which see the state before the entry until the entry becomes visible. No
- * member may expose or acknowledge the entry while another can still serve the older state. The
- * entry therefore becomes visible only when a second entry, its finish marker, is committed. The
- * leader proposes the marker once it has run all its own slices. A read whose index precedes the
- * marker may ignore the long entry, however far that has progressed.
+ * A long entry does not block reads. They see the earlier state until the entry becomes visible. No
+ * member may expose or acknowledge the entry while another member can still serve the earlier
+ * state. To ensure this, the entry becomes visible only when a second entry, its finish marker, is
+ * committed. The leader proposes the marker once it has finished its own work on the long entry. A
+ * read whose index precedes the marker may ignore the long entry, no matter how much of it has been
+ * processed.
  */
 import { AuthResult } from '../../auth/index.ts'
 import { invariant } from '../../base/invariant.ts'
@@ -97,8 +98,8 @@ export class Applier {
   }
 
   /**
-   * Whether an entry is running across several turns, possibly still in its comparisons, and is not
-   * blocked.
+   * Whether a multi-turn entry is in progress and is not waiting for its finish marker. This
+   * includes a transaction that is still evaluating its comparisons.
    */
   get isRunning(): boolean {
     return (
@@ -106,7 +107,10 @@ export class Applier {
     )
   }
 
-  /** The highest read index that can be served without an entry that is not yet visible. */
+  /**
+   * The highest read index that this member can serve. It can be past the applied index, because
+   * reads may ignore a long entry that is not visible yet.
+   */
   get readable(): LogIndex {
     const { appliedIndex, pendingJob } = this.#store
     if (pendingJob === null || !pendingJob.long) return appliedIndex
@@ -136,9 +140,9 @@ export class Applier {
   }
 
   /**
-   * Returns the expired leases whose revoke is committed but not yet applied, each with the index
-   * of its last such entry. Revokes of an earlier lease with the same ID have no effect and are
-   * skipped. Scans the whole backlog.
+   * Returns the expired leases whose revoke is committed but not yet applied. Each lease maps to
+   * the index of its last revoke entry. Revokes that target an earlier lease with the same ID have
+   * no effect and are skipped. This method scans the whole backlog.
    */
   pendingExpiries(): Map<LeaseId, LogIndex> {
     const expiries = new Map<LeaseId, LogIndex>()

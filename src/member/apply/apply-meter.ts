@@ -1,5 +1,6 @@
 /**
- * Measures the time from when this member learns that an entry is committed until it applies it.
+ * Measures apply latency: the time between this member seeing an entry as committed and applying
+ * it.
  */
 import { SLOW_APPLY_MS } from '../../limits.ts'
 import type { Clock } from '../../ports.ts'

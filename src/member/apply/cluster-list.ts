@@ -59,7 +59,9 @@ export class Clusters {
     return { version: STORAGE_FORMAT, ...listToWire(this.#list) }
   }
 
-  /** Replaces the list with a snapshot's. Runs in the turn that receives the last chunk. */
+  /**
+   * Replaces the list with the list from a snapshot. Runs in the turn that receives the last chunk.
+   */
   restore(wire: quorate.member.IClusters | null): void {
     this.#list = wire === null ? NO_CLUSTERS : listFromWire(wire)
     if (wire !== null) saveClusters(this.#sql, this.toWire())

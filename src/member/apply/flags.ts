@@ -159,7 +159,10 @@ export class Flags {
     return { version: STORAGE_FORMAT, alarms, downgrade: this.#downgrade, format: this.#format }
   }
 
-  /** Replaces the flags with a snapshot's. Runs in the turn that receives the last chunk. */
+  /**
+   * Replaces the flags with the flags from a snapshot. Runs in the turn that receives the last
+   * chunk.
+   */
   restore(wire: quorate.member.IFlags): void {
     this.#load(wire)
     saveFlags(this.#sql, this.toWire())

@@ -1,6 +1,6 @@
 /**
- * The applied membership, and the set of known members: those that have been seen in an initialized
- * state.
+ * Tracks the applied membership and the set of known members. A member is known once it has been
+ * seen in an initialized state.
  */
 
 import { invariant } from '../../base/invariant.ts'
@@ -79,7 +79,10 @@ export class Roster {
     saveKnown(this.#sql, this.#known)
   }
 
-  /** The initial members that this member has not heard from. They may still be uninitialized. */
+  /**
+   * The initial members that have not sent this member a message yet. They may still be
+   * uninitialized.
+   */
   get unseen(): readonly MemberInfo[] {
     return this.#membership.members.filter(
       (m) =>
@@ -119,12 +122,13 @@ export class Roster {
   }
 
   /**
-   * Returns the proof of removal for a removed member, which passes it on to its peers. It includes
-   * a log position only if `cluster` is the current cluster.
+   * Returns the proof of removal to send to a removed member, which passes it on to its peers. The
+   * proof includes a log position only if `cluster` is the current cluster.
    *
-   * `commit` is this member's commit index, not the index of the removal entry. To apply the
-   * removal, the remaining members may need a later commit (the finish marker of a preceding long
-   * delete), and the removed member may be the only one that has seen it.
+   * `commit` is this member's commit index, not the index of the removal entry. If a long delete
+   * precedes the removal, the remaining members cannot apply the removal until the delete's finish
+   * marker is committed. That marker can come later in the log, and the removed member may be the
+   * only member that has seen it commit.
    */
   removal(cluster: ClusterId, log: SqlLog, commit: LogIndex): quorate.member.IRemoval {
     const addresses = memberAddresses(this.#membership)
