@@ -49,8 +49,8 @@ const EMPTY = new Uint8Array(0)
 const INITIAL_STATE: MemberState = { kind: 'uninitialized' }
 
 /**
- * The alarm interval of a retired member, in milliseconds. The alarm is kept set so that it wakes
- * newer code, once deployed, to do the work that is due.
+ * The alarm interval of a retired member, in milliseconds. The member keeps its alarm set so that,
+ * once newer code is deployed, the object wakes up and runs any overdue work.
  */
 const RETIRED_ALARM_MS = 60_000
 
@@ -219,8 +219,8 @@ export class Member {
   }
 
   /**
-   * Handles the deletion of a cluster that this object had not joined yet. It can never join it
-   * now.
+   * Handles the deletion of a cluster that this object had not joined yet. Afterward, the object
+   * can no longer join that cluster.
    */
   #onWipedUninitialized(wipe: quorate.member.IWipe): void {
     this.#bootstrap.stop()
@@ -260,9 +260,11 @@ export class Member {
 
   /**
    * Handles a batch of calls from the edge. `reply` is called once per call, in this turn or a
-   * later one, and receives the `owner` to charge if the response is kept. Before that, `working`
-   * may be called repeatedly for a long-running call, and `queued` is called when a call starts to
-   * wait for memory or behind other large responses.
+   * later one. It receives the `owner` to charge if the response is kept in memory.
+   *
+   * Two optional callbacks report progress before the reply. `working` may be called repeatedly for
+   * a long-running call. `queued` is called when a call starts waiting for memory or for other
+   * large responses to finish.
    */
   calls(
     batch: readonly Call[],

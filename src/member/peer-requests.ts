@@ -1,6 +1,6 @@
 /**
- * Handles pipeline requests from peers in every state of a member except after its removal, which
- * bootstrap/removed-member.ts handles.
+ * Handles pipeline requests from peers. Requests to a removed member are handled in
+ * bootstrap/removed-member.ts instead.
  */
 import { UNINITIALIZED } from '../errors.ts'
 import type { Sql } from '../ports.ts'

@@ -7,12 +7,12 @@ import { loadPastCommits, type PastCommit, savePastCommits } from '../storage/me
 const SAMPLES_PER_WINDOW = 20
 
 /**
- * Samples of the commit index over time. They turn the age of a request into a log index that
- * precedes all of its attempts.
+ * Samples the commit index over time. The samples are used to convert a request's age into a log
+ * index that precedes all attempts of that request.
  *
- * While the member runs, time is measured as for leases, so a jump of the wall clock counts as one
- * step at most. After sleep, samples therefore look younger than they are, which is safe. Across a
- * restart there is only the wall clock.
+ * While the member is running, time is measured with a lease clock, which advances by at most one
+ * step when the wall clock jumps. As a result, samples look more recent than they really are after
+ * the member has slept, which is safe. Across a restart, only the wall clock is available.
  */
 export class PastCommits {
   readonly #sql: Sql

@@ -21,8 +21,8 @@ export interface PendingRead {
 }
 
 /**
- * The maximum number of timed-out rounds that can still be confirmed. It exceeds the number in
- * flight to even the most distant leader.
+ * The maximum number of timed-out rounds that can still be confirmed. This is more than the number
+ * of rounds that can be in flight, even if the leader is very far away.
  */
 const MAX_LATE_ROUNDS = 16
 
@@ -128,7 +128,8 @@ export class PendingReads {
   }
 
   /**
-   * Requeues the reads of the active round, which may be lost. Either round can then confirm them.
+   * Requeues the reads of the active round, because its request may have been lost. Either the old
+   * round or the next round can then confirm them.
    */
   restartRound(): void {
     const round = this.#round

@@ -34,9 +34,9 @@ export interface PendingWrite {
   /** All earlier attempts are after this log index. 0 means unknown. */
   since: LogIndex
   /**
-   * Set if no attempt is among the applied entries, and this member would see one in any later
-   * entry. `since` then follows the applied index, and an entry that is committed too late is
-   * proposed again instead of failing.
+   * True if no attempt of this write has been applied yet, and this member is certain to see any
+   * attempt that is applied later. In that case `since` advances with the applied index. If the
+   * entry is committed too late to be deduplicated, the write is proposed again instead of failing.
    */
   isTracked: boolean
   /** The timings of the first caller. */
@@ -148,9 +148,9 @@ export class PendingWrites {
   }
 
   /**
-   * Handles a snapshot that has replaced log entries. If it cannot show whether a write was among
-   * them, the write times out as in etcd, but immediately, because another member may have the
-   * result.
+   * Handles a snapshot that has replaced log entries. If the snapshot does not show whether a write
+   * was among those entries, the write fails with a timeout, as in etcd. Unlike etcd, we fail it
+   * immediately, because another member may have the result.
    */
   onSnapshot(store: Pick<Store, 'recent' | 'canDeduplicate'>): void {
     for (const write of this.#pending.values()) {
@@ -168,8 +168,9 @@ export class PendingWrites {
   }
 
   /**
-   * Fails writes that are past their deadline, and marks overdue proposals for a retry. `working`
-   * means that a long entry is being applied, which blocks all writes and so pauses both timers.
+   * Fails writes that are past their deadline, and marks overdue proposals for a retry. If
+   * `working` is true, a long entry is being applied and is blocking all writes. Both the deadlines
+   * and the retry timers are paused during that time.
    */
   expire(now: number, tick: number, working: boolean): void {
     const sinceLast = this.#tickedAt === 0 ? 0 : now - this.#tickedAt

@@ -42,15 +42,18 @@ export interface ProposerHost {
   readonly isLearner: boolean
 }
 
-/** Proposes pending work, and tracks what was already sent to avoid needless duplicates. */
+/**
+ * Proposes pending work. It tracks what has already been sent in order to avoid needless
+ * duplicates.
+ */
 export class Proposer {
   readonly #host: ProposerHost
   readonly #applier: Applier
   readonly #forwards: Forwards
   readonly #random: Random
   /**
-   * The candidate, and its term, that received all pending writes before it was known to be the
-   * leader.
+   * Set if all pending writes were sent to a candidate before it was confirmed as the leader.
+   * Records that candidate and its term.
    */
   #sentAhead: { readonly to: MemberId; readonly term: Term } | null = null
   /** Writes forwarded by the members that voted for this one in `term`. */

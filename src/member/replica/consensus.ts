@@ -1,12 +1,12 @@
 /**
- * Drives the Raft core: owns its log and hard state, and processes each Ready.
+ * Drives the Raft core. This module owns the log and the hard state, and processes each Ready.
  *
- * Raft requires that a vote, an appended entry or a commit index is durable before other members
- * learn of it. We get this without waiting. A Ready is processed within one turn, which is one
- * transaction, and its messages stay in the outboxes of `peers` until `flush` runs after the
- * transaction. The platform's output gate then holds them until all earlier writes are durable.
- * That leaves two rules: a Ready's writes and messages must belong to the same turn, and no message
- * may be sent before the turn ends.
+ * Raft requires a vote, an appended entry or a commit index to be durable before it is sent to
+ * other members. We meet this requirement without waiting for storage explicitly. A Ready is
+ * processed within one turn, which is one transaction, and its messages stay in the outboxes of
+ * `peers` until `flush` runs after the transaction. The platform's output gate then holds the
+ * messages until all earlier writes are durable. This relies on two rules: a Ready's writes and
+ * messages must belong to the same turn, and no message may be sent before the turn ends.
  *
  * The core counts its own votes and acknowledgments immediately (`advance`). This is safe because
  * they are written in the same transaction as everything that depends on them.
@@ -97,7 +97,8 @@ export class Consensus {
   #leader: MemberId = NO_MEMBER
   #role: Role = Role.Follower
   /**
-   * The candidate that this member voted for in this term while there is no leader, or NO_MEMBER.
+   * The candidate that this member voted for in this term. NO_MEMBER if it has not voted or a
+   * leader is known.
    */
   #candidate: MemberId = NO_MEMBER
 
@@ -181,9 +182,9 @@ export class Consensus {
       term >= this.#term && commit >= this.#commit,
       'term and commit index must never decrease',
     )
-    // Persist the commit index along with any membership change. Everything that the proposer had
-    // applied, including finish markers, must be applied here before a second change can let this
-    // member campaign.
+    // Persist the commit index along with any membership change. Before a second change can allow
+    // this member to campaign, the member must apply everything that the proposer had applied,
+    // including finish markers.
     const changes = ready.entries.some((e) => e.type === EntryType.ConfChange)
     const save = term !== this.#term || vote !== this.#vote || changes
     if (term !== this.#term) this.#candidate = NO_MEMBER

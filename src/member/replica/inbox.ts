@@ -77,8 +77,8 @@ export class PeerInbox {
   }
 
   /**
-   * Handles the contents of a peer's batch or response. If `wakes` is set, it may wake this member
-   * even if it has no messages.
+   * Handles the contents of a peer's batch or response. If `wakes` is true, the payload may wake
+   * this member even if it contains no Raft messages.
    */
   #onMessages(from: MemberId, payload: PeerBatch | PeerResponse, wakes: boolean): void {
     const { colos, sleeper, leases, catchUp } = this.#host
@@ -221,9 +221,9 @@ export class PeerInbox {
         this.#onForwarded(m)
         return
       case MessageType.App:
-        // Drop appends while apply is too far behind, since they would overwrite entries that it
-        // still needs. The leader resends them. Also drop them until the first snapshot arrives,
-        // because the log may start after these entries.
+        // Drop appends while apply is too far behind, because they would overwrite entries that are
+        // still needed. The leader will resend them. Also drop appends until the first snapshot
+        // arrives, because the snapshot may restart the log at a later index.
         if (
           m.entries.length > 0 &&
           (!this.#host.log.mayAppend || this.#host.catchUp.awaitsFirstState)
