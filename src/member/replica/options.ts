@@ -17,7 +17,7 @@ import type { LogLimits } from '../storage/sql-log.ts'
 /** Deployment settings, plus the intervals and limits that tests override. */
 export interface ReplicaOptions {
   readonly tickMs: number
-  /** The number of idle ticks after which a leader asks the members to sleep. */
+  /** How many ticks a leader must be idle before it asks the members to sleep. */
   readonly sleepAfterTicks: number
   readonly log: Partial<LogLimits>
   /** The maximum number of leases that a leader keeps in memory. */
@@ -31,7 +31,10 @@ export interface ReplicaOptions {
   readonly leaders: LeaderPreference
   /** How long after a write the members compare their data. 0 disables the check. */
   readonly corruptCheckMs: number
-  /** Serves a request at a follower in a single round trip to the leader. See raft/one-round.ts. */
+  /**
+   * If true, a follower can serve a request with a single round trip to the leader. See
+   * raft/one-round.ts.
+   */
   readonly oneRound: boolean
   /** The highest format of entries and messages that this member supports. */
   readonly maxFormat: number

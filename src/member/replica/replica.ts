@@ -198,7 +198,8 @@ export class Replica implements ReplicaHost {
   }
 
   /**
-   * Lists the parts in tick order. The first one with a wake reason determines the reason reported.
+   * Lists the parts in tick order. If several parts have a wake reason, the first reason is
+   * reported.
    */
   #listParts(): Parts {
     return new Parts([
@@ -243,7 +244,10 @@ export class Replica implements ReplicaHost {
   get key(): string {
     return objectPrefix(this.identity.clusterName, this.identity.generation)
   }
-  /** The leader. If Raft has none, this may be the leader from before this member last slept. */
+  /**
+   * The current leader. If Raft has no leader, this may be the member that was leading when this
+   * member last went to sleep.
+   */
   get likelyLeader(): MemberId {
     return this.sleeper.likelyLeader
   }
@@ -255,8 +259,8 @@ export class Replica implements ReplicaHost {
     return this.sleeper.asleep
   }
   /**
-   * Whether a leader is known or may be found shortly. A sleeping member has not looked for one
-   * yet.
+   * Whether a leader is known or may be found shortly. This is true for a sleeping member, because
+   * it has not looked for a leader yet.
    */
   get mayHaveLeader(): boolean {
     return this.likelyLeader !== NO_MEMBER || this.asleep || this.sleeper.isFindingLeader
@@ -403,7 +407,8 @@ export class Replica implements ReplicaHost {
   }
 
   /**
-   * Returns the proof of removal for a member of this cluster or of one that it was recovered from.
+   * Returns the proof of removal for a removed member. `cluster` is either the current cluster or
+   * its predecessor from before a recovery.
    */
   removalProof(cluster: ClusterId): quorate.member.IRemoval {
     return this.roster.removal(cluster, this.log, this.commit)

@@ -37,8 +37,8 @@ export function proposeAndApply(replica: Replica): readonly CompletedWrite[] {
 }
 
 /**
- * The first turn after a restart. Reapplies the committed entries whose effects were only in
- * memory, before the member responds to any caller.
+ * Runs the first turn after a restart. It reapplies the committed entries whose effects had not
+ * been flushed, before the member responds to any caller.
  */
 export function resume(replica: Replica): void {
   const { store } = replica
@@ -51,8 +51,8 @@ export function resume(replica: Replica): void {
 }
 
 /**
- * The rest of a turn, after its writes have responses: serves reads and watches, and schedules
- * background work.
+ * Finishes a turn after the completed writes have been responded to. It serves reads and watches,
+ * and schedules background work.
  */
 export function serveAndSchedule(replica: Replica, now: number): void {
   const { reads, applier, store, leases, transfers, jobs, watches, deadlines } = replica
@@ -91,8 +91,9 @@ function completeWrites(
   for (const result of applied) {
     if (result.kind === 'write')
       leases.onApplied(result.id, result.request, result.outcome, result.index)
-    // Leave it for the retry timer. If more writes are pending than the request window holds,
-    // proposing them again immediately would keep them all too late forever.
+    // Leave the write for the retry timer to propose again. If more writes are pending than fit in
+    // the deduplication window, retrying immediately would make every attempt arrive too late
+    // again.
     if (result.kind === 'tooLate' && writes.get(result.id)?.isTracked) continue
     const write = writes.take(result.id)
     applyMeter.onApplied(result, write?.waits)

@@ -1,4 +1,7 @@
-/** Charges a member's own memory to the budget: its caches, and what Raft needs for progress. */
+/**
+ * Charges a member's own memory to the budget. This covers its caches and the buffers that Raft
+ * needs to make progress.
+ */
 import { MEMBER_OVERHEAD_BYTES } from '../../limits.ts'
 import type { MemberMemory, Reservation } from '../../ports.ts'
 import type { Part } from '../turn/part.ts'
@@ -9,14 +12,19 @@ interface Cache {
 }
 
 interface Holder {
-  /** Bytes that cannot be dropped. Each holder has a fixed bound for them. */
+  /**
+   * The number of bytes that cannot be freed on demand. Each holder enforces its own fixed limit.
+   */
   readonly heldBytes: number
 }
 
-/** The principal that is charged for the member's own memory, as opposed to its users'. */
+/** The principal that is charged for memory used by the member itself rather than by a user. */
 export const MEMBER_PRINCIPAL = '\nmember'
 
-/** Sizes are rounded up to this, so that most turns change no reservation. */
+/**
+ * Sizes are rounded up to a multiple of this, so that most turns do not need to resize a
+ * reservation.
+ */
 const STEP_BYTES = 64 * 1024
 
 export class WorkingMemory implements Part {
@@ -38,7 +46,7 @@ export class WorkingMemory implements Part {
   flush(): void {
     let held = MEMBER_OVERHEAD_BYTES
     for (const holder of this.#holders) held += holder.heldBytes
-    // Unconditional: clients must not be able to stop replication.
+    // Resize unconditionally, so that clients cannot stall replication by exhausting the budget.
     this.#held.resize(roundUp(held))
 
     let cached = 0

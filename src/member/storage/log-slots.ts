@@ -50,7 +50,10 @@ export class LogSlots {
   #lap: number
   /** The slot of the newest row, or -1 if the log is empty. */
   #head = -1
-  /** The last slot of the previous lap. At most `#head` once that lap is fully overwritten. */
+  /**
+   * The last slot of the previous lap. Once that lap is fully overwritten, this is no greater than
+   * `#head`.
+   */
   #end = -1
   /** The index of the first entry of the current lap. */
   #lapFirst: LogIndex
@@ -188,8 +191,8 @@ export class LogSlots {
       this.#lapFirst = first
     }
     if (overwritten !== null) {
-      // The first remaining entry becomes the dummy, which keeps the term before the first index
-      // available.
+      // The first remaining entry becomes the dummy entry, so that the term preceding the log's
+      // first index is still available.
       invariant(
         overwritten < written,
         'a log slot must be flushed to the store before it is overwritten',

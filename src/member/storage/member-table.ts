@@ -43,7 +43,10 @@ export interface Identity {
   readonly id: MemberId
   /** Whether this member created the cluster. The creator initializes the other members. */
   readonly creator: boolean
-  /** Whether the cluster was restored from a snapshot, which at first only its creator had. */
+  /**
+   * Whether the cluster was restored from a snapshot. If so, only the creator had the data at
+   * first.
+   */
   readonly restored: boolean
   /** The cluster's format at creation. Every replay of the log starts in this format. */
   readonly format: number
@@ -238,8 +241,9 @@ export function saveClusters(sql: Sql, clusters: quorate.member.IClusters): void
 }
 
 /**
- * Returns the members that have been seen initialized. If one of them reports being uninitialized,
- * it has lost its votes and entries, and must never be initialized again with the same ID.
+ * Returns the members that have been seen in an initialized state. If such a member later reports
+ * that it is uninitialized, it has lost its votes and entries. It must not be initialized again
+ * with the same ID.
  */
 export function loadKnown(sql: Sql): Set<MemberId> {
   const bytes = read(sql, 'known')
