@@ -112,7 +112,10 @@ export function rowLimitAfter(key: Uint8Array, limit: number): number {
   return Math.max(1, Math.min(limit, Math.floor(SLICE_BYTES / key.length)))
 }
 
-/** The key length that costs as much to read as a short row, because SQLite reads page by page. */
+/**
+ * The number of key bytes that cost as much to read as one short row. SQLite reads a page at a
+ * time.
+ */
 const KEY_BYTES_PER_ROW = 4096
 
 /** Returns the cost of reading this key's row, as a number of short rows. */
@@ -182,7 +185,7 @@ export interface PeerStream {
   close(reason: string): void
 }
 
-/** Each callback is a separate event. None follows `close`. */
+/** Callbacks for a peer stream. Each runs as a separate event, and `close` is always the last. */
 export interface StreamEvents {
   open(stream: PeerStream): void
   message(stream: PeerStream, body: Uint8Array): void
@@ -259,11 +262,14 @@ export interface Reservation {
   /** Sets the size if the owner's share allows it. Shrinking always succeeds. */
   tryResize(bytes: number): boolean
   /**
-   * Retries `tryResize` until `deadline` (epoch milliseconds) or until `signal` aborts. Meanwhile,
-   * owners that hold more than this one cannot overtake it.
+   * Retries `tryResize` until `deadline` (epoch milliseconds) or until `signal` aborts. While it
+   * waits, this reservation takes priority over owners that hold more memory.
    */
   waitResize(bytes: number, deadline: number, signal?: AbortSignal): Promise<boolean>
-  /** Sets the size unconditionally, for bytes that are in memory already and otherwise bounded. */
+  /**
+   * Sets the size unconditionally. Use it for data that is already in memory and is bounded by some
+   * other limit.
+   */
   resize(bytes: number): void
   /** Records progress, which protects the reservation from eviction for a while. */
   touch(): void
@@ -276,22 +282,29 @@ export interface Memory {
   readonly limit: number
   /** Bytes that are reserved now. */
   readonly used: number
-  /** Bytes that can be reserved before any caller reaches its share. For optional uses. */
+  /**
+   * The number of bytes that can be reserved before any caller reaches its share. Check this before
+   * using memory for optional work.
+   */
   readonly spare: number
   /**
-   * With `onEvict`, the reservation is evicted if memory is short and it has held bytes for
-   * STALLED_MS without a `touch`. It is released first. `onEvict` runs inside another
-   * holder's call, possibly in another request or in the middle of a turn. It may only drop
-   * references and set flags: the holder's own timer must do any I/O.
+   * Opens an empty reservation. If `onEvict` is set, the reservation can be evicted when memory is
+   * short and it has held bytes for STALLED_MS without a `touch`. The reservation is released
+   * before `onEvict` is called.
+   *
+   * `onEvict` runs while other code is reserving memory, possibly in another request or in the
+   * middle of a turn. It must only drop references and set flags. Any I/O has to run from a timer
+   * set by the code that opened the reservation.
    */
   open(owner: Owner, onEvict?: () => void): Reservation
 }
 
-/** The budget as one incarnation of a member sees it. */
+/** The memory budget interface for one incarnation of a member. */
 export interface MemberMemory extends Memory {
   /**
-   * The {@link Owner.cluster} of the member's reservations. It differs from the name that the edge
-   * uses: requests that fill the edge's share must still fit into a member in the same isolate.
+   * The {@link Owner.cluster} for the member's reservations. It differs from the name that the edge
+   * uses, which gives the member a separate share. This way, requests that fill the edge's share
+   * can still be admitted by a member in the same isolate.
    */
   readonly cluster: string
 }

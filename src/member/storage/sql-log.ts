@@ -167,8 +167,8 @@ export class SqlLog implements LogStorage {
   }
 
   /**
-   * Whether a follower may append more entries. Its limit is twice the leader's, so that a finish
-   * marker that apply is waiting for always fits.
+   * Whether a follower may append more entries. The limit is twice the leader's, which guarantees
+   * room for a finish marker if apply is blocked waiting for it.
    */
   get mayAppend(): boolean {
     return this.#isBacklogWithin(16)

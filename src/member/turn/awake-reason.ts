@@ -1,5 +1,5 @@
 /**
- * The reasons for which a member wakes, stays awake or sleeps, and their labels in metrics and
+ * Defines why a member wakes, stays awake or sleeps, and how each reason is labeled in metrics and
  * logs.
  */
 

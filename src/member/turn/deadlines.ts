@@ -6,10 +6,14 @@
 import type { Alarm } from '../../ports.ts'
 
 const LOST_MS = 60_000
-/** An alarm that would fire at most this early is not worth a row write to correct. */
+/**
+ * An alarm that is early by no more than this is left alone, because correcting it costs a row
+ * write.
+ */
 const EARLY_MS = 1000
 /**
- * The platform stores time as 63-bit nanoseconds, which overflow in 2262. A lease can last longer.
+ * Caps how far ahead the alarm is set. The platform stores time as 63-bit nanoseconds, which
+ * overflow in 2262, and a lease can expire later than that.
  */
 const FURTHEST_MS = 10 * 365 * 86_400_000
 
@@ -28,9 +32,9 @@ export type DeadlineKind =
 export type DeadlineHandler = (now: number) => void
 
 /**
- * Multiplexes deadlines onto the alarm. Components set their deadlines again after a restart, while
- * the alarm is still set from before. Setting the alarm costs a row write, so it is only moved when
- * it has to fire earlier.
+ * Multiplexes deadlines onto the object's alarm. After a restart, the alarm is still set, but
+ * components have to set their deadlines again. Because setting the alarm costs a row write, it is
+ * moved only when it has to fire earlier.
  */
 export class Deadlines {
   readonly #alarm: Alarm

@@ -1,10 +1,12 @@
 /**
- * Builds responses that may take longer than a turn or need much memory. A job runs in slices, and
- * its revision is pinned while it waits for the next one.
+ * Builds responses that may take more than one turn or need a lot of memory. A job runs in bounded
+ * steps called slices. Between slices, its revision is pinned so that compaction does not delete
+ * the data it is reading.
  *
- * The size of a response is unknown until it has been built, so the first slice runs at once, and
- * most jobs end there. Large responses are built one at a time. A job that exceeds its user's share
- * of the memory budget drops its partial result, and starts again when the memory is available.
+ * The size of a response is unknown until it has been built, so the first slice runs immediately.
+ * Most jobs finish in that slice. Large responses are built one at a time. If a job exceeds its
+ * user's share of the memory budget, it drops its partial result and starts over when enough memory
+ * is available.
  */
 import { Errors, EtcdError } from '../../errors.ts'
 import {
@@ -149,12 +151,15 @@ export class Jobs {
   readonly #clock: Clock
   readonly #turn: (fn: () => void) => void
   readonly #memory: MemberMemory
-  /** The started tasks: the large one, and those that are small so far. */
+  /** The tasks in progress. At most one is large, and the others have small results so far. */
   #running: AnyTask[] = []
   #large: AnyTask | null = null
-  /** The waiting tasks by user. The first user is served next. No queue is empty. */
+  /**
+   * The waiting tasks, keyed by user. The first user in the map is served next. Empty queues are
+   * removed.
+   */
   readonly #queues = new Map<string, AnyTask[]>()
-  /** No queued task could reserve its memory. */
+  /** True if none of the queued tasks could reserve the memory it needs. */
   #isBlocked = false
   #isPollScheduled = false
   /** How many tasks in this turn were large or unfinished after their first slice. */
@@ -215,7 +220,10 @@ export class Jobs {
     this.#afterSlice(task, state)
   }
 
-  /** Calls `build`, which sends a possibly large response in one step, when memory is available. */
+  /**
+   * Calls `build` once memory is available. `build` creates and sends a possibly large response in
+   * a single step.
+   */
   whenMemoryAvailable(
     build: () => void,
     request: Pick<JobRequest<unknown>, 'fail' | 'deadline' | 'queued' | 'user'>,
@@ -245,7 +253,8 @@ export class Jobs {
       this.#unpin(task)
       task.deliver()
     } else {
-      // A dequeued task keeps its slot even while it is small, or it could be requeued forever.
+      // A dequeued task keeps the large-task slot even while its result is still small. Otherwise
+      // it could be requeued forever.
       if (isLarge || task.requiredBytes > 0) this.#large ??= task
       this.#continueLater(task)
     }
@@ -261,7 +270,7 @@ export class Jobs {
    * Drops the task's result and queues it. `isComplete` means that the result had its final size.
    */
   #enqueue(task: AnyTask, isComplete = false): void {
-    // Doubling limits the work that is wasted on restarts.
+    // Double the estimate on each restart to limit the amount of wasted work.
     const expected = isComplete ? task.bytes : Math.max(2 * task.bytes, SLICE_BYTES)
     const copies = expected > SMALL_RESPONSE_BYTES ? RESPONSE_COPIES : 1
     task.requiredBytes = copies * Math.min(expected, this.maxBytes)
@@ -288,8 +297,8 @@ export class Jobs {
   }
 
   /**
-   * Pins the revision that the task reads, or read before it was dropped. A write's response must
-   * be built at the write's own revision.
+   * Pins the revision that the task is reading. The pin is kept if the task's result is dropped,
+   * because a write's response must be built at the revision of that write.
    */
   #pin(task: AnyTask): void {
     const until = this.#clock.now() + PIN_MS
@@ -359,7 +368,10 @@ export class Jobs {
     for (const task of this.#running) if (now - task.since >= WORKING_MS) task.working()
   }
 
-  /** Starts the first task of the first user whose share allows it. That user moves to the end. */
+  /**
+   * Starts the next task of the first user who can reserve enough memory for it, and moves that
+   * user to the back of the line.
+   */
   #dequeue(): AnyTask | null {
     for (const [user, queue] of this.#queues) {
       const [task] = queue
@@ -375,7 +387,10 @@ export class Jobs {
     return null
   }
 
-  /** The budget does not report when memory is freed, and a sleeping member does not tick. */
+  /**
+   * Schedules a retry for blocked tasks. This needs its own timer, because the budget does not
+   * report when memory is freed and a sleeping member does not tick.
+   */
   #pollLater(): void {
     if (this.#isPollScheduled) return
     this.#isPollScheduled = true

@@ -34,7 +34,7 @@ export class Parts {
     this.#parts = parts
   }
 
-  /** Returns the first part's non-null wake reason, or null. */
+  /** Returns the first non-null wake reason among the parts, or null. */
   wakeReason(): WakeReason | null {
     for (const part of this.#parts) {
       const reason = part.wakeReason?.() ?? null
@@ -43,7 +43,7 @@ export class Parts {
     return null
   }
 
-  /** Returns the first part's non-null busy reason, or null. */
+  /** Returns the first non-null busy reason among the parts, or null. */
   busyReason(): BusyReason | null {
     for (const part of this.#parts) {
       const reason = part.busyReason?.() ?? null
