@@ -1,18 +1,19 @@
 /**
- * gRPC's message framing: a flag byte (0, uncompressed), the length as a big-endian uint32, then
- * the message. A binary message on a protobuf watch socket holds one or more whole frames.
+ * Implements gRPC's message framing. A frame consists of a flag byte (0 for uncompressed), the
+ * length as a big-endian uint32, and the message. On a protobuf watch socket, each binary message
+ * contains one or more complete frames.
  */
 import { concat } from '../base/bytes.ts'
 import { malformed } from './wire.ts'
 
 const FRAME_PREFIX_BYTES = 5
 
-/** Returns a copy of `message` with its prefix. */
+/** Returns a copy of `message` with the frame prefix prepended. */
 export function frame(message: Uint8Array): Uint8Array {
   return concat([framePrefix(message.length), message])
 }
 
-/** Returns the prefix of a frame whose message has `length` bytes. */
+/** Returns the frame prefix for a message of `length` bytes. */
 export function framePrefix(length: number): Uint8Array {
   return Uint8Array.of(0, length >>> 24, length >>> 16, length >>> 8, length)
 }
@@ -32,7 +33,7 @@ export function* framedMessages(bytes: Uint8Array): Generator<Uint8Array> {
   }
 }
 
-/** Returns all of `framedMessages(bytes)`. */
+/** Like `framedMessages`, but returns an array. */
 export function unframe(bytes: Uint8Array): Uint8Array[] {
   return [...framedMessages(bytes)]
 }

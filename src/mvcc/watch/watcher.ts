@@ -5,11 +5,11 @@ import type { EncodedEvent, Event, KeyValue, WatchSpec } from '../model/types.ts
 import type { Store } from '../store/store.ts'
 import type { WatchSpan } from './watch-index.ts'
 
-/** A response being built for one watcher. It holds the encoded events, not the originals. */
+/** A response being built for one watcher. It stores events in their encoded form only. */
 export interface WatchResponse {
   /**
-   * The revision of the first event. `last` is that of the last event, and `revisions` is the
-   * number of revisions.
+   * `from` and `last` are the revisions of the first and last event. `revisions` counts the
+   * revisions in the response.
    */
   readonly from: Revision
   readonly last: Revision
@@ -17,20 +17,29 @@ export interface WatchResponse {
   readonly events: number
   /** The size of the buffered data. */
   readonly bytes: number
-  /** Adds the next event, unless its revision exceeds the size limit or memory is short. */
+  /**
+   * Adds the next event. Fails if the events of its revision exceed the size limit, or if there is
+   * not enough memory.
+   */
   add(event: WatchEvent): 'added' | 'tooLarge' | 'noMemory'
-  /** Releases its memory reservation. The hub calls this before it sends or drops the response. */
+  /**
+   * Releases the response's memory reservation. The hub calls this before it sends or drops the
+   * response.
+   */
   release(): void
   /** Returns the chunks of encoded events for each fragment. Call it once, after the last event. */
   finish(): readonly (readonly EncodedEvent['data'][])[]
 }
 
 /**
- * The target of a watcher's responses: one client's `WatchStream` (member/watch/stream.ts). None of
- * these functions may throw.
+ * The destination for a watcher's responses. It is implemented by the client's `WatchStream`
+ * (member/watch/stream.ts). Its methods must not throw.
  */
 export interface WatchOutlet {
-  /** Whether the outlet is applying backpressure. Watchers catch up later from the history. */
+  /**
+   * True if the outlet is applying backpressure. Its watchers stall, and catch up from the history
+   * later.
+   */
   readonly full: boolean
   /** Creates an empty response for the watcher. */
   respond(watcher: Watcher): WatchResponse
@@ -49,13 +58,19 @@ export interface WatchOutlet {
 /** An event's encoded forms, keyed by encoding. */
 type EncodedForms = Partial<Record<string, EncodedEvent>>
 
-/** An event being delivered. Its watchers share its encoded forms. */
+/**
+ * An event being delivered. Each encoding is computed once and shared by all watchers that receive
+ * the event.
+ */
 export class WatchEvent {
   readonly event: Event
   readonly #store: Store
   /** Previous values are not read from revisions below this. */
   readonly #compacted: Revision
-  /** The encodings without and with prev_kv, filled in by the first watcher that needs each. */
+  /**
+   * The cached encodings, without and with prev_kv. Each is computed by the first watcher that
+   * needs it.
+   */
   readonly encoded: EncodedForms = {}
   readonly encodedWithPrevious: EncodedForms = {}
 
@@ -97,14 +112,14 @@ export class Watcher {
   readonly outlet: WatchOutlet
   readonly span: WatchSpan
   /**
-   * The watcher receives no revisions below this. A synced watcher has also received everything up
-   * to the hub's synced revision.
+   * The lowest revision that the watcher may still receive. This can lag for a synced watcher,
+   * which has received everything up to the hub's synced revision.
    */
   next = revision(0)
   state: WatcherState = 'gone'
   /**
-   * Whether the watcher was synced and fell behind only because too many events arrived at once. As
-   * in etcd, a compaction does not cancel it.
+   * True if the watcher was synced and only fell behind because too many events arrived at once. As
+   * in etcd, compaction does not cancel such a watcher.
    */
   isHeld = false
   /** The pending response, if it has any events yet. */

@@ -38,28 +38,32 @@ import { checkPutPreconditions } from './plan.ts'
  */
 export type WriteStep =
   /**
-   * `held` means that a long write is fully written and is waiting for a call with `mayPublish`.
+   * If `held` is true, a long write has been fully written but is not visible yet. Call `write`
+   * again with `mayPublish` set to make it visible.
    */
   | { readonly done: false; readonly held: boolean }
   /** `rows` is roughly the number of rows visited in this batch. */
   | { readonly done: true; readonly outcome: ApplyOutcome; readonly rows: number }
 
 /**
- * Applies entries within one of the caller's transactions. All calls up to `finish` must be in that
- * transaction. If it throws, the in-memory store is inconsistent and must be reopened.
+ * Applies entries within a transaction that the caller has opened. Every call, including `finish`,
+ * must be made in that transaction. If the transaction throws, the store's in-memory state is
+ * inconsistent and the store must be reopened.
  *
- * Key changes may stay buffered in memory (see `Store.writtenIndex`). They are still in the log,
- * and are reapplied after a restart.
+ * Changes to keys may stay buffered in memory after the batch (see `Store.writtenIndex`). This is
+ * safe because their entries are still in the log and are reapplied after a restart.
  */
 export interface Batch {
   /**
-   * Applies one entry. `index` must be `appliedIndex` + 1. etcd errors are returned in the outcome,
-   * not thrown.
+   * Applies one entry. `index` must be `appliedIndex` + 1. etcd errors are returned in the outcome
+   * rather than thrown.
    *
-   * A call visits about `rowBudget` rows. Long deletes and range compares continue in the next
-   * batch, as does any write that needs to read after this batch has read SLICE_BYTES. A write that
-   * changes more than LONG_CHANGES keys becomes visible only if `mayPublish` is true, so that it
-   * appears at the same point on every member regardless of their budgets.
+   * Each call visits about `rowBudget` rows. Long deletes and range compares that exceed the budget
+   * continue in the next batch. Once this batch has read SLICE_BYTES, any write that needs to read
+   * more also continues in the next batch.
+   *
+   * A write that changes more than LONG_CHANGES keys becomes visible only if `mayPublish` is true.
+   * This way, it appears at the same point on every member, regardless of each member's budget.
    */
   write(
     index: LogIndex,
@@ -68,12 +72,13 @@ export interface Batch {
     rowBudget: number,
     mayPublish?: boolean,
   ): WriteStep
-  /** Applies an entry as rejected, because its caller is not authorized. */
+  /** Records an entry as rejected because its caller is not authorized. */
   reject(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep
   /**
    * Applies an entry that does not change the store, such as a leader's empty entry, a membership
-   * change or a duplicate. Pass no request ID for a duplicate, so that the original record is kept.
-   * `result` is a caller-defined code, starting at `Result.CallerDefined`.
+   * change or a duplicate. For a duplicate, pass null as the request ID to keep the original
+   * record. `result` is an optional caller-defined code, which must be at least
+   * `Result.CallerDefined`.
    */
   skip(index: LogIndex, requestId: RequestId | null, result?: number): void
   /** Flushes if necessary and notifies subscribers. Call it last, in the same transaction. */
@@ -103,7 +108,7 @@ interface RunningWrite {
 export class SlicedWrite {
   readonly #store: StoreState
   #running: RunningWrite | null = null
-  /** `bytes` is how much the open batch may still read. */
+  /** `bytes` is the number of bytes that the open batch may still read. */
   readonly #budget: Budget = { rows: 0, bytes: 0 }
   /** Roughly how many rows the last step visited. */
   rows = 0
@@ -128,7 +133,7 @@ export class SlicedWrite {
 
   /**
    * Starts or continues a write. Returns 'slice' if the budget ran out, or 'held' if a long write
-   * is complete but may not be published yet.
+   * is complete but cannot be made visible yet.
    */
   step(
     index: LogIndex,
@@ -210,7 +215,8 @@ export class SlicedWrite {
     if (++this.#untrimmed < TRIM_EVERY) return
     this.#untrimmed = 0
     const { revision, appliedIndex, window, sql, exports } = this.#store
-    // A snapshot's receiver needs the deduplication window as of the snapshot's index.
+    // Keep all entries while a snapshot is being sent. The receiver needs the deduplication window
+    // as it was at the snapshot's index.
     if (exports.size > 0) return
     trimEntries(sql, revision, appliedIndex - window.size)
   }
@@ -247,8 +253,8 @@ class ApplyBatch implements Batch {
     const store = this.#store
     switch (request.kind) {
       case 'put':
-        // With ignore_value, the existing value is rewritten and may be large, so it needs a
-        // budget.
+        // A put with ignore_value rewrites the existing value, which may be large. It therefore has
+        // to count against the budget.
         return store.job === null && !request.ignoreValue
           ? this.#put(requestId, request)
           : this.#writeKeys(index, requestId, request, rowBudget, mayPublish)
@@ -274,7 +280,7 @@ class ApplyBatch implements Batch {
     this.#beginEntry(index)
     if (this.#store.job !== null)
       failInvariant(`entry ${index} is in progress and cannot be skipped`)
-    // The caller may have written its own rows for an entry with a request ID or a result.
+    // If the entry has a request ID or a result, the caller may have written rows of its own.
     if (requestId !== null || result !== Result.Ok) this.#store.wroteRows = true
     this.#endEntry(requestId, result, false)
   }
@@ -286,7 +292,8 @@ class ApplyBatch implements Batch {
     const { sql } = store
     const isStalled = this.#state === 'stalled'
     const job = isStalled ? sliced.unfinished : null
-    // An unfinished write is invisible, even if parts of it have been written.
+    // Drop the events of an unfinished write. It is not visible yet, even if parts of it have been
+    // written.
     if (isStalled && this.#events !== null)
       this.#events = this.#events.filter((e) => e.kv.modRevision <= store.revision)
     const changed = store.versions.unwritten
@@ -299,7 +306,8 @@ class ApplyBatch implements Batch {
       writeJob(sql, job)
       store.job = job
     } else if (flushes && !changed) sliced.trim()
-    // If another long write started in this batch, the row now belongs to that write.
+    // Keep the job row if another long write started in this batch, because that write now owns the
+    // row.
     if (this.#jobDone && job === null) removeJob(sql)
     if (this.#compacted) writeCompact(sql, store.compact)
     this.#state = 'finished'

@@ -28,7 +28,7 @@ export type KeyRequest = PutRequest | DeleteRangeRequest | TxnRequest | LeaseRev
 export interface Execution {
   readonly store: StoreState
   readonly sink: ChangeSink
-  /** The write's progress, including any from before a restart (`resumed`). */
+  /** The write's progress. If `resumed` is true, it includes progress made before a restart. */
   readonly job: JobState
   readonly resumed: boolean
 }
@@ -42,8 +42,8 @@ export interface ExecutionResult {
 /** The maximum number of keys deleted between budget checks. */
 const DELETE_PAGE = 1024
 /**
- * How many bulk-written tombstones, or rows scanned without values, cost as much as writing one
- * row.
+ * Budget weights. Writing this many tombstones in bulk, or scanning this many rows without their
+ * values, costs as much as writing one row.
  */
 const TOMBSTONES_PER_ROW = 4
 const SCANNED_PER_ROW = 8
@@ -65,8 +65,9 @@ function done(branches: readonly boolean[], changed: readonly number[]): Executi
 }
 
 /**
- * Executes a write. It yields when the budget is exhausted, and `job` then records where to resume.
- * The entries of a batch share one byte budget, because a small request can read a large value.
+ * Executes a write. It yields when the budget is exhausted, and records where to resume in `job`.
+ * All entries in a batch share one byte budget, because even a small request can read a large
+ * value.
  */
 export function* execute(x: Execution, request: KeyRequest, budget: Budget): Work<ExecutionResult> {
   if (budget.bytes <= 0) yield
@@ -201,7 +202,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
     for (const key of keys) budget.bytes -= key.length
     if (isExhausted(budget)) yield
   }
-  // The lease itself is removed only when the entry becomes visible. Until then, a snapshot that
-  // includes it can still start.
+  // Do not remove the lease itself until the entry becomes visible. A snapshot that starts before
+  // then must still include the lease.
   return done(NO_BRANCH, job.changed)
 }

@@ -1,7 +1,8 @@
 /**
- * Plans a transaction before executing any of it. All compares, including nested ones, are
- * evaluated against the state before the transaction. etcd's checks then run on the chosen
- * branches, after which nothing can fail (etcd server/etcdserver/txn/txn.go).
+ * Plans a transaction before executing any of it. First, all compares, including those in nested
+ * transactions, are evaluated against the state before the transaction. Then etcd's checks run on
+ * the chosen branches. Once these checks pass, execution cannot fail (etcd
+ * server/etcdserver/txn/txn.go).
  */
 
 import { compareBytes } from '../../base/bytes.ts'
@@ -144,8 +145,8 @@ function compareNumbers(a: bigint, b: bigint | Uint8Array): number {
 }
 
 /**
- * etcd's checkTxn. Returns the first error among the operations, or `Ok`. `current` is the revision
- * before the transaction.
+ * Validates a transaction's operations, like etcd's checkTxn. Returns the first error, or `Ok`.
+ * `current` is the revision before the transaction.
  */
 export function checkLeaves(
   store: StoreState,
@@ -173,8 +174,8 @@ function checkRange(op: RangeRequest, current: Revision, compacted: Revision): R
 }
 
 /**
- * etcd's checkPut. Checks the lease first, then that the key exists if ignore_value or ignore_lease
- * is set.
+ * Validates a put, like etcd's checkPut. It checks the lease first. If ignore_value or ignore_lease
+ * is set, it then checks that the key exists.
  */
 export function checkPutPreconditions(store: StoreState, op: PutRequest, at: ReadPoint): Result {
   if (op.lease !== NO_LEASE && findLease(store.sql, op.lease) === null) return Result.LeaseNotFound

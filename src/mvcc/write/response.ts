@@ -1,7 +1,7 @@
 /**
- * Builds responses separately from applying entries, and only on the member that received the
- * request. The data that an operation saw is read back from the exact point in the history at which
- * it ran.
+ * Builds the responses to writes. This is a separate step from applying the entry, and happens only
+ * on the member that received the request. To reproduce what each operation saw, it reads the
+ * history at the exact point where the operation ran.
  */
 import { Errors, EtcdError } from '../../errors.ts'
 import { lower, preceding, type Revision, revision } from '../../types.ts'
@@ -53,8 +53,8 @@ function readPointOf(outcome: ApplyOutcome, op: OpOutcome): ReadPoint {
 }
 
 /**
- * Returns the revision for an operation's nested header. It is the transaction's revision after the
- * first change, and the previous revision before that.
+ * Returns the revision for an operation's nested header. This is the previous revision until the
+ * transaction makes its first change, and the transaction's own revision from then on.
  */
 function nestedRevision(outcome: ApplyOutcome, changes: number): Revision {
   return outcome.wrote && changes === 0 ? preceding(outcome.revision) : outcome.revision
@@ -143,7 +143,7 @@ function* buildResponse(s: Source, request: WriteRequest): Work<WriteResponse> {
   }
 }
 
-/** Returns the lowest revision that building the response reads, or null if it reads nothing. */
+/** Returns the lowest revision needed to build the response, or null if nothing has to be read. */
 function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | null {
   const before = outcome.wrote ? preceding(outcome.revision) : outcome.revision
   if (request.kind === 'txn') {
@@ -159,7 +159,9 @@ function lowestRead(request: WriteRequest, outcome: ApplyOutcome): Revision | nu
     : null
 }
 
-/** Returns the revision that an operation's response reads, or null if it reads nothing. */
+/**
+ * Returns the revision needed to build an operation's response, or null if nothing has to be read.
+ */
 function revisionReadBy(op: LeafOp, before: Revision): Revision | null {
   if (op.kind === 'range') return op.revision > 0 ? revision(op.revision) : before
   return op.prevKv ? before : null
@@ -275,8 +277,8 @@ export function recoverJob(
 }
 
 /**
- * Recomputes how many keys each operation changed. For a delete, it counts the keys that existed
- * just before.
+ * Recomputes how many keys each operation changed. For a delete, this is the number of keys in its
+ * range just before it ran.
  */
 function* replay(
   store: StoreState,

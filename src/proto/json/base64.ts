@@ -13,8 +13,9 @@ export const STANDARD = alphabet('+/')
 export const URL_SAFE = alphabet('-_')
 
 /**
- * Decodes the base64 from `from` to the closing quote into the field opened in `out`, and advances
- * both `cursor` and `out`. Returns false without advancing either if the input is not valid base64.
+ * Decodes the base64 text between offset `from` and the closing quote, and writes the bytes to the
+ * open field in `out`. On success, it advances both `cursor` and `out`. If the input is not valid
+ * base64, it returns false and advances neither.
  */
 export function decodeBase64(
   cursor: Cursor,

@@ -17,10 +17,11 @@ export const CLOSE_BRACKET = 0x5d
 /** Returned by `skipSpace` at the end of the input. */
 export const END = -1
 /**
- * Marks a fault in a string that is not valid Unicode. `stringFault` produces the actual message.
+ * A placeholder fault text for strings that are not valid Unicode. `stringFault` produces the
+ * actual error message.
  */
 export const ILL_FORMED = 'ill-formed string'
-/** The maximum number of characters of a token that an error message quotes. */
+/** The maximum number of characters from a token to quote in an error message. */
 const MAX_ECHO = 256
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
@@ -123,8 +124,8 @@ export class Cursor {
   }
 
   /**
-   * Returns the length of a number or literal token, which ends at the first byte that cannot
-   * continue it.
+   * Returns the length of a number or literal token. The token ends at the first byte that cannot
+   * be part of it.
    */
   #plainToken(pos: number): number {
     const text = lossy.decode(this.json.subarray(pos, pos + 2 * MAX_ECHO))

@@ -44,9 +44,9 @@ export class JsonSplitter {
   }
 
   /**
-   * Returns the documents that this chunk completes. Bytes that cannot start an object are returned
-   * unchanged, so that the parser can report the error. Throws an EtcdError if a document is too
-   * large.
+   * Adds a chunk and returns any documents that are now complete. Bytes that cannot start an object
+   * are passed through so that the parser can report the error. Throws an EtcdError if a document
+   * is too large.
    */
   push(chunk: Uint8Array): Uint8Array[] {
     return [...this.split(chunk)]
@@ -77,7 +77,7 @@ export class JsonSplitter {
     if (from > 0) this.#bytes.copyWithin(0, from, this.#end)
     this.#end -= from
     this.#at -= from
-    // One large document must not leave a large buffer behind.
+    // Shrink the buffer so that one large document does not keep it large forever.
     if (this.#bytes.length > 4 * this.#end + BUFFER_SLACK_BYTES)
       this.#bytes = this.#bytes.slice(0, this.#end)
     if (this.#end > this.#maxBytes) throw this.#tooLarge(this.#end)

@@ -1,7 +1,7 @@
 /**
- * Validates protobuf messages encoded by clients. Messages that arrive as JSON are encoded by the
- * edge, so members assume that they are well formed. This check gives client-encoded messages the
- * same guarantee.
+ * Validates protobuf messages that were encoded by a client. Members assume that messages are well
+ * formed. That holds for JSON requests, because the edge encodes them itself. This check provides
+ * the same guarantee for requests that arrive as protobuf.
  */
 import { Code, EtcdError } from '../../errors.ts'
 import { MAX_JSON_DEPTH } from '../../limits.ts'

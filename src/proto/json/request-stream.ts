@@ -1,7 +1,7 @@
 /**
- * Reads WebSocket messages as one stream of requests, as etcd's gateway does. A request may span
- * messages. A newline is inserted between messages, so a request that is split inside a string is
- * invalid.
+ * Reads WebSocket messages as a single stream of requests, as etcd's gateway does. A request may
+ * span several messages, but cannot be split inside a string, because a newline is inserted between
+ * messages.
  */
 import { concat } from '../../base/bytes.ts'
 import { EtcdError } from '../../errors.ts'
@@ -35,8 +35,8 @@ export class JsonRequestStream {
   }
 
   /**
-   * Yields the requests that a message completes, encoded as protobuf. Throws an EtcdError on
-   * reaching an invalid request.
+   * Adds a message and yields any requests that are now complete, encoded as protobuf. Throws an
+   * EtcdError when it reaches an invalid request.
    */
   *take(message: Uint8Array): Generator<Uint8Array> {
     if (this.#partial !== null) {
