@@ -1,7 +1,7 @@
 /**
- * The public API of `quorate`, for applications that embed Quorate in their own Worker. The sources
- * require specific compiler options, but these declarations do not. `npm run types` checks that the
- * two match.
+ * The public API of `quorate`, for applications that embed Quorate in their own Worker. Unlike the
+ * sources, these declarations do not require any particular compiler options. `npm run types`
+ * checks that they match the sources.
  */
 import { DurableObject, WorkerEntrypoint } from 'cloudflare:workers'
 
@@ -19,7 +19,7 @@ export interface QuorateEnv {
 }
 
 export interface QuorateOptions {
-  /** The path at which your router mounts `fetch`, such as `/quorate`. Defaults to the root. */
+  /** The path where your router mounts `fetch`, such as `/quorate`. Defaults to the root. */
   readonly path?: string | undefined
   /** The cluster user that `binding` acts as. Required if the deployment has a password. */
   readonly user?: string | undefined
@@ -35,7 +35,10 @@ export interface Quorate {
    * members.
    */
   readonly binding: EmbeddedBinding
-  /** Serves etcd's API to external clients. Access is configured as for a standalone deployment. */
+  /**
+   * Serves etcd's API to external clients. Access is configured the same way as in a standalone
+   * deployment.
+   */
   readonly fetch: (request: Request) => Promise<Response>
 }
 

@@ -1,6 +1,6 @@
 /**
- * The path of the Worker that `@quorate/client/testing` runs in workerd: Quorate with fault
- * injection.
+ * The path to the test Worker, a build of Quorate with fault injection. `@quorate/client/testing`
+ * runs it in workerd.
  */
 export const path: string
 export const compatibilityDate: string

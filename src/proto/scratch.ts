@@ -17,7 +17,8 @@ export class Scratch {
 
   /** Returns the written bytes in a buffer that the caller owns, and resets the scratch buffer. */
   take(): Uint8Array<ArrayBuffer> {
-    // `reset` drops a large buffer anyway, so one that is nearly full is handed over, not copied.
+    // If the buffer is large and nearly full, return it without copying. `reset` would drop it
+    // anyway.
     const isFull = this.buf.length > MAX_RETAINED_BYTES && this.pos > 0.9 * this.buf.length
     const bytes = isFull ? this.buf.subarray(0, this.pos) : this.buf.slice(0, this.pos)
     this.reset()
@@ -73,8 +74,8 @@ export class Scratch {
   }
 
   /**
-   * Writes the length of everything since `open`, shifting the contents if it needs more than one
-   * byte.
+   * Fills in the length prefix that `open` reserved. If the length needs more than one byte, the
+   * contents are shifted to make space.
    */
   close(opened: number): void {
     const length = this.pos - opened - 1

@@ -1,6 +1,7 @@
 /**
- * Codecs for session messages (session.proto). A client message is dispatched part by part as it is
- * parsed, so even one packed with calls uses no more memory than its own size.
+ * Codecs for session messages (session.proto). Each part of a client message is dispatched as soon
+ * as it is parsed. As a result, parsing needs no more memory than the message's own size, even if
+ * it is packed with calls.
  */
 import { BYTES, malformed, ReverseWriter, VARINT, WireReader } from './wire.ts'
 

@@ -1,8 +1,9 @@
 /**
- * Reads and writes protobuf's wire format without intermediate objects. etcd's messages are few and
- * flat, so the converters to the store's types (etcd/convert.ts) and to JSON
- * (proto/json/protojson.ts) handle fields directly. A put takes well under a microsecond, and
- * 64-bit integers are never implicitly converted to doubles.
+ * Reads and writes protobuf's wire format without creating intermediate objects. etcd has only a
+ * few messages and they are mostly flat, which makes it practical to handle fields directly when
+ * converting to the store's types (etcd/convert.ts) and to JSON (proto/json/protojson.ts). With
+ * this approach, a put takes well under a microsecond, and 64-bit integers are not implicitly
+ * converted to doubles.
  */
 import { textOf } from '../base/bytes.ts'
 import { Code, EtcdError } from '../errors.ts'
@@ -17,7 +18,7 @@ const EMPTY = new Uint8Array(0)
 const TWO28 = 0x10000000
 const encoder = new TextEncoder()
 
-/** Returns the error for an invalid protobuf message, with Go's text. */
+/** Creates the error for an invalid protobuf message. The text matches Go's. */
 export function malformed(): EtcdError {
   return new EtcdError(Code.Internal, 'proto: cannot parse invalid wire-format data')
 }
@@ -38,8 +39,8 @@ export function decodeMessage<T>(
 }
 
 /**
- * Reads protobuf fields from a buffer. Returned bytes are views, so retaining one keeps the whole
- * buffer alive. Throws `malformed()` on truncated input or an overlong varint.
+ * Reads protobuf fields from a buffer. Byte fields are returned as views, so holding on to a field
+ * keeps the whole buffer in memory. Throws `malformed()` on truncated input or an overlong varint.
  */
 export class WireReader {
   readonly buf: Uint8Array
@@ -168,8 +169,8 @@ export class WireReader {
   }
 
   /**
-   * Reads a length prefix and returns the end of the submessage. Assign it to `end` while reading
-   * the submessage.
+   * Reads a length prefix and returns the submessage's end offset. Set `end` to this offset while
+   * reading the submessage.
    */
   submessage(): number {
     return this.#length() + this.pos
@@ -186,8 +187,8 @@ export class WireReader {
 }
 
 /**
- * Writes a message back to front, so that each length is known by the time it is written and
- * nothing has to be measured or moved. Fields must therefore be written in descending order. As in
+ * Writes a message from back to front. Each length prefix is written after its contents, which
+ * avoids having to measure or move anything. Callers must write fields in descending order. As in
  * proto3, zero values are omitted.
  */
 export class ReverseWriter {
@@ -209,7 +210,10 @@ export class ReverseWriter {
     return this.#pos * 8 < this.#buf.length ? this.#buf.subarray(this.#pos) : this.finish()
   }
 
-  /** The number of bytes written so far. Read it before writing a submessage. */
+  /**
+   * The number of bytes written so far. Save this before writing a submessage's fields, then pass
+   * it to `submessage`.
+   */
   get mark(): number {
     return this.#buf.length - this.#pos
   }
@@ -274,7 +278,7 @@ export class ReverseWriter {
     this.bigintPresent(field, v)
   }
 
-  /** Like `bigint`, but also writes zero, as needed for a set member of a oneof. */
+  /** Like `bigint`, but writes the field even if it is zero. Use this for oneof fields. */
   bigintPresent(field: number, v: bigint): void {
     if (v >= 0n && v <= 0x1fffffffffffffn) this.#varint(Number(v))
     else this.#varint64(BigInt.asUintN(64, v))
@@ -285,7 +289,7 @@ export class ReverseWriter {
     if (v.length !== 0) this.bytesPresent(field, v)
   }
 
-  /** Like `bytes`, but also writes an empty value, as needed for a list element. */
+  /** Like `bytes`, but writes the field even if it is empty. Use this for list elements. */
   bytesPresent(field: number, v: Uint8Array): void {
     this.#reserve(v.length)
     this.#pos -= v.length
@@ -303,7 +307,8 @@ export class ReverseWriter {
   }
 
   /**
-   * Closes the submessage written since `mark`. An empty one is also written, because it is set.
+   * Wraps everything written since `mark` in a submessage. The field is written even if the
+   * submessage is empty, to show that it is set.
    */
   submessage(field: number, mark: number): void {
     this.#varint(this.#buf.length - this.#pos - mark)

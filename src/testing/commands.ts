@@ -31,7 +31,7 @@ const LEADER_TIMEOUT_MS = 15_000
 const POLL_MS = 20
 const POLLS_PER_WAKE = 50
 
-/** An error caused by the test, which is returned to it in the response. */
+/** An error caused by the calling test. It is returned to the test in the command response. */
 class CommandError extends Error {}
 
 let created = 0
@@ -60,7 +60,8 @@ export class Commands {
       case 'make':
         return this.#create(command.members)
       case 'delete':
-        // A deleted cluster still counts until all of its members have been notified.
+        // Reconnect all members first, because a deleted cluster still counts until every member
+        // has been notified.
         faultsOf(cluster)?.unreachable.clear()
         await this.#call('DELETE', `/clusters/${cluster}`)
         return {}
@@ -105,7 +106,8 @@ export class Commands {
     const leader = await this.#leader(cluster)
     lost.add(leader)
     await this.#kill(cluster, leader)
-    // If the others lack a quorum to elect a new leader, let the old one restart.
+    // If the remaining members cannot form a quorum to elect a new leader, let the old leader
+    // restart.
     if (!hasMajority(faults)) lost.delete(leader)
     await this.#leader(cluster)
     lost.delete(leader)
@@ -121,8 +123,8 @@ export class Commands {
 
   async #leader(cluster: string): Promise<string> {
     const faults = await this.#faults(cluster)
-    // Fail immediately, or the test would time out without seeing the cause. Also, the old leader
-    // may not have noticed yet that it lost its quorum.
+    // Fail immediately. Otherwise, the test would time out without showing the cause, or polling
+    // could find an old leader that has not yet detected the loss of its quorum.
     if (!hasMajority(faults)) throw new CommandError('no leader: too many members are cut off')
     const { unreachable: lost, objects } = faults
     for (let poll = 0; poll < LEADER_TIMEOUT_MS / POLL_MS; poll++) {

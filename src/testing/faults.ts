@@ -1,6 +1,6 @@
 /**
- * Injected faults. This Worker only runs in a local workerd, where all members share one isolate,
- * so module state is visible to all of them.
+ * Tracks injected faults in module state. This works because the test Worker only runs in a local
+ * workerd, where all members share one isolate.
  */
 import type { Alarm, Clock, Ports } from '../ports.ts'
 
@@ -20,7 +20,7 @@ const OBJECT_NAME = /^([^./]+)(?:\.(\d+))?\/([^./]+)/
  */
 const clusters = new Map<string, Faults & { readonly generation: number }>()
 
-/** Returns the cluster faults and the member name for a Durable Object name. */
+/** Given a Durable Object name, returns the member's name and its cluster's faults. */
 export function lookUpMember(object: string): { readonly faults: Faults; readonly member: string } {
   const [, name = '', digits = '0', member = ''] = OBJECT_NAME.exec(object) ?? []
   const generation = Number(digits)

@@ -1,6 +1,6 @@
 /**
- * Quorate for application tests: the regular Worker, plus commands that create clusters and inject
- * faults. `@quorate/client/testing` runs it and sends the commands.
+ * The Quorate Worker for application tests. It extends the regular Worker with commands that create
+ * clusters and inject faults. `@quorate/client/testing` runs this Worker and sends the commands.
  */
 import { WorkerEntrypoint } from 'cloudflare:workers'
 import {
@@ -26,7 +26,7 @@ console.debug = console.info = console.log = () => {}
 /** Maps the cluster name in a binding's props to the current test's cluster. */
 const current = new Map<string, string>()
 
-/** Like the production binding, but it switches to each newly created cluster. */
+/** Like the production binding, but it always targets the cluster that it created most recently. */
 export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   call(
     method: number,

@@ -43,8 +43,8 @@ export class QuorateMember extends Member {
     const { faults } = lookUpMember(this.ctx.id.name ?? '')
     for (let left = ms; left > 0; left -= LEASE_CLOCK_STEP_MS) {
       faults.clockOffsetMs += Math.min(left, LEASE_CLOCK_STEP_MS)
-      // The lease clock advances by at most one step per reading, so that a clock jump does not
-      // expire leases (src/lease/clock.ts).
+      // Read the lease clock after every step. It advances by at most one step per read, to keep a
+      // clock jump from expiring leases (src/lease/clock.ts).
       this.member?.replica?.leases.nextDue()
     }
   }

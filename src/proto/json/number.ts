@@ -10,9 +10,9 @@ export const INT_RANGE: Readonly<Partial<Record<Kind, readonly [bigint, bigint]>
 }
 
 /**
- * Parses the JSON number at the start of `text`, and returns null if it is not an integer. `1.0`,
- * `1e3` and `10e-1` are integers. As in Go's parser, trailing text is ignored unless it could be
- * part of the number.
+ * Parses the JSON number at the start of `text`. Returns null if it is not an integer. Forms such
+ * as `1.0`, `1e3` and `10e-1` count as integers. As in Go's parser, trailing text is ignored unless
+ * it could be part of the number.
  */
 export function parseInteger(text: string): bigint | null {
   const m = /^(-?)(0|[1-9]\d*)(?:\.(\d+))?(?:[eE]([+-]?\d+))?(?![-+._0-9A-Za-z])/.exec(text)

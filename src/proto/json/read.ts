@@ -13,7 +13,10 @@ import { type MessageName, message } from './schema.ts'
 import { stringFault } from './string.ts'
 import { scan } from './syntax.ts'
 
-/** Formats a position as a 1-based line and column, in characters from the start of the value. */
+/**
+ * Formats a position as a 1-based line and column. Both are counted from the start of the JSON
+ * value, and columns are measured in characters.
+ */
 function lineAndColumn(json: Uint8Array, from: number, pos: number): string {
   const lines = lossy.decode(json.subarray(from, pos)).split('\n')
   return `(line ${lines.length}:${[...(lines.at(-1) ?? '')].length + 1})`

@@ -1,5 +1,5 @@
 /**
- * The messages of etcd.proto in the form that the JSON codec needs. Each is built from the
+ * Describes the messages in etcd.proto for the JSON codec. Each description is built from the
  * generated table on first use.
  */
 import { ENUMS, MESSAGES, type MessageName } from '../generated/etcd-schema.ts'
@@ -31,7 +31,7 @@ export interface Field {
   readonly oneof: string | null
   /** A bit that is unique to this field within its message. */
   readonly bit: number
-  /** The bits of all members of the field's oneof, or 0 if it is not in one. */
+  /** A bit mask of all fields in this field's oneof, or 0 if the field is not part of a oneof. */
   readonly oneofBits: number
   readonly enumNames: readonly string[]
   /** The field's type, if it is a message. */
@@ -47,7 +47,7 @@ export interface MessageSchema {
   readonly fields: readonly Field[]
   /** Indexed by field number, with holes for unused numbers. */
   readonly byNumber: readonly (Field | undefined)[]
-  /** Keyed by the `hashName` of both names. */
+  /** The fields, keyed by the `hashName` of both their proto name and their JSON name. */
   readonly byHash: ReadonlyMap<number, Field>
 }
 

@@ -1,7 +1,8 @@
 /**
- * Explains why protojson rejects a string that Go's encoding/json accepted. protojson rereads the
- * string byte by byte (internal/encoding/json, parseString). This runs only for rejected strings.
- * Valid ones are read once, by proto/json/read.ts.
+ * Produces protojson's error for a string that Go's encoding/json accepts but protojson rejects.
+ * The two differ because protojson parses each string again, byte by byte (internal/encoding/json,
+ * parseString). This code only runs for rejected strings. Valid strings are read just once, by
+ * proto/json/read.ts.
  */
 import { quotedBytes, runeAt } from './go-quote.ts'
 
@@ -11,8 +12,9 @@ const BACKSLASH = 0x5c
 const ESCAPE_BYTES = 6
 
 /**
- * Returns protojson's error text for the string whose opening quote is at `from`. `json` ends with
- * the enclosing value. Returns null if the value ends before an expected escape.
+ * Returns protojson's error message for the string whose opening quote is at `from`. `json` must
+ * end where the enclosing value ends. Returns null if the input ends where another escape sequence
+ * is expected.
  */
 export function stringFault(json: Uint8Array, from: number): string | null {
   for (let p = from + 1; json[p] !== QUOTE; ) {

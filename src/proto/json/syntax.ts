@@ -1,7 +1,7 @@
 /**
- * Reproduces the syntax errors of Go's encoding/json, which scans a request before etcd's gateway
- * parses its fields. This runs only for rejected input. Valid input is read once, by
- * proto/json/read.ts.
+ * Reproduces the syntax errors of Go's encoding/json, which etcd's gateway uses to scan a request
+ * before parsing its fields. This code only runs for rejected input. Valid input is read just once,
+ * by proto/json/read.ts.
  */
 import { MAX_JSON_DEPTH } from '../../limits.ts'
 import { quotedByte } from './go-quote.ts'

@@ -1,9 +1,13 @@
 /**
  * Converts a protobuf response to JSON in one pass.
  *
- * The output matches etcd's gateway: names as in etcd.proto, zero values omitted, set messages kept
- * (`"header":{}`), 64-bit integers as strings, bytes as padded base64, and enums by name. Fields
- * appear in wire order, and the elements of a repeated field must be adjacent.
+ * The output matches etcd's gateway:
+ * - Field names are spelled as in etcd.proto.
+ * - Zero values are omitted, but a message field that is set is kept even if it is empty
+ *   (`"header":{}`).
+ * - 64-bit integers are written as strings, bytes as padded base64, and enums by name.
+ *
+ * Fields are written in wire order. The elements of a repeated field must be adjacent in the input.
  */
 
 import { Scratch } from '../scratch.ts'
@@ -55,8 +59,8 @@ function digits(n: number): void {
 }
 
 /**
- * Caches the digits of IDs too large for a double. The same few cluster and member IDs occur in
- * every response.
+ * Caches the decimal form of IDs that are too large for a double. This pays off because the same
+ * few cluster and member IDs appear in every response.
  */
 const idDigits = new Map<bigint, Uint8Array>()
 const MAX_IDS = 64
@@ -205,7 +209,10 @@ function value(r: WireReader, field: Field, keepZero: boolean): boolean {
 /** Whether the next field is the object's first, and so needs no comma. */
 let first = true
 
-/** Writes a field's name and colon, except for the elements of a list. */
+/**
+ * Writes a field's name and colon. Does nothing for a list element, because the name is written
+ * once per list.
+ */
 function key(field: Field): void {
   if (field.repeated) return
   name(field)
@@ -271,7 +278,8 @@ function write(
   to: number,
 ): Uint8Array<ArrayBuffer> {
   try {
-    // Large messages are mostly base64. Growing by doubling would need three times their memory.
+    // Reserve the space up front, assuming that a large message is mostly base64. Growing the
+    // buffer by doubling could take three times as much memory.
     out.reserve(Math.ceil((to - from) * 1.4))
     object(new WireReader(wire, from, to), type)
     return out.take()
@@ -286,9 +294,10 @@ export function writeJSON(messageName: MessageName, wire: Uint8Array): Uint8Arra
 }
 
 /**
- * Converts a paginated response to JSON. The first page has all fields and the start of one
- * repeated field, and later pages have only more elements. The concatenated output equals the JSON
- * of the full response. Fields that follow the repeated one are held back until the end.
+ * Converts a paginated response to JSON. The first page contains all fields, including the first
+ * elements of the paginated field. Later pages contain only more elements. Concatenating the output
+ * gives the same JSON as converting the full response. Any fields that follow the paginated field
+ * are held back until the end.
  */
 export class PagedJSON {
   readonly #type: MessageSchema
