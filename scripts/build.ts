@@ -1,6 +1,6 @@
 /**
- * Builds the published files in `dist/`: the `quorate` module, for Workers that embed a cluster,
- * and the Worker that `@quorate/client/testing` runs. Each is a self-contained bundle.
+ * Builds the published files in `dist/`. There are two self-contained bundles: the `quorate` module
+ * for Workers that embed a cluster, and the test Worker that `@quorate/client/testing` runs.
  */
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

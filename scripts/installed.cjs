@@ -1,5 +1,5 @@
-// Preloaded before our TypeScript scripts. If they cannot run, it prints how to fix that. It is
-// plain CommonJS so that any version of Node can load it.
+// Preloaded before our TypeScript scripts to check that they can run, and to explain the fix if
+// they cannot. This file is plain CommonJS so that any version of Node can load it.
 const { existsSync } = require('node:fs')
 const { join } = require('node:path')
 

@@ -20,7 +20,8 @@ const config: KnipConfig = ({ production }) => ({
     '.': {
       entry: [
         'src/{worker/main,worker/embedded,testing/index}.ts!',
-        // Imported by generated JavaScript, of which knip reads only the declarations.
+        // This file is imported by generated JavaScript, but knip only reads the generated
+        // declarations.
         'src/proto/protobuf.ts!',
         '{bench,scripts,test}/**/*.ts',
       ],

@@ -9,13 +9,16 @@ import * as values from '../src/limits.ts'
 export interface Limit {
   readonly name: string
   readonly description: string
-  /** What happens if the limit is exceeded, or empty if the comment does not say. */
+  /** What happens if the limit is exceeded. Empty if the doc comment has no "If exceeded:" part. */
   readonly ifExceeded: string
   /** The test that covers the boundary. Empty for an internal limit. */
   readonly test: string
 }
 
-/** The files in src/limits/ that make up each table of client-facing limits, in page order. */
+/**
+ * The tables of client-facing limits, in page order. Each entry lists the table's source files in
+ * src/limits/.
+ */
 const SECTIONS: readonly (readonly string[])[] = [
   ['requests', 'responses', 'maintenance', 'calls', 'memory'],
   ['watches', 'sessions'],
@@ -47,7 +50,10 @@ export function parseLimits(source: string): Limit[] {
   )
 }
 
-/** The units for each name suffix, largest first. A value uses the first one that divides it. */
+/**
+ * The units for each name suffix, largest first. A value is shown in the first unit that divides it
+ * evenly.
+ */
 const UNITS: Readonly<Record<string, readonly (readonly [size: number, unit: string])[]>> = {
   BYTES: [
     [2 ** 30, 'GiB'],
@@ -70,7 +76,7 @@ const UNITS: Readonly<Record<string, readonly (readonly [size: number, unit: str
 function formatValue(name: string): string {
   const value = (values as Readonly<Record<string, number>>)[name] ?? Number.NaN
   const units = UNITS[name.slice(name.lastIndexOf('_') + 1)] ?? []
-  // Large units may also be halved, as in "1.5 MiB".
+  // Large units also allow halves, as in "1.5 MiB".
   const [size, unit] = units.find(
     ([size]) => value >= size && value % (size >= 2 ** 20 ? size / 2 : size) === 0,
   ) ?? [1, '']
@@ -100,7 +106,10 @@ function renderTable(limits: readonly Limit[]): string {
   return [line(head), line(widths.map((width) => '-'.repeat(width))), ...rows.map(line)].join('\n')
 }
 
-/** Returns `page` with its generated tables replaced: one per section, then the internal limits. */
+/**
+ * Regenerates the tables in `page`. There is one table per section, followed by a table of internal
+ * limits.
+ */
 export function renderPage(page: string): string {
   const groups = [
     ...SECTIONS.map((files) =>

@@ -1,10 +1,10 @@
 /**
- * `npm run test:alerts`: tests the rules in docs/alerts.yml with a real Prometheus. It injects one
- * fault after another into a cluster, and checks that each alert fires and then resolves.
+ * `npm run test:alerts`: tests the rules in docs/alerts.yml with a real Prometheus. It injects
+ * faults into a cluster one at a time, and checks that each alert fires and then resolves.
  *
- * `PROMETHEUS` is the path of the binary, which is otherwise looked up in PATH. The rules are sped
- * up: minutes become seconds, and hours become one minute. Pass alert names to test only those
- * alerts. The last line of output is "N passed, N failed".
+ * Set `PROMETHEUS` to the path of the binary if it is not in PATH. The rules are sped up so that
+ * minutes become seconds and hours become one minute. Pass alert names to test only those alerts.
+ * The last line of output is "N passed, N failed".
  */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'

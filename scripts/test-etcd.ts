@@ -2,8 +2,8 @@
  * `npm run test:etcd [-- --seed N]`: compares Quorate with a real etcd 3.7.3. It replays recorded
  * requests, and then sends random requests to both servers. Auth is compared separately.
  *
- * `ETCD` is the path of the binary or its directory. If it is unset, Go builds etcd once, which
- * takes about a minute.
+ * Set `ETCD` to the etcd binary or its directory. Otherwise, the script builds etcd with Go on
+ * first use, which takes about a minute.
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'

@@ -4,7 +4,10 @@ import { QUORATE_VERSION } from '../../src/version.ts'
 import { parseProto, type RpcDefinition, rpcsOf } from '../proto/parse.ts'
 import { FIELDS, SERVICE_TAGS, TAGS } from './texts.ts'
 
-/** Requests and responses recorded from a real cluster, by path. A stream contributes one line. */
+/**
+ * Requests and responses recorded from a real cluster, keyed by path. For a streaming response,
+ * only one line is recorded.
+ */
 export type Recorded = Readonly<
   Record<string, { readonly request?: unknown; readonly response: unknown }>
 >

@@ -1,6 +1,4 @@
-/**
- * The example requests of the OpenAPI document, in the order in which they run on a new cluster.
- */
+/** Example requests for the OpenAPI document. They are run in this order against a new cluster. */
 type Responses = ReadonlyMap<string, never>
 type Body = object | ((responses: Responses) => object)
 
@@ -8,8 +6,9 @@ const b = (text: string): string => btoa(text)
 const root = { name: 'root', password: 'a-long-password' }
 
 /**
- * Request bodies by path. A function builds its body from the earlier responses, which are untyped.
- * The last few requests enable auth, and later ones need the token from `/v3/auth/authenticate`.
+ * Request bodies, keyed by path. If an entry is a function, it builds the body from earlier
+ * responses, which are untyped. The last few requests enable auth. From then on, requests need the
+ * token from `/v3/auth/authenticate`.
  */
 export const EXAMPLES: Readonly<Record<string, Body>> = {
   '/v3/kv/put': { key: b('flags/dark'), value: b('on') },

@@ -1,7 +1,7 @@
 /**
- * Generates docs/openapi.json and, from it, the endpoint reference in docs/reference/http.md. The
- * recorded examples are kept unless `--record` is given, which starts a cluster and records them
- * again. `--check` fails if either file is stale.
+ * Generates docs/openapi.json, and uses it to generate the endpoint reference in
+ * docs/reference/http.md. By default, the existing examples are kept. Pass `--record` to start a
+ * cluster and record them again. With `--check`, the script fails if either file is out of date.
  */
 import { spawn } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

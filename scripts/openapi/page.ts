@@ -18,7 +18,10 @@ export type Document = Pick<OpenAPI, 'tags' | 'paths' | 'components'>
 /** Returns `page` with everything after the marker regenerated. */
 export function renderHttpReference(page: string, { tags, paths, components }: Document): string {
   const calls = Object.entries(paths).map(([path, { post }]) => ({ path, ...post }))
-  /** The heading that documents each message: the first endpoint that accepts it, or its own. */
+  /**
+   * Maps each message to the heading that documents it. A request is documented under the first
+   * endpoint that accepts it, and a nested message gets its own heading.
+   */
   const headings = new Map<string, string>()
   for (const { summary, requestBody } of calls) {
     const name = requestOf(requestBody)

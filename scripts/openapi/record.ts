@@ -4,7 +4,10 @@ import { RPCS } from '../../src/etcd/generated/rpcs.ts'
 import type { Recorded } from './document.ts'
 import { EXAMPLES } from './examples.ts'
 
-/** `url` must be a new cluster with no other clients. Throws if a request fails. */
+/**
+ * Records the examples from the cluster at `url`, which must be new and have no other clients.
+ * Throws if a request fails.
+ */
 export async function record(url: string): Promise<Recorded> {
   const recorded: Record<string, { request: unknown; response: unknown }> = {}
   const responses = new Map<string, never>()

@@ -1,4 +1,4 @@
-/** The texts of the OpenAPI document that are not in services.proto. */
+/** Descriptions for the OpenAPI document that do not come from services.proto. */
 
 export const TAGS: Readonly<Record<string, string>> = {
   Keys: 'Read, write and delete keys. Keys and values are base64-encoded, and 64-bit integers are strings.',
@@ -12,7 +12,7 @@ export const TAGS: Readonly<Record<string, string>> = {
   Maintenance: 'Member status, alarms, hashes and snapshots.',
 }
 
-/** The tag of each service whose name is not its tag. */
+/** Maps service names to tags. A service that is not listed uses its own name as the tag. */
 export const SERVICE_TAGS: Readonly<Record<string, string>> = {
   KV: 'Keys',
   Watch: 'Watches',
@@ -23,8 +23,8 @@ export const SERVICE_TAGS: Readonly<Record<string, string>> = {
 }
 
 /**
- * Descriptions of fields that are not self-explanatory. A key is `Message.field`, or `field` for
- * all messages.
+ * Descriptions of fields that are not self-explanatory. Use `Message.field` as the key to describe
+ * one message's field, or just `field` to describe that field in every message.
  */
 export const FIELDS: Readonly<Record<string, string>> = {
   range_end:

@@ -1,4 +1,4 @@
-/** Generates the client's messages: a type and a table of fields for each. */
+/** Generates a TypeScript type and a field table for each of the client's messages. */
 import protobuf from 'protobufjs'
 import { enumsOf, typesOf } from './parse.ts'
 
@@ -17,7 +17,10 @@ export function clientMessages(space: protobuf.Namespace): string {
   return [head, ...enums.map(enumOf), ...typesOf(space).map(messageOf)].join('\n')
 }
 
-/** Returns a unique name for an enum: several messages could have one called `Type`. */
+/**
+ * Returns a unique name for an enum. This is needed because several messages could each have an
+ * enum named `Type`.
+ */
 function nameOf(enumType: protobuf.Enum): string {
   return enumType.name === 'Type' ? `${enumType.parent?.name}Type` : enumType.name
 }

@@ -14,8 +14,8 @@ export function header(source: string): string {
 }
 
 /**
- * Returns the paths and contents of the codec for `name`.proto, to be written into `folder`. `only`
- * limits it to these messages and their dependencies.
+ * Generates the codec for `name`.proto, and returns the path within `folder` and the contents of
+ * each file. If `only` is set, the codec includes just those messages and their dependencies.
  */
 export function codecFiles(
   name: string,
@@ -28,14 +28,14 @@ export function codecFiles(
     filter,
     JSON.stringify({ messageNames: only?.map((message) => `${name}.${message}`) }),
   )
-  // A package has its own dependency on protobufjs.
+  // Workspace packages depend on protobufjs directly.
   const dependency = folder.startsWith('packages/')
     ? 'protobufjs/minimal.js'
     : relative(folder, join(SOURCE, 'protobuf.ts'))
   const omitted = ['create', 'verify', 'convert', 'delimited', 'typeurl', 'service']
   const args = [
     ...['-t', 'static-module', '-w', 'esm', '--es6', '--dependency', dependency],
-    // Codecs in one process must have different roots.
+    // Codecs that are loaded in the same process need different root names.
     ...(only ? ['-r', `${name}-subset`, '--filter', filter] : ['-r', name]),
     ...omitted.map((feature) => `--no-${feature}`),
     ...['-p', SOURCE, '-d', '-o', join(scratch, `${name}.js`), join(SOURCE, `${name}.proto`)],

@@ -22,7 +22,7 @@ export interface RpcDefinition {
   readonly pages: string | null
 }
 
-/** Returns the package of a file in src/proto. Imports are not followed. */
+/** Parses a file in src/proto and returns its protobuf package. Imports are not followed. */
 export function parseProto(file: string): protobuf.Namespace {
   const source = readFileSync(join(import.meta.dirname, '../../src/proto', file), 'utf8')
   const parsed = protobuf.parse(source, { keepCase: true, alternateCommentMode: true })

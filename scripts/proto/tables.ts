@@ -19,7 +19,9 @@ function union(items: readonly { readonly name: string }[]): string {
   return items.map(({ name }) => `\n  | '${name}'`).join('')
 }
 
-/** The fields that the tables of the edge and the gRPC proxy share, with their documentation. */
+/**
+ * The fields shared by the edge's and the gRPC proxy's RPC tables, including their doc comments.
+ */
 const RPC_FIELDS = `  readonly name: RpcName
   /** Its number in a session. */
   readonly id: number
@@ -80,11 +82,12 @@ export function proxyRpcs(rpcs: readonly RpcDefinition[]): string {
   return rpcTable(rpcs, '', () => ({}))
 }
 
-/** One constant per RPC, so that an app's bundler can drop those that it does not use. */
+/** Generates a separate constant for each RPC so that an app's bundler can drop the unused RPCs. */
 export function clientRpcs(rpcs: readonly RpcDefinition[]): string {
   const constants = rpcs.map((rpc) => {
     const [request, response] = [`etcd.${rpc.request}`, `etcd.${rpc.response}`]
-    // A single keepalive behaves like a unary call: it gets one prompt response.
+    // LeaseKeepAlive is a stream, but a single keepalive gets one immediate response, like a unary
+    // call.
     const waits = rpc.blocking || (rpc.responseStream && rpc.name !== 'LeaseKeepAlive')
     const values = {
       method: rpc.id,

@@ -1,7 +1,7 @@
 /**
- * Generates test/proto/generated if it is missing or stale. src/etcd decodes etcd's messages by
- * hand, and the tests compare it with this codec. It is too large to commit, so everything that
- * needs it runs or imports this module first.
+ * Generates the codec in test/proto/generated if it is missing or out of date. Tests use this codec
+ * to check the handwritten decoders in src/etcd. The generated code is too large to commit, so
+ * anything that needs it must run or import this module first.
  */
 import { mkdirSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -18,7 +18,7 @@ function modifiedAt(path: string): number {
 if (INPUTS.some((input) => modifiedAt(input) > modifiedAt(`${FOLDER}/etcd.js`))) {
   mkdirSync(join(ROOT, FOLDER), { recursive: true })
   for (const [path, content] of codecFiles('etcd', FOLDER)) {
-    // Another process may read or generate the same file at this moment.
+    // Write atomically, because another process may be reading or generating the same file.
     const partial = join(ROOT, `${path}.${process.pid}`)
     writeFileSync(partial, content)
     renameSync(partial, join(ROOT, path))
