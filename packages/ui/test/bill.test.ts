@@ -8,8 +8,8 @@ quorate_info{version="0.1.0",cluster="default",member="m1",boot="${boot}"} 1
 quorate_member_colo{member="m2",colo="LHR"} 1
 quorate_member_colo{member="m1",colo="AMS"} 1
 quorate_awake 1
-quorate_wakes_total{why="a peer"} 2
-quorate_wakes_total{why="a write"} 3
+quorate_wakes_total{why="peer message"} 2
+quorate_wakes_total{why="write"} 3
 quorate_rows_written_total ${rows}
 quorate_calls_total{method="put"} 10
 quorate_peer_stream_messages_total 40
@@ -25,8 +25,8 @@ test('parses a member’s metrics', () => {
     boot: 'a',
     isAwake: true,
     wakes: new Map([
-      ['a peer', 2],
-      ['a write', 3],
+      ['peer message', 2],
+      ['write', 3],
     ]),
     colo: 'AMS',
     usage: { requests: 12, rowsWritten: 7 },
@@ -44,8 +44,8 @@ test('sums usage across samples, including after a member restarts', () => {
     ms: 2000,
     usage: { rowsWritten: 80 },
     wakes: [
-      ['a write', 3],
-      ['a peer', 2],
+      ['write', 3],
+      ['peer message', 2],
     ],
   })
   // Usage older than an hour is dropped.

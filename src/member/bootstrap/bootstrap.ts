@@ -317,7 +317,7 @@ export class Bootstrap {
     const names = members.map((m) => m.name)
     this.#ports.host.log('info', 'member bootstrapped', {
       id: id.toString(16),
-      maker: creator,
+      creator,
       members: names,
     })
   }

@@ -39,22 +39,22 @@ export type SleepReason = 'idle' | 'leaderless'
  * them, so do not change them.
  */
 export const WAKE_LABELS: Readonly<Record<WakeReason, string>> = {
-  created: 'birth',
-  peer: 'a peer',
-  snapshotReceive: 'a snapshot is being received',
-  halfAppliedEntry: 'an entry is half applied',
-  write: 'a write',
-  linearizableRead: 'a linearizable read',
-  memberChange: 'a change of members',
-  memberIntroduction: 'a member to be introduced',
+  created: 'bootstrap',
+  peer: 'peer message',
+  snapshotReceive: 'incoming snapshot',
+  halfAppliedEntry: 'partly applied entry',
+  write: 'write',
+  linearizableRead: 'linearizable read',
+  memberChange: 'membership change',
+  memberIntroduction: 'member initialization',
   leases: 'leases',
-  leaderTransfer: 'the lead is to move',
-  clusterDeletion: 'a cluster that was deleted',
-  watchLag: 'a watch whose client does not read',
-  hashComparison: 'hashes are compared',
-  absentMember: 'a member that could not be reached',
-  compactionDue: 'compaction is due',
-  selfHosted: 'a machine of its own',
+  leaderTransfer: 'leader transfer',
+  clusterDeletion: 'cluster deletion',
+  watchLag: 'slow watcher',
+  hashComparison: 'corruption check',
+  absentMember: 'unreachable member',
+  compactionDue: 'compaction',
+  selfHosted: 'self-hosted',
 }
 
 /** The text logged for each sleep reason. */

@@ -122,7 +122,7 @@ describe.concurrent('an idle cluster', { timeout: 3 * WAIT_MS }, () => {
       expect([awake, value('quorate_peer_requests_total')]).toEqual([false, 0])
 
     await call(`${url}/members/m3`, 'kv/put', { key: b64('b'), value: b64('2') })
-    await expectLogged(ownServer, 'default', 'wake', 'a write')
+    await expectLogged(ownServer, 'default', 'wake', 'write')
     for (const member of MEMBERS) {
       const range = { key: b64('a'), range_end: b64('c') }
       expect((await call(`${url}/members/${member}`, 'kv/range', range)).kvs).toHaveLength(2)
