@@ -89,28 +89,28 @@ export class Commands {
   }
 
   async #cutOff(cluster: string, members: readonly string[]): Promise<CommandResponse> {
-    const { unreachable: lost, objects } = await this.#faults(cluster)
+    const { unreachable, objects } = await this.#faults(cluster)
     for (const member of members)
       if (!objects.has(member))
         throw new CommandError(
           `unknown member ${member}. Valid members: ${[...objects.keys()].join(', ')}`,
         )
-    for (const member of members) lost.add(member)
+    for (const member of members) unreachable.add(member)
     await Promise.all(members.map((member) => this.#kill(cluster, member)))
     return {}
   }
 
   async #killLeader(cluster: string): Promise<CommandResponse> {
     const faults = await this.#faults(cluster)
-    const { unreachable: lost } = faults
+    const { unreachable } = faults
     const leader = await this.#leader(cluster)
-    lost.add(leader)
+    unreachable.add(leader)
     await this.#kill(cluster, leader)
     // If the remaining members cannot form a quorum to elect a new leader, let the old leader
     // restart.
-    if (!hasMajority(faults)) lost.delete(leader)
+    if (!hasMajority(faults)) unreachable.delete(leader)
     await this.#leader(cluster)
-    lost.delete(leader)
+    unreachable.delete(leader)
     return { leader }
   }
 
@@ -126,12 +126,12 @@ export class Commands {
     // Fail immediately. Otherwise, the test would time out without showing the cause, or polling
     // could find an old leader that has not yet detected the loss of its quorum.
     if (!hasMajority(faults)) throw new CommandError('no leader: too many members are cut off')
-    const { unreachable: lost, objects } = faults
+    const { unreachable, objects } = faults
     for (let poll = 0; poll < LEADER_TIMEOUT_MS / POLL_MS; poll++) {
       // A sleeping cluster has no leader until a request wakes it.
       if (poll % POLLS_PER_WAKE === 0) this.#ctx.waitUntil(this.#wake(cluster))
       for (const member of objects.keys())
-        if (!lost.has(member) && (await this.#stub(cluster, member).isLeader)) return member
+        if (!unreachable.has(member) && (await this.#stub(cluster, member).isLeader)) return member
       await scheduler.wait(POLL_MS)
     }
     throw new CommandError(`no leader after ${LEADER_TIMEOUT_MS / 1000} s`)
@@ -170,6 +170,6 @@ export class Commands {
   }
 }
 
-function hasMajority({ unreachable: lost, objects }: Faults): boolean {
-  return lost.size < objects.size / 2
+function hasMajority({ unreachable, objects }: Faults): boolean {
+  return unreachable.size < objects.size / 2
 }

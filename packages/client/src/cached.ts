@@ -88,9 +88,9 @@ export class PrefixCache {
 
   async #refresh(cached: Snapshot | undefined, timeout = 0): Promise<Snapshot> {
     try {
-      const { refreshSnapshot: ask } = await import('./lazy.ts')
+      const { refreshSnapshot } = await import('./lazy.ts')
       const options = { ...this.#options, timeout: Math.max(timeout, this.#caller.timeout) }
-      const next = await ask(this.#caller, this.#space, this.#prefix, options, cached)
+      const next = await refreshSnapshot(this.#caller, this.#space, this.#prefix, options, cached)
       // A concurrent request may already have stored a newer snapshot.
       if (this.#snapshot === undefined || next.age() < this.#snapshot.age()) this.#snapshot = next
       return next

@@ -261,12 +261,12 @@ export class Caller {
    * because the endpoint may be unreachable. A write is aborted only if the next endpoint can
    * deduplicate the retry.
    */
-  #onSlow(rpc: { readonly writes?: true }, { signal, abort: end }: Deadline): void {
+  #onSlow(rpc: { readonly writes?: true }, { signal, abort }: Deadline): void {
     const next = this.#transports[(this.#preferred + 1) % this.#transports.length] as Transport
-    if (!rpc.writes) end(timeoutError())
+    if (!rpc.writes) abort(timeoutError())
     else
       next.supportsRequestIds(signal).then(
-        (isSupported) => isSupported && end(timeoutError()),
+        (isSupported) => isSupported && abort(timeoutError()),
         () => {},
       )
   }

@@ -70,8 +70,8 @@ export class Election {
   }
 
   async *#observe(signal: AbortSignal | undefined): AsyncGenerator<Entry | null> {
-    const { closeCount: closings } = this.#caller
-    const isStopped = () => signal?.aborted || this.#caller.closeCount > closings
+    const { closeCount } = this.#caller
+    const isStopped = () => signal?.aborted || this.#caller.closeCount > closeCount
     for (let failures = 0, isFirst = true; !isStopped(); ) {
       try {
         const { leader, revision } = await this.#readLeader({ signal })

@@ -263,7 +263,7 @@ class RowMerger {
     // as it was at the snapshot's index.
     const recent = exports.size > 0 || row.idx > appliedIndex - window.size
     const entries = recent && row.entries !== null ? blob(row.entries) : null
-    const bytes = remaining.reduce((sum, { encoded: whole }) => sum + whole.length, 0)
+    const bytes = remaining.reduce((sum, { encoded }) => sum + encoded.length, 0)
     const entryBytes = entries?.length ?? 0
     if (Math.max(this.#writer.length + bytes, this.#entryBytes + entryBytes) > HISTORY_ROW_BYTES)
       this.finish()
@@ -272,7 +272,7 @@ class RowMerger {
     if (row.versions !== null || row.key.rev !== this.#rows.at(-1)?.key.rev) this.#sub = row.sub
     this.#rows.push({ key: row.key, sub: row.sub, idx: row.idx, entries: row.entries })
     this.#changed ||= remaining.length < originalCount
-    for (const { encoded: whole } of remaining) this.#writer.copy(whole)
+    for (const { encoded } of remaining) this.#writer.copy(encoded)
     if (entries !== null) this.#entries.push(...decodeEntries(entries))
     this.#entryBytes += entryBytes
   }

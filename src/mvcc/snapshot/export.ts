@@ -233,7 +233,7 @@ export class Exporter implements Export, ExportHold {
     )
     const first = entries[0]
     if (sent.length > 0 || first !== undefined) {
-      const versions = concat(sent.map(({ encoded: whole }) => whole))
+      const versions = concat(sent.map(({ encoded }) => encoded))
       const keys = entries.at(-1)?.index === index ? this.#keys : null
       const encoded =
         first === undefined ? EMPTY : encodeEntries(revisionBefore(first), entries, keys)

@@ -77,9 +77,9 @@ export function initDataDir({
   path,
   founders: initialMembers,
   separate,
-  hadCluster: known,
+  hadCluster,
 }: DataDir): void {
-  if (known) return
+  if (hadCluster) return
   writeBootstrapFile(path, {
     format: separate ? SEPARATE_FORMAT : FORMAT,
     founders: initialMembers,
@@ -93,9 +93,9 @@ export function rollBackDataDir({
   path,
   founders: initialMembers,
   separate,
-  hadCluster: known,
+  hadCluster,
 }: DataDir): void {
-  if (known) return
+  if (hadCluster) return
   const memberDirs = separate
     ? [...initialMembers.map(({ name }) => join('members', name)), 'members']
     : []

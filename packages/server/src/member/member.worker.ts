@@ -208,9 +208,9 @@ export class QuorateMember extends Member {
     if (replica === null)
       return { state: this.member?.membersVersion ? 'removed' : 'uninitialized' }
     await this.#publishPosition()
-    const { identity, membership, selfHosted: ownMachine, leader, store } = replica
+    const { identity, membership, selfHosted, leader, store } = replica
     return {
-      state: leader !== NO_MEMBER && ownMachine.isPublished ? 'ready' : 'starting',
+      state: leader !== NO_MEMBER && selfHosted.isPublished ? 'ready' : 'starting',
       member: identity.id.toString(16),
       cluster: identity.cluster.toString(16),
       name: replica.self?.name ?? '',

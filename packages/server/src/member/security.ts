@@ -146,8 +146,8 @@ function verifiesPeers(flags: Flags): boolean {
  * FlagError if the member has peers that cannot use the local secret, such as peers on other
  * machines.
  */
-function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): PeerSecurity {
-  const isAlone = birth.founders.length === 1
+function localSecretAuth(flags: Flags, { env, bootstrap }: PeerContext): PeerSecurity {
+  const isAlone = bootstrap.founders.length === 1
   const fail = (reason: string): never => {
     throw new FlagError(
       `QUORATE_ROOT_PASSWORD requires authenticated peers, but ${reason}: ${HOW_TO_AUTHENTICATE}`,
@@ -156,7 +156,7 @@ function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): 
   if (flags['insecure-peers']) fail('--insecure-peers is set')
   const remote = [
     ...parseURLList(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls'),
-    ...birth.founders.flatMap(({ peerURLs }) => peerURLs),
+    ...bootstrap.founders.flatMap(({ peerURLs }) => peerURLs),
   ].find((url) => isRemote({ address: addressOf(url) }))
   if (!isAlone && remote !== undefined) fail(`${remote} is not a loopback address`)
   try {
@@ -175,9 +175,9 @@ function localSecretAuth(flags: Flags, { env, bootstrap: birth }: PeerContext): 
  * Makes the peer port respond to plain HTTP with an explanatory error. The operator did not
  * configure TLS on this port and may not expect it.
  */
-function withHttpError({ guard, dialOptions: call }: PeerSecurity): PeerSecurity {
+function withHttpError({ guard, dialOptions }: PeerSecurity): PeerSecurity {
   return {
-    dialOptions: call,
+    dialOptions,
     guard: (serve, onRejected) => {
       const listener = createTlsListener(guard(serve, onRejected))
       return (socket) => {
