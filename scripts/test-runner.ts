@@ -81,7 +81,7 @@ async function runPart(part: Part, { env, print }: RunOptions): Promise<Result> 
 function countResults({ count }: Part, output: string, succeeded: boolean): Count {
   const whole = { passed: succeeded ? 1 : 0, failed: 0 }
   const counted = count === undefined ? whole : (count(output) ?? { passed: 0, failed: 0 })
-  // A part that exits with an error or runs no test has failed, whatever it counted.
+  // A part fails if it exits with an error or runs no tests, regardless of the counts it reported.
   const isBroken = !succeeded || counted.passed === 0
   return { ...counted, failed: Math.max(counted.failed, isBroken ? 1 : 0) }
 }

@@ -68,7 +68,8 @@ const SUITES: Readonly<Record<string, readonly Stage[]>> = {
     [[smoke], [simSeeds(10)]],
     [[unit]],
   ],
-  // Tests with real processes often wait. Pure computation fills the gaps at a low priority.
+  // Tests that use real processes spend much of their time waiting. CPU-bound tests run alongside
+  // them at a low priority.
   extended: [
     [[etcdBuild], [script('check:site')]],
     [[integration, chaos, etcd], [simSeeds(200), bugs, randomized].map(lowPriority)],

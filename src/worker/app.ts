@@ -125,7 +125,10 @@ export class App<E extends EdgeEnv> {
   }
 }
 
-/** Only etcd's gateway treats an escaped slash as a slash. Throws an EtcdError for a bad escape. */
+/**
+ * Decodes a URL path. An escaped slash counts as a slash only in the gateway's `/v3/` paths. Throws
+ * an EtcdError if an escape is invalid.
+ */
 function decodePath(path: string): string {
   if (!path.includes('%')) return path
   try {

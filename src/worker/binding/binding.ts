@@ -37,7 +37,7 @@ export interface BindingCallOptions {
    * once.
    */
   readonly requestId?: Uint8Array | undefined
-  /** For a retried write, the milliseconds since the first attempt. */
+  /** If the write is a retry, the time since the first attempt, in milliseconds. */
   readonly ageMs?: number | undefined
   /** A read waits until its member has applied this revision. */
   readonly minRevision?: bigint | undefined
@@ -109,7 +109,8 @@ export async function callViaBinding(
     }
     const options = toCallOptions(fields)
     const { body } = await unary(rpc, request, { ...scope, options }, PROTOBUF_ENCODING)
-    // A copy, because RPC would send the whole buffer, which holds other callers' responses.
+    // Copy the body. Otherwise RPC would send the whole underlying buffer, which also contains
+    // other callers' responses.
     return body instanceof ReadableStream ? new Response(body) : new Uint8Array(body)
   } catch (e) {
     const error = toEtcdError(e, trace)
@@ -136,8 +137,8 @@ export async function openBindingSession(
 }
 
 /**
- * Identifies the binding's deployment and props, so that the client shares cached values only
- * between equal bindings. Null if the props are invalid. No member is called.
+ * Returns an ID for the binding's deployment and props, or null if the props are invalid. The
+ * client shares cached values only between bindings with the same ID. This does not call a member.
  */
 export function bindingScope({ env, props }: BindingContext<MembersEnv>): string | null {
   if (validateProps(props) !== null) return null

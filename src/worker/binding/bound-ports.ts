@@ -72,7 +72,7 @@ export function boundPorts<E>(
       }
     },
     async watch(_, context, { requireLeader, acks }) {
-      // Always protobuf, which is what `boundSocket` checks.
+      // Always use protobuf, because `boundSocket` has to decode the requests to check them.
       const call = { requireLeader, acks, token: null, verified, authRequired }
       const socket = await ports.watch(target, context, { ...call, encoding: 'protobuf' })
       return checker === null ? socket : boundSocket(socket, checker)
@@ -108,7 +108,7 @@ async function callWithinPrefix(
     return response
   }
   const deadline = Date.now() + call.timeoutMs
-  // One at a time, because each response may be large.
+  // Look up the leases one at a time, because each response may be large.
   for (const id of leases) {
     const response = checked(await client.call({ ...lookup, ...leaseKeysCall(id) }))
     if (response.code) return response

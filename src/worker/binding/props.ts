@@ -22,7 +22,7 @@ const RULES: Readonly<Record<string, Rule>> = {
     '1 to 63 characters of a-z, 0-9 and -',
     (name) => name === undefined || (isText(name) && isName(name)),
   ],
-  // An unset variable must not turn a restricted binding into an unrestricted one.
+  // Reject `undefined`. Otherwise an unset variable would silently remove the prefix restriction.
   prefix: ['a non-empty string (omit it to allow all keys)', isText],
 }
 

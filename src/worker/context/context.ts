@@ -1,6 +1,6 @@
 /**
- * The call context: everything the service layer knows about a call besides its messages. An
- * adapter builds it from an HTTP request, a session or a binding.
+ * The call context holds all the information about a call other than its messages. An adapter
+ * builds it from an HTTP request, a session or a binding, and passes it to the service layer.
  */
 
 import type { ClusterRecord } from '../../cluster/list.ts'
@@ -35,23 +35,25 @@ export interface CallerIdentity {
 export interface CallOptions extends CallerIdentity {
   /** The timeout in milliseconds. It applies to a stream or a lock only if `ownTimeout` is set. */
   readonly timeoutMs: number
-  /** Whether the caller set the timeout. It then expires with DeadlineExceeded. */
+  /**
+   * Whether the caller set the timeout. If so, a call that times out fails with DeadlineExceeded.
+   */
   readonly ownTimeout: boolean
   /** The earliest revision that a read may be served at, or 0 for any. */
   readonly minRevision: number
   /** The caller's idempotency key. If null, the edge generates one for each write. */
   readonly requestId: Uint8Array | null
-  /** Milliseconds since the caller first sent this request. */
+  /** How long ago the caller first sent this request, in milliseconds. */
   readonly ageMs: number
   /** Whether members must reject an anonymous caller, even if auth is disabled. */
   readonly authRequired: boolean
   /** etcd's `hasleader` metadata. */
   readonly requireLeader: boolean
-  /** For Observe: the encoded KeyValue that the caller received last, to resume after it. */
+  /** The last KeyValue that the caller received, encoded. Observe resumes after it. */
   readonly resumeAfter?: Uint8Array
 }
 
-/** The options of an anonymous caller that sets nothing. */
+/** The default options for an anonymous caller. */
 export const DEFAULT_OPTIONS: CallOptions = {
   timeoutMs: PROPOSAL_TIMEOUT_MS,
   ownTimeout: false,
@@ -81,7 +83,7 @@ export interface RequestScope<E = unknown> {
   readonly autoCreate: boolean
   /** The client's IP address, or null if it is unknown. */
   readonly address: string | null
-  /** The network of `address`, which per-client limits apply to. */
+  /** The network that contains `address`. Per-client limits are applied per network. */
   readonly network: string | null
   /** Whether the request was sent to a loopback host name. */
   readonly isLoopback: boolean
@@ -105,8 +107,8 @@ export interface CallContext<E = unknown> extends RequestScope<E> {
 }
 
 /**
- * How the edge reaches members. `ports` in edge.ts is the implementation. A binding wraps it to
- * enforce its user and prefix (binding/bound-ports.ts).
+ * The interface that the edge uses to reach members, implemented by `ports` in edge.ts. A binding
+ * wraps it to enforce its user and prefix (binding/bound-ports.ts).
  */
 export interface EdgePorts<E> {
   /** Returns a client for unary calls. See `clusterClient` in routing/cluster-client.ts. */

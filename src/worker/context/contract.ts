@@ -19,13 +19,16 @@ export interface Target {
 export interface VerifiedUser {
   readonly user: string
   /**
-   * The auth revision at which the user logged in, or 0 if there was no login, as with a
+   * The auth revision when the user logged in. It is 0 if there was no login, as with a
    * certificate.
    */
   readonly revision: AuthRevision
   /** When the credential expires, in milliseconds since the epoch. Absent if it never expires. */
   readonly expires?: number
-  /** The internal name of the cluster that it is valid for (cluster/names.ts), or null for any. */
+  /**
+   * The internal name of the cluster that accepts this identity (cluster/names.ts). Null means any
+   * cluster.
+   */
   readonly cluster: string | null
 }
 
@@ -47,14 +50,14 @@ export interface ClientCall {
   /** The 16-byte request ID. Every write has one, and it stays the same across retries. */
   readonly requestId?: Uint8Array
   /**
-   * Whether the client chose the request ID. Such an ID is unique only among that client's
-   * requests, and the request may have been sent before.
+   * Whether the client chose the request ID. If so, the ID is only unique for that client, and the
+   * request may have been sent before.
    */
   readonly clientAssignedId?: boolean
   /** Whether an earlier call may have sent the same request ID. */
   readonly retry?: boolean
   /**
-   * The earliest time at which the request may have been sent, in milliseconds since the epoch on
+   * The earliest time that the request could have been sent, in milliseconds since the epoch on
    * this machine's clock. Defaults to now.
    */
   readonly firstSentAt?: number
@@ -76,7 +79,7 @@ export interface ClientCall {
   readonly change?: string
   /** The caller that chose the request ID, if the call is sent without a token. */
   readonly onBehalfOf?: OriginalCaller
-  /** Parameters of that caller's request that are not in the body. */
+  /** Any parameters of the original caller's request that are not in the body. */
   readonly extraParams?: string
   /** Whether to fail immediately if the member has no leader (etcd's `hasleader` metadata). */
   readonly requireLeader?: boolean
@@ -103,8 +106,8 @@ export interface WatchCall {
   /** JSON in text messages, or protobuf in binary messages (proto/frames.ts). */
   readonly encoding: WatchEncoding
   /**
-   * Whether the opener acknowledges the data that its own client has read, by sending the decimal
-   * byte total in text messages. Otherwise the member monitors the socket's buffer.
+   * If true, the edge acknowledges data as its client reads it, by sending the total byte count as
+   * a decimal text message. If false, the member monitors the socket's buffer instead.
    */
   readonly acks: boolean
   /** The caller's token, without `Bearer`. */

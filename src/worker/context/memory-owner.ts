@@ -1,13 +1,13 @@
 /**
- * Decides whose share of the memory budget a caller uses at the edge. A simple token does not name
- * its user, and one user can hold many. So the edge learns each token's user from a member's
- * response, and charges the caller's network until then.
+ * Decides who is charged for the memory that a caller uses at the edge. Memory is normally charged
+ * to the user, who may hold many tokens. A simple token does not contain a user name, so the edge
+ * charges the caller's network until a member's response identifies the user.
  */
 import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
 import type { CallerIdentity, RequestScope } from './context.ts'
 
-/** Users by cluster and token. An entry may be stale, and grants nothing. */
+/** Maps a cluster and token to a user. Entries may be stale and are not used for authorization. */
 const users = new Map<string, string>()
 
 /** Returns the owner that is charged for the memory of a caller's calls. */
@@ -18,7 +18,7 @@ export function memoryOwner(
   const { cluster } = target
   const user = verified?.user ?? (token === null ? undefined : userOfToken(cluster, token))
   if (user !== undefined) return { cluster, principal: `user ${user}` }
-  // An unknown caller can invent cluster names, and must not get a share for each.
+  // An unauthenticated caller could make up cluster names to get a separate share for each name.
   return { cluster: authRequired ? '' : cluster, principal: network ?? '' }
 }
 

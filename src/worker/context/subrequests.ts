@@ -1,7 +1,8 @@
 /**
- * Cloudflare limits the subrequests of one request, and a WebSocket or a streamed response is one
- * request for as long as it is open. Each batch of calls and each watch socket is a subrequest. A
- * stream therefore ends with a retryable error before the limit, and its client reconnects.
+ * Tracks usage of Cloudflare's per-request subrequest limit. A WebSocket or a streamed response
+ * counts as a single request for as long as it is open, and every call batch or watch socket uses
+ * one subrequest. To stay under the limit, a stream ends early with a retryable error, and its
+ * client reconnects.
  */
 import { MIN_SUBREQUEST_LIMIT, SUBREQUEST_LIMIT } from '../../limits.ts'
 
@@ -28,12 +29,18 @@ export class Subrequests {
     this.#onAdd?.()
   }
 
-  /** Whether streams that are cheap to reopen should end: keepalives, and a session's new calls. */
+  /**
+   * Whether the limit is close. If so, keepalive streams end and sessions stop accepting new calls,
+   * because both are cheap to reopen.
+   */
   get isLow(): boolean {
     return this.#used >= 0.9 * this.#limit
   }
 
-  /** Whether everything must end. The rest is for batches in flight and for cleanup. */
+  /**
+   * Whether all streams must end. The remaining subrequests are reserved for in-flight batches and
+   * cleanup.
+   */
   get isExhausted(): boolean {
     return this.#used >= 0.95 * this.#limit
   }

@@ -60,8 +60,8 @@ export class Trace {
   }
 
   /**
-   * Records one call to a member: the milliseconds that it was queued at the edge, and the
-   * milliseconds until the response arrived.
+   * Records a call to a member. `edgeMs` is the time that it spent queued at the edge, and
+   * `memberMs` is the time spent waiting for the response.
    */
   recordCall(member: string, edgeMs: number, memberMs: number, response: CallResponse): void {
     this.#member = member
@@ -99,8 +99,9 @@ export class Trace {
   }
 
   /**
-   * Adds the trace ID and timings to a response. They share one header, because each header costs
-   * half as much as the rest of the response. An error also gets a separate trace ID header.
+   * Adds the trace ID and timings to a response. Both go in one header, because setting a header
+   * costs half as much as building the rest of the response. Error responses also get a separate
+   * trace ID header.
    */
   stamp(response: Response): Response {
     const { status } = response

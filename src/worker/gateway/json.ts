@@ -16,7 +16,9 @@ export function resultLine(rpc: Rpc, response: Uint8Array): Uint8Array {
   return concat([RESULT_START, writeJSON(rpc.response, response), RESULT_END])
 }
 
-/** Encodes a response as JSON. A single keepalive looks like a stream of one response. */
+/**
+ * Encodes a response as JSON. The response to a single keepalive is formatted as a one-line stream.
+ */
 export const JSON_ENCODING: ResponseEncoding = {
   whole: (rpc, message) =>
     rpc.responseStream ? resultLine(rpc, message) : writeJSON(rpc.response, message),

@@ -12,13 +12,14 @@ import { jsonTooLarge, withBodyTimeout } from '../http/body.ts'
 import type { MessageStream, StreamBatch } from '../service/responses.ts'
 import { sizeOfBatch } from '../service/responses.ts'
 
-/** The number of bytes parsed at a time. This bounds a batch, however small its documents are. */
+/** How many bytes to parse at a time. This limits the batch size even if the documents are tiny. */
 const SLICE_BYTES = 4096
 const EMPTY = new Uint8Array(0)
 
 /**
- * The JSON documents of a body, converted to protobuf. The first document, and any document that
- * has started, must arrive within BODY_TIMEOUT_MS. Buffered data is charged to the memory budget.
+ * Reads JSON documents from a request body and converts them to protobuf. The first document must
+ * arrive within BODY_TIMEOUT_MS. Each later document has the same timeout, starting from its first
+ * byte. Buffered data is charged to the memory budget.
  */
 export class RequestBody implements MessageStream {
   readonly #rpc: Rpc
@@ -78,7 +79,7 @@ export class RequestBody implements MessageStream {
     }
   }
 
-  /** Like `#readDocuments`, but the timeout starts only when a document has started. */
+  /** Like `#readDocuments`, but the timeout does not start until part of a document has arrived. */
   async #waitForDocuments(): Promise<Uint8Array[] | null> {
     while (this.#documents.waiting === 0) {
       const documents = await this.#readOnce()
@@ -99,7 +100,8 @@ export class RequestBody implements MessageStream {
   async #readOnce(): Promise<Uint8Array[] | null> {
     if (this.#unparsed.length === 0) {
       const chunk = await this.#readChunk()
-      // The parser reports what is wrong with a document that the end of the body cut short.
+      // If the body ends in the middle of a document, pass the fragment to the parser, which
+      // reports the error.
       if (chunk === null) return this.#documents.waiting === 0 ? null : [this.#documents.takeRest()]
       this.#unparsed = chunk
       this.#chunkBytes = chunk.length
