@@ -84,8 +84,8 @@ export function checkChange(
   if (member === undefined) return Errors.memberNotFound()
   if (change.kind === 'promote' && !member.learner) return Errors.notLearner()
   if (change.kind === 'promote' && member.joining) return Errors.learnerNotReady()
-  // The first incarnation to be recorded is final. A candidate that counts on its vote must never
-  // get that vote from a different incarnation.
+  // Once an incarnation is recorded, it cannot be replaced. A candidate that expects a vote from
+  // the recorded incarnation must not receive it from a different one.
   if (change.kind === 'publish' && (!member.joining || change.voter === member.learner))
     return Errors.learnerNotReady()
   if (change.kind === 'update' && hasPeerURLConflict(membership, change.id, change.peerURLs))

@@ -60,8 +60,8 @@ export type ListChange =
   | { readonly kind: 'ready'; readonly generation: number }
   | { readonly kind: 'remove'; readonly name: string }
   /**
-   * The result of one round of deletion notices. `wiped` lists the members that acknowledged, and
-   * `found` lists the other members that they reported.
+   * The result of one round of deletion notices. `wiped` lists the members that acknowledged the
+   * notice. `found` lists additional members that were named in their responses.
    */
   | {
       readonly kind: 'deletionRound'
@@ -226,7 +226,8 @@ function applyDeletionRound(
   const objects = cluster.objects.map((o) => (wiped.includes(o.object) ? { ...o, wiped: true } : o))
   let capacity = 2 * MAX_CLUSTER_LIST_BYTES - bytes
   for (const object of found) {
-    // A member that does not fit in the list learns of the deletion when it next contacts a peer.
+    // If the list has no space for a member, skip it. It will be notified of the deletion the next
+    // time it contacts a peer.
     capacity -= OBJECT_BYTES + object.length
     if (capacity > 0 && !objects.some((o) => o.object === object))
       objects.push({ object, wiped: false })

@@ -21,11 +21,14 @@ export interface MemberInfo {
   readonly clientURLs: readonly string[]
   readonly learner: boolean
   /**
-   * True if the member was added but is not yet known to have caught up. It may be introduced
-   * again, and it receives no vote requests.
+   * True if the member was added but has not yet confirmed that it has caught up. Until it does, it
+   * receives no vote requests, and the leader may initialize it again if it loses its storage.
    */
   readonly joining: boolean
-  /** The incarnation of its object that holds the state and may vote. 0 for an initial member. */
+  /**
+   * Identifies the incarnation of the Durable Object that holds this member's state and is allowed
+   * to vote. Always 0 for an initial member.
+   */
   readonly incarnation: bigint
   /** The display name, if it differs from `name`. See cluster/machine.ts. */
   readonly label?: string

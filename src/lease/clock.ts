@@ -2,9 +2,10 @@ import { LEASE_CLOCK_STEP_MS } from '../limits.ts'
 import type { Clock } from '../ports.ts'
 
 /**
- * A monotonic clock for lease deadlines. It advances with the wall clock, by at most
- * LEASE_CLOCK_STEP_MS per reading. If the wall clock jumps while the member is awake, leases expire
- * late by the size of the jump or early by at most one step. It must be read on every tick.
+ * A monotonic clock for lease deadlines. It follows the wall clock but advances by at most
+ * LEASE_CLOCK_STEP_MS per reading, so it must be read on every tick. If the wall clock jumps while
+ * the member is awake, a lease may expire late by the size of the jump, but it can expire early by
+ * at most one step.
  */
 export class LeaseClock {
   readonly #wall: Pick<Clock, 'now'>

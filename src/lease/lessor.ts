@@ -1,8 +1,8 @@
 /**
- * Lease expiry, as tracked by the leader during one term. A bounded in-memory set holds the leases
- * that were granted or renewed in this term. Any other lease is assumed to have been alive when the
- * term started, so it expires one TTL after that or at the due time in its row, whichever is later.
- * Times are milliseconds on the lease clock.
+ * Tracks lease expiry on the leader for one term. Leases that were granted or renewed in this term
+ * are kept in a bounded in-memory set. All other leases are assumed to have been alive at the start
+ * of the term. They expire one TTL after the term started or at their stored due time, whichever is
+ * later. All times are in milliseconds on the lease clock.
  */
 import { LEASE_SLEEP_SLACK_MS } from '../limits.ts'
 import { type LeaseId, type LogIndex, NO_LEASE } from '../types.ts'
@@ -55,7 +55,10 @@ export interface ExpiredLease {
 export class Lessor {
   readonly #rows: LeaseRows
   readonly #options: LessorOptions
-  /** How much too early a due time written before a sleep can be. */
+  /**
+   * A due time that was written before a sleep may be up to this many milliseconds earlier than the
+   * real deadline.
+   */
   readonly #slack: number
   readonly #tracked = new Map<LeaseId, TrackedLease>()
   readonly #heap = new Heap<HeapEntry>()
@@ -95,8 +98,8 @@ export class Lessor {
   onGranted(lease: GrantedLease, now: number): void {
     this.#track(lease, now + lease.ttl * 1000)
     this.#nextRowDue = Math.min(this.#nextRowDue ?? lease.due, lease.due)
-    // If the granting clock was far behind, the row may sort before the cursor and will never be
-    // loaded. That is safe because the lease is now in memory.
+    // If the clock of the member that granted the lease was far behind, the row may sort before the
+    // cursor and never be loaded. That is safe because the lease is now in memory.
     this.#evict()
   }
 
@@ -137,8 +140,8 @@ export class Lessor {
   }
 
   /**
-   * Renews a lease. Returns false if it has expired, in which case the outcome depends on its
-   * revocation.
+   * Renews a lease. Returns false if it has already expired. The caller's response then depends on
+   * whether the revocation succeeds.
    */
   renew(lease: GrantedLease, now: number): boolean {
     if (this.remaining(lease, now) <= 0) return false
@@ -177,9 +180,10 @@ export class Lessor {
   }
 
   /**
-   * Checks up to `limit` rows that are due in the future, in a scan that runs once per term. A
-   * lease never has more than its TTL left. A later due time was written by a clock that ran ahead
-   * and is corrected, because the row would otherwise be loaded too late.
+   * Checks the next `limit` rows in a scan of future due times that runs once per term. A lease
+   * cannot have more than its TTL left, so a due time beyond that must have been written by a clock
+   * that was ahead. Such due times are corrected, because the row would otherwise be loaded too
+   * late.
    */
   sweep(now: number, limit: number): void {
     if (this.#sweepCursor === null) return
@@ -208,8 +212,8 @@ export class Lessor {
   }
 
   /**
-   * Returns the next time at which there may be work, or null if there are no leases or all are
-   * expiring.
+   * Returns the next time that a lease may need attention, or null if there are no leases or all of
+   * them are expiring.
    */
   nextDeadline(): number | null {
     const first = this.#first()?.deadline ?? null

@@ -19,8 +19,8 @@ const DUE_INDEX = 'CREATE INDEX IF NOT EXISTS lease_due ON lease(due, id)'
 
 /**
  * The lease tables. Only keys with a lease have a row in lease_key. `idx` is the log index of the
- * grant. `due` is the earliest time at which the lease can expire, in milliseconds since the epoch.
- * Its initial value is the same on every member, and later updates are local.
+ * grant. `due` is the earliest time the lease can expire, in milliseconds since the epoch. It
+ * starts out the same on every member, but later updates are not replicated.
  */
 export const LEASE_TABLES = [
   `CREATE TABLE IF NOT EXISTS lease(
@@ -223,8 +223,8 @@ export function stageLease(sql: Sql, lease: GrantedLease): void {
 }
 
 /**
- * Returns the leases that installing the staged snapshot will remove, because they were revoked or
- * were revoked and granted again.
+ * Returns the leases that will be removed when the staged snapshot is installed. These leases have
+ * been revoked, although their IDs may have been granted again since.
  */
 export function listUnstaged(sql: Sql): GrantedLease[] {
   return parseLeaseRows(

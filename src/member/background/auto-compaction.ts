@@ -1,7 +1,7 @@
 /**
  * Periodic and revision-based auto compaction, as in etcd. The leader runs it from the Durable
- * Object alarm. A write arms the alarm, and it stays disarmed once there is nothing left to compact
- * so that an idle cluster can sleep.
+ * Object alarm. A write arms the alarm. When there is nothing left to compact, the alarm is not
+ * rearmed, which lets an idle cluster sleep.
  */
 
 import { encodeCompactionRequest } from '../../etcd/convert.ts'
@@ -45,12 +45,13 @@ export class AutoCompact {
   #state: CompactionState | null = null
   #inFlight: RequestId | null = null
   /**
-   * The member stays awake until this time to wait for a leader. Set when an alarm armed by an
-   * earlier incarnation as leader fires and there is no leader.
+   * The member stays awake until this time to wait for a leader. This is set if the member armed
+   * the alarm as leader, then restarted, and has no leader when the alarm fires.
    */
   #awaitLeaderUntil = Number.NEGATIVE_INFINITY
   /**
-   * The interval between the starts of two such waits, in milliseconds. 0 before the first wait.
+   * The time from the start of one wait for a leader to the start of the next, in milliseconds. 0
+   * before the first wait.
    */
   #backoffMs = 0
 
@@ -142,7 +143,10 @@ export class AutoCompact {
     return this.#targetRevision > Math.max(compacted, minRevision)
   }
 
-  /** As in etcd: a tenth of the retention, or of an hour if that is shorter. */
+  /**
+   * The interval between checks. As in etcd, periodic mode uses a tenth of the retention period or
+   * a tenth of an hour, whichever is shorter.
+   */
   get #interval(): number {
     if (this.#retention?.mode !== 'periodic') return COMPACTION_REVISION_MS
     return Math.max(
@@ -151,7 +155,9 @@ export class AutoCompact {
     )
   }
 
-  /** Arms the alarm. This writes one row in addition to the alarm's own. */
+  /**
+   * Arms the alarm and saves its due time. This costs one row write on top of setting the alarm.
+   */
   #arm(at: number): void {
     if (this.#state === null) return
     this.#state.due = Math.ceil(at)
@@ -175,7 +181,7 @@ export class AutoCompact {
     if (last === undefined || (last.revision !== newest && now - last.time >= this.#interval / 2)) {
       state.samples.push({ time: now, revision: newest })
     }
-    // Drop all samples before the one that was current one retention period ago.
+    // Keep the sample that was current one retention period ago, and drop all older samples.
     let staleCount = 0
     while ((state.samples[staleCount + 1]?.time ?? Number.POSITIVE_INFINITY) <= now - retention.ms)
       staleCount++

@@ -1,10 +1,10 @@
 /**
  * Negotiates the cluster _format_, which determines what entries and messages may contain.
  *
- * During a deployment, members run different versions for seconds to minutes, so the running code
- * cannot decide this alone. The format is a number in the log: the highest one that every member
- * supports. Each peer batch carries the sender's maximum format, and the leader proposes an upgrade
- * once all members have reported a higher one.
+ * During a deployment, members run different versions for seconds to minutes, so a member cannot
+ * choose the format based on its own version. Instead, the log records the highest format number
+ * that every member supports. Each peer batch carries the sender's maximum format. The leader
+ * proposes an upgrade once all members have reported support for a higher format.
  *
  * The format is never lowered. Older code that encounters a newer format throws NewerDataError and
  * serves no requests until newer code is deployed.
@@ -55,7 +55,10 @@ export class ClusterFormat {
     return this.#highest <= this.#host.flags.maxFormat
   }
 
-  /** The highest format applied or seen if this code does not support it, otherwise null. */
+  /**
+   * The highest format that this member has applied or seen, or null if this code supports that
+   * format.
+   */
   get unsupportedFormat(): number | null {
     const { format, maxFormat } = this.#host.flags
     const highest = Math.max(format, this.#highest)
