@@ -1,4 +1,4 @@
-/** Streaming RPCs by WebSocket: `/v3/watch` and `/v3/lease/keepalive`. */
+/** Serves streaming RPCs over WebSocket: `/v3/watch` and `/v3/lease/keepalive`. */
 
 import { closeCode, closeReason, streamError } from '../../base/status.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'

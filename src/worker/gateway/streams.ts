@@ -1,6 +1,7 @@
 /**
- * Streaming RPCs by HTTP POST. The request body is a sequence of JSON documents, and the response
- * has one line per message. An error after the headers is the last line.
+ * Serves streaming RPCs over HTTP POST. The request body is a sequence of JSON documents, and the
+ * response has one line per message. If an error occurs after the headers have been sent, it is
+ * written as the last line.
  */
 
 import { streamError } from '../../base/status.ts'
@@ -39,7 +40,7 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
     const isShort = Number(http.headers.get('content-length') ?? Infinity) <= SHORT_BODY_BYTES
     let { body } = http.request
     if (isShort && isUnary(rpc)) {
-      // Most keepalives are a single request. Its response needs no chunked encoding.
+      // Most keepalive bodies contain a single request, so the response can skip chunked encoding.
       const json = await readBody(http, context.owner)
       const only = onlyDocument(rpc, json)
       if (only !== null)
@@ -53,7 +54,7 @@ export async function postStream(rpc: Rpc, http: RequestContext<GatewayEnv>): Pr
   }
 }
 
-/** Returns the request in `json`, or null if it has none or several. */
+/** Returns the request in `json`, or null unless there is exactly one. */
 function onlyDocument(rpc: Rpc, json: Uint8Array): Uint8Array | null {
   const read = readJSON(rpc.request, json)
   if (read === null) return null
@@ -83,8 +84,9 @@ async function respondWithLines(
 }
 
 /**
- * Writes each response as a chunk of its own, because some clients parse chunk by chunk. The
- * platform pulls when it has sent the previous chunk, which gives the stream its backpressure.
+ * Writes each response as a separate chunk, because some clients parse one chunk at a time. The
+ * platform only pulls the next chunk after it has sent the previous one, which provides
+ * backpressure.
  */
 function toLineStream(
   rpc: Rpc,

@@ -1,4 +1,4 @@
-/** Unary RPCs by HTTP POST. */
+/** Serves unary RPCs over HTTP POST. */
 
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import { DISCONNECT_CHECK_MS, DISCONNECT_CHECKS, LOCK_DELIVERY_MS } from '../../limits.ts'
@@ -24,8 +24,9 @@ export async function postUnary(rpc: Rpc, http: RequestContext<GatewayEnv>): Pro
 
 /**
  * Sends a response that grants a lock, and reports whether the client received it. The last byte is
- * held back until the client is known to be connected. Local workerd notices a closed connection
- * only when it writes, so there the edge waits briefly after writing the rest.
+ * held back until the edge has confirmed that the client is still connected. Local workerd only
+ * detects a closed connection when it writes, so on loopback the edge pauses briefly before sending
+ * the last byte.
  */
 function confirmDelivery(
   json: Uint8Array,

@@ -5,7 +5,10 @@ import { BODY_TIMEOUT_MS, MAX_JSON_BYTES } from '../../limits.ts'
 import type { Owner } from '../../ports.ts'
 import type { RequestContext } from './request-context.ts'
 
-/** A body whose declared length is at most this is read in one go, outside the budget. */
+/**
+ * Bodies that declare at most this length are read in one go and are not charged to the memory
+ * budget.
+ */
 const SMALL_BODY_BYTES = 4096
 const EMPTY = new Uint8Array(0)
 
@@ -45,8 +48,9 @@ export async function readBody(http: RequestContext, owner = http.owner): Promis
 }
 
 /**
- * Reads into one buffer that doubles up to `expected` bytes. A caller that only declares a length
- * is charged nothing, and tiny chunks, which are views into larger buffers, are not kept.
+ * Reads the body into a single buffer that doubles in size, up to `expected` bytes. This way, a
+ * caller is not charged for a length that it has only declared. Copying also avoids retaining tiny
+ * chunks, which are views into larger buffers.
  */
 async function readLarge(
   reader: ReadableStreamDefaultReader<Uint8Array>,

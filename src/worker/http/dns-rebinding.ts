@@ -31,8 +31,8 @@ export type SenderKind = 'page' | 'maybePage' | 'notPage'
 /** A header that `wrangler dev` adds to every request. */
 const WRANGLER_HEADER = 'cf-connecting-ip'
 /**
- * Headers that a page cannot set. gate.ts checks the first two. `upgrade` marks a WebSocket, to
- * which a page cannot add any headers.
+ * Headers that a page cannot set. gate.ts checks the first two. `upgrade` indicates a WebSocket
+ * request, and a page cannot add headers to those.
  */
 const FORBIDDEN_HEADERS = ['origin', 'sec-fetch-site', 'upgrade'] as const
 /**
@@ -44,7 +44,8 @@ const ENCODINGS = /^gzip\b.*\bdeflate\b/i
 const CHALLENGE_PARAM = 'quorate-here'
 
 /**
- * This isolate's random value for the parameter. A client learns it only by following the redirect.
+ * The random value of the challenge parameter in this isolate. A client can only obtain it by
+ * following the redirect.
  */
 let nonce = ''
 
@@ -72,7 +73,8 @@ function acceptedEncodings(cf: unknown): string | null {
 }
 
 /**
- * Returns the URL to redirect a possible page to, or null if it has already followed the redirect.
+ * Returns the redirect URL for the challenge, or null if the client has already followed the
+ * redirect.
  */
 export function challengeRedirect(claimed: string): string | null {
   nonce ||= hexOf(crypto.getRandomValues(new Uint8Array(16)))

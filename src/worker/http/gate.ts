@@ -1,11 +1,12 @@
 /**
- * Access control by host. A deployment is secure by default: on the public internet it rejects
- * every request until it is configured. With a root password, it admits authenticated clients. With
- * QUORATE_OPEN, it admits everyone. On loopback it is open unless a password is set.
+ * Controls access based on the request's host. A deployment is secure by default: on the public
+ * internet, it rejects every request until it is configured. Setting a root password allows
+ * authenticated clients, and setting QUORATE_OPEN allows everyone. On loopback, the deployment is
+ * open unless a password is set.
  *
- * The URL's host decides which case applies. Cloudflare routes by host, so a client cannot send a
- * deployed Worker a different one. Loopback names are not routed, so for them the other headers
- * must also show that the request is local.
+ * The host in the URL determines which case applies. Cloudflare routes requests by host, so a
+ * client cannot spoof the host of a deployed Worker. Loopback names have no such protection, so
+ * other headers must also confirm that the request is local.
  */
 
 import { Code, EtcdError } from '../../errors.ts'
@@ -33,7 +34,7 @@ export function isCrossOrigin({
   return site !== null && site !== 'same-origin' && site !== 'none'
 }
 
-/** Headers in which a proxy identifies its client. Each is a list of addresses or hosts. */
+/** Headers that a proxy uses to identify its client. Each contains a list of addresses or hosts. */
 const FORWARDING_HEADERS = [
   'x-forwarded-for',
   'x-real-ip',
@@ -110,9 +111,9 @@ function checkLoopbackAccess(request: IncomingRequest, env: GateEnv): EtcdError 
 }
 
 /**
- * Reports whether a request that passed the other checks could still come from a remote page, and
- * so needs the redirect challenge in dns-rebinding.ts. With a root password, no challenge is
- * needed, because such a page has no credentials.
+ * Reports whether a request needs the redirect challenge in dns-rebinding.ts, because it could come
+ * from a remote page even though it passed the other checks. The challenge is skipped if a root
+ * password is set, since a remote page has no credentials.
  */
 export function needsRedirectChallenge(
   request: IncomingRequest,

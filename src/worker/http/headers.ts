@@ -17,8 +17,8 @@ const UNITS: Readonly<Record<string, bigint>> = {
   n: 1n,
 }
 /**
- * The longest timeout that is parsed or echoed in an error. Only leading zeros could make a longer
- * one valid.
+ * The maximum length of a timeout header that is parsed or echoed in an error. A longer value could
+ * only be valid if it had leading zeros.
  */
 const MAX_TIMEOUT_CHARS = 64
 
@@ -73,9 +73,9 @@ function parseRequestId(text: string): Uint8Array {
 }
 
 /**
- * A placeholder for an empty token, which must be rejected as invalid so that the client logs in
- * again. Local workerd reports an empty `Authorization` header as absent, so there the request has
- * no token.
+ * A placeholder for an empty token. An empty token must be rejected as invalid, so that the client
+ * logs in again. Local workerd drops an empty `Authorization` header, so this does not apply to
+ * that header when running locally.
  */
 const EMPTY_TOKEN = '-'
 

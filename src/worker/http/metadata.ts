@@ -7,9 +7,9 @@ import { Code, EtcdError } from '../../errors.ts'
 import { firstHeaderValue, type HeaderLookup, type RequestHeaders } from './request-headers.ts'
 
 /**
- * Returns the metadata value that etcd's server would see under `name`, or null. Values that are
+ * Returns the metadata value that etcd's server would receive for `name`, or null. Values that are
  * not printable ASCII are dropped. If a header is sent both with and without the prefix, etcd picks
- * one at random, and Quorate picks the one without.
+ * either value at random. Quorate always uses the unprefixed header.
  */
 export function metadata(
   headers: HeaderLookup,
@@ -24,7 +24,8 @@ export function metadata(
 }
 
 /**
- * In etcd, the gateway's gRPC client checks this header, and fails the call instead of dropping it.
+ * Throws if the `Authorization` value is not printable ASCII. In etcd, the gateway's gRPC client
+ * fails the call in this case instead of dropping the header.
  */
 function requirePrintable(text: string): string {
   if (/^[\x20-\x7e]*$/.test(text)) return text
@@ -32,7 +33,10 @@ function requirePrintable(text: string): string {
   throw new EtcdError(Code.Internal, message)
 }
 
-/** Throws the gateway's error if a binary header is not valid base64. Quorate does not use them. */
+/**
+ * Throws the gateway's error if a binary header is not valid base64. Quorate otherwise ignores
+ * binary headers.
+ */
 export function checkBinary({ binary }: Pick<RequestHeaders, 'binary'>): void {
   for (const [name, values] of binary) {
     for (const value of values.split(', ')) {

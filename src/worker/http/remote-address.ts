@@ -1,17 +1,23 @@
 /** The address of an HTTP client. */
 import type { HeaderLookup } from './request-headers.ts'
 
-/** All Workers of other zones call from this network. `cf-worker` names the zone. */
+/**
+ * Requests from Workers in other zones all come from this network. The `cf-worker` header
+ * identifies the zone.
+ */
 const WORKERS_NETWORK = /^2a06:98c0:3600:/i
 const MAX_ADDRESS = 64
 const MAX_ZONE = 253
-/** Replaces an overlong value, because a substring would keep the whole string in memory. */
+/**
+ * The placeholder for a value that is too long. Truncating the value would not free any memory,
+ * because a substring retains the original string.
+ */
 const TOO_LONG = 'too long'
 
 /**
- * Returns the client's address as Cloudflare reports it. For a Worker of another zone, a space and
- * the zone's name follow, so that one zone cannot use up the share of all. Returns null on
- * loopback, where a client could claim any address.
+ * Returns the client's address as Cloudflare reports it. If the client is a Worker in another zone,
+ * a space and the zone name are appended. Otherwise one zone could use up the limits for all zones.
+ * Returns null on loopback, where a client could claim any address.
  */
 export function remoteAddress(headers: HeaderLookup, isLoopback: boolean): string | null {
   const address = isLoopback ? null : bounded(headers.get('cf-connecting-ip'), MAX_ADDRESS)

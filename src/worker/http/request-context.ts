@@ -21,7 +21,7 @@ export interface RequestContext<E = unknown> extends RequestScope<E> {
   readonly path: string
 }
 
-/** The configuration that serving an RPC by HTTP needs. */
+/** The configuration needed to serve RPCs over HTTP. */
 export type GatewayEnv = ServiceEnv & IdentityEnv
 
 /**
@@ -37,8 +37,8 @@ export async function callContext<E extends IdentityEnv>(
 }
 
 /**
- * Returns the options and the identity that a request's headers give. Throws an EtcdError if a
- * header is invalid, or if authentication is required and the caller is anonymous.
+ * Reads the call options and the caller's identity from the request headers. Throws an EtcdError if
+ * a header is invalid, or if authentication is required and the caller is anonymous.
  */
 export async function readCallOptions(
   http: RequestContext<IdentityEnv>,
@@ -54,7 +54,8 @@ export async function readCallOptions(
   if (token !== null)
     return { ...options, ...identityAtStart(await identifyToken(token, http, isLogin)) }
   const user = certificateUser(http.request, http.env)
-  // Certificates are not verified on loopback, and a browser presents one on behalf of any page.
+  // Ignore the certificate on loopback, where it is not verified, and in cross-origin requests,
+  // because a browser presents it on behalf of any page.
   if (user !== null && !http.isLoopback && !isCrossOrigin(http))
     return { ...options, verified: certificateIdentity(user) }
   if (authRequired && !isLogin) throw Errors.userEmpty()

@@ -1,6 +1,6 @@
 /**
- * A copy of a request's headers. Lookups are much cheaper here than in the platform's `Headers`. As
- * there, repeated headers are joined with a comma and a space.
+ * A copy of a request's headers, with much cheaper lookups than the platform's `Headers`. As in
+ * `Headers`, repeated values are joined with a comma and a space.
  */
 
 /** Looks up headers by name. `get` returns null if the header is absent. */
@@ -10,7 +10,8 @@ export interface HeaderLookup {
 }
 
 /**
- * In grpc-gateway, this prefix marks metadata for the server. With the suffix, its value is base64.
+ * grpc-gateway forwards headers with this prefix to the server as metadata. If the name also ends
+ * in BINARY_SUFFIX, the value is base64.
  */
 const METADATA_PREFIX = 'grpc-metadata-'
 const BINARY_SUFFIX = '-bin'

@@ -77,10 +77,10 @@ function errorHeaders(error: EtcdError, unknown: boolean): Record<string, string
 
 /**
  * Returns an error response. The body has `code` and `message`, plus `error` for etcd 3.4 and 3.5
- * clients. `unknown` marks a write with an unknown outcome.
+ * clients. Set `unknown` if the outcome of a write is unknown.
  *
- * The outcome goes in a header, because a status code cannot express it, nor that a write was
- * applied but its response is too large.
+ * A status code cannot express an unknown outcome, or a write that was applied but whose response
+ * is too large. Both cases are reported in the `quorate-outcome` header.
  */
 export function httpErrorResponse(
   error: EtcdError,

@@ -17,8 +17,8 @@ export function hasRootPassword(env: GateEnv): boolean {
 }
 
 /**
- * Reports whether clients must authenticate. A root password requires that even on loopback,
- * because a local proxy could be forwarding remote requests.
+ * Reports whether clients must authenticate. If a root password is set, they must do so even on
+ * loopback, because a local proxy could be forwarding remote requests.
  */
 export function isAuthRequired(env: GateEnv): boolean {
   return hasRootPassword(env) && env.QUORATE_OPEN !== 'true'

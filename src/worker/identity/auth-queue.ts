@@ -1,7 +1,8 @@
 /**
- * The queue in front of the rate limiters for passwords and tokens. A limiter charges an attempt
- * before its result is known. Callers that find it exhausted only by such attempts wait here, so
- * that a burst of valid credentials is not rejected as guessing.
+ * Queues callers in front of the password and token rate limiters. A limiter counts an attempt
+ * before its result is known, so pending attempts alone can exhaust it. In that case, new callers
+ * wait here instead of failing. This keeps a burst of valid credentials from being treated as
+ * guessing.
  */
 import { Errors } from '../../errors.ts'
 import { AUTH_WAIT_MS, MAX_AUTH_WAITERS } from '../../limits.ts'
@@ -24,7 +25,7 @@ export async function whenNotBusy<T>(
   let result = await attempt()
   if (result !== 'busy') return result
   const now = Date.now()
-  // A request that the platform cancels never removes its entry.
+  // Remove expired entries. If the platform cancels a request, its entry is left behind.
   for (const other of waiters) {
     if (other.until > now) break
     waiters.delete(other)

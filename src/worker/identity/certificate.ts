@@ -95,9 +95,10 @@ class SubjectParser {
 }
 
 /**
- * Returns the common name in an RFC 2253 (or RFC 4514) distinguished name. Returns null if there is
- * none, or if any part of the input is malformed. If there are several, the first wins. That is the
- * last one in the certificate, which is the one that Go and etcd use.
+ * Returns the common name in an RFC 2253 (or RFC 4514) distinguished name. Returns null if it has
+ * no common name or is malformed. If there are several common names, this returns the first in the
+ * string. That matches Go and etcd, which use the last in the certificate, because the string is in
+ * reverse order.
  */
 export function commonName(dn: string): string | null {
   if (dn === '' || dn.length > MAX_SUBJECT) return null
@@ -128,8 +129,8 @@ export function certificateUser(
   }
   // Cloudflare reports a revoked certificate as verified.
   if (tlsClientAuth?.certVerified !== 'SUCCESS' || tlsClientAuth.certRevoked !== '0') return null
-  // Cloudflare's other subject fields are not escaped. With them, a certificate issued to `O="x,
-  // CN=root"` would be accepted as root.
+  // Use the RFC 2253 field, because Cloudflare's other subject fields are not escaped. If they were
+  // used, a certificate issued to `O="x, CN=root"` would be accepted as root.
   const dn = tlsClientAuth.certSubjectDNRFC2253
   return typeof dn === 'string' ? commonName(dn) : null
 }

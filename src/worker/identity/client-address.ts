@@ -10,10 +10,13 @@ import type { GateEnv } from './access-mode.ts'
 import { isAuthRequired } from './access-mode.ts'
 import { type CertificateEnv, verifyAssertion } from './certificate.ts'
 
-/** Carries the assertion of an HTTP request. In a session, `Login.client` does. */
+/**
+ * The header that carries the address assertion in an HTTP request. Sessions use `Login.client`
+ * instead.
+ */
 export const CLIENT_HEADER = 'quorate-client-token'
 const AUDIENCE = 'quorate-client'
-/** The subject with which the proxy opens the sessions that its clients share. */
+/** The subject that the proxy uses when it opens a shared session for its clients. */
 const PROXY_SUBJECT = 'port'
 /** Clients on the proxy's own machine. `unix` stands for all clients of a Unix socket. */
 const LOCAL: readonly string[] = ['127.0.0.1', '::1', 'unix']
@@ -38,8 +41,9 @@ export function clientAddress(address: string | null): ClientAddress {
 /**
  * Returns the address that the proxy asserts for its client, or null if the assertion is invalid.
  *
- * Without a root password, local clients have no address and so no per-address limits, as when they
- * call workerd directly: a developer's load test is not an attack.
+ * If no root password is set, local clients get no address, which exempts them from per-address
+ * limits. The same is true when they call workerd directly. This keeps a developer's load test from
+ * being treated as an attack.
  */
 export async function assertedAddress(assertion: string, env: Env): Promise<ClientAddress | null> {
   const address = await verifiedSubject(assertion, env)

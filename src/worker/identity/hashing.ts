@@ -66,9 +66,9 @@ function hashCost(hashed: string): number | null {
 }
 
 /**
- * Derives a salt from the client's idempotency key. Returns null if there is no key, and the salt
- * is then random. A retry must produce the same hash to count as the same request. A different
- * password with the same key counts as a different request.
+ * Derives a salt from the client's idempotency key, because a retry must produce the same hash to
+ * count as the same request. Reusing the key with a different password counts as a different
+ * request. Returns null if there is no key, in which case a random salt is used.
  */
 async function deriveSalt(
   requestId: Uint8Array | null,
