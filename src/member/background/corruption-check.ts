@@ -57,12 +57,10 @@ interface PeerHashState {
 interface HashCheck {
   readonly run: HashRun
   readonly peers: readonly PeerHashState[]
-  /** The tick at which peers that have not responded are skipped. */
+  /** Peers that have not responded by this tick are skipped. */
   readonly deadlineTick: number
   readonly attempt: number
-  /**
-   * True if a peer has compacted beyond this member's compact revision at the start of the check.
-   */
+  /** True if a peer has compacted past the compact revision that this check started with. */
   overtaken: boolean
 }
 
@@ -94,7 +92,10 @@ export class CorruptionCheck {
   #check: HashCheck | null = null
   /** The number of CORRUPT alarms that have been proposed and are still pending. */
   #pendingAlarms = 0
-  /** True if a timer armed by an earlier incarnation as leader has fired and there is no leader. */
+  /**
+   * True if a check is due but there is no leader to run it. The check was scheduled before a
+   * restart, while this member was the leader.
+   */
   #due = false
   #dueSince = 0
   /** The hash most recently requested by another member. */
@@ -200,7 +201,9 @@ export class CorruptionCheck {
     return new HashRun(store, this.#ports.clock, this.#turn, at)
   }
 
-  /** Schedules a check. This writes one row in addition to the alarm's own. */
+  /**
+   * Schedules a check and saves its due time. This costs one row write on top of setting the alarm.
+   */
   #arm(at: number): void {
     this.#save({ checked: this.#state?.checked ?? revision(0), due: Math.ceil(at) })
     this.#host.deadlines.set('corruption', at)

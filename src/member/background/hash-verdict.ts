@@ -8,16 +8,20 @@ import { type MemberId, NO_MEMBER } from '../../types.ts'
 export type Hashes = ReadonlyMap<MemberId, number | null>
 
 export interface HashVerdict {
-  /** The members to raise CORRUPT for. NO_MEMBER means that the correct hash is unknown. */
+  /**
+   * The members that need a CORRUPT alarm. NO_MEMBER means that the correct hash could not be
+   * determined.
+   */
   readonly corrupt: readonly MemberId[]
   /** True if every member's hash was compared. */
   readonly complete: boolean
 }
 
 /**
- * Determines which members are corrupt. If a quorum of all members, counting those that did not
- * respond, agrees on a hash, every member with a different hash is corrupt. Without such a quorum
- * the alarm applies to the whole cluster, which etcd indicates with member ID 0.
+ * Determines which members are corrupt. If a quorum agrees on a hash, every member with a different
+ * hash is corrupt. The quorum size is based on all members, including those that did not respond.
+ * If no quorum agrees, the alarm applies to the whole cluster, which etcd indicates with member ID
+ * 0.
  */
 export function compareHashes(hashes: Hashes): HashVerdict {
   const quorum = Math.floor(hashes.size / 2) + 1

@@ -21,8 +21,8 @@ export interface PhysicalOwner {
   /** Runs `fn` as one turn. */
   turn(fn: () => void): void
   /**
-   * Called when all compacted rows up to `revision` have been deleted, which took `ms`
-   * milliseconds.
+   * Called when all compacted rows up to `revision` have been deleted. `ms` is how long the
+   * deletion took.
    */
   onFinished(revision: Revision, ms: number): void
 }
@@ -39,7 +39,10 @@ export class PhysicalCompaction {
   /** When this incarnation started working on the current deletion. */
   #startedAt: number | null = null
   #lastAttemptAt = Number.NEGATIVE_INFINITY
-  /** Until this time, readers may not yet have renewed the pins they held before the restart. */
+  /**
+   * Readers have until this time to renew the pins (holds on old revisions) that were lost in the
+   * restart.
+   */
   readonly #unknownPinsUntil: number
 
   constructor(store: Store, clock: Clock, owner: PhysicalOwner) {
@@ -138,8 +141,8 @@ export class PhysicalCompaction {
   }
 
   /**
-   * The delay before the next slice. It is at most half the grace period, because an active reader
-   * needs the other half to renew its pin.
+   * The delay before the next slice. It is capped at half the grace period, which leaves an active
+   * reader the other half to renew its pin on the rows.
    */
   get #pause(): number {
     if (!this.#blocked) return COMPACTION_PAUSE_MS

@@ -1,7 +1,8 @@
 /**
- * Turns an uninitialized object into a member. Either the object receives a call to create a
- * cluster, empty or from a previously uploaded snapshot, or the cluster's creator introduces it.
- * See member/bootstrap/initial-state.ts for the state that is written.
+ * Turns an uninitialized object into a member. This happens in one of two ways: the object receives
+ * a call to create a cluster (empty or from a previously uploaded snapshot), or the cluster's
+ * creator sends it an introduction that assigns its identity. See member/bootstrap/initial-state.ts
+ * for the state that is written.
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
@@ -74,7 +75,7 @@ export class Bootstrap {
   readonly #owner: BootstrapOwner
   readonly #staging: RestoreStaging
   readonly #introducing = new Set<MemberId>()
-  /** 0 until it is first requested. */
+  /** Generated on first use, and 0 until then. */
   #incarnation = 0n
   #creating = false
 
@@ -237,8 +238,8 @@ export class Bootstrap {
   }
 
   /**
-   * Introduces the initial members that have not been contacted yet, then campaigns so that the
-   * first write does not have to wait for an election.
+   * Sends introductions to the initial members that have not been contacted yet. It then starts an
+   * election so that the first write does not have to wait for one.
    */
   #introduceRemaining(reply?: (response: CallResponse) => void): void {
     const { replica } = this.#owner
@@ -265,11 +266,13 @@ export class Bootstrap {
   }
 
   /**
-   * Introduces an initial member, retrying a limited number of times or until it makes contact.
+   * Sends an introduction to an initial member. Retries a limited number of times, and stops early
+   * if the member makes contact.
    *
-   * The introduction is bound to one storage ID, which is fetched and persisted first. A response
-   * can be lost, and without the ID a member that never joined could not be distinguished from one
-   * that voted and then lost its data.
+   * Before the introduction can succeed, this method fetches and persists the member's storage ID,
+   * and the introduction is valid only for that ID. This matters if a response is lost. Without the
+   * ID, a member that never joined would look the same as a member that voted and then lost its
+   * data.
    */
   #introduce(
     replica: Replica,
@@ -304,8 +307,9 @@ export class Bootstrap {
   }
 
   /**
-   * Marks a peer as known if it accepted the introduction or may have. It can now vote for others
-   * without ever contacting this member, so it must not be initialized again if it loses its data.
+   * Marks a peer as known if it accepted the introduction or might have accepted it. The peer can
+   * now vote for other members without ever contacting this one, so it must not be initialized
+   * again if it loses its data.
    */
   #onIntroduced(peer: MemberInfo, outcome: IntroductionResult): void {
     this.#introducing.delete(peer.id)
@@ -340,7 +344,8 @@ export class Bootstrap {
         replica.identity.cluster === identity.cluster && replica.identity.id === identity.id
       return same ? {} : { rejection: 'already belongs to a cluster' }
     }
-    // An added member is addressed by its incarnation, an initial member by its storage.
+    // An introduction identifies an added member by its incarnation, and an initial member by its
+    // storage ID.
     if (identity.incarnation === 0n) {
       const expected = toU64(wire.storage)
       const actual = this.#storageId(expected === 0n)
@@ -358,8 +363,8 @@ export class Bootstrap {
   }
 
   /**
-   * Returns the ID of this uninitialized object's storage, which survives restarts. It is 0 until
-   * `create` is first true.
+   * Returns this uninitialized object's storage ID, which survives restarts. If there is no ID yet,
+   * generates one if `create` is true and returns 0 otherwise.
    */
   #storageId(create: boolean): bigint {
     const { sql, random } = this.#ports
@@ -367,16 +372,20 @@ export class Bootstrap {
     return loadStorageId(sql)
   }
 
-  /** The ID of this incarnation of the uninitialized object, for the member that introduces it. */
+  /**
+   * The ID of this uninitialized object's current incarnation. Another member needs it to address
+   * an introduction.
+   */
   get incarnation(): bigint {
     if (this.#incarnation === 0n) this.#incarnation = mintId(this.#ports.random)
     return this.#incarnation
   }
 
   /**
-   * Handles a peer that reports being uninitialized. If it never joined, the cluster's creator
-   * introduces it. If it joined and then lost its data, it could vote twice in a term, so this logs
-   * an error and the peer stays out until it is replaced under a new ID.
+   * Handles a peer that reports being uninitialized. If the peer never joined, the cluster's
+   * creator sends it an introduction. If it joined and then lost its data, initializing it again
+   * could let it vote twice in a term. In that case this method logs an error, and the peer stays
+   * out of the cluster until it is replaced under a new ID.
    */
   onUninitializedPeer(peer: MemberInfo, known: boolean): void {
     const { replica } = this.#owner

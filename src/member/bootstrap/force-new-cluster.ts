@@ -49,9 +49,9 @@ export interface RecoverCall {
 }
 
 /**
- * Responds immediately if the call is rejected or is a retry of a completed recovery. Otherwise
- * probes the other voters and then calls `decide` with a check function, which returns the error
- * that prevents recovery, or null.
+ * Responds immediately if the call is rejected or is a retry of a completed recovery. Otherwise,
+ * probes the other voters and then passes a check function to `decide`. That function returns an
+ * error if the recovery must not proceed, or null if it may.
  */
 export function prepareRecovery(
   replica: Replica,
@@ -74,7 +74,8 @@ export function prepareRecovery(
 }
 
 /**
- * Returns the error that prevents recovery from this member, judging by local state only, or null.
+ * Checks whether this member's local state allows a recovery. Returns an error if it does not, or
+ * null if it does.
  */
 function checkRecoverable(replica: Replica): EtcdError | null {
   const { store, membership, identity } = replica
@@ -95,8 +96,8 @@ function checkRecoverable(replica: Replica): EtcdError | null {
 }
 
 /**
- * Returns the response for a retry if the cluster was already recovered and no member has joined
- * since. Otherwise returns null.
+ * Returns the response to a retried recovery, provided that the cluster was already recovered and
+ * no member has joined since. Otherwise, returns null.
  */
 function previousRecovery({ identity, membership, store }: Replica): RecoveryResult | null {
   if (membership.generation === 0 || membership.members.length > 1) return null
@@ -144,8 +145,8 @@ function checkQuorumLost(live: number, total: number): EtcdError | null {
 }
 
 /**
- * Writes the new cluster's identity and membership in the caller's transaction, which must be the
- * last of this incarnation.
+ * Writes the new cluster's identity and membership in the caller's transaction. The member must
+ * restart before it runs another transaction.
  */
 export function forceNewCluster(replica: Replica, ports: Ports, object: string): RecoveryResult {
   const { membership, log, store, commit } = replica

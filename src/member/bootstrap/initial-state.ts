@@ -29,9 +29,9 @@ import { RESTORED_INDEX } from './restore-staging.ts'
 type CreateRequest = quorate.member.ICreateRequest
 
 /**
- * Creates a new member's tables in the caller's transaction. In a restored cluster, an introduced
- * member must receive a snapshot before it takes part: a member whose store is being restored never
- * becomes leader.
+ * Creates a new member's tables in the caller's transaction. In a restored cluster, every member
+ * except the creator must receive a snapshot before it takes part. It cannot become leader while it
+ * is waiting for that snapshot.
  */
 export function initStorage(
   sql: Sql,
@@ -101,10 +101,10 @@ export function checkInitialMembers(request: CreateRequest, self: string): void 
 }
 
 /**
- * Checks that every other initial member is uninitialized and collects their maximum formats.
- * `done` receives the cluster's initial format, which is the lowest of those and `maxFormat`, or
- * the error that prevents creation. Up to `maxAbsent` members may be unreachable. They are
- * introduced when they come up.
+ * Checks that every other initial member is uninitialized, and collects the highest format that
+ * each supports. `done` receives either an error or the cluster's initial format, which is the
+ * minimum of the collected formats and `maxFormat`. Up to `maxAbsent` members may be unreachable.
+ * They are initialized when they come up.
  */
 export function probeInitialMembers(
   ports: Ports,

@@ -1,10 +1,11 @@
 /**
  * A member that was removed, or whose cluster was deleted.
  *
- * It keeps a single tombstone row with the last known membership and deletes everything else in
- * slices. It fails calls the way a removed etcd member does while stopping, so that clients fail
- * over. It reports the commit index to its former peers, since it may be the only member that
- * learned it. If the cluster was deleted, it passes that on to any member that contacts it.
+ * The member keeps a single tombstone row with the last known membership and deletes everything
+ * else in slices. It rejects calls with the same error as a removed etcd member that is shutting
+ * down, which makes clients fail over. It also reports the commit index to its former peers,
+ * because no other member may have received that index. If the cluster was deleted, it reports the
+ * deletion to any member that contacts it.
  */
 import type { Membership } from '../../cluster/membership.ts'
 import { memberAddresses, memberToWire } from '../../cluster/membership.ts'
@@ -26,8 +27,8 @@ const TABLES =
   "SELECT name FROM sqlite_master WHERE type = 'table' AND name <> 'member' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE '\\_cf\\_%' ESCAPE '\\'"
 
 /**
- * The alarm delay that resumes the wipe if the object is evicted before it finishes, in
- * milliseconds.
+ * The delay of the wipe alarm, in milliseconds. The alarm resumes the wipe if the object is evicted
+ * before finishing it.
  */
 const WIPE_ALARM_MS = 30_000
 
@@ -121,8 +122,8 @@ export class RemovedMember {
 
   peer(batch: PeerBatch): Uint8Array {
     const [cluster, origin] = [toU64(this.#row.cluster), toU64(this.#row.origin)]
-    // Members that were left behind by a recovery still use the original cluster ID. They must
-    // learn of the deletion too.
+    // Members that were left behind by a recovery still use the original cluster ID. They must be
+    // notified of the deletion too.
     const known =
       toU64(batch.cluster) === cluster ||
       (this.#row.deleted === true && toU64(batch.cluster) === origin)
@@ -160,8 +161,8 @@ export class RemovedMember {
   }
 
   /**
-   * Deletes one slice. The store is cleared as it is before a full snapshot, and the tables are
-   * dropped once they are empty or nearly so.
+   * Deletes one slice of data. It first clears the store, using the same procedure as for a full
+   * snapshot, and then drops the empty or nearly empty tables.
    */
   #wipe(): void {
     const { sql } = this.#ports
