@@ -82,9 +82,9 @@ function backupTime(key: string): number {
 }
 
 /**
- * Throws if a cluster admin's backup would replace older ones too quickly. Otherwise that admin
- * could delete the data and then push every good backup out. `keys` are the cluster admins'
- * backups, oldest first.
+ * Throws if a cluster admin is making backups so often that older ones would be deleted too
+ * quickly. Without this limit, an admin could delete the data and then rotate out every good
+ * backup. `keys` lists the backups made by cluster admins, oldest first.
  */
 function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
   // If all backups are kept, the same rate limit bounds the storage cost.
@@ -103,8 +103,8 @@ function checkTurnover(keys: readonly string[], keep: number, now: Date): void {
 }
 
 /**
- * Returns the backup with the highest log index. Of two concurrent backups, that may be the one
- * that was requested first.
+ * Returns the backup with the highest log index. If two backups ran concurrently, this is not
+ * necessarily the backup with the latest timestamp.
  */
 function latestBackup(keys: readonly string[], cluster: bigint): string | undefined {
   const indexOf = (key: string): number => Number(BACKUP_NAME.exec(key)?.[3])
@@ -172,7 +172,8 @@ async function backUp(
 }
 
 /**
- * Returns the retention count. An invalid value keeps all backups, because deletion is permanent.
+ * Returns the retention count. If the setting is invalid, all backups are kept, because deletion
+ * cannot be undone.
  */
 function retentionCount({ QUORATE_BACKUP_KEEP: keep = '' }: BackupsEnv): number {
   if (keep === '') return DEFAULT_BACKUPS_KEPT

@@ -148,7 +148,7 @@ function disk(files: Fetcher): Bucket {
           if (!stored.ok) throw new Error(`writing the file failed with status ${stored.status}`)
         })
       } catch (e) {
-        // The service keeps an incomplete file, so it is deleted.
+        // The disk service leaves the incomplete file behind, so delete it.
         await files.fetch(url(key), { method: 'DELETE' })
         throw e instanceof EtcdError ? e : bucketError(e)
       }

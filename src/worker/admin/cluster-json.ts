@@ -107,8 +107,8 @@ export function clusterToJSON({
     name: member.name,
     region: member.region || AUTO_REGION,
   }))
-  // The first initial member chooses the default cluster's ID, so an edge that has just created the
-  // cluster does not know it yet.
+  // The default cluster's ID is chosen by its first initial member, so it is not available yet if
+  // the edge has just created the cluster.
   const known = id === 0n ? {} : { id: String(id) }
   return { name, generation, ...known, state: ready ? 'ready' : 'creating', members }
 }

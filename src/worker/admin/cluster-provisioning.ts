@@ -35,7 +35,8 @@ export interface CreationPlan<T> {
   /** The caller that creates the cluster. */
   readonly admin: Admin
   /**
-   * Parameters that are not stored in the list. Different parameters make it a different request.
+   * Request parameters that are not stored in the list. A retry must have the same parameters to
+   * count as the same request.
    */
   readonly extraParams?: string
   /**

@@ -119,8 +119,9 @@ async function remove<E extends ClustersEnv>(
     )
   }
   const { requestId, token } = callOptions(context.headers)
-  // This may be a retry by the root user of a cluster that the first attempt deleted. The caller is
-  // now anonymous, so the retry would count as a new request and delete a cluster of the same name.
+  // This may be a retry by the root user of a cluster that the first attempt already deleted. That
+  // user no longer exists, so the caller is now anonymous and its idempotency key no longer
+  // matches. Reject the retry, or it would delete a new cluster with the same name.
   const stale = requestId !== null && token !== null && caller.user === ''
   if (stale && (await findClusters(context, name)).clusters.length > 0)
     throw Errors.invalidAuthToken()

@@ -14,8 +14,9 @@ export type IdentityEnv = JwtEnv & CertificateEnv
 const TOKEN = /^[A-Za-z]{16}\.[1-9]\d{0,15}$/
 
 /**
- * How many characters of a token are sent to members, which store it, escaped, in a WebSocket
- * attachment of limited size. A simple token has at most 33, so a truncated one stays invalid.
+ * Tokens are truncated to this length before they are forwarded, because members store them,
+ * escaped, in a WebSocket attachment of limited size. A simple token has at most 33 characters, so
+ * truncation cannot make an invalid token valid.
  */
 const FORWARDED_TOKEN_CHARS = 256
 
@@ -57,9 +58,9 @@ export async function identifyToken(
 }
 
 /**
- * Returns the identity for a call that starts now. The assertion for a certificate
- * must be valid at the start of each call, but its expiry does not end a running watch or lock:
- * the client still holds the certificate. Throws an EtcdError if the assertion has expired.
+ * Returns the identity to use for a new call. Throws an EtcdError if a certificate assertion has
+ * expired. Expiry is only checked when a call starts. It does not end a running watch or lock,
+ * because the client still holds the certificate.
  */
 export function identityAtStart(identity: CallerIdentity): CallerIdentity {
   const { verified } = identity

@@ -1,7 +1,8 @@
 /**
- * Rate limits token guessing if the deployment requires authentication. Like a password, each token
- * that this isolate has not yet validated uses up one of its network's attempts. Valid tokens are
- * remembered, so an attacker cannot lock out authenticated clients on the same network.
+ * Rate limits token guessing if the deployment requires authentication. Each token that this
+ * isolate has not validated yet counts as one attempt against the caller's network, just as a
+ * password does. Valid tokens are cached, so an attacker cannot lock out authenticated clients on
+ * the same network.
  */
 
 import { NetworkRateLimiter } from '../../base/rate-limiter.ts'
@@ -21,7 +22,7 @@ import { whenNotBusy } from './auth-queue.ts'
 const limiter = new NetworkRateLimiter(NETWORK_TOKEN_BURST, NETWORK_TOKENS_PER_SECOND)
 /** Tokens that members have accepted, by cluster, oldest first. */
 const validTokens = new Set<string>()
-/** The key that all calls from an unknown network share, as in local development. */
+/** The rate limiter key for calls whose network is unknown, as in local development. */
 const UNKNOWN_NETWORK = 'nowhere'
 
 /** Codes that a member returns only to an authenticated caller. */
@@ -35,8 +36,8 @@ const AUTHENTICATED_CODES: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Reasons that a member returns only to an authenticated caller. Their codes are not enough to
- * tell, because unauthenticated callers can get the same ones.
+ * Error reasons that a member returns only to an authenticated caller. These are matched by reason,
+ * because unauthenticated callers can get the same status codes.
  */
 const AUTHENTICATED_REASONS: ReadonlySet<Reason | null> = new Set<Reason>([
   'permissionDenied',
@@ -108,8 +109,8 @@ export async function callWithNewToken(
 }
 
 /**
- * Remembers the token that a login has just produced, so that invalid tokens from the same network
- * cannot lock it out before its first use. Returns the response unchanged.
+ * Caches a newly issued token as valid. Otherwise invalid tokens from the same network could
+ * exhaust the rate limit and block its first use. Returns the response unchanged.
  */
 export function rememberIssued(cluster: string, response: CallResponse): CallResponse {
   if (!response.code && response.body) remember(tokenKey(cluster, decodeToken(response.body)))

@@ -1,20 +1,20 @@
 /**
- * Remembers recently rejected passwords. Repeating one is not a new guess. Otherwise a client that
- * keeps sending an outdated password would use up its user's attempts and lock out other clients of
- * that user.
+ * Tracks recently rejected passwords, so that repeating a password does not count as a new guess.
+ * Otherwise a client that keeps sending an outdated password would use up its user's attempts and
+ * lock out that user's other clients.
  */
 import { base64 } from '../../base/base64.ts'
 import { MAX_WRONG_PASSWORDS } from '../../limits.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 
-/** Digests, salted with a secret of this isolate. */
+/** Digests of the rejected passwords, salted with a per-isolate secret. */
 const digests = new Set<string>()
 let salt: string | null = null
 
 /**
- * Returns the digest under which a password attempt for a user is remembered. It includes the auth
- * revision, so that a missing user cannot be told apart from one whose password has changed.
+ * Returns the digest that identifies a password attempt for a user. It includes the auth revision,
+ * so that an attacker cannot distinguish a missing user from a user whose password has changed.
  */
 export async function attemptDigest(
   limiterKey: string,

@@ -25,8 +25,8 @@ type AuditFields = Readonly<Record<string, string>>
 const LOOPBACK = 'loopback'
 
 /**
- * Limits lines for rejected calls per isolate, so that unauthenticated clients cannot flood the
- * log.
+ * A per-isolate rate limit on logging rejected calls. It keeps unauthenticated clients from
+ * flooding the log.
  */
 const rejectionLimiter = new NetworkRateLimiter(AUDIT_REJECTION_BURST, AUDIT_REJECTIONS_PER_SECOND)
 /** The number of lines that this limit has suppressed since the last line was written. */
@@ -106,7 +106,10 @@ function memberFields(message: Uint8Array): AuditFields {
   return { of: id.toString(16), ...(peerURLs.length > 0 ? { peer_urls: peerURLs.join(' ') } : {}) }
 }
 
-/** Creating a cluster takes several list changes. It is audited once, as CREATE or RESTORE. */
+/**
+ * Audits deletions only. Creating a cluster takes several list changes, and is audited once as
+ * CREATE or RESTORE.
+ */
 function listChangeFields(message: Uint8Array): AuditFields | null {
   const change = decodeListChange(message)
   return change.kind === 'remove' ? { action: 'delete', name: change.name } : null

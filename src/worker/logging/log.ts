@@ -20,7 +20,10 @@ function logInternalError(e: unknown, trace: string): void {
   })
 }
 
-/** Returns the error that a client may see for `e`. Any other exception is logged and replaced. */
+/**
+ * Converts an exception to an error that is safe to show to a client. Anything other than an
+ * EtcdError is logged and replaced with a generic internal error.
+ */
 export function toEtcdError(e: unknown, trace: Trace): EtcdError {
   if (e instanceof EtcdError) return e
   logInternalError(e, trace.id)
