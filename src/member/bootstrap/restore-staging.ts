@@ -1,8 +1,9 @@
 /**
- * Staging for a restore. The uninitialized object that will create the restored cluster holds the
- * blocks of the uploaded file and the store that is being filled from them. It stays uninitialized
- * through any interruption, and the data becomes visible in the turn that creates the cluster. An
- * abandoned restore is deleted so that an uninitialized object costs nothing.
+ * Stages the data for a restore. The uninitialized object that will create the cluster stores the
+ * uploaded file in blocks, and its store is filled from those blocks. If the restore is
+ * interrupted, the object remains uninitialized. The data becomes visible only in the turn that
+ * creates the cluster. An abandoned restore is deleted so that an uninitialized object costs
+ * nothing.
  */
 
 import { hexOf } from '../../base/hex.ts'

@@ -1,7 +1,7 @@
 /**
- * The event history shown to operators: leader changes with their causes, and administrative
- * changes. Each member persists the events that it took part in. Only these events cost a row
- * write. Puts and sleeps do not.
+ * The event history shown to operators. It lists leader changes with their causes, and
+ * administrative changes. Each member persists the events that it took part in, at the cost of one
+ * row write each. Puts and sleeps are not recorded and add no writes.
  */
 import { MAX_CHANGE_EVENTS, MAX_LEADER_EVENTS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'

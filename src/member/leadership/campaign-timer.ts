@@ -1,7 +1,7 @@
 /**
  * Starts an election before Raft's own timeout if the member has no leader and work is waiting. A
- * learner cannot campaign, so it pings the voters instead. It may have been removed while it was
- * down, by members that have since left.
+ * learner cannot campaign, so it pings the voters instead. This way it finds out if it was removed
+ * while it was down, even if the members that removed it have since left.
  */
 import { WAKE_TICKS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'

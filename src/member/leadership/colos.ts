@@ -1,8 +1,9 @@
 /**
- * Tracks the data center (colo) of each member. A region is only a hint that applies at creation,
- * so an external request is the only way to find out where an object was placed or has moved after
- * a failure. Each member checks once per incarnation and includes the result in everything it
- * sends, so the leader learns every location. Nothing is persisted.
+ * Tracks the data center (colo) of each member. A region is only a hint, and it applies only when
+ * the object is created. The only way to find out where an object was placed, or where it moved
+ * after a failure, is to make an external request. Each member does this once per incarnation and
+ * includes the result in every message, which gives the leader all the locations. Nothing is
+ * persisted.
  */
 
 import type { Membership } from '../../cluster/membership.ts'

@@ -1,12 +1,12 @@
 /**
- * The leader placement policy. A write submitted to a follower pays an extra round trip to the
- * leader, so the best leader is the member that receives the most writes, unless the operator has
- * configured a preference.
+ * The leader placement policy. A write submitted to a follower takes an extra round trip to the
+ * leader. The best leader is therefore the member that receives the most writes, unless the
+ * operator has configured a preference.
  *
- * The policy avoids flapping, and waking up never triggers a move by itself. The leader must have
- * been awake for several full minutes, all with the same busiest member. Each move doubles the wait
- * before this member's next one, until there has been a long enough period without moves. A failed
- * move counts as a move.
+ * The policy avoids flapping, and waking up does not trigger a move by itself. Before it moves, the
+ * leader must have been awake for several full minutes, and the same member must have been the
+ * busiest in each of them. Every move, even a failed one, doubles how long this member waits before
+ * moving leadership again. The wait resets after a long enough period without moves.
  */
 import { splitCommaList } from '../../cluster/names.ts'
 import {
@@ -22,8 +22,9 @@ import {
 import type { MemberId } from '../../types.ts'
 
 /**
- * Member or region names in order of preference, which override traffic. If the list is empty, the
- * leader follows the writes. Null disables leader placement.
+ * Preferred leaders, as member or region names, with the most preferred first. If set, they take
+ * priority over placement by write traffic. If the list is empty, leadership moves to the member
+ * that receives the most writes. Null disables leader placement.
  */
 export type LeaderPreference = readonly string[] | null
 

@@ -10,8 +10,8 @@ import type { AppliedGrant, LeaseMessage, LeaseParts, LeaseRole } from './role.t
 import { lagAfterSleep } from './sleep-marker.ts'
 
 /**
- * Wakes a follower to find a leader when a lease is due. Its only lease state is the `lease`
- * deadline.
+ * Wakes a follower to find a leader when a lease is due. The only lease state that a follower keeps
+ * is the `lease` deadline.
  */
 export class FollowerLeases implements LeaseRole {
   readonly #parts: LeaseParts
@@ -29,10 +29,10 @@ export class FollowerLeases implements LeaseRole {
   }
 
   /**
-   * Restores the deadline after a restart. Only a member that went to sleep as leader has accurate
-   * due times in its rows. On any other member, the alarm set by the previous incarnation is the
-   * only record of when to check, so another deadline must not postpone it. If no alarm is set, it
-   * was lost.
+   * Restores the deadline after a restart. The stored due times are accurate only if this member
+   * went to sleep as leader. Otherwise, the alarm set by the previous incarnation is the only
+   * record of when to check for a leader, and other deadlines must not postpone it. If no alarm is
+   * set, it must have been lost.
    */
   onBoot(): void {
     const { host, ports, marker } = this.#parts
@@ -83,8 +83,8 @@ export class FollowerLeases implements LeaseRole {
   }
 
   /**
-   * How long after the due time this member checks, in milliseconds. Followers are staggered, so
-   * each acts only if the earlier ones did not.
+   * How long this member waits after the due time before checking for a leader, in milliseconds.
+   * The delays are staggered so that a follower acts only if the followers before it did not.
    */
   get #slack(): number {
     // The member that was leader when the cluster went to sleep checks first.
@@ -113,15 +113,15 @@ export class FollowerLeases implements LeaseRole {
     const first = this.#firstDue(now)
     if (first === null) return
     if ((leader !== NO_MEMBER && !asleep) || first + this.#slack > now) {
-      // The leader has not announced a later time yet. If it has not done so by the next alarm, it
-      // is gone.
+      // The leader has not announced a later due time yet. If it still has not by the next alarm,
+      // assume that it is down.
       deadlines.set('lease', Math.max(first, now) + this.#slack)
       return
     }
     this.#awaitingLeader = true
-    // Never set the alarm to the current time, even for the first check. It would fire repeatedly
-    // until there is a leader, at the cost of one row write each time. After a restart, the backoff
-    // starts at the time by which the lease is overdue.
+    // Do not set the alarm to the current time, even for the first check. It would fire repeatedly
+    // until there is a leader, at the cost of one row write each time. After a restart, the initial
+    // backoff equals how long the lease has been overdue.
     const backoff = this.#backoffMs > 0 ? 2 * this.#backoffMs : now - first
     this.#backoffMs = Math.min(
       Math.max(backoff, this.#slack, LEASE_SLACK_MS),

@@ -30,15 +30,20 @@ export class LeaderLeases implements LeaseRole {
   /** Requests confirmed in this term. They are served as soon as no entry is partially applied. */
   #confirmed: ReceivedLeaseRequest[] = []
   /**
-   * Leases expired by an earlier leader whose revocations were still unapplied at this term's first
-   * confirmation, with the index of each revocation. Null until that confirmation.
+   * Maps leases that an earlier leader expired to the log index of their revocation. It covers the
+   * revocations that were still unapplied when a quorum first confirmed this term's leadership, and
+   * is null until then.
    */
   #expiredBefore: Map<LeaseId, LogIndex> | null = null
-  /** Keepalives for expired leases. Their response depends on the outcome of the revocation. */
+  /**
+   * Keepalives for expired leases. They get a response once the revocation has been applied or
+   * rejected.
+   */
   readonly #awaitingRevoke = new Map<LeaseId, ReceivedLeaseRequest[]>()
   readonly #responses = new LeaseResponses()
   /**
-   * The pending revocations. Another leader's revocation of the same grant may be applied first.
+   * The request IDs of the pending revocations. An earlier leader may have proposed revoking the
+   * same grant, and its entry may be applied first.
    */
   readonly #revokes = new Set<RequestId>()
   /** The next due time announced to the peers, or null if no lease is due. */
@@ -88,9 +93,10 @@ export class LeaderLeases implements LeaseRole {
   }
 
   /**
-   * Leases do not expire while a CORRUPT alarm is active, as in etcd, which rejects the revocation.
-   * etcd's leader keeps retrying every three seconds. Quorate does not, so that the log does not
-   * grow and the cluster can sleep. Overdue leases expire once the alarm is disarmed.
+   * Whether a CORRUPT alarm is active. Leases do not expire during the alarm, because revocations
+   * are rejected, as in etcd. etcd's leader retries every three seconds. Quorate does not retry,
+   * which keeps the log from growing and lets the cluster sleep. Overdue leases expire once the
+   * alarm is disarmed.
    */
   get #corrupt(): boolean {
     return this.#parts.host.flags.has(AlarmType.Corrupt)
@@ -118,16 +124,17 @@ export class LeaderLeases implements LeaseRole {
     if (!this.#lessor.flushDeadlines(LEASE_SLICE_ROWS)) return false
     const { start } = this.#lessor
     marker.set({ term: this.term, start, behind: this.#clock.lag, at: ports.clock.now() })
-    // The sleep message tells the peers when to check that this member has expired the next lease.
+    // The sleep message carries the next due time, so that the peers can check then that this
+    // member has expired the lease.
     this.#announcedDue = this.nextDue()
     this.#announceToAll()
     return true
   }
 
   /**
-   * Updates the marker, which survives a wake, after a wall clock jump. An unrecorded jump would
-   * count as time asleep the next time the marker is read. An unrecorded backward jump would undo
-   * all time since the marker on every wake.
+   * Records a wall clock jump in the sleep marker, which stays in place after a wake. Otherwise the
+   * jump would count as time asleep the next time the marker is read. After a backward jump, every
+   * wake would also rewind the lease clock to when the marker was written.
    */
   recordClockJump(): void {
     const { marker, ports } = this.#parts
@@ -165,10 +172,11 @@ export class LeaderLeases implements LeaseRole {
     if (this.#confirmed.length === 0) return
     const confirmed = this.#confirmed
     const { store, applier } = this.#parts.host
-    // A ReadIndex round completes only after all entries of earlier terms are committed, but they
-    // may still be queued behind a long-running entry. A lease renewed now would then be lost when
-    // its queued revocation is applied. The proposer of that revocation had applied the grant, so
-    // the grant is here by now.
+    // A ReadIndex round completes only after all entries from earlier terms are committed, but
+    // those entries may still be waiting to be applied behind a long-running entry. If one of them
+    // revokes a lease, renewing that lease now would succeed and the lease would then be lost
+    // anyway. The grant itself has already been applied here, because the member that proposed the
+    // revocation had applied it.
     this.#expiredBefore ??= applier.pendingExpiries()
     this.#confirmed = []
     for (const request of confirmed) {
@@ -184,7 +192,8 @@ export class LeaderLeases implements LeaseRole {
     // The lease clock is stopped during sleep, so leave the alarm as it is.
     if (host.asleep) return
     const next = this.nextDue()
-    // Ticks expire overdue leases. The alarm is only needed when there are no ticks.
+    // While the member is awake, overdue leases are expired on each tick. The alarm is only needed
+    // when ticks have stopped.
     host.deadlines.set('lease', next === null ? null : Math.max(next, ports.clock.now() + 1000))
   }
 
@@ -238,7 +247,8 @@ export class LeaderLeases implements LeaseRole {
     const expired = this.#lessor.expire(now, MAX_EXPIRING - this.#lessor.expiring)
     this.#parts.host.counters.leasesExpired += expired.length
     for (const { id, index } of expired) this.#revoke(id, index)
-    // To keep memory bounded, load more rows only when no lease in memory has expired.
+    // To keep memory bounded, load more rows only after all expired leases in memory have been
+    // handled.
     if (expired.length > 0 || this.#lessor.expiring >= MAX_EXPIRING) return
     this.#lessor.loadDue(now, LEASE_SLICE_ROWS)
     this.#lessor.sweep(now, LEASE_SLICE_ROWS)
@@ -269,11 +279,11 @@ export class LeaderLeases implements LeaseRole {
     const { host, ports } = this.#parts
     const drop = (): void => this.#drop(requests)
     host.reads.add({
-      // A round run by another leader, or by this member in another term, confirms nothing.
+      // The round is valid only if this member ran it as leader in this same term.
       serve: () => {
         if (this.#stopped || this.term !== host.term) drop()
         else if (host.raft.settleTerm()) this.#confirmed.push(...requests)
-        // An entry that another leader could still commit might revoke the lease.
+        // Another leader could still commit an entry that revokes the lease, so run another round.
         else this.#confirm(requests)
       },
       fail: drop,

@@ -81,7 +81,8 @@ export class Leases {
   }
 
   /**
-   * Called when the member goes to sleep. No tick has run here since it stopped sending messages.
+   * Called when the member goes to sleep. Checks for a clock jump, because lease ticks stopped when
+   * the member stopped sending messages.
    */
   onSleep(): void {
     this.#leaderLeases?.recordClockJump()
@@ -92,7 +93,10 @@ export class Leases {
     this.#leaderLeases?.onWake()
   }
 
-  /** Called when a leader is known, which takes over the expiry of due leases. */
+  /**
+   * Called on contact with a leader. From then on, the leader is responsible for expiring due
+   * leases.
+   */
   onLeaderContact(): void {
     this.#role.onLeaderContact()
   }

@@ -110,8 +110,8 @@ export class LeaseRequests {
   }
 
   /**
-   * Delivers each response once this member has caught up to the leader's applied index at the time
-   * of that response. With `renewalsOnly`, delivers only keepalive responses.
+   * Delivers each response once this member has applied the log up to the index in that response.
+   * If `renewalsOnly` is true, only keepalive responses are delivered.
    */
   serve(applied: LogIndex, renewalsOnly: boolean): void {
     for (const pending of this.#responded) {

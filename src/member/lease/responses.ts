@@ -11,7 +11,10 @@ export interface ReceivedLeaseRequest extends LeaseRequest {
   readonly boot: bigint
 }
 
-/** The requests and responses of one peer incarnation. They are never delivered to another. */
+/**
+ * The requests from one incarnation of a peer, and their responses. The responses are not delivered
+ * to any other incarnation.
+ */
 interface PeerRequests {
   readonly boot: bigint
   readonly pending: Set<number>
@@ -23,8 +26,8 @@ export class LeaseResponses {
   readonly #peers = new Map<MemberId, PeerRequests>()
 
   /**
-   * Returns the new requests in `list`, skipping retries of pending requests and any over the
-   * per-member limit.
+   * Returns the new requests in `list`. It skips retries of requests that are still pending, and
+   * requests that exceed the per-member limit.
    */
   onRequests(
     from: MemberId,

@@ -88,8 +88,8 @@ export interface LeaseRole {
   /** Returns the lease message for the next batch to `to`, or null if there is none. */
   messageFor(to: MemberId, leader: MemberId, tick: number): LeaseMessage | null
   /**
-   * Handles the requests and announcements, but not the responses, in a message from the peer
-   * incarnation with the boot ID `boot`.
+   * Handles the requests and announcements in a peer's message. Responses are handled separately.
+   * `boot` is the sender's boot ID.
    */
   onMessage(from: MemberId, boot: bigint, message: LeaseMessage): void
   onAlarm(now: number): void
