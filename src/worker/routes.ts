@@ -130,8 +130,8 @@ function noRoute({ request, headers, path }: Context, pages: Pages): Response {
   if (page !== null) return page
   const isRoot = path === '/' && fullPath.endsWith('/')
   const isBrowser = request.method === 'GET' && headers.get('accept')?.includes('text/html')
-  // The location is relative so that it keeps a cluster's prefix, and omits the prefix that a
-  // member's own gRPC proxy adds to the path.
+  // Use a relative location. It preserves a cluster prefix in the client's URL, and does not expose
+  // the member prefix that a member's gRPC proxy adds to the path.
   if (isRoot && isBrowser && Object.hasOwn(pages, '/ui')) return redirect('./ui')
   const { search } = new URL(request.url)
   const clean = cleanPath(fullPath)
@@ -163,7 +163,8 @@ function checkRoutes(kind: keyof typeof CHECKS): Record<string, Handler> {
   for (const name of [null, ...CHECKS[kind]]) {
     const serve: Handler = (context) => checks(context, kind, name)
     routes[name === null ? `/${kind}` : `/${kind}/${name}`] = (context) => {
-      // Anyone may check that the deployment is alive. Which clusters and members exist is secret.
+      // Anyone may check that the deployment is alive. Other checks are restricted, because they
+      // reveal which clusters and members exist.
       const { cluster, member } = context.target
       const isPublic = kind === 'livez' && cluster === DEFAULT_CLUSTER && member === null
       return isPublic ? serve(context) : adminOnly(`GET /${kind}`, serve)(context)

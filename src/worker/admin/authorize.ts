@@ -1,8 +1,8 @@
 /**
- * Authorizes calls to the admin API. If the deployment has a root password, it identifies the
- * admin. If not (an open deployment, or local development), clusters with auth enabled require
- * root: the default cluster's root for the list of clusters, and either that user or the cluster's
- * own root for a single cluster.
+ * Authorizes calls to the admin API. If the deployment has a root password, the admin authenticates
+ * with that password. Otherwise (in an open deployment or in local development), the caller must be
+ * root if auth is enabled. Calls on the cluster list require the default cluster's root user. Calls
+ * on a single cluster also accept that cluster's own root user.
  */
 
 import { textOf } from '../../base/bytes.ts'
@@ -29,7 +29,10 @@ type RequiredRoot =
   /** Any caller. The member performs any further checks. */
   | 'anyone'
 
-/** All admin calls. `POST /backup` is not one: like a snapshot, it accepts root's token. */
+/**
+ * The root user that each admin call requires. `POST /backup` is not listed because, like a
+ * snapshot, it accepts root's token.
+ */
 const ADMIN_CALLS = {
   'GET /clusters': 'default',
   'GET /clusters/<name>': 'either',
@@ -48,8 +51,8 @@ const ADMIN_CALLS = {
 export type AdminCall = keyof typeof ADMIN_CALLS
 
 /**
- * The calls that also accept a cluster's root if the deployment requires authentication. They
- * reveal nothing that root could not read anyway.
+ * Admin calls that a cluster's root user may also make when the deployment requires authentication.
+ * They only return information that root can already read.
  */
 const CLUSTER_ROOT_CALLS: readonly AdminCall[] = ['GET /metrics', 'GET /backups']
 
@@ -61,7 +64,10 @@ export interface Admin {
   readonly caller: OriginalCaller
 }
 
-/** The admin who authenticated with the root password, and is not a user of any cluster. */
+/**
+ * The identity of an admin who authenticated with the root password. It does not belong to any
+ * cluster.
+ */
 const PASSWORD_ADMIN: Admin = { proof: 'root password', caller: { cluster: '', user: 'root' } }
 const ANONYMOUS: Admin = { proof: 'open', caller: { cluster: '', user: '' } }
 

@@ -1,6 +1,6 @@
 /**
- * `GET /members/<name>/events`: the cluster's recent events, as recorded by that member. If auth is
- * enabled, the member requires root.
+ * `GET /members/<name>/events`: returns the recent cluster events that a member has recorded. If
+ * auth is enabled, the caller must be root.
  */
 
 import { EtcdError } from '../../errors.ts'

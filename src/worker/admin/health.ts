@@ -39,7 +39,7 @@ async function check(client: MemberClient, name: string): Promise<EtcdError | nu
   }
 }
 
-/** Returns the names of the active alarms, or none if no member responds. */
+/** Returns the names of the active alarms, or an empty list if no member responds. */
 async function activeAlarms(client: MemberClient): Promise<readonly string[]> {
   const noResponse = (): CallResponse => ({})
   const { code, body } = await callMember(client, checkCall('alarms'), false).catch(noResponse)
@@ -77,7 +77,10 @@ export async function health<E>(context: RequestContext<E>): Promise<Response> {
   return healthResponse(error === null ? '' : `RANGE ERROR:${error.message}`)
 }
 
-/** Serves `/livez` or `/readyz`. Runs the check named `only`, or else all that are not excluded. */
+/**
+ * Serves `/livez` or `/readyz`. If `only` is set, it runs just that check. Otherwise it runs every
+ * check that is not excluded.
+ */
 export async function checks<E>(
   context: RequestContext<E>,
   kind: keyof typeof CHECKS,

@@ -8,9 +8,10 @@ import { abortedResponseError } from '../service/truncation.ts'
 export type ProgressReporter = (progress: Readonly<Record<string, string>>) => void
 
 /**
- * Runs `work` and streams its reports, followed by its response as the last line. If it reports
- * nothing, its response is returned unchanged. The first report commits the HTTP status, so a later
- * error is sent as the last line, in the format of a stream error.
+ * Runs `work` and streams its progress reports, followed by its response as the last line. If there
+ * are no reports, the response is returned unchanged. The HTTP status is sent with the first report
+ * and cannot change afterward, so a later error is written as the last line, in the stream error
+ * format.
  */
 export function withProgress(
   work: (report: ProgressReporter) => Promise<Response>,
@@ -19,7 +20,8 @@ export function withProgress(
   const writer = writable.getWriter()
   const response = Promise.withResolvers<Response>()
   let isStreaming = false
-  // Writes fail after a disconnect. That is ignored here, because `work` detects it itself.
+  // Writes fail after the client disconnects. Ignore those errors, because `work` detects the
+  // disconnect on its own.
   const write = (line: string) => writer.write(new TextEncoder().encode(line)).catch(() => {})
   const run = async (): Promise<void> => {
     try {

@@ -1,8 +1,8 @@
 /**
  * `POST /members/<name>/recover`: forms a new cluster from one member's data after a majority has
- * been permanently lost. The path addresses a member because the caller must choose whose data to
- * use. It requires the root password if the deployment requires authentication, and otherwise root
- * if auth is enabled.
+ * been permanently lost. The path names a member because the caller must choose which member's data
+ * to use. If the deployment requires authentication, the caller needs the root password. Otherwise
+ * the caller must be root if auth is enabled.
  */
 
 import { Code, Errors, EtcdError } from '../../errors.ts'
@@ -46,15 +46,16 @@ export async function recover<E extends GateEnv & AuthEnv>(
   const call = buildCall(Method.RECOVER, body, false, options)
   const authMethod = proof === 'open' ? authMethodOf(options) : proof
   const response = await audit(context, change, authMethod, async (auditFields) => {
-    // The admin may look up a member that this isolate does not know yet, such as a new one. Other
-    // callers must first be admitted by the cluster, in which the admin is not a user.
+    // The target member may not be in this isolate's cache yet, for example if it is new. Normally
+    // the cluster must admit the caller before such a lookup. Skip that check for the admin, who is
+    // not a cluster user.
     const caller = proof === 'root password' ? { ...context, authRequired: false } : context
     const client = context.ports.client(context.target, caller)
     const rejection = force ? null : await checkMajorityLost(name, context)
     if (rejection === null) return callMember(client, { ...call, ...auditFields }, false)
     if (proof === 'root password') return rejection.fields
-    // Only a caller that may recover should learn how many members are alive. EVENTS checks for
-    // root on the member alone, whereas AUTH_ADMIT would need a quorum.
+    // Only reveal how many members are alive if the caller is allowed to recover. Use EVENTS to
+    // check for root, because it runs on a single member, whereas AUTH_ADMIT needs a quorum.
     const events = buildCall(Method.EVENTS, new Uint8Array(0), false, options)
     const checked = await callMember(client, { ...events, audited: true }, false)
     return responseError(checked) === null
@@ -77,11 +78,12 @@ export async function recover<E extends GateEnv & AuthEnv>(
 }
 
 /**
- * Returns an error if a majority of voters is reachable from the edge, or else null.
+ * Returns an error if the edge can reach a majority of voters, or null otherwise.
  *
- * A member that is merely partitioned believes that the others are lost, and recovering it would
- * make them erase their data. So the edge probes them too. Throws an EtcdError if the member does
- * not return the list of voters: it could wake a moment later and recover without this check.
+ * A member cannot tell whether its peers are lost or just partitioned from it. Recovering a
+ * partitioned member would make the healthy peers erase their data, so the edge probes them too.
+ * Throws an EtcdError if the member does not return its list of voters, because it could wake a
+ * moment later and recover without this check.
  */
 async function checkMajorityLost<E>(
   member: string,

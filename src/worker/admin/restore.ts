@@ -56,7 +56,10 @@ interface InitialState {
   readonly sum: Uint8Array
 }
 
-/** One restore attempt. It sends its steps to the first initial member under a random ID. */
+/**
+ * A single restore attempt. Its steps are tagged with a random ID and sent to the first initial
+ * member.
+ */
 class Restore<E> {
   readonly #id = crypto.getRandomValues(new Uint8Array(16))
   readonly #context: RequestContext<E>
@@ -81,7 +84,9 @@ class Restore<E> {
     return response.body ?? new Uint8Array(0)
   }
 
-  /** Repeats a step that deletes data one slice at a time until it is done. */
+  /**
+   * Repeats a step until it is done. Steps that delete data only delete a limited amount per call.
+   */
   async #repeatStep(step: Step): Promise<quorate.member.RestoreProgress> {
     for (;;) {
       const progress = quorate.member.RestoreProgress.decode(await this.#step(step))
@@ -129,7 +134,7 @@ class Restore<E> {
         await this.#step({ chunk: data })
         restored += data.length
         report({ restored: String(restored), size: String(size) })
-        // Yield, because the edge and members on one thread would otherwise starve other requests.
+        // Yield to other requests, which would starve if the edge and the members share a thread.
         await pause(0)
         continue
       }
@@ -188,8 +193,9 @@ type Source =
   | { readonly bucket: Bucket; readonly key: string }
 
 /**
- * Returns the initial state of a cluster that an earlier attempt of this request completed. Throws
- * an EtcdError if the uploaded file differs, because then it is not the same request.
+ * Returns the cluster's initial state when an earlier attempt of this request has already completed
+ * the restore. Throws an EtcdError if a different file was uploaded, because the request is then
+ * not a retry.
  */
 async function earlierResult<E>(
   attempt: Restore<E>,

@@ -10,12 +10,16 @@ import { RESTORE_BLOCK_BYTES, RESTORE_CACHE_BLOCKS } from '../../limits.ts'
 import { Sha256 } from '../service/sha256.ts'
 
 const SHA_BYTES = 32
-/** A database is a whole number of sectors, which is how etcd detects a trailing hash. */
+/**
+ * The sector size. A database is always a multiple of this size, so etcd uses the remainder to
+ * detect a trailing hash.
+ */
 const SECTOR = 512
 
 /**
- * Returns a reader over fixed-size blocks with an LRU cache. Reads must not overlap. Buffers are
- * reused, because long-lived buffers are collected late and would fill the isolate's memory.
+ * Returns a reader that fetches fixed-size blocks and keeps them in an LRU cache. Reads must not
+ * run concurrently. The cache reuses its buffers, because long-lived buffers are slow to be garbage
+ * collected and would fill the isolate's memory.
  */
 export function cachedBlockReader(block: (number: number) => Promise<Uint8Array>): ReadAt {
   const blocks = new Map<number, { readonly buffer: Uint8Array; readonly length: number }>()
@@ -175,8 +179,8 @@ export async function checkUpload(
 }
 
 /**
- * Hashes all but the last SHA_BYTES bytes, and returns those, because they may be the trailing
- * hash.
+ * Hashes everything except the last SHA_BYTES bytes. Returns those bytes, which may turn out to be
+ * the trailing hash.
  */
 async function hashAllButTail(
   sha: Sha256,

@@ -1,7 +1,7 @@
 /**
- * Fails a call over from one member to the next. A write is resent with the same request ID and
- * marked as a retry, so it is applied at most once. If an attempt may have been applied and none
- * has a definite result, the response reports an unknown outcome.
+ * Handles failover between members for a unary call. A write is resent with the same request ID and
+ * marked as a retry, so it is applied at most once. If no attempt returns a definite result and the
+ * write may have been applied, the response reports an unknown outcome.
  */
 import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -35,7 +35,7 @@ export interface FailoverResult {
 
 /**
  * Tries the members in order until one returns a definite result. `firstSentAt` is the earliest
- * time at which the call may have been sent, in milliseconds since the epoch.
+ * time that the call could have been sent, in milliseconds since the epoch.
  */
 export async function callWithFailover(
   call: Call,
@@ -50,8 +50,8 @@ export async function callWithFailover(
   const result = await failOver(addresses, RETRIES, time, async (attempt) => {
     const { address, losses } = attempt
     const budget = attemptTimeout(attempt)
-    // From the third attempt on, the call is sent in its own batch. If it crashes the member, it
-    // does not take other calls with it.
+    // From the third attempt on, send the call in its own batch. This way, other calls are not lost
+    // if this call is what crashes the member.
     const outcome = await sendToMember(
       attempts.callFor(budget),
       address,
@@ -60,7 +60,8 @@ export async function callWithFailover(
       caller,
       losses >= 2,
     )
-    // Time that a member spent working on the call does not count, so the next one gets a chance.
+    // If the member was working on the call, extend the deadline to give the next member enough
+    // time.
     if ('worked' in outcome && outcome.worked) {
       time.deadline = Math.max(time.deadline, Date.now() + PROPOSAL_TIMEOUT_MS)
     }
@@ -70,8 +71,9 @@ export async function callWithFailover(
 }
 
 /**
- * Returns the timeout of one attempt in milliseconds, leaving a share for the remaining members. A
- * call that is still running at the timeout is awaited anyway (transport/continuation.ts).
+ * Returns the timeout for one attempt in milliseconds, leaving some time for the remaining members.
+ * If the member is still working on the call when it expires, the edge keeps waiting
+ * (transport/continuation.ts).
  */
 function attemptTimeout({ remainingMs, membersLeft }: MemberAttempt): number {
   const limit = Math.min(remainingMs, MAX_CALL_TIMEOUT_MS)
@@ -111,8 +113,8 @@ class CallAttempts {
       timeoutMs: Math.ceil(budget),
       retry: Boolean(isRetry || clientAssignedId),
     }
-    // The age of a first attempt starts when it leaves the queue. Otherwise a long queue would make
-    // every write in it too old.
+    // The age of a first attempt is measured from when it leaves the queue. Otherwise writes could
+    // be rejected as too old just because the queue is long.
     if (!isRetry) return next
     const sentAt = Date.now()
     return { ...next, sentAt, ageMs: Math.min(Math.max(0, sentAt - this.#firstSentAt), MAX_AGE_MS) }
@@ -134,9 +136,10 @@ class CallAttempts {
     const reason = reasonOf(response)
     if (reason === 'writeTooOld') return this.#onTooOld(response, address)
     if (response.unknown) this.#maybeApplied = true
-    // This error precedes deduplication, so it says nothing about the earlier attempt.
+    // A member can return this error before it checks for duplicates, so the earlier attempt may
+    // still have been applied.
     else if (this.#isWrite && this.#maybeApplied && mayPrecedeProposal(response)) return UNKNOWN
-    // Another member may know a token that is new to this isolate, because it has just issued it.
+    // The token is new to this isolate. Another member may have just issued it, so try the others.
     else if (response.code === Code.Unauthenticated && hasUnverifiedToken(this.#call))
       this.#rejection = response
     // The member was promoted but has not applied that entry yet, or this edge's list is stale.
@@ -151,9 +154,10 @@ class CallAttempts {
   }
 
   /**
-   * Another member may still be able to check the write: this one may have been offline when it was
-   * first sent. This member also gets one more attempt, because the cause may be clock skew, which
-   * the edge has just measured from the response.
+   * Handles a write that a member rejected as too old to deduplicate. This member may have been
+   * offline when the write was first sent, so another member may still be able to check it. The
+   * cause could also be clock skew. The edge has just measured the skew from the response, so this
+   * member gets one more attempt too.
    */
   #onTooOld(response: CallResponse, address: MemberAddress): 'lost' | 'next' {
     this.#tooOld = response
@@ -163,7 +167,9 @@ class CallAttempts {
     return 'lost'
   }
 
-  /** Returns the result if none of the `memberCount` members gave a definite one. */
+  /**
+   * Returns the result to report when none of the `memberCount` members returned a definite result.
+   */
   finalResult(memberCount: number): FailoverResult {
     const allStopped = this.#stopped === memberCount
     if (this.#tooOld !== undefined) return { response: this.#tooOld, maybeApplied: true }

@@ -1,4 +1,4 @@
-/** What routing needs to know about the request that makes a call. */
+/** The request context that routing needs in order to make a call. */
 import type { MemoryEnv } from '../../durable/memory.ts'
 import type { RequestScope } from '../context/context.ts'
 import type { InitialMembersEnv } from './cluster-locations.ts'

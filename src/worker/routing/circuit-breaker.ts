@@ -7,14 +7,14 @@
 import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
 
 /**
- * How long a member is tried last after its first failure, in milliseconds. Each further failure
- * doubles it.
+ * The backoff after a member's first failure, in milliseconds. It doubles with each further
+ * failure.
  */
 const INITIAL_BACKOFF_MS = 1000
 const MAX_BACKOFF_MS = 30_000
 /** How long other calls avoid a member while one call probes it, in milliseconds. */
 const PROBE_MS = 3500
-/** How long after the end of its backoff a failure is forgotten, in milliseconds. */
+/** How long a failure is remembered after its backoff ends, in milliseconds. */
 const FORGET_MS = 120_000
 
 interface Outage {
@@ -25,7 +25,7 @@ interface Outage {
   readonly isProbing: boolean
 }
 
-/** Tracks failures by key, which is an object's name with or without a lane. */
+/** Tracks failures by key. A key is an object name, optionally followed by a lane. */
 export class CircuitBreaker {
   readonly #outages = new Map<string, Outage>()
 
