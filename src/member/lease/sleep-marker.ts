@@ -12,8 +12,8 @@ import {
 
 /**
  * Returns how far the lease clock lags the wall clock after a sleep, in milliseconds. If the wall
- * clock was set back in the meantime, leases are extended by the length of the sleep rather than by
- * the jump.
+ * clock was set back during the sleep, leases are extended only by the length of the sleep, not by
+ * the size of the jump.
  */
 export function lagAfterSleep(marker: LeaseSleepMarker, now: number): number {
   return marker.behind - Math.max(0, marker.at - now)

@@ -1,13 +1,13 @@
 /**
  * Notifies the members of a deleted cluster.
  *
- * The leader of the default cluster contacts each member. It records in the cluster list which
- * members acknowledged and which other members they reported, because a member that was added later
- * is listed only in its own cluster. Unreachable members are retried from the alarm with
- * exponential backoff. After the last attempt, only another delete request for the name triggers a
- * retry.
+ * The leader of the default cluster contacts each member and records the acknowledgments in the
+ * cluster list. It also records any other members named in the responses, because the list
+ * initially has only the initial members. Unreachable members are retried from the alarm with
+ * exponential backoff. Once the attempts are used up, retries resume only if the cluster is deleted
+ * again.
  *
- * A notified member keeps a tombstone row and passes the deletion on to any member of its cluster
+ * A notified member keeps a tombstone row and reports the deletion to any member of its cluster
  * that contacts it.
  */
 import type { DeletedCluster, ListChange } from '../../cluster/list.ts'
@@ -201,7 +201,8 @@ export class ClusterDeletion {
       (object) => !cluster.objects.some((o) => o.object === object),
     )
     const attempts = remaining > 0 ? cluster.attempts + 1 : cluster.attempts
-    // Newly discovered members are notified immediately, in the same round as the unreachable ones.
+    // If new members were discovered, start the next round immediately. That round also retries the
+    // unreachable members.
     const next =
       remaining > 0 && discovered.length === 0 ? now + WIPE_RETRY_MS * 4 ** (attempts - 1) : now
     const change: ListChange = {

@@ -1,10 +1,10 @@
 /**
- * Proposes membership changes. A request waits, keyed by request ID, on the member that received it
- * and completes when its entry is applied there.
+ * Proposes membership changes. The member that receives a request tracks it by request ID, and
+ * completes it when the entry is applied locally.
  *
  * Only the leader appends these entries, one at a time. It waits for the previous change to take
  * effect and then runs the checks that only a leader can make. A rejected change is appended too,
- * so that the requesting member learns the reason.
+ * because that is how the reason reaches the requesting member.
  */
 import {
   type ChangeError,
@@ -71,7 +71,10 @@ export interface ChangesHost {
 export interface PendingChange {
   readonly id: RequestId
   readonly change: MemberChange
-  /** No other attempt of this change is at or before this log index. 0 disables the check. */
+  /**
+   * Any other attempt of this change must come after this log index. 0 disables the duplicate
+   * check.
+   */
   readonly since: LogIndex
   /** In milliseconds on the member's clock. */
   readonly deadline: number
@@ -140,8 +143,8 @@ export class ConfChanges {
     for (const list of this.#pending.values()) {
       const [first] = list
       if (first === undefined || first.proposedAt !== null) continue
-      // A change may wait a long time. This member checks every entry it applies in the meantime,
-      // so `since` can advance.
+      // A change may be pending for a long time. If none of the entries applied in the meantime was
+      // an attempt of this change, `since` can advance past them.
       if (first.since > 0 && store.canDeduplicate(first.since) && store.recent(first.id) === null)
         first.since = higher(first.since, store.appliedIndex)
       const entry = changeToEntry(first.id, first.change)
@@ -166,7 +169,8 @@ export class ConfChanges {
   #append(entry: ConfChange, since: LogIndex): boolean {
     const { raft, unappliedConfChanges, store, log } = this.#host
     if (unappliedConfChanges > 0 || raft.confChangePending) return false
-    // An earlier attempt might drop out of the request window before this entry is applied.
+    // Reject the entry if an earlier attempt could leave the deduplication window before this one
+    // is applied.
     if (since > 0 && !store.canDeduplicate(since, log.lastIndex())) return false
     const { id, change } = changeFromEntry(entry)
     const verdict = this.#checkAsLeader(change)
@@ -184,7 +188,9 @@ export class ConfChanges {
     for (const attempt of this.#take(id)) attempt.done(changeErrorFromCode(reason), false)
   }
 
-  /** Schedules all changes to be proposed again after a leader change, which may have lost them. */
+  /**
+   * Schedules all changes to be proposed again, because they may have been lost in a leader change.
+   */
   proposeAgain(): void {
     for (const list of this.#pending.values()) for (const attempt of list) attempt.proposedAt = null
   }
@@ -250,8 +256,8 @@ export class ConfChanges {
           change.id,
           voters.map((m) => m.id),
         )
-        // A joining member cannot vote yet, so the effective voters must also keep a quorum without
-        // the removed member.
+        // A joining member cannot vote yet. Check that the members that can vote still have a
+        // quorum after the removal.
         return (
           error ??
           (conf.voters.includes(change.id) ? this.#checkRemovable(change.id, conf.voters) : null)
@@ -272,9 +278,10 @@ export class ConfChanges {
   }
 
   /**
-   * Checks whether a voter can be removed. An unresponsive voter always can. Removing a responsive
-   * voter must leave a quorum that is responsive and has the state. A member that is waiting for a
-   * snapshot has no state or a stale one, and the departing voter may hold the last complete copy.
+   * Checks whether a voter can be removed. An unresponsive voter can always be removed. A
+   * responsive voter can be removed only if a quorum of the remaining voters is responsive and has
+   * the cluster's data. Members that are waiting for a snapshot do not count, because their data is
+   * missing or stale and the departing voter may hold the last complete copy.
    */
   #checkRemovable(id: MemberId, voters: readonly MemberId[]): ChangeError | null | 'later' {
     const { liveness, identity, catchUp } = this.#host

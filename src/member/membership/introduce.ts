@@ -1,6 +1,7 @@
 /**
- * Introductions, which tell an uninitialized object which member it is. They come from the
- * cluster's creator, or from the leader if the member was added later.
+ * An introduction is the message that gives an uninitialized object its member identity. Initial
+ * members receive it from the cluster's creator. Members that are added later receive it from the
+ * leader.
  */
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
 import { membershipFromWire, membershipToWire } from '../../cluster/membership.ts'
@@ -30,8 +31,8 @@ export interface NewIdentity {
 }
 
 /**
- * The only valid recipient of an introduction: one incarnation of an added member, or one storage
- * ID of an initial member.
+ * Identifies the only object that may accept an introduction. An added member is identified by its
+ * incarnation, and an initial member by its storage ID.
  */
 type Recipient = { readonly incarnation: bigint } | { readonly storage: bigint }
 

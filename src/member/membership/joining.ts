@@ -1,17 +1,18 @@
 /**
  * How an added member joins the cluster.
  *
- * The leader introduces the member for as long as the membership lists it as joining. The member
- * starts out waiting for a full snapshot. Once it has the snapshot, it publishes an entry that
- * records the incarnation of its object. Only members that have applied this entry request its
- * vote, and their requests name that incarnation. The recorded incarnation can therefore vote as
- * soon as its vote may be needed, even if its own log does not have the entry yet.
+ * While the membership lists the member as joining, the leader sends it introductions, which assign
+ * its identity. The member starts out waiting for a full snapshot. Once it has the snapshot, it
+ * publishes an entry that records the incarnation of its object. Other members request its vote
+ * only after they have applied this entry, and their requests name that incarnation. This lets the
+ * recorded incarnation vote as soon as its vote may be needed, even if its own log does not have
+ * the entry yet.
  *
- * If the member loses its storage before it publishes, it can safely be introduced again, because
- * no earlier incarnation was ever asked to vote. To be sure of that, the leader must know every
- * entry that was committed before the object reported being uninitialized, so it first completes a
- * quorum round. The introduction names the reporting incarnation, so a delayed introduction cannot
- * initialize a later one.
+ * If the member loses its storage before it publishes, it is safe to introduce it again, because no
+ * earlier incarnation has received a vote request. To be sure that it has not published, the leader
+ * needs every entry that was committed before the object reported being uninitialized. It therefore
+ * completes a quorum round first. The introduction names the incarnation that made the report, so a
+ * delayed introduction cannot initialize a later incarnation.
  */
 
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
@@ -55,7 +56,10 @@ export class Joining {
     this.#ports = ports
   }
 
-  /** Whether this member's own membership records its incarnation, which allows it to campaign. */
+  /**
+   * Whether the local copy of the membership records this member's incarnation. The member may
+   * campaign only if it does.
+   */
   get started(): boolean {
     const { self, identity } = this.#host
     return self !== undefined && !self.joining && self.incarnation === identity.incarnation
@@ -93,8 +97,8 @@ export class Joining {
   }
 
   /**
-   * Logs an error if the membership records a different incarnation. This one must then never vote,
-   * and no peer will ever accept it under that member ID.
+   * Logs an error if the membership records a different incarnation for this member. In that case
+   * the current incarnation must not vote, and its peers will never accept it under this member ID.
    */
   onMembershipChange(): void {
     const { self, identity } = this.#host

@@ -15,9 +15,9 @@ import { type FormerCluster, type Identity, saveIdentity } from '../storage/memb
 import { idToWire, PeerBatch, WIRE_VERSION } from '../storage/peer-codec.ts'
 
 /**
- * The maximum number of unnotified members remembered per cluster, beyond which the oldest is
- * dropped. Only the leader sees the acknowledgments, so followers remember them all in a single
- * row, which the platform limits to 2 MB.
+ * The maximum number of unnotified members to track per cluster. Beyond this, the oldest is
+ * dropped. Only the leader receives acknowledgments, so the list on a follower keeps growing. The
+ * list is stored in a single row, which the platform limits to 2 MB.
  */
 const MAX_UNNOTIFIED = 100
 
@@ -31,7 +31,10 @@ export interface RemovalNoticesHost {
   turn(fn: () => void): void
 }
 
-/** Returns the former clusters with `members` added to the current cluster's unnotified members. */
+/**
+ * Adds `members` to the current cluster's list of unnotified members, and returns the updated
+ * former clusters.
+ */
 export function withUnnotified(
   { formerClusters, cluster }: Pick<Identity, 'formerClusters' | 'cluster'>,
   members: readonly MemberInfo[],
@@ -49,8 +52,8 @@ function contactInfo(member: MemberInfo): MemberInfo {
 }
 
 /**
- * Tracks and notifies removed members. It contacts one at a time so that dead members cannot use up
- * the calls that live peers need (MAX_CALLS_IN_FLIGHT).
+ * Tracks removed members and notifies them one at a time. Otherwise, calls to dead members could
+ * use up the MAX_CALLS_IN_FLIGHT slots that live peers need.
  */
 export class RemovalNotices {
   readonly #host: RemovalNoticesHost
@@ -58,9 +61,10 @@ export class RemovalNotices {
   #formerClusters: readonly FormerCluster[]
   #inFlight = false
   /**
-   * The next member to notify, counting back from the most recently removed. An incarnation may end
-   * before its first notice times out, so each one starts at a different position. Otherwise a dead
-   * member would block all the members behind it.
+   * The position of the next member to notify, counting back from the most recently removed. Each
+   * incarnation starts at a different position, because it may end before its first notice times
+   * out. If all of them started at the same dead member, the remaining members would never be
+   * notified.
    */
   #next: number
   #notifyNow = true

@@ -1,7 +1,8 @@
 /**
- * Behavior specific to a self-hosted member (cluster/machine.ts). Like etcd at startup, it
- * publishes its name and client URLs, which only it knows. It also stays awake by default, because
- * its time is not billed and etcd clients expect a leader before the first request.
+ * Behavior specific to a self-hosted member (cluster/machine.ts). Like etcd, the member publishes
+ * its name and client URLs at startup, because they are configured locally. It also stays awake by
+ * default, because its time is not billed and etcd clients expect a leader to exist before their
+ * first request.
  */
 import type { Machine } from '../../cluster/machine.ts'
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
@@ -58,8 +59,8 @@ export class SelfHosted {
     const { self, membership, leader, changes } = this.#host
     if (this.#machine === null || self === undefined || self.joining || this.isPublished) return
     this.#ticks = leader === NO_MEMBER ? 0 : this.#ticks + 1
-    // Stagger the announcements. The leader accepts one change at a time, and a dropped change
-    // waits a long time for its retry.
+    // Stagger the announcements. The leader accepts one change at a time and drops the others, and
+    // a dropped change is not retried for a long time.
     const delayTicks = STAGGER_TICKS * membership.members.indexOf(self) + 1
     if (this.#ticks < delayTicks || changes.has('describe')) return
     const { name, clientURLs } = this.#machine
