@@ -133,8 +133,8 @@ class ClusterCall {
   readonly #hidesClusters: boolean
   readonly #deadline: number
   /**
-   * Whether the call fetches the rest of a response. It must then stay with the same cluster, and
-   * not move to a newer one with the same name.
+   * Whether the call fetches the rest of an earlier response. If so, it must stay on the same
+   * cluster, even if a newer cluster now has the same name.
    */
   readonly #continues: boolean
 
@@ -169,7 +169,10 @@ class ClusterCall {
     }
   }
 
-  /** A call with a token was already charged to its network in `callWithNewToken`. */
+  /**
+   * Applies the network rate limit to a cluster lookup. Calls with a token are exempt, because
+   * `callWithNewToken` has already counted them.
+   */
   #mayLookUp(): boolean {
     const { token, method } = this.#call
     return (
@@ -247,7 +250,8 @@ class ClusterCall {
     const deleted = reasonOf(response) === 'clusterDeleted'
     if (hasMoved(cluster, deleted, result.notCreated ?? false) && !this.#continues)
       return this.#onMoved(location, deleted, result)
-    // All members that were tried have been removed, and one of them knows the new membership.
+    // Every member that was tried has been removed. Fetch the new membership from one of them and
+    // retry.
     const { allStopped } = result
     if (allStopped && (await refreshIfOlder(location, version, this.#caller)) && this.#hasTime) {
       if (response.unknown) this.#call.retry = true
@@ -318,9 +322,9 @@ function continuationOrder(
 }
 
 /**
- * Looks up a cluster in the default cluster, and returns its location or an error. `fresh` skips
- * the local read on one member, which may be stale. It is only called for clusters that are not
- * cached or have changed.
+ * Looks up a cluster in the default cluster's list, and returns its location or an error. It first
+ * tries a local read on a single member. That read may be stale, so it is skipped if `fresh` is
+ * set. This function is only called for clusters that are not cached or have changed.
  */
 export async function findLocation(
   cluster: string,
@@ -353,8 +357,8 @@ export async function findLocation(
 }
 
 /**
- * Refreshes a cluster's location for later calls, after no member could serve one. The members may
- * be gone permanently, and the name may now belong to a new cluster.
+ * Refreshes a cluster's cached location after a call has failed on every member. The members may be
+ * gone permanently, and the name may now belong to a new cluster.
  */
 export async function recheckLocation(
   cluster: string,
@@ -374,8 +378,8 @@ export async function recheckLocation(
 }
 
 /**
- * Returns the members that may serve a call. An unknown member name refreshes the membership first,
- * because the member may have been added recently.
+ * Returns the members that may serve a call. If `member` is not in the cached membership, the cache
+ * is refreshed first, because the member may have been added recently.
  */
 export async function resolveMembers(
   location: ClusterLocation,

@@ -18,7 +18,7 @@ const { Method } = quorate.member
 /** The interval for polling a cluster that is being created, in milliseconds. */
 export const CREATION_POLL_MS = 50
 const CREATION_MS = 2000
-/** The retry policy for steps that the first initial member does not respond to. */
+/** The retry policy used when the first initial member does not respond to a step. */
 const STEP_RETRIES: RetryPolicy = { maxAttempts: 5, pauseMs: backoffMs }
 
 const NO_INITIAL_MEMBERS: CallResponse = {

@@ -1,7 +1,7 @@
 /**
- * Caches the locations of clusters. The default cluster's initial members come from the
- * configuration, and those of other clusters from the default cluster's list. Object names are
- * never reused, so a cached location is valid until its members report otherwise.
+ * Caches cluster locations. The default cluster's initial members come from the configuration. All
+ * other clusters are looked up in the default cluster's list. Object names are never reused, so a
+ * cached location stays valid until its members report otherwise.
  */
 
 import { parseClientURLs } from '../../cluster/address.ts'
@@ -21,23 +21,25 @@ export interface InitialMembersEnv {
   readonly QUORATE_CLIENT_URLS?: string
 }
 
-/** A cluster's initial members, from which the edge learns the current membership. */
+/**
+ * Identifies a cluster by its initial members. The edge queries them for the current membership.
+ */
 export interface ClusterLocation {
   /** The cluster's name. */
   readonly cluster: string
   /** The cluster's name and generation. All other caches use it as the cluster's key. */
   readonly key: string
-  /** The first of them bootstraps the cluster. */
+  /** The first member in this list bootstraps the cluster. */
   readonly initialMembers: readonly MemberAddress[]
 }
 
-/** The region of an initial member that has none configured. */
+/** The region used for an initial member if no region is configured. */
 export const DEFAULT_REGION = 'wnam'
 
 /** Locations by cluster name. */
 const locations = new Map<string, ClusterLocation>()
 /**
- * A negative cache. Maps the name of a nonexistent cluster to the entry's expiry, in milliseconds
+ * A negative cache of cluster names that do not exist. Each value is an expiry time in milliseconds
  * since the epoch.
  */
 const absent = new Map<string, number>()

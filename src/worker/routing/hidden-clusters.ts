@@ -1,6 +1,6 @@
 /**
- * Hides which clusters exist from unauthenticated callers if the deployment requires
- * authentication. Their lookups also never cost a quorum round trip.
+ * Keeps unauthenticated callers from finding out which clusters exist when the deployment requires
+ * authentication. It also ensures that their lookups do not cost a quorum round trip.
  */
 import { type ClusterRecord, noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
@@ -45,10 +45,10 @@ export function revealsClusters(error: EtcdError, authRequired: boolean): boolea
 
 /**
  * Looks up a cluster without a quorum read, by querying the default cluster's members one by one.
- * The member that created a cluster is sure to know it. A negative result is cached briefly.
+ * At least the member that created the cluster has its record. A negative result is cached briefly.
  *
- * `staleKey` is the key of a location that is known to be stale. That location is returned only if
- * no member knows another.
+ * `staleKey` identifies a location that is known to be stale. That location is only returned if no
+ * member reports a different one.
  */
 export async function findWithoutQuorum(
   cluster: string,
@@ -114,8 +114,8 @@ export function isPasswordMethod(method: Call['method']): boolean {
 }
 
 /**
- * Returns the error if the cluster does not admit the caller, or else null. It calls a single
- * member, like a call addressed to a member that exists.
+ * Returns an error if the cluster does not admit the caller, or null otherwise. It calls only one
+ * member, to mimic a call addressed to an existing member.
  */
 export async function admissionError(
   { token, authRequired, tokenSeen, requireLeader }: Call,
@@ -147,9 +147,9 @@ export async function admissionError(
 }
 
 /**
- * Returns the response for a nonexistent cluster to a caller that must not learn that. It makes an
- * equivalent call to the default cluster, so that the timing is the same. The caller gets nothing
- * from that call, except that a login gets a record that no password matches.
+ * Builds the response for a nonexistent cluster without revealing that the cluster is missing. To
+ * make the timing match, it sends an equivalent call to the default cluster. The result is
+ * discarded unless the call is a login, which gets an auth record that no password matches.
  */
 export async function decoyResponse(
   { method, token, authRequired }: Call,

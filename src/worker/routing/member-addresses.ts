@@ -1,8 +1,8 @@
 /**
- * Caches the membership of clusters. The edge starts with the initial members and learns the
- * current ones from them. Every response batch carries the member's membership version, and an
- * isolate with an older version fetches the list. Removed members also serve their list, so the
- * initial members lead to the current ones even after all of them have been removed.
+ * Caches each cluster's membership. The edge starts with the initial members and fetches the
+ * current list from them. Every response batch includes the member's membership version, and the
+ * isolate fetches the list again if its own version is older. Removed members still serve their
+ * list, so the edge can find the current members even after every initial member has been removed.
  */
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'

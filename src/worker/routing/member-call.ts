@@ -1,6 +1,6 @@
 /**
- * Sends one call to one member, and tracks each member's health and each cluster's leader and
- * membership. These decide which member is tried first.
+ * Sends a call to a single member. This module also tracks member health, and the leader and
+ * membership of each cluster, to decide which member to try first.
  */
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { locationHintOptions } from '../../cluster/regions.ts'
@@ -40,7 +40,7 @@ const leaders = new Map<string, string>()
  * member responds.
  */
 const clockOffsets = new Map<string, number>()
-/** Keyed by object, and by object and lane. */
+/** Tracks failures both per object and per lane of an object. */
 const breaker = new CircuitBreaker()
 
 /**
@@ -139,7 +139,8 @@ function recordHealth(
 function getBatcher(key: string): CallBatcher {
   const cached = batchers.get(key)
   if (cached !== undefined) return cached
-  // Idle batchers are kept until the cache is full, because they know how many callers to expect.
+  // Keep idle batchers until the cache is full, because they store how many callers to expect in
+  // the next batch.
   if (batchers.size >= MAX_ROUTING_CACHE_ENTRIES)
     for (const [other, batcher] of batchers) if (batcher.idle) batchers.delete(other)
   const created = new CallBatcher()

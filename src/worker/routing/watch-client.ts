@@ -103,8 +103,8 @@ async function checkAdmission(
 }
 
 /**
- * Returns a socket to the first member that accepts one, or else the last error. That error is
- * `uninitialized` only if all members are.
+ * Returns a socket to the first member that accepts the stream, or else the last error. The error
+ * is `uninitialized` only if every member is uninitialized.
  */
 async function openWithFailover(
   location: ClusterLocation,

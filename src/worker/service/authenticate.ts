@@ -55,9 +55,9 @@ const EMPTY = new Uint8Array(0)
 const MAX_WAITING_LOGIN_BYTES = 4096
 
 /**
- * Stored as root's password hash in a named cluster, to mean that root logs in with the
- * deployment's root password. Any admin of the cluster can take a snapshot, and could crack a real
- * hash offline.
+ * A placeholder stored as root's password hash in a named cluster. It means that root logs in with
+ * the deployment's root password. The real hash is not stored, because any cluster admin could take
+ * a snapshot and crack it offline.
  */
 const ROOT_PASSWORD_REFERENCE = new TextEncoder().encode('$quorate-owner$')
 
@@ -109,10 +109,10 @@ async function fetchAuthRecord({
   return quorate.member.AuthRecord.decode(response.body ?? new Uint8Array(0))
 }
 
-/** How an attempt is charged at the edge: the method of `LoginRateLimiter` that settles it. */
+/** The `LoginRateLimiter` method that records the result of an attempt at the edge. */
 type Charge = 'recordSuccess' | 'recordFailure' | 'refundUser' | 'cancel'
 
-/** Runs an attempt that was taken from the rate limiter, and settles it exactly once. */
+/** Runs a login attempt that the rate limiter has allowed, and records its result exactly once. */
 async function runAndSettle(login: LoginAttempt, env: AuthEnv): Promise<CallResponse> {
   let charge = 'recordFailure' as Charge
   try {
@@ -138,8 +138,8 @@ async function attemptLogin(
 ): Promise<CallResponse> {
   for (let round = 0; round < MAX_STALE_CHECKS; round++) {
     const record = await fetchAuthRecord(login).catch((error: unknown) => {
-      // Retrying while the cluster has no leader is not guessing. A timeout set by the caller does
-      // count, because it could be too short for any response.
+      // A retry while the cluster has no leader does not count as a guess. A timeout that the
+      // caller set does count, because the caller could make it too short to ever get a response.
       if (error instanceof EtcdError && error.code === Code.Unavailable) charge('cancel')
       throw error
     })
@@ -149,10 +149,11 @@ async function attemptLogin(
       throw Errors.noPasswordUser()
     }
     const digest = await attemptDigest(login.limiterKey, login.password, record)
-    // If authentication is required, skip this shortcut: its timing reveals what others have tried.
+    // Skip this shortcut if authentication is required, because its timing would reveal which
+    // passwords others have tried.
     if (!login.options.authRequired && wasWrong(digest)) {
       charge('refundUser')
-      // Omit the network, which the member would otherwise remember as one of the user's.
+      // Omit the network. Otherwise the member would record it as a known network for this user.
       await report(Method.AUTH_RIGHT, { ...login, network: null })
       throw Errors.authFailed()
     }
@@ -185,8 +186,9 @@ async function attemptLogin(
 }
 
 /**
- * Reports whether root's stored hash refers to the root password and the attempt matches it. The
- * reference is ignored for other users, whose attempts do not count as guesses at that password.
+ * Reports whether this is a root login with the deployment's root password. The stored hash must be
+ * ROOT_PASSWORD_REFERENCE. Other users cannot use the reference, because their attempts are not
+ * rate limited as guesses at the root password.
  */
 async function isRootPasswordLogin(
   login: LoginAttempt,
@@ -207,8 +209,9 @@ async function isSameSecret(login: string, b: string): Promise<boolean> {
 }
 
 /**
- * Reports the result of an attempt to the member, which charged one when it returned the record.
- * AUTH_RIGHT refunds it. If the report is lost, the attempt counts as wrong.
+ * Reports the result of a login attempt to the member. The member counted the attempt against its
+ * rate limit when it returned the auth record, and AUTH_RIGHT refunds it. If the report is lost,
+ * the attempt counts as a failure.
  */
 async function report(
   method: typeof Method.AUTH_RIGHT | typeof Method.AUTH_WRONG,
@@ -238,7 +241,7 @@ export async function authenticate(
   const anonymous = { ...options, token: null, verified: null, requestId: null, minRevision: 0 }
   const client = context.ports.client(context.target, context)
   const change = describeChange(Method.AUTHENTICATE, message) ?? {}
-  // A waiting login keeps its message in memory, so an oversized one may not wait.
+  // A queued login keeps its message in memory, so oversized logins are not queued.
   const timeoutMs = options.ownTimeout ? options.timeoutMs : AUTH_WAIT_MS
   const waitMs = message.length > MAX_WAITING_LOGIN_BYTES ? 0 : timeoutMs
   const waitUntil = Date.now() + waitMs
@@ -253,7 +256,8 @@ export async function authenticate(
     await checkPassword(password, EMPTY, context.env)
     throw Errors.authFailed()
   })
-  // A member that issues the token already knows that the password was right.
+  // JWTs are issued by the edge, so the member must be told that the login succeeded. Simple tokens
+  // need no report, because the member issues them.
   if (login !== null && usesJwt(context.env)) context.waitUntil(report(Method.AUTH_RIGHT, login))
   return { message: bodyOrThrow(response) }
 }
@@ -296,8 +300,9 @@ export async function bootstrapAuth<E extends PasswordEnv>(
 }
 
 /**
- * Replaces root's password hash with the reference if it is a hash of the root password, as in a
- * cluster restored from a backup of the default cluster. Throws an EtcdError if a call fails.
+ * If root's stored hash matches the deployment's root password, replaces it with
+ * ROOT_PASSWORD_REFERENCE. This happens when a cluster is restored from a backup of the default
+ * cluster. Throws an EtcdError if a call fails.
  */
 export async function removeRootPasswordHash<E extends PasswordEnv>(
   context: RequestScope<E>,
