@@ -205,8 +205,9 @@ export class CatchUp {
       const behind = raft.status().commit < snapshot.index
       invariant(!behind, 'an installed snapshot must advance the commit index')
     }
-    // Raft keeps its configuration if its log already covers the snapshot. The configuration
-    // entries in that range will never be applied here, so set it explicitly.
+    // If the log already covers the snapshot, Raft keeps its current configuration. However, the
+    // configuration entries in that range will not be applied on this member, so the configuration
+    // must be set explicitly.
     raft.restoreConf(snapshot.conf)
     const { members } = this.#host.membership
     roster.set(membership, snapshot.conf)
@@ -221,16 +222,17 @@ export class CatchUp {
     this.#receiver.receivedStep = false
     if (store.restoring) {
       this.#wantsSnapshot = this.#silentTicks > ELECTION_TICKS
-      // This member takes no part in elections, so it pings its peers to get the leader's
-      // attention.
+      // This member does not take part in elections while it is restoring. Ping the peers so that
+      // the snapshot request reaches the leader.
       if (this.#wantsSnapshot && ticks % ELECTION_TICKS === 0)
         for (const id of peers.ids()) peers.ping(id)
     } else this.#shouldAbort = this.#silentTicks > SNAPSHOT_SILENCE_TICKS
   }
 
   /**
-   * Deletes one slice of data before an import, after an aborted import, or from the state that a
-   * snapshot replaced. Returns true if more remains.
+   * Deletes one slice of unneeded data: existing data that must be cleared before an import, the
+   * remains of an aborted import, or the old state that a snapshot replaced. Returns true if more
+   * remains.
    */
   clearSlice(): boolean {
     const { store } = this.#host

@@ -1,7 +1,8 @@
 /**
- * The transport to one peer. Messages are batched and sent after the turn's transaction, over a
- * stream (a WebSocket) if one is open and otherwise over the pipeline. The pipeline has one request
- * in flight at a time, and the next request carries every message queued in the meantime.
+ * The transport to one peer. Messages are batched and sent after the turn's transaction. They go
+ * over a stream (a WebSocket) if one is open, and otherwise over the pipeline, which is a sequence
+ * of ordinary requests. The pipeline has one request in flight at a time, and the next request
+ * carries every message queued in the meantime.
  */
 import type { MemberInfo } from '../../cluster/membership.ts'
 import {
@@ -75,9 +76,9 @@ export interface SentCounts {
 /** One peer's outbox, bounded in bytes, and the request or stream that drains it. */
 export class Channel {
   /**
-   * Only the ID is set for a peer that has made contact but is not in this member's membership.
-   * There is no object to call, so its messages are piggybacked on the responses to its own
-   * requests.
+   * The peer's details. If the peer has made contact but is not in this member's membership, only
+   * the ID is set. Such a peer cannot be called, so messages for it are piggybacked on the
+   * responses to its requests.
    */
   info: MemberInfo
   readonly counts = new PeerCounts()
@@ -96,8 +97,8 @@ export class Channel {
   /** True if the last request got no response. No stream is opened to a peer in that state. */
   #isHanging = false
   /**
-   * The time of the first send since the peer's last message on the stream, or null if there has
-   * been none.
+   * When this member first sent a message after last receiving one on the stream. Null if it has
+   * sent nothing since.
    */
   #silentSince: number | null = null
 
@@ -132,7 +133,7 @@ export class Channel {
     let bytes = 64
     for (const e of m.entries) bytes += e.data.length + 16
     const { limit, used } = this.#host.memory
-    // One full append is always allowed, so that clients cannot stop replication.
+    // Always allow one full append, so that memory pressure from clients cannot stop replication.
     const isFull =
       this.#bytes >= MAX_APPEND_BYTES &&
       this.#bytes + bytes > Math.min(MAX_PEER_BYTES, limit - used)
@@ -161,8 +162,8 @@ export class Channel {
   /** Sends the queued messages if possible. Called after the turn's transaction. */
   deliver(): void {
     if (this.#outbox.length === 0 && !this.#isTouched) return
-    // Never overtake the request in flight, because the leader drops proposals that arrive out of
-    // order.
+    // Wait for the request in flight. Sending now could reorder messages, and the leader drops
+    // proposals that arrive out of order.
     if (this.#inFlight) return
     const stream = this.#liveStream()
     if (stream !== null) {
@@ -179,9 +180,9 @@ export class Channel {
   }
 
   /**
-   * Returns the stream, or closes it and returns null if the peer has been silent for too long. A
-   * connection to a machine that lost power accepts writes for about 15 minutes, and the machine
-   * may be back long before that.
+   * Returns the stream. If the peer has been silent for too long, closes the stream and returns
+   * null instead. The timeout is needed because a connection to a machine that lost power keeps
+   * accepting writes for about 15 minutes, and the machine may be back long before that.
    */
   #liveStream(): PeerStream | null {
     const stream = this.#stream
@@ -312,9 +313,10 @@ export class Channel {
   }
 
   /**
-   * Adopts a stream opened by the peer. A peer opens one only if it has none, so the existing
-   * stream is dead. If both sides have just opened one, both keep the stream of the member with the
-   * lower ID. Sharing one stream is what allows silence to be treated as failure.
+   * Adopts a stream opened by the peer. A peer opens a stream only if it has none, which means that
+   * the existing stream is dead. If both sides have just opened a stream, both keep the one opened
+   * by the member with the lower ID. The two sides must share one stream, because silence on a
+   * stream is treated as a failure.
    */
   #onAccepted(stream: PeerStream): void {
     const old = this.#stream
@@ -352,7 +354,7 @@ export class Channel {
 
   /**
    * Returns the handlers for an inbound stream. The first batch identifies the peer, and
-   * `channelOf` looks up its channel.
+   * `findChannel` looks up its channel.
    */
   static accept(
     host: ChannelHost,

@@ -26,7 +26,10 @@ export class Forwards {
    * The last sequence number accepted from each sender's incarnation. Older proposals are dropped.
    */
   readonly #last = new Map<MemberId, { boot: bigint; sequence: bigint }>()
-  /** The tick at which each member last forwarded a write or read. Clients may be waiting there. */
+  /**
+   * When each member last forwarded a write or read, in ticks. A member that did so recently may
+   * have clients waiting.
+   */
   readonly #requestedAt = new Map<MemberId, number>()
 
   constructor(boot: BootId) {
@@ -68,8 +71,9 @@ export class Forwards {
   }
 
   /**
-   * Reports whether the leader or candidate of the term `at` may accept a proposal. If so, records
-   * its sequence number, so that duplicates and older proposals are rejected from then on.
+   * Reports whether this member, as leader or candidate in term `at`, may accept a proposal. If it
+   * may, the sequence number is recorded so that duplicates and older proposals are rejected from
+   * then on.
    */
   accept(m: Message, at: Term): boolean {
     if (m.context.length !== CONTEXT_BYTES) return false

@@ -12,7 +12,8 @@ export class Liveness {
   readonly #steadySince = new Map<MemberId, number>()
   #observingSince = 0
   /**
-   * The start of this member's longest uninterrupted contact with any peer, as of the last reset.
+   * When the longest-running period of uninterrupted contact with any peer started. Updated by
+   * `restartObservation`.
    */
   #connectedSince = 0
 
@@ -34,7 +35,8 @@ export class Liveness {
     this.#observingSince = ticks
     this.#connectedSince = ticks
     for (const [id, since] of this.#steadySince) {
-      // Allow for an election since the last contact with the previous leader.
+      // Use a longer window, because an election may have taken place since the last contact with
+      // the previous leader.
       const isRecent = ticks - (this.#lastContact.get(id) ?? 0) < 2 * ALIVE_TICKS
       if (isRecent) this.#connectedSince = Math.min(this.#connectedSince, since)
     }
@@ -51,9 +53,9 @@ export class Liveness {
   }
 
   /**
-   * Returns the number of ticks of uninterrupted contact with a member. Followers do not talk to
-   * each other, so a member that responds promptly to a new leader is credited with the time for
-   * which that leader was connected.
+   * Returns how long a member has been in uninterrupted contact, in ticks. Followers do not
+   * exchange messages, so a new leader has no history for most peers. If a peer responds promptly
+   * to the new leader, it is assumed to have been connected for as long as the leader itself.
    */
   steadyTicks(id: MemberId): number {
     if (!this.hasRecentContact(id)) return 0

@@ -169,7 +169,7 @@ export class Peers implements Part {
     const channel = this.#channels.get(m.to)
     if (channel === undefined || !channel.add(m)) return
     // If no client is waiting, briefly delay a commit index update so that it can go out with the
-    // next append. Under load this saves each follower one turn and one disk commit per batch.
+    // next append. Under load, this saves each follower one turn and one disk commit per batch.
     if (
       m.type === MessageType.App &&
       m.entries.length === 0 &&

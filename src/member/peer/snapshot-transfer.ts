@@ -156,7 +156,10 @@ export class SnapshotSender {
     )
   }
 
-  /** Sends a chunk after a pause. Without a chunk, it polls the receiver's progress. */
+  /**
+   * Sends a chunk after a pause. If `chunk` is omitted, the request only polls the receiver's
+   * progress.
+   */
   #sendLater(transfer: Transfer, pauseMs = SNAPSHOT_RETRY_MS, chunk: Step = {}): void {
     this.#clock.setTimer(pauseMs, () =>
       this.#owner.turn(() => {
@@ -196,8 +199,8 @@ export class SnapshotSender {
       this.#send(transfer, this.#envelope(transfer))
       return
     }
-    // Keep the export pinned for as long as the receiver keeps requesting chunks, regardless of
-    // size or speed.
+    // Keep the exported data pinned as long as the receiver keeps requesting chunks, however large
+    // or slow the transfer is.
     transfer.state.renew(this.#clock.now() + EXPORT_PIN_MS)
     if (progress.clearing) {
       this.#sendLater(transfer)
@@ -206,8 +209,8 @@ export class SnapshotSender {
     const cursor = progress.cursor ?? new Uint8Array(0)
     try {
       const { data } = transfer.state.chunk(cursor, APPLY_SLICE_ROWS, SNAPSHOT_CHUNK_BYTES)
-      // Yield between chunks. If members share a thread, these two would otherwise monopolize it
-      // until the transfer ends.
+      // Yield between chunks. If members share a thread, the sender and receiver would otherwise
+      // monopolize it until the transfer ends.
       this.#sendLater(transfer, 0, { cursor, data })
     } catch (e) {
       if (!(e instanceof EtcdError)) throw e

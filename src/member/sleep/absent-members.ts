@@ -1,8 +1,9 @@
 /**
- * Probes for lagging members after the cluster has gone to sleep. A member that was unreachable
- * while the others wrote and went to sleep would receive nothing until the next write, so its
- * watches would be silent and its serializable reads stale. A leader that sleeps before every
- * member has its log therefore wakes up to probe them, with exponential backoff.
+ * Probes for lagging members after the cluster has gone to sleep. If a member was unreachable while
+ * the others accepted writes and went to sleep, it would receive nothing until the next write. Its
+ * watches would get no events and its serializable reads would be stale. To prevent this, a leader
+ * that goes to sleep while a member is behind wakes up periodically to probe it, with exponential
+ * backoff.
  */
 import { FIRST_PROBE_MS, MAX_PROBE_INTERVAL_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
@@ -68,7 +69,8 @@ export class AbsentMembers {
       if (wait > 0) this.#set({ due: 0, wait: 0 })
       return
     }
-    // A due time further away than its own interval means that the clock was set back.
+    // Keep the scheduled probe, unless it is more than one interval away, which means that the
+    // clock was set back.
     if (deadlines.get('absence') !== null && due <= now + wait) return
     const isLeaderless = leader === NO_MEMBER
     if (isLeaderless && wait >= MAX_PROBE_INTERVAL_MS) {
@@ -82,8 +84,8 @@ export class AbsentMembers {
   }
 
   /**
-   * An unresponsive member counts as behind. It may have the whole log without knowing that the
-   * last entries are committed.
+   * Reports whether any member may be behind. An unresponsive member always counts as behind,
+   * because even if it has the whole log, it may not have received the latest commit index.
    */
   #isAnyBehind(): boolean {
     const { role, leader, raft, log, liveness, identity } = this.#host

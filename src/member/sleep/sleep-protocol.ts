@@ -21,7 +21,10 @@ import type { Clock, Timer } from '../../ports.ts'
 import type { LogIndex, MemberId, Term } from '../../types.ts'
 import type { SleepReason, WakeReason } from '../turn/awake-reason.ts'
 
-/** The term and index at which every log must end before the cluster sleeps. */
+/**
+ * The term and index of the last log entry. Every member's log must end at this entry before the
+ * cluster can sleep.
+ */
 export interface LogEnd {
   readonly term: Term
   readonly index: LogIndex
@@ -36,11 +39,11 @@ export interface SleepOwner {
    */
   wakeReason(): WakeReason | null
   /**
-   * On the leader, returns the end of the log if every live member is known to have all of it.
-   * Otherwise returns null.
+   * Returns the end of the log if this member is the leader and every live member has acknowledged
+   * the whole log. Otherwise, returns null.
    */
   prepareSleep(): LogEnd | null
-  /** Returns the recently responsive peers, in the order in which to send sleep requests. */
+  /** Returns the recently responsive peers, in the order they should receive sleep requests. */
   alivePeers(): readonly MemberId[]
   /** Reports whether these members and this one form a quorum of every voter set. */
   isQuorum(asleep: ReadonlySet<MemberId>): boolean
@@ -58,8 +61,8 @@ export interface SleepOwner {
   /** Called just before sleeping, to close streams and persist in-memory state. */
   beforeSleep(reason: SleepReason): void
   /**
-   * Called first on waking. `reason` is null if the member was only silent. `peer` is the name of
-   * the member that caused the wake, if any.
+   * Called as the first step of waking. `reason` is null if the member had stopped sending messages
+   * but was not yet asleep. `peer` is the name of the member that caused the wake, if any.
    */
   onWake(reason: WakeReason | null, peer: string | null): void
 }
