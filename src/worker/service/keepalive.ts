@@ -39,7 +39,8 @@ async function* renewAll(requests: Uint8Array[], renew: Renew): MessageStream {
       yield Keepalives.decode(await renew(Method.LEASE_KEEP_ALIVES, body)).messages
       return
     } catch (e) {
-      // One forbidden lease fails the whole call. The requests before it must still succeed.
+      // The whole call fails if permission is denied for any lease. Split the batch, because the
+      // requests before that lease must still succeed.
       if (!(e instanceof EtcdError) || e.code !== Code.PermissionDenied) throw e
     }
     const half = requests.length >> 1

@@ -40,10 +40,12 @@ export interface Account {
 }
 
 /**
- * Returns the response as a stream, or null if it exceeds the owner's share. The stream holds one
- * page at a time, and none while it waits for memory for the next. It fails if the source fails,
- * after LONG_RESPONSE_MS, or if the client stalls while other callers need the memory. `admitted`
- * is the memory that the transport had reserved for `first`, which is not checked again.
+ * Returns the response as a stream, or null if it exceeds the owner's memory share. The stream
+ * holds one page at a time, and frees it before waiting for memory for the next page.
+ *
+ * The stream fails if the source fails, if it takes longer than LONG_RESPONSE_MS, or if the client
+ * stalls while other callers need the memory. `admitted` is the number of bytes that the transport
+ * already reserved for `first`. That amount is not checked against the budget again.
  */
 export function longResponse(
   first: Uint8Array,
@@ -118,7 +120,7 @@ export function longResponse(
       reservation.resize(overhead() + rest.length)
       reservation.touch()
     }
-    // A copy: while the client stalls, a view would keep the whole page from being freed.
+    // Copy the chunk. If the client stalls, a view would keep the whole page in memory.
     c.enqueue(new Uint8Array(rest.subarray(0, LONG_RESPONSE_CHUNK_BYTES)))
     rest =
       rest.length > LONG_RESPONSE_CHUNK_BYTES ? rest.subarray(LONG_RESPONSE_CHUNK_BYTES) : EMPTY

@@ -66,7 +66,7 @@ export function buildCall(
     timeoutMs: options.timeoutMs,
     minRevision: options.minRevision,
     ...(write ? { requestId: options.requestId ?? generateRequestId() } : {}),
-    // A generated ID is new, however long the caller has been retrying.
+    // A newly generated ID has no age, even if the caller has been retrying for a while.
     ...(write ? { firstSentAt: Date.now() - (hasClientKey ? options.ageMs : 0) } : {}),
     ...(write && hasClientKey ? { clientAssignedId: true, retry: options.ageMs > 0 } : {}),
     ...(options.token !== null ? { token: options.token } : {}),
@@ -77,8 +77,8 @@ export function buildCall(
 }
 
 /**
- * Checks with a member that the caller's credentials are valid, or that it is root. The response
- * is an error, or names the user.
+ * Asks a member to check that the caller's credentials are valid and, if required, that the caller
+ * is root. The response contains either an error or the user name.
  */
 export function requestAdmission(
   required: 'anyone' | 'root',

@@ -8,8 +8,8 @@ import type { MessageStream, StreamBatch } from './responses.ts'
 import { MESSAGE_OVERHEAD_BYTES } from './responses.ts'
 
 /**
- * A queue with one reader. A message is charged to the memory budget from `push` until the reader
- * requests the batch after it, so a slow reader holds only its share.
+ * A message queue with a single reader. Each message is charged to the memory budget from `push`
+ * until the reader requests the following batch. This keeps a slow reader within its share.
  */
 export class MessageQueue implements MessageStream {
   readonly #memory: Memory
@@ -26,8 +26,8 @@ export class MessageQueue implements MessageStream {
     { memory, owner }: Pick<RequestScope, 'memory' | 'owner'>,
     onEvict: (error: EtcdError) => void,
   ) {
-    // Eviction runs in another request. The promise moves the callback into this one, which may do
-    // I/O.
+    // Eviction is triggered by another request. Going through a promise runs the callback in this
+    // request's context, where it can perform I/O.
     const evicted = Promise.withResolvers<void>()
     void evicted.promise.then(() => onEvict(Errors.tooManyRequests()))
     this.#evict = () => {
@@ -100,7 +100,10 @@ export class MessageQueue implements MessageStream {
     }
   }
 
-  /** The size of the next batch: at least one message, and otherwise within STREAM_BATCH_BYTES. */
+  /**
+   * Returns the size of the next batch. A batch is limited to STREAM_BATCH_BYTES, but always has at
+   * least one message.
+   */
   #nextBatch(): { readonly count: number; readonly bytes: number } {
     let count = 0
     let bytes = 0

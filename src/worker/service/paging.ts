@@ -53,7 +53,10 @@ export async function fetchNextPart(
   }
 }
 
-/** The caller's timeout applies only to the first part, because etcd responds all at once. */
+/**
+ * Builds the call for a later part of a response. It uses the default timeout, because the caller's
+ * timeout only covers the first part (etcd sends the whole response at once).
+ */
 function continuationCall(method: Method, body: Uint8Array, options: CallOptions): ClientCall {
   return buildCall(method, body, false, {
     ...options,
@@ -141,6 +144,7 @@ export function respond(
     paging,
   )
   if (stream !== null) return { body: stream, length: paged ? null : first.length }
-  // The JSON of many small keys is several times their size. A write has been applied by now.
+  // Many small keys can be several times larger as JSON, so the response may not fit in the budget.
+  // If this was a write, it has already been applied.
   throw rpc.write ? unknownOutcome(Errors.tooManyRequests()) : Errors.tooManyRequests()
 }

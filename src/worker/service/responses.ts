@@ -7,8 +7,8 @@ export interface UnaryResponse {
   /** The response in protobuf. */
   readonly message: Uint8Array
   /**
-   * Set if the response grants a lock or leadership. The adapter must call it once, with whether
-   * the client received the response. If not, the grant is released.
+   * Set if the response grants a lock or leadership. The adapter must call it once to report
+   * whether the client received the response. If the client did not, the grant is released.
    */
   readonly onDelivery?: ((delivered: boolean) => void) | undefined
 }
@@ -22,9 +22,9 @@ export interface EncodedResponse extends Pick<UnaryResponse, 'onDelivery'> {
 }
 
 /**
- * The protobuf messages of one direction of a stream. Messages that are available together form a
- * batch, so that they can share a call to a member or a WebSocket message. A producer may empty a
- * batch once the next one is requested, so that an idle stream does not keep it in memory.
+ * A stream of protobuf messages in one direction. Messages that are available at the same time form
+ * a batch, which lets them share a member call or a WebSocket message. A producer may empty a batch
+ * once the next batch is requested, so that an idle stream does not keep it in memory.
  */
 export type MessageStream = AsyncIterable<StreamBatch>
 export type StreamBatch = readonly Uint8Array[]
@@ -84,7 +84,10 @@ export class ResponseStream implements AsyncIterableIterator<StreamBatch> {
   }
 }
 
-/** Returns the only request of an RPC whose requests are not a stream, and charges it to `call`. */
+/**
+ * Reads the single request of an RPC that does not stream requests, and charges its memory to
+ * `call`.
+ */
 export async function onlyRequest(requests: MessageStream, call: RunningCall): Promise<Uint8Array> {
   for await (const [request] of requests) {
     if (request === undefined) continue

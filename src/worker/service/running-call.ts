@@ -79,7 +79,10 @@ export class RunningCall<E = unknown> {
     this.abort(reason instanceof EtcdError ? reason : Errors.canceled())
   }
 
-  /** One timer both enforces the deadline and tells the budget that the request is still alive. */
+  /**
+   * Starts a timer that both enforces the deadline and keeps the memory reservation from going
+   * idle.
+   */
   #startTimer(): void {
     const left = this.deadline - Date.now()
     const onTimer = (): void => {

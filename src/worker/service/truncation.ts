@@ -4,10 +4,10 @@
  */
 
 /**
- * Returns the error with which to abort a response stream. workerd then omits the final chunk, or
- * closes the connection before the declared length, so no client can mistake the response for
- * complete. It is marked `retryable`, like a lost connection, because the platform logs any other
- * error as an uncaught exception.
+ * Creates the error used to abort a response stream. On abort, workerd omits the final chunk or
+ * closes the connection before the declared length, so clients can tell that the response is
+ * incomplete. The error is marked `retryable`, like a lost connection, because the platform logs
+ * any other error as an uncaught exception.
  */
 export function abortedResponseError(cause: unknown): Error {
   const message = cause instanceof Error ? cause.message : String(cause)

@@ -1,6 +1,6 @@
 /**
- * The client through which the edge implements locks and elections. As in etcd's server, they are
- * built from key-value, lease and watch calls. A waiter uses a watch socket, which lets the member
+ * The client that the edge uses to implement locks and elections. As in etcd's server, both are
+ * built on key-value, lease and watch calls. Waiters use a watch socket, which allows the member to
  * hibernate.
  */
 
@@ -44,7 +44,10 @@ function withoutCode(error: EtcdError): EtcdError {
   return error.hasEtcdPrefix ? new EtcdError(Code.Unknown, error.message, error.reason) : error
 }
 
-/** The calls that one lock or election RPC makes, and its position in a queue. */
+/**
+ * Makes the cluster calls for a single lock or election RPC, and tracks the caller's queue
+ * position.
+ */
 export class ConcurrencyClient {
   readonly #running: RunningCall
   readonly #context: CallContext
@@ -75,7 +78,10 @@ export class ConcurrencyClient {
     if (this.#supersededTimer !== null) clearInterval(this.#supersededTimer)
   }
 
-  /** Milliseconds until the caller's deadline, or `fallbackMs` if it set none. */
+  /**
+   * Returns the time until the caller's deadline in milliseconds, or `fallbackMs` if there is no
+   * deadline.
+   */
   #timeLeft(fallbackMs: number): number {
     return this.#options.ownTimeout ? this.#running.deadline - Date.now() : fallbackMs
   }
@@ -91,8 +97,7 @@ export class ConcurrencyClient {
     const result = await callMember(this.#client, call, this.#options.ownTimeout)
     const error = responseError(result)
     if (error !== null) throw withoutCode(error)
-    // A copy, because a view would keep the whole batch of responses in memory while the call
-    // waits.
+    // Copy the body. A view would keep the whole response batch in memory while the call waits.
     const response = new Uint8Array(result.body ?? EMPTY)
     if (!write) this.#running.charge('response', response.length)
     return response
@@ -162,7 +167,8 @@ export class ConcurrencyClient {
           if (canceled) break
         }
       } catch (e) {
-        // A binding's prefix check is the only error that a new socket would repeat.
+        // Retry on a new socket, unless a binding's prefix check failed. That is the only error
+        // that would recur.
         if (!(e instanceof EtcdError) || e.code === Code.PermissionDenied) throw e
       } finally {
         stream.close()
@@ -221,9 +227,9 @@ export class ConcurrencyClient {
   }
 
   /**
-   * Gives up the call's claim on its queue position. If the response was not `delivered`, its key
-   * is deleted. The key stays if the caller's session expired, because the caller then retries with
-   * its lease.
+   * Releases the call's claim on its queue position. If `delivered` is false, the caller's key is
+   * deleted. The exception is an expired session: the key is kept, because the caller will retry
+   * with the same lease.
    */
   async settle(delivered: boolean): Promise<void> {
     const reason: EtcdError | undefined = this.#signal.reason
@@ -244,8 +250,8 @@ export class ConcurrencyClient {
   }
 
   /**
-   * Resolves an unknown outcome with a retry, which either finds the first attempt or joins the
-   * queue.
+   * Retries a join whose outcome is unknown. The retry either returns the first attempt's result or
+   * joins the queue.
    */
   async #resolveJoin(call: ClientCall): Promise<void> {
     this.#unresolvedJoin = null

@@ -116,7 +116,7 @@ export async function* observe(requests: MessageStream, call: RunningCall): Mess
   const { resumeAfter = EMPTY } = call.context.options
   let sent = decodeKeyValue(resumeAfter)
   yield []
-  // The revision from which the leader's key is watched. 0 means that the leader is not known.
+  // `from` is the start revision for watching the leader's key, or 0 if the leader is unknown.
   for (let from = resumeAfter.length > 0 ? Number(sent.modRevision) + 1 : 0; ; from = 0) {
     if (from === 0) {
       const found = await findLeader(client, keys)

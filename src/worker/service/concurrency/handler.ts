@@ -20,7 +20,8 @@ export function withClient(
     const client = new ConcurrencyClient(call)
     const running = recipe(client, request)
     const settle = (delivered: boolean): void => {
-      // The recipe may still be joining the queue, and only a known position can be released.
+      // Wait for the recipe first. It may still be joining the queue, and its position cannot be
+      // released until it is known.
       const settled = running.catch(() => {}).then(() => client.settle(delivered))
       waitUntil(settled.catch((e: unknown) => void toEtcdError(e, trace)))
     }

@@ -85,7 +85,7 @@ export class QueuePosition {
   }
 
   /**
-   * Records the key's create revision. With `needsRelease`, it is deleted if the caller
+   * Records the key's create revision. If `needsRelease` is set, the key is deleted when the caller
    * disconnects.
    */
   onJoined(revision: bigint, needsRelease: boolean): void {
@@ -105,16 +105,17 @@ export class QueuePosition {
   }
 
   /**
-   * Whether so many later calls have used the same key that this call's client must have
-   * disconnected unnoticed.
+   * Whether too many later calls have used the same key. If so, this call's client is assumed to
+   * have disconnected without the edge noticing.
    */
   get isSuperseded(): boolean {
     return this.#state.joined - this.#number >= MAX_LOCK_CALLS_PER_LEASE
   }
 
   /**
-   * Ends the call. Only the first invocation has an effect. Returns the create revisions at which
-   * the key must now be deleted. If there are any, call `onReleased` after deleting it.
+   * Ends the call, and returns the create revisions of any keys that must now be deleted. If the
+   * list is not empty, call `onReleased` after deleting them. Calling this method again has no
+   * effect.
    */
   settle(delivered: boolean): readonly bigint[] {
     if (this.#isSettled) return []

@@ -89,9 +89,9 @@ export async function joinQueue(
 }
 
 /**
- * Waits until all keys in the queue that were created before `revision` are deleted, and returns
- * the caller's own key at that point. Both are read in one call, because its round trip delays the
- * handover to the next waiter.
+ * Waits until every key in the queue that was created before `revision` has been deleted, and then
+ * returns the caller's own key. The preceding key and the caller's key are read in a single call,
+ * because each round trip delays the handover to the next waiter.
  */
 export async function waitUntilFirst(
   client: ConcurrencyClient,
