@@ -1,6 +1,6 @@
 /**
- * The steps a member takes to sleep and wake. member/sleep/sleep-protocol.ts decides when. This
- * module determines what keeps the member awake and which leader it contacts on waking.
+ * Carries out the steps of sleeping and waking. This module determines what keeps the member awake
+ * and which leader it contacts on waking. The timing is decided in member/sleep/sleep-protocol.ts.
  */
 
 import { FIRST_ENTRY_TICKS, SLEEP_BYTES, SLEEP_ENTRIES } from '../../limits.ts'
@@ -172,8 +172,8 @@ export class Sleeper {
   }
 
   /**
-   * Wakes the member for an incoming batch, unless it holds only responses to messages sent before
-   * the silence. An empty batch is an explicit wake-up.
+   * Wakes the member for an incoming batch, unless the batch holds only responses to messages that
+   * were sent before the leader went silent. An empty batch is an explicit request to wake up.
    */
   onBatch(from: MemberId, messages: readonly Message[]): void {
     if (this.#sleep.awake) return
@@ -221,7 +221,8 @@ export class Sleeper {
 
   /**
    * Appends the term's first entry if nothing has been written since this member woke as leader. A
-   * member whose log is longer than the others' needs that entry to learn what is committed.
+   * member with a longer log than the others needs that entry to determine which of its entries are
+   * committed.
    */
   tick(): void {
     const { role, ticks, raft } = this.#host
@@ -238,8 +239,8 @@ export class Sleeper {
   }
 
   /**
-   * Contacts the previous leader if none has been in touch. If this member was the leader, it
-   * campaigns immediately for a new term, since no other member has a reason to.
+   * Contacts the previous leader if no leader has made contact. If this member was the leader
+   * itself, it campaigns immediately, because no other member has a reason to start an election.
    */
   #contactLastLeader(): void {
     const { identity, leader, vote, conf, raft, peers } = this.#host
@@ -258,8 +259,9 @@ export class Sleeper {
   // ---- callbacks for member/sleep/sleep-protocol.ts ----
 
   /**
-   * Returns the live peers, farthest first. An object can only have a few calls in flight
-   * (MAX_CALLS_IN_FLIGHT), and queuing the nearby peers adds the least delay.
+   * Returns the live peers, farthest first. An object can have only a few calls in flight
+   * (MAX_CALLS_IN_FLIGHT). If some calls must wait, the total delay is lowest when those are the
+   * calls to nearby peers.
    */
   #alivePeers(): readonly MemberId[] {
     const { peers, liveness } = this.#host
@@ -333,7 +335,7 @@ export class Sleeper {
     this.meter.onSleep(reason)
   }
 
-  /** `reason` is null if the member was only silent. */
+  /** `reason` is null if the member had stopped sending messages but was not yet asleep. */
   #onWake(reason: WakeReason | null, peer: string | null): void {
     const { raft, leases, role, liveness, ticks } = this.#host
     raft.wake()

@@ -20,13 +20,19 @@ interface Message {
 
 /** Parses requests one at a time, so that a large message can be processed over several turns. */
 export class WatchInbox {
-  /** Joins JSON requests that span messages. Null for protobuf, whose requests never do. */
+  /**
+   * Reassembles JSON requests that span several messages. Null for protobuf, where a request is
+   * always contained in one message.
+   */
   readonly #json: JsonRequestStream | null
   readonly #messages: Message[] = []
   #messageBytes = 0
   /** The remaining requests of the first message; null until it is opened. */
   #requests: Iterator<Uint8Array, void> | null = null
-  /** When the rest of an incomplete JSON request is due; null if there is none. */
+  /**
+   * The deadline for receiving the rest of an incomplete JSON request, or null if no request is
+   * incomplete.
+   */
   #incompleteUntil: number | null = null
 
   constructor(encoding: WatchEncoding) {
@@ -67,8 +73,8 @@ export class WatchInbox {
   }
 
   /**
-   * Returns the next WatchRequest of the oldest message, or null after discarding that message
-   * because it has no more. Throws an EtcdError for an invalid request.
+   * Returns the next WatchRequest in the oldest message. If that message has no requests left,
+   * discards it and returns null. Throws an EtcdError for an invalid request.
    */
   next(): Uint8Array | null {
     const [message] = this.#messages

@@ -1,6 +1,7 @@
 /**
- * Charges watches to the isolate's memory budget. Watches hold memory for a long time, so they must
- * leave part of their principal's share free. Otherwise they would block its writes and reads.
+ * Charges watches to the isolate's memory budget. Each principal (a user or client network) has a
+ * share of that budget. Watches hold memory for a long time, so they must leave part of the share
+ * free for the principal's reads and writes.
  */
 import {
   MAX_WATCH_MESSAGE_BYTES,
@@ -10,14 +11,18 @@ import {
 import type { MemberMemory, Owner, Reservation } from '../../ports.ts'
 
 /**
- * The bytes that must stay free for each byte that a principal's watches hold. Output has the lower
- * margin, so a principal that cannot create another watch still receives events.
+ * How many bytes must stay free for each byte that a principal's watches hold. The margin for
+ * output is lower, so that existing watches still receive events when the principal can no longer
+ * create new ones.
  */
 const MARGIN = { state: 1, output: 0.5 }
 
 /** The watch memory of one member. */
 export class WatchMemory {
-  /** The largest send window of a stream, and the most that one revision may yield for a watch. */
+  /**
+   * The maximum size of a stream's send window, and of the events that one revision produces for
+   * one watch.
+   */
   readonly largest: number
   readonly #memory: MemberMemory
   /** The bytes that each principal's watches hold in this member. */
@@ -28,7 +33,9 @@ export class WatchMemory {
     this.largest = Math.floor(memory.limit / WATCH_BUDGET_DIVISOR)
   }
 
-  /** Returns the most bytes that one revision may yield for a watch. */
+  /**
+   * Returns the maximum size of the events that one revision may produce for one watch, in bytes.
+   */
   revisionLimit(fragment: boolean): number {
     return fragment ? this.largest : Math.min(this.largest, MAX_WATCH_MESSAGE_BYTES)
   }
@@ -39,7 +46,7 @@ export class WatchMemory {
   }
 }
 
-/** A reservation that grows only while the margin stays free. */
+/** A memory reservation that can grow only if the required margin remains free. */
 export class Charge {
   bytes = 0
   readonly #memory: MemberMemory

@@ -1,9 +1,9 @@
 /**
- * The sending side of a watch stream: its queue, its send window and the memory that they use.
+ * The sending side of a watch stream. It manages the queue, the send window and their memory.
  *
- * The window is WATCH_BUFFER_BYTES plus what the reader has consumed recently. As in TCP's slow
- * start, it doubles in each round trip for a reader that keeps up, and stays small for one that
- * does not. The memory budget limits it further.
+ * The window size is WATCH_BUFFER_BYTES plus the number of bytes that the reader has consumed
+ * recently. As in TCP slow start, the window doubles with each round trip if the reader keeps up,
+ * and stays small otherwise. It is also limited by the memory budget.
  */
 import { concat } from '../../base/bytes.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
@@ -14,11 +14,16 @@ import type { Charge, WatchMemory } from './memory.ts'
 import type { ResponseMemory } from './response.ts'
 import type { StreamIdentity } from './stream-record.ts'
 
-/** Protobuf responses of one turn share a WebSocket message up to this size. */
+/**
+ * Protobuf responses from the same turn are combined into WebSocket messages of up to this size.
+ */
 const BATCH_BYTES = 64 * 1024
-/** Consumed bytes widen the window, and their effect halves in this time. */
+/** Consumed bytes widen the window. This is the half-life of that increase. */
 const HALF_LIFE_MS = 1000
-/** Output that WATCH_STREAM_BYTES already covers, so a drained stream can always respond. */
+/**
+ * This much output is already included in WATCH_STREAM_BYTES, which guarantees that a drained
+ * stream can respond.
+ */
 const PREPAID_BYTES = 512
 /** An estimate of the response to a create, cancel or progress request. */
 const RESPONSE_BYTES = 256
@@ -32,7 +37,10 @@ export interface OutboundEnvironment {
 
 export class Outbound implements ResponseMemory {
   readonly #socket: ClientSocket
-  /** Whether the edge acknowledges consumed bytes. Otherwise the socket reports its buffer. */
+  /**
+   * True if the edge acknowledges consumed bytes. If false, progress is measured from the socket's
+   * buffer size.
+   */
   readonly #acks: boolean
   readonly #env: OutboundEnvironment
   readonly #charge: Charge
@@ -41,14 +49,17 @@ export class Outbound implements ResponseMemory {
   #queuedBytes = 0
   /** The size of the responses that are still being gathered. */
   #gatheredBytes = 0
-  /** The size of the last response that was dropped for lack of memory; 0 once it fits. */
+  /**
+   * The size of the last response that was dropped for lack of memory. Reset to 0 once enough
+   * memory is available.
+   */
   #deniedBytes = 0
   #sentBytes = 0
   #acknowledgedBytes = 0
-  /** The total that the reader had consumed at `#progressAt`, the last time it made progress. */
+  /** The total bytes consumed as of `#progressAt`, which is when the reader last made progress. */
   #consumedBytes = 0
   #progressAt: number
-  /** What recent consumption added to the window at `#progressAt`. */
+  /** The extra window size earned by recent consumption, as of `#progressAt`. */
   #credit = 0
   #isEvicted = false
 
@@ -102,7 +113,10 @@ export class Outbound implements ResponseMemory {
     return !this.exceedsWindow(1) && this.#tryCharge(RESPONSE_BYTES)
   }
 
-  /** Whether stalled watchers should resume. Half the window avoids a history scan per event. */
+  /**
+   * Whether stalled watchers should resume. They wait until half the window is free, because
+   * resuming sooner could cost one history scan per event.
+   */
   canResume(): boolean {
     if (this.exceedsWindow(0.5) || !this.#tryCharge(GATHERED_COPIES * this.#deniedBytes))
       return false
@@ -114,7 +128,7 @@ export class Outbound implements ResponseMemory {
     this.#deniedBytes = 0
   }
 
-  /** Returns why the stream must end, if it has made no progress for too long. */
+  /** Returns an error if the stream has made no progress for too long, or null otherwise. */
   stallError(): EtcdError | null {
     const idleMs = this.observe() - this.#progressAt
     if (this.buffered === 0) return idleMs >= WATCH_STALL_MS ? Errors.tooManyRequests() : null
@@ -155,7 +169,8 @@ export class Outbound implements ResponseMemory {
 
   shrink(bytes: number): void {
     this.#gatheredBytes -= bytes
-    // A denied response frees its memory at once, so that a competing stream can finish its own.
+    // If a response was dropped for lack of memory, release its memory immediately so that a
+    // competing stream can finish its response.
     if (this.#deniedBytes > 0) this.#charge.set(this.#bytesToCharge(0))
   }
 
@@ -167,7 +182,7 @@ export class Outbound implements ResponseMemory {
   #tryCharge(extra: number): boolean {
     const bytes = this.#bytesToCharge(extra)
     const charge = this.#charge
-    // Reserving ahead saves a call to the budget for each small event.
+    // Reserve a little extra to avoid resizing the reservation for every small event.
     return bytes <= charge.bytes || charge.trySet(Math.ceil(bytes * 1.125)) || charge.trySet(bytes)
   }
 

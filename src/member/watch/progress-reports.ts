@@ -21,8 +21,8 @@ export class ProgressReports {
   }
 
   /**
-   * Returns the next due time for a stream that reports now. As in etcd, it adds up to 10% jitter
-   * so that streams do not all report at once.
+   * Returns when the next notification is due for a stream that sends one now. As in etcd, up to
+   * 10% jitter is added so that streams do not all send at once.
    */
   nextDue(): number {
     const { clock, random, progressMs } = this.#env

@@ -11,7 +11,10 @@ const ENVELOPE_BYTES = 64
 
 /** Accounts for the memory of the responses that a stream is gathering. */
 export interface ResponseMemory {
-  /** Reserves `bytes` more, for a response that then has `responseBytes`. False if over budget. */
+  /**
+   * Reserves `bytes` more, bringing the response to a total of `responseBytes`. Returns false if
+   * that exceeds the budget.
+   */
   grow(bytes: number, responseBytes: number): boolean
   shrink(bytes: number): void
 }

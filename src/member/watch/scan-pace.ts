@@ -11,9 +11,10 @@ import type { AppliedBatch, Store, WatchHub } from '../../mvcc/index.ts'
 import type { Clock } from '../../ports.ts'
 
 /**
- * Pauses between scans, so that thousands of watches that reconnect at once share a few of them.
- * Only events that match no watcher lengthen the pause. While writes arrive, a scan also reads
- * twice as many bytes as they add, so that a fast reader catches up under any write load.
+ * Inserts pauses between scans, so that a few shared scans can serve thousands of watches that
+ * reconnect at once. The pause grows only with the number of scanned events that matched no
+ * watcher. If writes keep arriving, a scan reads twice as many extra bytes as were written, which
+ * lets a fast reader catch up under any write load.
  */
 export class ScanPace {
   readonly #hub: WatchHub
@@ -27,7 +28,7 @@ export class ScanPace {
   #writtenBytes = 0
   #unsubscribe: (() => void) | null = null
 
-  /** `turn` runs a turn, which calls `run`. */
+  /** `turn` must run a member turn, which then calls `run`. */
   constructor(hub: WatchHub, store: Store, clock: Clock, turn: () => void) {
     this.#hub = hub
     this.#store = store
@@ -40,7 +41,7 @@ export class ScanPace {
     const hub = this.#hub
     const now = this.#clock.now()
     let pause = Math.max(this.#nextScanAt - now, 0)
-    // No pause is this long, so the clock has gone back.
+    // A pause longer than the maximum means that the clock was set back.
     if (pause > WATCH_SCAN_PAUSE_MAX_MS) pause = 0
     const { scans } = hub
     const behind = hub.run(hub.scanning || pause === 0 ? this.#takeSlices() : 0)
@@ -81,7 +82,10 @@ export class ScanPace {
   }
 }
 
-/** A batch without events was too large to list them, and counts as one slice. */
+/**
+ * Returns the size of a batch in bytes. If the batch was too large to include its events, it counts
+ * as one slice.
+ */
 function batchBytes({ events }: AppliedBatch): number {
   return events?.reduce((sum, { kv }) => sum + kv.key.length + kv.value.length, 0) ?? SLICE_BYTES
 }

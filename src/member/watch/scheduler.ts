@@ -14,11 +14,14 @@ export class Scheduler {
   readonly #turn: () => void
   /** Streams whose work can proceed, in round-robin order. */
   readonly #ready = new Set<WatchStream>()
-  /** Streams that wait for their reader, for memory, for their token or for more input. */
+  /**
+   * Streams that are waiting for the reader to catch up, for memory, for their token to become
+   * verifiable, or for more input.
+   */
   readonly #blocked = new Set<WatchStream>()
   #isPollScheduled = false
 
-  /** `turn` runs a turn, which calls `run`. */
+  /** `turn` must run a member turn, which then calls `run`. */
   constructor(clock: Clock, turn: () => void) {
     this.#clock = clock
     this.#turn = turn
@@ -72,8 +75,9 @@ export class Scheduler {
   }
 
   /**
-   * No event reports that a socket's buffer has drained or that memory was freed. The timer also
-   * keeps the platform from evicting the member while an inbox holds messages.
+   * Schedules a poll. Polling is needed because no event fires when a socket's buffer drains or
+   * memory is freed. The timer also keeps the platform from evicting the member while an inbox
+   * holds messages.
    */
   #schedulePoll(): void {
     if (this.#isPollScheduled) return

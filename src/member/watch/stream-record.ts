@@ -28,7 +28,7 @@ const EMPTY = new Uint8Array(0)
 
 /** The numbers that change with every response. They are overwritten in place. */
 export interface StreamNumbers {
-  /** Every synced watch of the stream was sent all of its events up to this revision. */
+  /** Every synced watch on the stream has been sent all of its events up to this revision. */
   readonly sent: number
   /** When the next progress notification is due, in epoch milliseconds. */
   readonly progressAt: number
@@ -50,9 +50,12 @@ export interface StreamIdentity {
 /** A watch and its position. */
 export interface WatchPosition {
   readonly spec: WatchSpec
-  /** A compaction has ended the watch. Its ID stays in use until the client cancels it. */
+  /** True if a compaction has ended the watch. Its ID stays in use until the client cancels it. */
   readonly gone: boolean
-  /** The revision at which it resumes if it is behind. 0 if it is synced or starts later. */
+  /**
+   * The revision to resume from if the watch is behind. 0 if it is synced or starts at a future
+   * revision.
+   */
   readonly next: number
 }
 
@@ -85,7 +88,10 @@ export class StreamRecord {
     { readonly position: WatchPosition; readonly bytes: number }
   >()
   #liveBytes = 0
-  /** The size of the whole log, the number of its rows, and the entries that follow them. */
+  /**
+   * The total log size in bytes, the number of table rows that it uses, and the newest entries,
+   * which are not in the table yet.
+   */
   #logBytes = 0
   #rows = 0
   #tail: Uint8Array[] = []

@@ -72,13 +72,21 @@ export class WatchStream implements WatchOutlet {
   readonly #inbox: WatchInbox
   /** The memory of the stream, its watches and its inbox. */
   readonly #charge: Charge
-  /** As in etcd, a watch that a compaction has ended stays here until it is canceled. */
+  /**
+   * The watches by ID. As in etcd, a watch that was ended by a compaction stays here until the
+   * client cancels it.
+   */
   readonly #watches = new Map<bigint, Watcher>()
-  /** For each watch with progress_notify: whether it had no event since the last notification. */
+  /**
+   * For each watch with progress_notify, whether it has had no events since the last notification.
+   */
   readonly #quiet = new Map<bigint, boolean>()
   /** Watchers whose position has changed in this turn. */
   readonly #moved = new Set<Watcher>()
-  /** Contains every watcher that is not synced. Progress requests remove the others. */
+  /**
+   * A superset of the watchers that are not synced. Synced watchers are removed when a progress
+   * request is handled.
+   */
   readonly #maybeBehind = new Set<Watcher>()
   #nextId = 0n
   #keyBytes = 0
@@ -116,7 +124,10 @@ export class WatchStream implements WatchOutlet {
     return stream
   }
 
-  /** Whether the stream has failed. Its error has been sent, or will be after this turn. */
+  /**
+   * Whether the stream has failed. If so, its error has already been sent or will be sent after
+   * this turn.
+   */
   get ended(): boolean {
     return this.#error !== null
   }
@@ -147,7 +158,10 @@ export class WatchStream implements WatchOutlet {
     return this.#canRead() || this.#canResume() || this.#timeout() !== null
   }
 
-  /** Processes about `allowance` requests and resumes stalled watchers. Returns the work done. */
+  /**
+   * Processes about `allowance` requests and resumes stalled watchers. Returns the amount of work
+   * done, in the same unit as `allowance`.
+   */
   proceed(allowance: number): number {
     this.#owner.touch(this)
     let work = 1
@@ -242,7 +256,10 @@ export class WatchStream implements WatchOutlet {
     this.#owner.hub.add(watcher)
   }
 
-  /** Like `validate` and `#reserve`, returns etcd's `cancel_reason` on failure, otherwise null. */
+  /**
+   * Checks that the user may create the watch. Like `validate` and `#reserve`, it returns etcd's
+   * `cancel_reason` on failure and null on success.
+   */
   #authorize({ key, rangeEnd }: WatchSpec): string | null {
     try {
       this.record.user = this.#owner.permit(this.record.identity.credentials, key, rangeEnd)
@@ -430,7 +447,7 @@ export class WatchStream implements WatchOutlet {
     this.record.save(this.#nextId)
   }
 
-  /** After the turn: sends the queued responses and records that in the attachment. */
+  /** Sends the queued responses and updates the attachment to match. Called after the turn. */
   flush(): void {
     const { responses, bytes } = this.outbound.flush()
     this.#owner.onSent(responses, bytes)
