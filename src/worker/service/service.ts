@@ -79,9 +79,9 @@ export async function unary(
 }
 
 /**
- * Starts an RPC with a stream of responses. The first batch arrives when the stream is established,
- * and may be empty. The stream fails with an EtcdError, which this function throws itself if the
- * caller is over its memory budget.
+ * Starts an RPC that streams its responses. The first batch arrives when the stream is established,
+ * and may be empty. The stream reports failures as EtcdErrors. If the caller is over its memory
+ * budget, this function throws an EtcdError instead of returning a stream.
  */
 export function openStream(
   rpc: Rpc,

@@ -23,7 +23,7 @@ const SEND_POLL_MS = 10
  */
 export async function* watch(requests: MessageStream, call: RunningCall): MessageStream {
   const batches = requests[Symbol.asyncIterator]()
-  // A stream that never sends a request gets no socket at a member.
+  // Wait for the first request before opening a socket to a member.
   const first = await batches.next()
   if (first.done) {
     if (call.context.options.authRequired) await checkCredentials(call.context)
@@ -57,8 +57,8 @@ export function openDirectWatch(
 }
 
 /**
- * A watch socket that ends at the edge. It yields WatchResponses, and acknowledges them once its
- * reader requests more. The member sends at most one window ahead of those acknowledgments.
+ * Reads WatchResponses from a member's watch socket at the edge. Responses are acknowledged when
+ * the reader requests more, and the member limits unacknowledged data to one window.
  */
 export class MemberWatchStream implements MessageStream {
   readonly #socket: MemberSocket
@@ -145,7 +145,8 @@ export class MemberWatchStream implements MessageStream {
     try {
       this.#socket.send(data)
     } catch (e) {
-      // A binding's socket rejects keys outside its prefix. Any other error means that it broke.
+      // A binding's socket throws an EtcdError for keys outside its prefix. Any other error means
+      // that the socket is broken.
       this.end(e instanceof EtcdError ? e : Errors.stopped())
     }
   }

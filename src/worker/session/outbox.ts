@@ -20,8 +20,9 @@ export interface SessionSocket {
 }
 
 /**
- * Collects the responses of one event into one WebSocket message. A WebSocket buffers without
- * limit, so the outbox charges its buffer to the memory budget and reports when senders must wait.
+ * Combines the responses produced during one event into a single WebSocket message. A WebSocket's
+ * send buffer is unbounded, so the outbox charges it to the memory budget and reports when senders
+ * must wait.
  */
 export class Outbox {
   readonly #socket: SessionSocket
@@ -34,7 +35,10 @@ export class Outbox {
   #isOverBudget = false
   #isEvicted = false
   #sentBytes = 0
-  /** The bytes that had left the socket's buffer at the last poll, and when that number grew. */
+  /**
+   * The total bytes drained from the socket's buffer as of the last poll, and when that total last
+   * increased.
+   */
   #progress = { bytes: 0, at: 0 }
   #timer: ReturnType<typeof setTimeout> | null = null
   #waiters: (() => void)[] = []

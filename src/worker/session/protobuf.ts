@@ -1,4 +1,4 @@
-/** Protobuf requests and options from clients. A session and a binding share them. */
+/** Handles protobuf requests and call options for both sessions and bindings. */
 
 import { Code, EtcdError } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
@@ -12,7 +12,10 @@ import type { ResponseEncoding } from '../service/paging.ts'
 
 const EMPTY = new Uint8Array(0)
 
-/** Leaves responses as members encode them. Concatenated pages are one valid message. */
+/**
+ * Passes responses through unchanged. Concatenating the pages yields a single valid protobuf
+ * message.
+ */
 export const PROTOBUF_ENCODING: ResponseEncoding = {
   whole: (_, message) => message,
   paged: () => ({

@@ -37,7 +37,7 @@ export async function serveCall(
 }
 
 async function sendStream(responses: ResponseStream, call: SessionCall): Promise<void> {
-  // The stream's deadline or its eviction must also end a call that is waiting for its window.
+  // If the stream times out or is evicted, fail the call even if it is blocked on flow control.
   responses.call.onAbort((error) => call.fail(error))
   for await (const batch of responses) await call.send(batch)
   call.finish()

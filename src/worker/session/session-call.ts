@@ -19,7 +19,7 @@ const TINY_RESPONSE_BYTES = 256
 /** The part of a session that a call uses. */
 export interface SessionCallHost {
   readonly outbox: Outbox
-  /** The most unacknowledged bytes per call, or 0 for no limit. */
+  /** The maximum number of unacknowledged bytes per call, or 0 for no limit. */
   readonly window: number
   /** Called once, with the call's final status. */
   onCallEnd(call: SessionCall, code: Code): void
@@ -61,8 +61,9 @@ export class SessionCall {
   }
 
   /**
-   * Returns the first request in protobuf and drops the reference to it, because the service layer
-   * charges the budget only for what it keeps. Throws an EtcdError if the request is malformed.
+   * Returns the first request as protobuf and drops this object's reference to it. Otherwise the
+   * request would stay in memory without being charged, because the service layer only charges for
+   * the data that it keeps. Throws an EtcdError if the request is malformed.
    */
   takeRequest(rpc: Rpc): Uint8Array {
     const request = this.#request
@@ -72,7 +73,10 @@ export class SessionCall {
     return request
   }
 
-  /** Reports whether a response may be sent without waiting. Over budget, only tiny ones may. */
+  /**
+   * Reports whether a response can be sent without waiting. If the outbox is over budget, only tiny
+   * responses can be sent.
+   */
   canBuffer(response: Uint8Array): boolean {
     return response.length <= TINY_RESPONSE_BYTES || !this.#session.outbox.isOverBudget
   }
@@ -102,15 +106,18 @@ export class SessionCall {
     }
   }
 
-  /** Adds credit. Credit beyond the bytes that were sent enlarges the call's window. */
+  /**
+   * Adds flow control credit. Acknowledging more bytes than were sent enlarges the call's window.
+   */
   acknowledge(bytes: number): void {
     this.#unacknowledged -= bytes
     this.#onAcknowledged?.()
   }
 
   /**
-   * Sends messages in chunks, waiting whenever the window or the socket is full. With `continues`,
-   * the last message is incomplete, and the next one extends it. Calls must not overlap.
+   * Sends messages in chunks, waiting whenever the window or the socket is full. If `continues` is
+   * true, the last message is incomplete and the next `send` continues it. Do not call this method
+   * concurrently.
    */
   async send(messages: StreamBatch, continues = false): Promise<void> {
     for (const message of messages) {

@@ -59,9 +59,14 @@ const GOING_AWAY = 1001
 const PROTOCOL_ERROR = 1002
 const TOO_BIG = 1009
 
-/** The client that a call is made for. The gRPC proxy has one login for each of its clients. */
+/**
+ * Identifies the client that makes a call. The gRPC proxy has one login for each of its clients.
+ */
 interface Login {
-  /** The error, if the token is invalid. Every call with this login fails with it. */
+  /**
+   * The client's identity, or an error if the token is invalid. Every call that uses the login then
+   * fails with that error.
+   */
   readonly identity: CallerIdentity | EtcdError
   readonly scope: RequestScope<SessionEnv>
 }
@@ -76,7 +81,10 @@ export class Session implements ClientMessageReader, SessionCallHost {
   readonly #timers = new SharedTimers()
   readonly #logins = new Map<number, Login | Promise<Login>>()
   readonly #calls = new Map<number, SessionCall>()
-  /** The calls and logins in the current message. They bound the work that it can cause. */
+  /**
+   * The number of calls and logins in the current message. Both are capped to limit the work that
+   * one message can cause.
+   */
   #inMessage = { calls: 0, logins: 0 }
   /** The open calls that may hold a socket to a member. */
   readonly #socketCalls = new Set<SessionCall>()
@@ -161,7 +169,8 @@ export class Session implements ClientMessageReader, SessionCallHost {
       return
     }
     const pending: Promise<Login> = this.#verify(token, addressAssertion).then((login) => {
-      // Later calls need not wait, unless another token has replaced this one.
+      // Store the result so that later calls do not have to await it, unless the login has been
+      // replaced in the meantime.
       if (this.#logins.get(id) === pending) this.#logins.set(id, login)
       return login
     })
@@ -207,15 +216,16 @@ export class Session implements ClientMessageReader, SessionCallHost {
     } catch (e) {
       call.fail(e)
     }
-    // Each of these calls needs a subrequest. Too many would exhaust every session they move to.
+    // Each of these calls needs a subrequest. Cap their number, or they would exhaust the
+    // subrequest limit of every new session that they are retried on.
     if (this.#socketCalls.size >= SESSION_WAITING_CALLS) this.drain('it has too many waiting calls')
   }
 
   /** Throws an EtcdError if the session cannot accept another call. */
   #admit(): void {
     if (this.outbox.isOverBudget) {
-      // Errors use memory too. The proxy respects SESSION_CALLS, and many clients share its
-      // session.
+      // Error responses use memory too, so close a session that keeps sending calls. The proxy is
+      // exempt, because it respects SESSION_CALLS and many clients share its session.
       if (++this.#rejected > SESSION_CALLS && !this.#isProxy) this.#onStalled()
       throw Errors.tooManyRequests()
     }
@@ -244,11 +254,12 @@ export class Session implements ClientMessageReader, SessionCallHost {
     if (identity instanceof EtcdError) throw identity
     const { token, verified } = identityAtStart(identity)
     const options = { ...callOptions, token, verified, authRequired: scope.authRequired }
-    // Only the proxy's logins are separate clients. Others could use tokens to multiply their
-    // share.
+    // Only the proxy's logins are charged separately. Otherwise a client could multiply its memory
+    // share by logging in with several tokens.
     const owner = callOwner(this.#isProxy ? memoryOwner(scope, options) : scope.owner, rpc.member)
     call.requests?.chargeTo(owner)
-    // A signal is expensive in workerd, and a forwarded call ends by its timeout anyway.
+    // Signals are expensive in workerd. Forwarded unary calls do not need one, because they time
+    // out anyway.
     const signal = rpc.member === null || call.requests !== null ? call.signal : undefined
     await serveCall(rpc, call, { ...scope, owner, trace: call.trace, signal, options })
   }
@@ -293,7 +304,8 @@ export class Session implements ClientMessageReader, SessionCallHost {
   close(code: number, reason: string, error = Errors.canceled()): void {
     if (this.#isClosed) return
     this.#isClosed = true
-    // The outbox ends first: the client must retry these calls, not see them fail.
+    // End the outbox first, so that the errors below are not sent. The client must retry these
+    // calls instead of treating them as failed.
     this.outbox.end()
     for (const call of [...this.#calls.values()]) call.fail(error)
     this.#timers.stop()

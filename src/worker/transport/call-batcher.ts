@@ -40,16 +40,17 @@ const MAX_BATCH_CALLS = 512
 /** How many batches one request sends before it hands over to another. */
 const BATCHES_PER_SENDER = 32
 /**
- * After this many milliseconds, a batch in flight no longer blocks the next one, because one of its
- * calls is evidently waiting for something.
+ * How long an in-flight batch can block the next batch, in milliseconds. If it takes longer, one of
+ * its calls is probably waiting for something.
  */
 export const SLOW_MS = 100
 /** A waiter first polls after {@link SLOW_MS}, and then backs off up to this interval. */
 const MAX_POLL_MS = 500
 /**
- * Callers that get their responses in one batch tend to send their next calls together. If the
- * first of them were sent alone, the others would wait a whole round trip. So if at least this many
- * calls are expected, the next batch waits for them as long as calls keep arriving.
+ * The minimum number of expected calls that makes a batch wait for more. Callers that get their
+ * responses in the same batch tend to send their next calls together. If the first call were sent
+ * alone, the rest would wait a whole round trip. Instead, the batch waits for as long as calls keep
+ * arriving.
  */
 const GATHER_CALLS = 2
 /** Gathering stops after this many consecutive polls without a new call. */
@@ -80,7 +81,10 @@ export type SendOutcome =
   | { readonly kind: 'unsent' }
   | { readonly kind: 'rejected' }
 
-/** A request's I/O, which the batcher uses only while that request is the sender. */
+/**
+ * Performs I/O in the context of one request. The batcher only uses it while that request is the
+ * sender.
+ */
 export interface BatchSender {
   readonly memory: Memory
   /** The owner that is charged for the call's memory. */
@@ -88,7 +92,10 @@ export interface BatchSender {
   /** Sends one batch of calls to the object and resolves with the bytes of the response. */
   post(body: Uint8Array<ArrayBuffer>): Promise<Uint8Array>
   waitUntil(promise: Promise<unknown>): void
-  /** Milliseconds by which the member's clock is ahead of the edge's. Each response updates it. */
+  /**
+   * How far the member's clock is ahead of the edge's clock, in milliseconds. Updated on every
+   * response.
+   */
   clockOffset: number
   /** Returns the edge's metric counts to send with a batch at time `now`, or null. */
   counts?(now: number): EdgeCounts | null
@@ -155,7 +162,8 @@ export class CallBatcher {
     try {
       for (let timeoutMs = SLOW_MS; ; timeoutMs = Math.min(timeoutMs * 2, MAX_POLL_MS)) {
         // An abort listener costs as much as a timer, and most calls finish before the first poll.
-        // Add one only for slow calls or a long queue, which disconnected callers must not fill.
+        // Only add the listener if the call is slow, or if the queue is long and must not fill up
+        // with calls from disconnected clients.
         if (signal === undefined && (timeoutMs > SLOW_MS || this.#queue.length > MAX_BATCH_CALLS)) {
           signal = sender.signal
           signal?.addEventListener('abort', abandon, { once: true })
@@ -267,7 +275,8 @@ export class CallBatcher {
       const { responses, leader, boot, membersVersion, now } = ResponseBatch.decode(
         await sender.post(body as Uint8Array<ArrayBuffer>),
       )
-      // The response's travel time lowers the estimate. Writes then look older, which is safe.
+      // Network latency makes this an underestimate. That is safe, because it only makes writes
+      // look older.
       if (toNumber(now) > 0) sender.clockOffset = toNumber(now) - Date.now()
       const incarnation = toU64(boot)
       this.#end(batch, (i) => {
@@ -330,7 +339,7 @@ export class CallBatcher {
 
 /**
  * Stamps a write with its send time on the member's clock, so that the member can tell how long it
- * was delayed. A retry keeps the time at which its age was measured.
+ * was delayed. A retry keeps the timestamp from when its age was measured.
  */
 function withSendTime(call: Call, now: number, clockOffset: number): Call {
   if (!call.requestId?.length) return call
@@ -338,8 +347,8 @@ function withSendTime(call: Call, now: number, clockOffset: number): Call {
 }
 
 /**
- * Releases a waiter's memory. Its own request cannot be relied on, as it may be canceled at any
- * await.
+ * Releases a waiter's memory. This cannot be left to the waiter's own request, which may be
+ * canceled at any await.
  */
 function release(waiter: Waiter): void {
   waiter.state = 'done'
@@ -347,9 +356,9 @@ function release(waiter: Waiter): void {
 }
 
 /**
- * Reserves memory for the responses of a batch, and returns how many bytes the member may send
- * without deferring. The sizes are not known yet, so this takes only a fraction of the spare
- * memory, which drops to zero before any caller reaches its share.
+ * Reserves memory for a batch's responses, and returns how many bytes the member may send without
+ * deferring. The response sizes are not known yet, so only a fraction of the spare memory is
+ * reserved. Spare memory drops to zero before any caller uses up its share.
  */
 function reserveResponses(
   calls: readonly Call[],

@@ -15,7 +15,10 @@ import { type BatchSender, type Call, GRACE_MS, LOST, type SendOutcome } from '.
 
 const { ResponseBatch, CallBatch, Method } = quorate.member
 
-/** How long a working member may take to reply to a poll, which has to wait for its turns. */
+/**
+ * The timeout for polling a member that is working on a call, in milliseconds. The member can only
+ * reply between turns (its synchronous processing steps).
+ */
 const WORKING_TIMEOUT_MS = WORKING_POLL_MS + 10_000
 
 /**

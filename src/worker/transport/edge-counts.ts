@@ -24,7 +24,10 @@ const MAX_UNCONFIRMED = 100
 
 /** Clusters that are known to exist, because a call was sent to their members. */
 const clusters = new Map<string, Counters>()
-/** Other names. Any client can invent these, so they evict only each other and no real cluster. */
+/**
+ * Cluster names that have not been confirmed. Any client can make these up, so they are stored
+ * separately and cannot evict a real cluster.
+ */
 const unconfirmed = new Map<string, Counters>()
 
 function getCounters(cluster: string): Counters {
@@ -77,8 +80,9 @@ export function countLimited(cluster: string): void {
 }
 
 /**
- * Returns and resets the counts. Returns null if there are none, or if they were reported recently
- * and `force` is not set, as it is for `/metrics`. `now` is in milliseconds since the epoch.
+ * Returns and resets the counts. Returns null if there is nothing to report or the last report was
+ * recent. `/metrics` sets `force` to report regardless of the interval. `now` is in milliseconds
+ * since the epoch.
  */
 export function takeCounts(cluster: string, now: number, force: boolean): EdgeCounts | null {
   const counters = confirmCluster(cluster)
