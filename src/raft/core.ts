@@ -46,7 +46,8 @@ export class Core {
   afterAppend: Message[] = []
   readStates: ReadState[] = []
   /**
-   * On a follower, the index that persisting the entries received since the last Ready will commit.
+   * On a follower, the index that will be committed once the entries received since the last Ready
+   * are durable.
    */
   committable: Committable | null = null
 
@@ -65,8 +66,8 @@ export class Core {
    */
   firstEntryDeferred = false
   /**
-   * On a candidate, the context of the reads that winning the election will confirm. Null if none
-   * were pending when it started.
+   * On a candidate, the context of the reads that will be confirmed if it wins. Null if no reads
+   * were pending when the election started.
    */
   electionReads: Uint8Array | null = null
 
@@ -78,7 +79,7 @@ export class Core {
   heartbeatElapsed = 0
   /**
    * True if the leader lease no longer applies, for example because ticks stopped during a sleep.
-   * The node does not ignore vote requests again until it receives another message from a leader.
+   * The node then responds to vote requests until it receives another message from a leader.
    */
   leaseExpired = false
   /**

@@ -38,10 +38,11 @@ export function hup(r: Core, kind: Campaign): void {
 }
 
 /**
- * Reports whether two or more configuration changes are unapplied. Such a node must not campaign,
- * because two candidates whose configurations differ by more than one change could both win. One
- * unapplied change is safe, since any majorities before and after it overlap. That case must be
- * allowed, because applying the entries before the change may require a leader.
+ * Reports whether two or more configuration changes are unapplied. If so, the node must not
+ * campaign, because two candidates whose configurations differ by more than one change could both
+ * win. A single unapplied change is safe, because every majority before the change overlaps every
+ * majority after it. Campaigning must be allowed in that case, since a leader may be needed to
+ * apply the entries before the change.
  *
  * A leader proposes a change only after it has applied the previous one. If the log has two
  * changes, the first is therefore committed, even if this node has lost its commit index.
@@ -108,9 +109,9 @@ export function inLease(r: Core): boolean {
 
 /**
  * Responds to a Vote or PreVote request. Learners must vote too, because they may have been
- * promoted by an entry that they do not have yet. Suppose that 1 is a learner, 2 and 3 commit its
- * promotion, and then 2 fails. Two of the three voters remain, so 3 needs the vote of 1, which will
- * not learn of its promotion until 3 is the leader.
+ * promoted by an entry that they do not have yet. For example, suppose that node 1 is a learner,
+ * nodes 2 and 3 commit its promotion, and then node 2 fails. Node 3 now needs node 1's vote, but
+ * node 1 will not receive its promotion until node 3 is the leader.
  */
 export function handleVote(r: Core, m: Message): void {
   const isRealVote = m.type === MessageType.Vote
@@ -119,8 +120,8 @@ export function handleVote(r: Core, m: Message): void {
     (r.vote === 0n && r.leader === 0n) || // no vote and no leader in this term
     (!isRealVote && m.term > r.term) // a pre-vote for a future term
   if (mayVote && r.log.isUpToDate({ term: m.logTerm, index: m.index })) {
-    // Respond with the term of the request. A pre-candidate that is ahead would drop a response
-    // with this node's term as stale.
+    // Respond with the request's term. If the response carried this node's term, a pre-candidate
+    // with a higher term would drop it as stale.
     send(r, voteResponse(m.type), m.from, { term: m.term })
     if (isRealVote) {
       r.electionElapsed = 0
@@ -143,9 +144,10 @@ export function becomeLeader(r: Core): void {
   const votes = [...r.tracker.votes]
   reset(r, r.term)
   for (const [id, granted] of votes) r.tracker.recordVote(id, granted)
-  // A quorum voted after these reads started. If a leader of a later term had been elected before
-  // then, one member of that quorum would have been in that term and rejected the vote. This log
-  // therefore has every entry that was committed before the reads started.
+  // The election confirms these reads, because a quorum voted after they started. If a leader had
+  // already been elected in a later term, at least one member of that quorum would have been in
+  // that term and rejected the vote. This log therefore has every entry that was committed before
+  // the reads started.
   if (electionReads !== null) r.readStates.push({ index: r.log.lastIndex, context: electionReads })
   r.leader = r.id
   r.role = Role.Leader

@@ -83,9 +83,9 @@ export function proposeToLeader(r: Core, entries: readonly ProposedEntry[]): Ste
 }
 
 /**
- * Replaces a configuration change with a no-op if another is unapplied or it does not match the
- * joint state. The check is approximate, because it uses the applied configuration and the log may
- * contain later changes.
+ * Replaces a configuration change with a no-op if another change is still unapplied, or if the
+ * change is invalid for the current joint or non-joint state. The check is approximate, because it
+ * uses the applied configuration and the log may contain later changes.
  */
 function checkConfChanges(r: Core, entries: readonly ProposedEntry[]): ProposedEntry[] {
   return entries.map((entry, i) => {
@@ -138,8 +138,8 @@ function handleAppendAck(r: Core, pr: Progress, m: Message): void {
   if (pr.state === 'probe') {
     pr.becomeReplicate()
   } else if (pr.state === 'snapshot') {
-    // Replication can resume once the peer's log connects to the leader's, whatever snapshot got it
-    // there.
+    // Replication can resume as soon as there is no gap between the peer's log and the leader's. It
+    // does not matter which snapshot closed the gap.
     if (pr.match + 1 >= r.log.firstIndex) {
       pr.becomeProbe()
       pr.becomeReplicate()

@@ -129,9 +129,9 @@ export class RaftLog {
   }
 
   /**
-   * Returns the last index ≤ `index` at which this log could match a log that has the term `bound`
-   * at `index`. Terms never decrease along a log, so an entry with a greater term cannot match. An
-   * index whose term is unknown might match.
+   * Given another log that has term `bound` at `index`, returns the last index ≤ `index` where this
+   * log could match it. Terms never decrease along a log, so an entry with a greater term cannot
+   * match. An index with an unknown term is treated as a possible match.
    */
   findConflictByTerm(index: LogIndex, bound: Term): EntryId {
     for (let i = index; i > 0; i = logIndex(i - 1)) {
@@ -222,7 +222,10 @@ export class RaftLog {
     }
   }
 
-  /** Returns the entries in [lo, hi), limited to `maxBytes` of data but at least one. */
+  /**
+   * Returns the entries in [lo, hi), limited to `maxBytes` of data. The first entry is returned
+   * even if it exceeds the limit.
+   */
   slice(lo: number, hi: number, maxBytes: number): readonly Entry[] | 'compacted' {
     invariant(lo <= hi && hi <= this.#lastIndex + 1, 'a slice lies within the log', lo, hi)
     if (lo < this.firstIndex) return 'compacted'

@@ -34,7 +34,7 @@ function switchToConfig(r: Core, { conf, progress }: TrackedConfig): ConfState {
   if (r.role !== Role.Leader || conf.voters.length === 0) return conf
 
   if (maybeCommit(r)) {
-    // With fewer voters, more entries may now be on a quorum.
+    // With fewer voters, more entries may now have reached a quorum.
     releasePendingReads(r)
     broadcastAppend(r)
   } else {

@@ -26,8 +26,8 @@ export interface WatchOptions {
   readonly requireLeader: boolean
   readonly encoding: WatchEncoding
   /**
-   * True if the socket belongs to the edge, which acknowledges the bytes that its reader has
-   * consumed by sending a decimal total in a text message.
+   * True if the other end of the socket is the edge. The edge acknowledges data by sending a text
+   * message with the total number of bytes that its reader has consumed, in decimal.
    */
   readonly acks: boolean
   /** The client's credentials, if any. */
@@ -36,7 +36,10 @@ export interface WatchOptions {
   readonly network?: string | null
 }
 
-/** What watches need from the member. It calls `onDeadline` at the time set by `setDeadline`. */
+/**
+ * The parts of the member that watches depend on. The member must call `onDeadline` at the time set
+ * by `setDeadline`.
+ */
 export interface WatchesEnvironment extends ReportsEnvironment {
   readonly access: Pick<
     Access,
@@ -56,7 +59,10 @@ export interface WatchesEnvironment extends ReportsEnvironment {
   turn(): void
 }
 
-/** `flush`, `beforeSleep`, `onAcknowledgement` and `stop` run between turns, the rest in turns. */
+/**
+ * Manages the member's watch streams. Call `flush`, `beforeSleep`, `onAcknowledgement` and `stop`
+ * between turns. All other methods must be called in a turn.
+ */
 export class Watches implements Part, StreamOwner {
   readonly hub: WatchHub
   readonly memory: WatchMemory
@@ -67,7 +73,7 @@ export class Watches implements Part, StreamOwner {
   readonly #streams = new Map<ClientSocket, WatchStream>()
   /** Streams that must be saved and flushed at the end of this turn. */
   #touched = new Set<WatchStream>()
-  /** Contains every stream whose reader has not consumed all that was sent. */
+  /** Includes every stream with sent data that its reader has not consumed yet. */
   readonly #sending = new Set<WatchStream>()
   readonly #scheduler: Scheduler
   readonly #scanPace: ScanPace
@@ -76,7 +82,10 @@ export class Watches implements Part, StreamOwner {
   #turnBytes = 0
   #compactRevision: Revision
   #ticksWithoutLeader = 0
-  /** The auth state at the last review. It starts as null, so every incarnation reviews once. */
+  /**
+   * The auth state when watch permissions were last checked. It starts as null so that they are
+   * checked once after every restart.
+   */
   #auth: { readonly enabled: boolean; readonly revision: AuthRevision } | null = null
   /** The last header in each encoding. */
   readonly #headers = new Map<WatchEncoding, { at: Revision; term: Term; data: Encoded }>()
@@ -130,7 +139,10 @@ export class Watches implements Part, StreamOwner {
     return this.#scheduler.hasBlocked ? 'watchLag' : null
   }
 
-  /** Whether an eviction would lose requests. A pending timer prevents eviction meanwhile. */
+  /**
+   * Whether evicting the member would lose requests. While this is true, a pending timer prevents
+   * eviction.
+   */
   get holdsMessages(): boolean {
     return [...this.#streams.values()].some((stream) => stream.holdsMessages)
   }
@@ -169,7 +181,10 @@ export class Watches implements Part, StreamOwner {
     return this.#env.isCurrent ? null : Errors.catchingUp()
   }
 
-  /** The token may be newer than this member's state, or the member may have just restarted. */
+  /**
+   * Reports whether requests must wait, either because the token is newer than this member's state
+   * or because the member is still catching up after a restart.
+   */
   mustWait(credentials: Credentials): boolean {
     const { access, store, isCurrent } = this.#env
     return access.isBehind(credentials) || !(store.restoring || isCurrent)
@@ -236,8 +251,8 @@ export class Watches implements Part, StreamOwner {
   }
 
   /**
-   * Handles a message if it is an acknowledgment, and returns whether it was. Most need no turn:
-   * `turn` is called only if the acknowledgment unblocks the stream.
+   * Handles the message if it is an acknowledgment, and returns true in that case. `turn` is called
+   * only if the acknowledgment unblocks the stream, which most do not.
    */
   onAcknowledgement(socket: ClientSocket, data: Encoded, turn: () => void): boolean {
     const stream = this.#streams.get(socket)
@@ -273,16 +288,17 @@ export class Watches implements Part, StreamOwner {
   settle(): boolean {
     const { store } = this.#env
     this.hub.followStore()
-    // Review first, so that no watcher is sent history that was written after it lost its
-    // permission.
+    // Check permissions first, so that a watcher is not sent events that were written after it lost
+    // access.
     if (!store.restoring) this.#reviewAuth()
     this.#scheduler.run()
     const isScanning = this.#scanPace.run()
-    // Poll after the scan, so that a progress request that waited for a restart finds its watchers
-    // synced.
+    // Poll after the scan. This way, the watchers are already synced when a progress request that
+    // was delayed by a restart is processed.
     this.#scheduler.poll()
     if (store.compactRevision !== this.#compactRevision) {
-      // Otherwise an idle watch would resume below the compacted revision after a restart.
+      // Save every stream. Otherwise, an idle watch would resume below the compacted revision after
+      // a restart.
       this.#compactRevision = store.compactRevision
       for (const stream of this.#streams.values()) this.touch(stream)
     }
