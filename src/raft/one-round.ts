@@ -33,7 +33,7 @@ import type { Committable } from './types.ts'
 
 /**
  * Returns the index that will be committed once `to` has persisted this leader's log up to `last`.
- * Returns null if that commits no entry of the current term.
+ * Returns null if no entry from the current term would be committed.
  */
 export function committableBy(r: Core, to: MemberId, last: LogIndex): LogIndex | null {
   if (!r.config.oneRound) return null
@@ -49,14 +49,17 @@ export function committableBy(r: Core, to: MemberId, last: LogIndex): LogIndex |
 }
 
 /**
- * Records the leader's promise that this follower's copy of the log up to `index` completes a
- * quorum.
+ * Records that, according to the leader, the log up to `index` will be on a quorum once this
+ * follower has persisted it.
  */
 export function recordCommittable(r: Core, index: LogIndex): void {
   if (index > (r.committable?.index ?? r.log.committed)) r.committable = { index, term: r.term }
 }
 
-/** Advances the commit index once this follower's copy, which completes a quorum, is durable. */
+/**
+ * Advances the commit index after this follower has persisted its copy of the entries, which was
+ * the last copy needed for a quorum.
+ */
 export function commitOwnCopy(r: Core, { index, term }: Committable): void {
   if (r.term === term) r.log.maybeCommit(index, term)
 }

@@ -103,8 +103,8 @@ export class Progress {
   }
 
   /**
-   * Reports whether an empty append could raise the peer's commit index. The peer caps the commit
-   * index at next-1, so there is nothing to gain once that value has been sent.
+   * Reports whether an empty append could raise the peer's commit index. The peer caps its commit
+   * index at next-1. Once that value has been sent, another empty append has no effect.
    */
   canBumpCommit(commit: LogIndex): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1
@@ -120,8 +120,9 @@ export class Progress {
   }
 
   /**
-   * Handles the rejection of an append that followed the index `rejected`. `hint` is where the peer
-   * guesses that the logs match. Returns false, and changes nothing, if the rejection is stale.
+   * Handles a rejected append. `rejected` is the index that preceded the append's entries, and
+   * `hint` is the peer's estimate of where the logs match. If the rejection is stale, returns false
+   * and changes nothing.
    */
   maybeDecrease(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state === 'replicate') {

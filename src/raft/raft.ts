@@ -112,8 +112,8 @@ export class Raft {
   }
 
   /**
-   * Proposes a configuration change. A null result does not mean that the change was accepted: an
-   * invalid one, for example while another is pending, is replaced by a no-op.
+   * Proposes a configuration change. A null result does not guarantee that the change was accepted.
+   * An invalid change, such as one proposed while another is pending, is replaced by a no-op.
    */
   proposeConfChange(cc: ConfChange): StepError | null {
     const data = encodeConfChange(cc)
@@ -140,16 +140,16 @@ export class Raft {
   }
 
   /**
-   * Whether the log may contain an unapplied configuration change, in which case another would be
-   * replaced by a no-op.
+   * Whether the log may contain an unapplied configuration change. If it does, a new change would
+   * be replaced by a no-op.
    */
   get confChangePending(): boolean {
     return this.core.pendingConfIndex > this.core.log.applied
   }
 
   /**
-   * Handles a removed member's report that the entry that removed it is committed. If this log
-   * contains that entry, advances the commit index to it.
+   * Called when a removed member reports that its removal entry is committed. If this log contains
+   * that entry, the commit index advances to it.
    */
   learnCommit(index: LogIndex, term: Term): void {
     const { log } = this.core
@@ -168,11 +168,14 @@ export class Raft {
   }
 
   /**
-   * Reports whether this leader can rule out entries from earlier terms that are missing from its
-   * log. Until an entry of the current term is committed, a node that has such an entry could
-   * become the next leader and commit it. No entry is needed if every voter voted for this leader,
-   * since then no log is ahead of its own. If this returns false, it also appends the term's first
-   * entry if that was deferred.
+   * Reports whether it is certain that no entry from an earlier term that is missing from this
+   * leader's log can still be committed. Normally this requires committing an entry in the current
+   * term. Until then, a node that has a missing entry could become the next leader and commit it.
+   * The exception is a unanimous election, which proves that no voter's log is ahead of the
+   * leader's.
+   *
+   * If the result is false and the term's first entry was deferred, this method also appends that
+   * entry.
    */
   settleTerm(): boolean {
     const { log, tracker, term } = this.core
@@ -200,8 +203,8 @@ export class Raft {
 
   /**
    * Signals that ticks are about to stop for an unknown time. This expires the leader lease, so
-   * that earlier contact with a leader no longer makes this node ignore vote requests. etcd-io/raft
-   * has no such state, and its absence caused a bug in CockroachDB's quiescence.
+   * that the node does not ignore vote requests because of a leader it heard from before the sleep.
+   * etcd-io/raft has no equivalent, which caused a bug in CockroachDB's quiescence.
    */
   sleep(): void {
     this.core.leaseExpired = true

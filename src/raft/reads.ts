@@ -9,8 +9,8 @@ import { type Message, MessageType, ReadOnlyOption } from './types.ts'
 export function leaderReadIndex(r: Core, m: Message): void {
   // Until the leader has committed an entry in its own term, its commit index may be behind a write
   // that was already acknowledged. For example, a single node may restart before it persists the
-  // commit index of its last write. The last index, which oneRound uses, does not have this
-  // problem.
+  // commit index of its last write. oneRound is not affected, because it uses the last index
+  // instead.
   if (!r.config.oneRound && !committedInTerm(r)) {
     r.pendingReads.push(m)
     return
@@ -27,8 +27,8 @@ export function releasePendingReads(r: Core): void {
 }
 
 function serve(r: Core, requests: readonly Message[]): void {
-  // It is not enough that there is one voter: it must be this node. A removed leader may keep
-  // leading the only voter for a while, and that voter can depose it.
+  // Skip the heartbeat round only if this node itself is the sole voter. A removed leader may keep
+  // leading for a while, and the one remaining voter can depose it.
   if (r.config.readOnly === ReadOnlyOption.LeaseBased || r.tracker.isOnlyVoter(r.id)) {
     for (const m of requests) respond(r, m, readIndexOf(r))
     return

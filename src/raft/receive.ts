@@ -20,9 +20,9 @@ export function handleAppend(r: Core, m: Message): void {
     send(r, MessageType.AppResp, m.from, { index: matched })
     return
   }
-  // Hint at the last index where the logs could match: within this log, and with a term no greater
-  // than the leader's at that point. This skips a long tail of a deposed leader's entries in one
-  // round trip instead of one per entry.
+  // The hint is the last index in this log where the two logs could match, meaning that its term is
+  // no greater than the leader's term at the rejected index. This lets the leader skip a long run
+  // of entries from a deposed leader in one round trip instead of one per entry.
   const end = logIndex(Math.min(m.index, r.log.lastIndex))
   const hint = r.log.findConflictByTerm(end, m.logTerm)
   send(r, MessageType.AppResp, m.from, {

@@ -47,9 +47,10 @@ function dataBytesOf(proposed: readonly ProposedEntry[]): number {
 }
 
 /**
- * Enforces the limit on bytes that are proposed and not yet applied. The first proposal is always
- * accepted, or one that exceeds the limit could never succeed. So are empty entries, such as a new
- * leader's no-op and the change that leaves a joint configuration.
+ * Enforces the limit on bytes that have been proposed but not yet applied. A proposal is always
+ * accepted if nothing else is pending, because an oversized proposal could otherwise never succeed.
+ * Empty entries are also always accepted, such as a new leader's no-op and the change that leaves a
+ * joint configuration.
  */
 function reserveUncommitted(r: Core, bytes: number): boolean {
   const limit = r.config.maxUncommittedBytes
@@ -123,7 +124,7 @@ export function maybeSendAppend(r: Core, to: MemberId, sendIfEmpty: boolean): bo
 }
 
 function maybeSendSnapshot(r: Core, to: MemberId, pr: Progress): boolean {
-  // A snapshot for an inactive peer would be stale by the time it returns.
+  // Do not send a snapshot to an inactive peer. It would be stale by the time the peer comes back.
   if (!pr.recentActive) return false
   const snapshot = r.log.snapshot()
   // A snapshot that ends before the start of the log would not let the peer catch up.

@@ -49,8 +49,8 @@ function handleVoteResponse(r: Core, m: Message): void {
       startCampaign(r, 'election')
     } else {
       becomeLeader(r)
-      // Each peer gets a single append until its probe succeeds. Include the pending proposals in
-      // it to save them a round trip.
+      // Each peer gets only one append until its probe succeeds. Including the pending proposals in
+      // that append saves a round trip.
       const waiting = r.config.onElected?.() ?? []
       if (waiting.length > 0) {
         writeFirstEntry(r)
@@ -107,8 +107,9 @@ export function stepFollower(r: Core, m: Message): StepError | null {
 }
 
 /**
- * Returns the candidate that this node voted for in the current term, for use while no leader is
- * known. A request sent after the vote reaches the new leader if that candidate wins.
+ * Returns the candidate that this node voted for in the current term. While there is no known
+ * leader, requests can be sent to that candidate. They arrive after the vote, so if the candidate
+ * wins, they reach the new leader.
  */
 function votedFor(r: Core): MemberId {
   return r.vote === r.id ? NO_MEMBER : r.vote

@@ -10,8 +10,8 @@ import { EntryType, type Message, MessageType, Role, type StepError } from './ty
 /** Processes a message. The term is 0 for local messages and for forwarded proposals and reads. */
 export function step(r: Core, m: Message): StepError | null {
   const vote = m.type === MessageType.Vote || m.type === MessageType.PreVote
-  // Ignore a vote request for another incarnation of this member, whose votes and acknowledgments
-  // this one may have lost.
+  // Ignore a vote request that is addressed to another incarnation of this member. This incarnation
+  // may have no record of the votes and acknowledgments that the other one sent.
   if (vote && (m.incarnation ?? 0n) !== (r.config.incarnation ?? 0n)) return null
   if (m.term > r.term) {
     if (vote && !isForced(m) && inLease(r)) return null
@@ -50,9 +50,9 @@ function handleLowerTerm(r: Core, m: Message): void {
     (m.type === MessageType.Heartbeat || m.type === MessageType.App)
   ) {
     // Either the message was delayed, or this node advanced its term while it was partitioned. In
-    // the second case it cannot win an election, because the leader lease makes the others ignore
-    // it, and it cannot follow a leader with an older term. It must send the leader its term, or it
-    // would be stuck forever.
+    // the second case, the node is stuck. It cannot win an election because the leader lease makes
+    // the other nodes ignore it, and it cannot follow a leader with an older term. Responding with
+    // the newer term makes that leader step down, which resolves this.
     send(r, MessageType.AppResp, m.from, {})
   } else if (m.type === MessageType.PreVote) {
     // Without this rejection, a candidate with an older term but a longer log would never learn the
@@ -105,9 +105,9 @@ export function wake(r: Core): void {
 export function appliedTo(r: Core, index: Core['log']['applied']): void {
   r.log.appliedTo(index > r.log.applied ? index : r.log.applied)
   if (r.role === Role.Leader && r.tracker.conf.autoLeave && r.log.applied >= r.pendingConfIndex) {
-    // The entry is empty, so the uncommitted size limit never drops it. It is dropped during a
-    // leadership transfer, in which case this leader or the next retries after the next applied
-    // entry.
+    // Leave the joint configuration. The entry is empty, so the uncommitted size limit does not
+    // apply. If it is dropped because of a leadership transfer, this leader or its successor
+    // retries after applying the next entry.
     proposeToLeader(r, [{ type: EntryType.ConfChange, data: new Uint8Array(0) }])
   }
 }

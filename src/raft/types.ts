@@ -155,14 +155,14 @@ export interface Ready {
    */
   readonly snapshot: SnapshotMeta | null
   /**
-   * Entries to apply in order, AFTER those of earlier Readys. Each is either durable locally or
-   * among the `entries` of this or an earlier Ready.
+   * Entries to apply in order, AFTER the committed entries from earlier Readys. Each is either
+   * already durable on this node or included in `entries` of this or an earlier Ready.
    */
   readonly committedEntries: readonly Entry[]
   /**
-   * Messages to send AFTER `hardState`, `snapshot` and `entries` are durable, since votes and
-   * acknowledgments promise that they are. Self-addressed acknowledgments are not included. The
-   * core counts them in `advance()`.
+   * Messages to send AFTER `hardState`, `snapshot` and `entries` are durable, because votes and
+   * acknowledgments promise that this state has been persisted. Self-addressed acknowledgments are
+   * not included. The core counts them in `advance()`.
    */
   readonly messages: readonly Message[]
   /**
@@ -176,7 +176,10 @@ export interface Ready {
 export interface LogStorage {
   /** Returns the persisted HardState and ConfState. */
   initialState(): { readonly hardState: HardState; readonly conf: ConfState }
-  /** Returns the entries in [lo, hi), limited to `maxBytes` of `data` but at least one. */
+  /**
+   * Returns the entries in [lo, hi), limited to `maxBytes` of `data`. The first entry is returned
+   * even if it exceeds the limit.
+   */
   entries(
     lo: LogIndex,
     hi: LogIndex,
@@ -257,8 +260,8 @@ export interface Config {
    */
   readonly onElected?: () => readonly Uint8Array[]
   /**
-   * Reports whether a new leader that knows its whole log is committed may defer the first entry of
-   * its term. Defaults to false. See Raft.settleTerm.
+   * Reports whether a new leader may defer the first entry of its term if its whole log is already
+   * committed. Defaults to false. See Raft.settleTerm.
    */
   readonly mayDeferFirstEntry?: () => boolean
 }
