@@ -52,16 +52,16 @@ export type RpcName =
 /** An RPC of etcd's API. */
 export interface Rpc {
   readonly name: RpcName
-  /** Its number in a session. */
+  /** The RPC's method number in the session protocol. */
   readonly id: number
   readonly grpcPath: string
-  /** Its HTTP paths, the canonical one first. */
+  /** The RPC's HTTP paths, starting with the canonical one. */
   readonly paths: readonly [string, ...string[]]
   readonly requestStream: boolean
   readonly responseStream: boolean
-  /** It is not idempotent, so it carries a request ID and is applied at most once. */
+  /** Whether the RPC is a write, which carries a request ID and is applied at most once. */
   readonly write: boolean
-  /** It may block for as long as another client holds a lock or leads an election. */
+  /** Whether the RPC may block while another client holds a lock or leads an election. */
   readonly blocking: boolean
 }
 
