@@ -24,7 +24,7 @@ export const CALL_OVERHEAD_BYTES = 8 * KiB
 export const MEMBER_OVERHEAD_BYTES = 256 * KiB
 
 /**
- * How many times its own size a large response reserves while it is being built. One copy is for
+ * The number of copies of a large response that memory is reserved for. One copy is for
  * the member. The other two are for the edge, so that an edge in the same isolate always has enough
  * memory to fetch the response.
  */

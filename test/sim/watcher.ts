@@ -383,7 +383,7 @@ export class WatchClient implements SocketClient {
     const record = this.open.get(id)
     if (result.compact_revision === undefined) {
       // A lagging member may create a watch anonymously because it has not enabled auth yet. It
-      // cancels that watch as denied once it does.
+      // cancels that watch with a permission error after it enables auth.
       const wasAnonymous =
         this.world.authEnabled && result.cancel_reason === DENIED && record !== undefined
       if (!this.canceling.delete(id) && !wasAnonymous)

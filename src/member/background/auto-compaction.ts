@@ -45,8 +45,8 @@ export class AutoCompact {
   #state: CompactionState | null = null
   #inFlight: RequestId | null = null
   /**
-   * The member stays awake until this time to wait for a leader. This is set if the member armed
-   * the alarm as leader, then restarted, and has no leader when the alarm fires.
+   * How long the member stays awake waiting for a leader, as a timestamp. A leader may set the
+   * compaction alarm and then restart. When the alarm fires, there may be no leader yet.
    */
   #awaitLeaderUntil = Number.NEGATIVE_INFINITY
   /**

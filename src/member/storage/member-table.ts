@@ -303,7 +303,7 @@ export function saveRemovedMember(sql: Sql, removedMember: quorate.member.IRemov
 
 /**
  * The lease state that a leader saves when it goes to sleep. The deadlines in its lease rows are
- * valid as long as the log still ends in this term.
+ * valid as long as the last log entry has the term that is recorded here.
  */
 export interface LeaseSleepMarker {
   readonly term: Term

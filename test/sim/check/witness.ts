@@ -18,7 +18,7 @@ const { Method } = quorate.member
 const EMPTY = new Uint8Array(0)
 /**
  * The changes that enable auth. Two attempts at the same change may be logged with different
- * callers. A member that already has auth enabled logs root, while a lagging member logs no user.
+ * callers. The entry names root if the member already had auth enabled, and no user otherwise.
  */
 const ENABLE_AUTH_TEXTS = new Set(
   ENABLE_AUTH.map(({ method, body }) =>

@@ -86,7 +86,7 @@ export class StorageGuard {
 
   /**
    * Exits if the database file is missing or empty. This is safe to call while workerd is running,
-   * and is needed then because workerd would keep writing to a deleted file.
+   * which would otherwise keep writing to a deleted file.
    */
   checkDatabaseExists(): void {
     if (this.#position === null) return
