@@ -26,7 +26,7 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
     SLICE_ROWS: l.sliceRows,
     APPLY_SLICE_ROWS: l.sliceRows,
     SLICE_BYTES: l.sliceBytes,
-    BBOLT_PAGE_BYTES: l.pageBytes,
+    PAGE_BYTES: l.pageBytes,
     SNAPSHOT_CHUNK_BYTES: l.snapshotChunkBytes,
     BACKUP_CHUNK_ROWS: l.backupRows,
     RESTORE_CHUNK_ROWS: l.sliceRows,
