@@ -128,25 +128,12 @@ test.each([
 })
 
 test('code, help and docs agree on the maximum number of members and ports', () => {
-  const words = [
-    'No',
-    'One',
-    'Two',
-    'Three',
-    'Four',
-    'Five',
-    'Six',
-    'Seven',
-    'Eight',
-    'Nine',
-    'Ten',
-  ]
   const guide = readFileSync(
     new URL('../../../../docs/guides/local-development.md', import.meta.url),
     'utf8',
   ).replaceAll('\n', ' ')
-  expect(guide).toContain(`One to ${words[MAX_MEMBERS]?.toLowerCase()} members.`)
-  expect(guide).toContain(`on port N, its members on N+2 to N+${MAX_MEMBERS + 1} `)
+  expect(guide).toContain(`members in a new cluster (1 to ${MAX_MEMBERS})`)
+  expect(guide).toContain(`on port N, ports N+2 to N+${MAX_MEMBERS + 1} `)
   expect(HELP).toContain(`Number of members, 1 to ${MAX_MEMBERS} `)
   expect(HELP).toContain(`N+2 to N+${MAX_MEMBERS + 1} `)
   expect(MAX_MEMBERS).toBe(MAX_INITIAL_MEMBERS)
