@@ -11,7 +11,7 @@ const COLUMNS = 80
 
 type Cluster = Pick<DataDir, 'founders' | 'separate'>
 
-interface Mode extends Pick<Options, 'rtt' | 'tls'> {
+interface Mode extends Pick<Options, 'rtt' | 'tls' | 'strict'> {
   /** True if QUORATE_ROOT_PASSWORD is set, so clients must authenticate. */
   readonly authRequired: boolean
 }
@@ -32,6 +32,7 @@ export function banner(
   const details = [`Dashboard    ${url}/ui`, `Data         ${dir}`]
   if (spare.length > 0) details.push(`Spare ports  ${spare[0]}-${spare.at(-1)}, for new members`)
   if (mode.rtt !== undefined) details.push(`Latency      emulated from ${mode.rtt}`)
+  if (mode.strict) details.push("Strict mode  emulates Cloudflare's limits and delays")
   return `
 Quorate ${QUORATE_VERSION} serves etcd's v3 API on ${url}
 

@@ -133,7 +133,7 @@ function checkUnchanged(
   }
   if (separate === true && !wasSeparate) {
     throw new OptionError(
-      `${path} has a cluster that was created without --separate. Use a different --data-dir for a new cluster.`,
+      `${path} has a cluster that was created without --separate or --strict. Use a different --data-dir for a new cluster.`,
     )
   }
 }

@@ -1,120 +1,186 @@
-/** Interactive fault injection for `--separate`, with terminal commands such as `k m2`. */
-import { spawnSync } from 'node:child_process'
+/** Fault injection for `--separate` and `--strict`, with commands such as `k m2`. */
 import { request } from 'node:http'
-import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { insideSocket, UNIX } from '../runtime/config.ts'
 import type { Runtime } from '../runtime/runtime.ts'
 import type { InitialMember } from './data.ts'
+import { PRODUCTION_RULES, type ProcessFaults, type Rules } from './rules.ts'
 
-export interface FaultyMember extends InitialMember {
+/** A running workerd process. */
+export interface LocalProcess {
+  readonly name: string
   readonly runtime: Runtime
   readonly pid: () => number | undefined
+}
+
+export interface FaultyMember extends InitialMember, LocalProcess {
   /** The address of the member's API: a Unix socket or a TCP port. */
   readonly address: string
 }
 
-const HELP = `  k m2  kill a member      p m2  pause it      c m2  cut it off from its peers
-  r     recover all        ?     show status
+const HELP = `  k m2  kill a member      p m2  pause it        c m2  cut it off from its peers
+  r m2  recover it         r     recover all     ?     show status
 `
-const STATES = { k: 'killed', p: 'paused', c: 'cut off' } as const
-type Fault = keyof typeof STATES
+const STRICT_HELP = `  o m2  overload it        f m2  fill its disk   l m2  make its alarms late
+  d m2  reset its objects, as a deploy does      s m2 commitMs=200  set a rule
+`
+/** The faults that take a member out of the cluster. A member has at most one at a time. */
+const OUTAGES = { k: 'killed', p: 'paused', c: 'cut off' } as const
+type Outage = keyof typeof OUTAGES
+/** The strict mode commands that are shorthand for setting a rule. */
+const RULE_FAULTS = new Map<string, Partial<Rules>>([
+  ['o', { requestsPerSecond: 0 }],
+  ['f', { databaseBytes: 0 }],
+  ['l', { alarmDelayMs: 60_000 }],
+])
+const ALL = 'all'
 
-/** The timeouts for electing a leader and for a single request, in milliseconds. */
-const LEADER_TIMEOUT_MS = 15_000
 const REQUEST_TIMEOUT_MS = 5000
-/** How often the partition list is resent, because a restarted process loses it. */
+/** How often the faults are resent, because a restarted process loses them. */
 const RESEND_MS = 500
 
-/**
- * Reads fault commands from stdin until it ends. `processes` names every process. Unix socket paths
- * are relative to the working directory.
- */
-export function readFaultCommands(
-  members: readonly FaultyMember[],
-  processes: readonly string[],
-): void {
-  const { stdin, stdout } = process
-  if (stdin.isTTY && isInBackground()) return
-  const print = (text: string) => void stdout.write(text)
-  const faults = new Map<string, Fault>()
-  const broadcastPartitions = () => {
-    const partitioned = members
-      .filter(({ name }) => faults.get(name) === 'c')
-      .map(({ name }) => name)
-    const send = (name: string) =>
-      httpCall(`${UNIX}${insideSocket(name)}`, '/', partitioned).catch(() => undefined)
-    for (const name of processes) void send(name)
-  }
-  setInterval(() => [...faults.values()].includes('c') && broadcastPartitions(), RESEND_MS).unref()
+/** An invalid command. The message is shown to the user. */
+export class CommandError extends Error {}
 
-  const heal = ({ name, runtime, pid }: FaultyMember) => {
-    const fault = faults.get(name)
-    faults.delete(name)
-    if (fault === 'k') runtime.revive()
-    if (fault === 'p') signal(pid(), 'SIGCONT')
+/** The active faults of a local cluster. Socket paths are relative to the working directory. */
+export class Faults {
+  readonly members: readonly FaultyMember[]
+  readonly #processes: readonly string[]
+  readonly #isStrict: boolean
+  readonly #outages = new Map<string, Outage>()
+  /** The rules that differ from production's, by process. */
+  readonly #overrides = new Map<string, Partial<Rules>>()
+  #version = 0
+  #bootstrapped: Promise<unknown> | undefined
+
+  /** `processes` names every process, including those of the members. */
+  constructor(members: readonly FaultyMember[], processes: readonly string[], isStrict: boolean) {
+    this.members = members
+    this.#processes = processes
+    this.#isStrict = isStrict
+    setInterval(() => this.#version > 0 && this.#broadcast(), RESEND_MS).unref()
   }
-  const inject = (member: FaultyMember, fault: Fault) => {
-    // Ignore a kill or pause for a member that is already killed. The `heal` call below would
-    // restart it.
-    if (faults.get(member.name) === 'k' && fault !== 'c') return
-    heal(member)
-    faults.set(member.name, fault)
-    if (fault === 'k') member.runtime.kill()
-    if (fault === 'p') signal(member.pid(), 'SIGSTOP')
+
+  get help(): string {
+    const names = this.members.map(({ name }) => name).join(' ')
+    return `${HELP}${this.#isStrict ? STRICT_HELP : ''}  members: ${names} ${ALL}\n`
   }
-  let bootstrapped: Promise<unknown> | undefined
-  let reports = 0
-  const report = async () => {
-    const reportId = ++reports
-    const states = members.map(({ name, region }) => {
-      const fault = faults.get(name)
-      return `  ${name.padEnd(8)}${region.padEnd(10)}${fault ? STATES[fault] : 'up'}\n`
+
+  rulesOf(name: string): Rules {
+    return { ...PRODUCTION_RULES, ...this.#overrides.get(name) }
+  }
+
+  /** Reports whether the member is killed, paused or cut off. */
+  isDown(name: string): boolean {
+    return this.#outages.has(name)
+  }
+
+  /** Reports whether the process is killed or paused. */
+  isStopped(name: string): boolean {
+    return this.isDown(name) && this.#outages.get(name) !== 'c'
+  }
+
+  /** Returns one line per member, with its faults. */
+  describe(): string {
+    const lines = this.members.map(({ name, region }) => {
+      const outage = this.#outages.get(name)
+      const rules = Object.entries(this.#overrides.get(name) ?? {}).map((rule) => rule.join('='))
+      const state = [outage ? OUTAGES[outage] : 'up', ...rules].join(' ')
+      return `  ${name.padEnd(8)}${region.padEnd(10)}${state}\n`
     })
-    print(`\n${states.join('')}\n`)
-    const healthy = members.filter(({ name }) => !faults.has(name))
-    if (healthy.length <= members.length / 2) {
-      const count = `no quorum (${healthy.length} of ${members.length} members are up)`
-      return print(` ${count}: only serializable reads are served\n\n`)
-    }
-    const leader = await findLeader(healthy, () => reportId !== reports)
-    if (leader !== undefined) print(` ${leader} is the leader\n\n`)
+    return lines.join('')
   }
 
-  if (stdin.isTTY)
-    print(`\nTo simulate the loss of a region, type a command and press Enter:\n\n${HELP}\n`)
-  const lines = createInterface({ input: stdin })
-  lines.on('line', async (line) => {
-    const [verb = '', ...names] = line.trim().split(/[\s,]+/)
-    const chosen = members.filter(({ name }) => names.includes(name))
+  /**
+   * Runs a command, and resolves once the running processes have received it. Throws a CommandError
+   * if the command is invalid.
+   */
+  async execute(line: string): Promise<void> {
+    const [verb = '', ...words] = line.trim().split(/[\s,]+/)
+    if (verb === '?') return
+    const settings = verb === 's' ? words.filter((word) => word.includes('=')) : []
+    const names = words.filter((word) => !settings.includes(word))
+    const apply = this.#action(verb, settings)
+    const targets = this.#targets(verb === 'r' && names.length === 0 ? [ALL] : names)
     // The first call bootstraps the cluster, which requires all members.
-    if (verb in STATES) {
-      bootstrapped ??= wake(members[0])
-      await bootstrapped
-    }
-    if (verb === 'r' && names.length === 0) members.forEach(heal)
-    else if (verb in STATES && chosen.length === names.length && names.length > 0)
-      for (const member of chosen) inject(member, verb as Fault)
-    else if (verb !== '?') {
-      if (verb !== '') print(`${HELP}  members: ${members.map(({ name }) => name).join(' ')}\n`)
-      return
-    }
-    broadcastPartitions()
-    await report()
-  })
+    if (verb !== 'r') this.#bootstrapped ??= wake(this.members[0])
+    await this.#bootstrapped
+    const applied = targets.map(apply)
+    this.#version++
+    await Promise.all([...applied, this.#broadcast()])
+  }
+
+  /** Returns the function that applies a command to one process. */
+  #action(verb: string, settings: readonly string[]): (name: string) => unknown {
+    if (verb === 'r') return (name) => this.#recover(name)
+    if (Object.hasOwn(OUTAGES, verb)) return (name) => this.#takeDown(name, verb as Outage)
+    if (verb !== 'd' && verb !== 's' && !RULE_FAULTS.has(verb))
+      throw new CommandError(`unknown command ${JSON.stringify(verb)}`)
+    if (!this.#isStrict) throw new CommandError(`the command "${verb}" requires --strict`)
+    if (verb === 'd') return (name) => this.#send(name, 'reset')
+    const rules = RULE_FAULTS.get(verb) ?? parseRules(settings)
+    return (name) => this.#overrides.set(name, { ...this.#overrides.get(name), ...rules })
+  }
+
+  /** Returns the processes that `names` selects. `all` includes the edge's processes. */
+  #targets(names: readonly string[]): readonly string[] {
+    if (names.length === 0) throw new CommandError(`name a member, or "${ALL}"`)
+    const unknown = names.find((name) => name !== ALL && this.#member(name) === undefined)
+    if (unknown !== undefined) throw new CommandError(`unknown member ${JSON.stringify(unknown)}`)
+    return names.includes(ALL) ? this.#processes : names
+  }
+
+  #member(name: string): FaultyMember | undefined {
+    return this.members.find((member) => member.name === name)
+  }
+
+  #recover(name: string): void {
+    this.#overrides.delete(name)
+    this.#endOutage(name)
+  }
+
+  #endOutage(name: string): void {
+    const [member, outage] = [this.#member(name), this.#outages.get(name)]
+    this.#outages.delete(name)
+    if (outage === 'k') member?.runtime.revive()
+    if (outage === 'p') signal(member?.pid(), 'SIGCONT')
+  }
+
+  #takeDown(name: string, outage: Outage): void {
+    const member = this.#member(name)
+    // Ignore a kill or pause for a member that is already killed. Ending the outage would restart
+    // it.
+    if (member === undefined || (this.#outages.get(name) === 'k' && outage !== 'c')) return
+    this.#endOutage(name)
+    this.#outages.set(name, outage)
+    if (outage === 'k') member.runtime.kill()
+    if (outage === 'p') signal(member.pid(), 'SIGSTOP')
+  }
+
+  async #broadcast(): Promise<void> {
+    const partitioned = this.#processes.filter((name) => this.#outages.get(name) === 'c')
+    const send = (name: string) =>
+      this.#send(name, 'faults', { version: this.#version, partitioned, rules: this.rulesOf(name) })
+    await Promise.all(this.#processes.map(send))
+  }
+
+  /** A process that is restarting has no objects to reset, and receives its faults again later. */
+  async #send(name: string, action: 'faults' | 'reset', faults?: ProcessFaults): Promise<void> {
+    if (!this.isStopped(name)) await callProcess(name, action, faults).catch(() => {})
+  }
 }
 
-/**
- * Reports whether this process is a background job. A background job is suspended if it reads from
- * the terminal.
- */
-function isInBackground(): boolean {
-  const { stdout } = spawnSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)])
-  const [group, foreground] = String(stdout ?? '')
-    .trim()
-    .split(/\s+/)
-  return foreground !== undefined && group !== foreground
+/** Parses settings such as `commitMs=200`. */
+function parseRules(settings: readonly string[]): Partial<Rules> {
+  const usage = `expected RULE=NUMBER. Valid rules: ${Object.keys(PRODUCTION_RULES).join(', ')}`
+  if (settings.length === 0) throw new CommandError(usage)
+  const rules = settings.map((setting) => {
+    const [, name = '', value] = /^(\w+)=(\d{1,12})$/.exec(setting) ?? []
+    if (!Object.hasOwn(PRODUCTION_RULES, name))
+      throw new CommandError(`invalid setting ${JSON.stringify(setting)}: ${usage}`)
+    return [name, Number(value)]
+  })
+  return Object.fromEntries(rules)
 }
 
 function signal(pid: number | undefined, name: NodeJS.Signals): void {
@@ -125,56 +191,30 @@ function signal(pid: number | undefined, name: NodeJS.Signals): void {
   }
 }
 
-/**
- * Returns the name of the leader. Returns undefined on timeout, if authentication is required, or
- * if `isCanceled` returns true.
- */
-async function findLeader(
-  members: readonly FaultyMember[],
-  isCanceled: () => boolean,
-): Promise<string | undefined> {
-  const end = performance.now() + LEADER_TIMEOUT_MS
-  // Sleeping members elect a leader only when a request needs a quorum.
-  for (const member of members) void wake(member)
-  while (performance.now() < end && !isCanceled()) {
-    const statuses = await Promise.all(members.map(({ address }) => status(address)))
-    const index = statuses.findIndex(
-      (reply) => reply?.leader !== undefined && reply.leader === reply.self,
-    )
-    if (isCanceled()) return undefined
-    if (index >= 0) return members[index]?.name
-    if (statuses.some((reply) => reply?.isDenied)) return undefined
-    await sleep(100)
-  }
-  return undefined
-}
-
-function wake(member: FaultyMember | undefined): Promise<unknown> {
+/** Sends the member a request that needs a quorum, and ignores the outcome. */
+export function wake(member: FaultyMember | undefined): Promise<unknown> {
   return httpCall(member?.address ?? '', '/health').catch(() => undefined)
 }
 
-async function status(address: string) {
-  try {
-    const response = JSON.parse(await httpCall(address, '/v3/maintenance/status', {}))
-    return {
-      leader: response.leader as string | undefined,
-      self: response.header?.member_id as string | undefined,
-      isDenied: response.code === 16 || response.code === 7,
-    }
-  } catch {
-    return undefined
-  }
+/** Calls the `inside` handler of a process (separate.worker.ts). */
+export function callProcess(
+  name: string,
+  action: 'faults' | 'reset' | 'memory',
+  body?: ProcessFaults,
+): Promise<string> {
+  return httpCall(`${UNIX}${insideSocket(name)}`, `/?${action}`, body)
 }
 
-function httpCall(address: string, path: string, body?: unknown): Promise<string> {
+export function httpCall(address: string, path: string, body?: unknown): Promise<string> {
   const [host, port] = address.split(':')
   const target = address.startsWith(UNIX)
     ? { socketPath: address.slice(UNIX.length) }
     : { host, port }
   const method = body === undefined ? 'GET' : 'POST'
-  const options = { ...target, path, method, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }
+  // Use a new connection, because workerd may be closing an idle one.
+  const connection = { ...target, agent: false, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }
   return new Promise((resolve, reject) => {
-    request(options, (response) => text(response).then(resolve, reject))
+    request({ ...connection, path, method }, (response) => text(response).then(resolve, reject))
       .on('error', reject)
       .end(body && JSON.stringify(body))
   })

@@ -4,7 +4,11 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
-import { MIN_MEMORY_BUDGET_BYTES, SELF_HOSTED_MEMORY_BUDGET_BYTES } from '../../../../src/limits.ts'
+import {
+  MEMORY_BUDGET_BYTES,
+  MIN_MEMORY_BUDGET_BYTES,
+  SELF_HOSTED_MEMORY_BUDGET_BYTES,
+} from '../../../../src/limits.ts'
 import {
   parseDuration,
   parseRetention,
@@ -52,6 +56,8 @@ export interface Options {
    * directory.
    */
   readonly separate: boolean | undefined
+  /** Whether to enforce Cloudflare's limits and delays (see rules.ts). Implies `separate`. */
+  readonly strict: boolean
   /** Whether to restart a process that exits. */
   readonly restarts: boolean
   /** Whether to show routine log lines too, such as elections, wakes and sleeps. */
@@ -103,7 +109,7 @@ Storage and memory:
   --quota-backend-bytes N        Database size above which writes are rejected, or negative
                                  for no limit (default: 8 GiB) [QUORATE_QUOTA_BACKEND_BYTES]
   --memory-budget-bytes N        Memory for requests, responses, watches and caches (default:
-                                 256 MiB; 80 MiB on Cloudflare) [QUORATE_MEMORY_BUDGET_BYTES]
+                                 256 MiB; 80 MiB with --strict) [QUORATE_MEMORY_BUDGET_BYTES]
   --corrupt-check-time D         Compare the members' data this long after a write, such as 1h
                                  (default: 0, never) [QUORATE_CORRUPT_CHECK_TIME]
 
@@ -124,6 +130,9 @@ Testing and debugging:
   --separate                     Run each member in its own process, listed in DIR/members.json.
                                  In the terminal, type "k m2" to kill a member, "p m2" to pause
                                  it, "c m2" to cut it off, and "r" to recover
+  --strict                       Like --separate, but with Cloudflare's limits and delays, and
+                                 more faults: "o all" overloads all members, and "d all" resets
+                                 them as a deploy does
   --no-restart                   Do not restart a process that exits
   --no-front                     Run without the gRPC proxy: JSON only, so no etcdctl
   --entry FILE                   Use a different main module for the Worker
@@ -181,10 +190,12 @@ export function parseOptions(
     'memory-budget-bytes',
     'QUORATE_MEMORY_BUDGET_BYTES',
   )
+  const strict = flags.strict ?? false
+  const defaultMemory = strict ? MEMORY_BUDGET_BYTES : SELF_HOSTED_MEMORY_BUDGET_BYTES
   return {
     memoryBytes: memory
       ? integer(memory, MIN_MEMORY_BUDGET_BYTES, Number.MAX_SAFE_INTEGER)
-      : SELF_HOSTED_MEMORY_BUDGET_BYTES,
+      : defaultMemory,
     compaction: compaction(mode, retention),
     quotaBytes,
     corruptCheckTime: duration(
@@ -199,7 +210,8 @@ export function parseOptions(
     tls: tlsFlags(flags),
     entry: flags.entry === undefined ? WORKER : resolve(flags.entry),
     rtt: pick(flags.rtt, 'rtt', 'RTT')?.text,
-    separate: flags.separate,
+    separate: strict || flags.separate,
+    strict,
     restarts: !(flags['no-restart'] ?? false),
     verbose: flags.verbose ?? false,
   }
@@ -236,6 +248,7 @@ function readFlags(argv: readonly string[]) {
         'no-front': { type: 'boolean' },
         entry: string,
         separate: { type: 'boolean' },
+        strict: { type: 'boolean' },
         'no-restart': { type: 'boolean' },
         verbose: { type: 'boolean' },
         rtt: string,

@@ -3,8 +3,17 @@
  * Requests for another member go to the Unix socket of that member's process. The sockets are in
  * the data directory, which only its owner can access. The code in src/ is unaware of this.
  */
-import type { DurableObject } from 'cloudflare:workers'
-import { processFor } from './processes.ts'
+import { env as bindings } from 'cloudflare:workers'
+import type { MemberEnv, QuorateMember } from '../../../../src/durable/index.ts'
+import { apiOf, EXTRA_EDGES, processFor } from './processes.ts'
+import type { ProcessFaults } from './rules.ts'
+import {
+  resetObjects,
+  setRules,
+  strictEdgeEnv,
+  strictMember,
+  usedMemoryBytes,
+} from './strict.worker.ts'
 
 /** The bindings from runtime/config.ts, including `PROCESS_<name>` for each other process. */
 interface Env extends Readonly<Record<string, unknown>> {
@@ -15,8 +24,8 @@ interface Env extends Readonly<Record<string, unknown>> {
 
 /** The processes that are partitioned from all others. Set by the `c` command in faults.ts. */
 let partitioned: ReadonlySet<string> = new Set()
-
-type Class = new (ctx: DurableObjectState, env: never) => DurableObject
+let faultsVersion = 0
+const isStrict = 'QUORATE_STRICT' in bindings
 
 function withRemoteMembers(env: Env): Env {
   const { MEMBERS, QUORATE_PROCESS: self } = env
@@ -52,37 +61,58 @@ function closeOnPartition(socket: WebSocket, isPartitioned: () => boolean): void
   })
 }
 
+let edgeRequests = 0
+
+/**
+ * Returns the edge process for the next request, or undefined for this process. In strict mode,
+ * consecutive requests to the cluster's port reach different isolates, as they do on Cloudflare.
+ */
+function nextEdge(env: Env): Fetcher | undefined {
+  const edge = EXTRA_EDGES[edgeRequests++ % (EXTRA_EDGES.length + 1)]
+  return edge === undefined ? undefined : (env[`PROCESS_${apiOf(edge)}`] as Fetcher | undefined)
+}
+
 /** Wraps the edge so that it can reach the members in all processes. */
 export function wrapEdge(app: ExportedHandler<Env>): ExportedHandler<Env> {
   return {
     fetch(request, env, ctx) {
       if (!app.fetch) throw new TypeError('the Worker has no fetch handler')
-      return app.fetch(request, withRemoteMembers(env), ctx)
+      if (!isStrict) return app.fetch(request, withRemoteMembers(env), ctx)
+      // A request with an invalid Host header cannot be forwarded. Let the Worker report it.
+      const edge = URL.canParse(request.url) ? nextEdge(env) : undefined
+      return edge?.fetch(request) ?? app.fetch(request, strictEdgeEnv(withRemoteMembers(env)), ctx)
     },
   }
 }
 
 /** Wraps the member class so that it can reach peers in other processes. */
-export function wrapMember(Member: Class): Class {
-  return class extends Member {
-    constructor(ctx: DurableObjectState, env: never) {
-      super(ctx, withRemoteMembers(env) as never)
+export function wrapMember(Member: typeof QuorateMember): typeof QuorateMember {
+  return class extends (isStrict ? strictMember(Member) : Member) {
+    constructor(ctx: DurableObjectState, env: MemberEnv) {
+      super(ctx, withRemoteMembers(env as Env))
     }
   }
 }
 
 /**
  * Handles requests from other processes to the objects in this process. A request without an object
- * name comes from the starter (the parent Node process), and sets the list of partitioned
- * processes.
+ * name comes from the starter (the parent Node process).
  */
 export const inside: ExportedHandler<Env> = {
   async fetch(request, { MEMBERS }) {
-    const object = decodeURIComponent(new URL(request.url).pathname.slice(1))
-    if (object === '') {
-      partitioned = new Set((await request.json()) as string[])
-      return new Response()
-    }
-    return MEMBERS.get(MEMBERS.idFromName(object)).fetch(request)
+    const { pathname, search } = new URL(request.url)
+    const object = decodeURIComponent(pathname.slice(1))
+    if (object !== '') return MEMBERS.get(MEMBERS.idFromName(object)).fetch(request)
+    if (search === '?memory') return Response.json(usedMemoryBytes())
+    if (search === '?reset') await resetObjects(MEMBERS)
+    else setFaults(await request.json())
+    return new Response()
   },
+}
+
+function setFaults(faults: ProcessFaults): void {
+  if (faults.version < faultsVersion) return
+  faultsVersion = faults.version
+  partitioned = new Set(faults.partitioned)
+  setRules(faults.rules)
 }

@@ -29,13 +29,16 @@ import {
   rollBackDataDir,
   writeMembers,
 } from './data.ts'
-import { readFaultCommands } from './faults.ts'
+import { readFaultCommands, serveFaultCommands } from './fault-commands.ts'
+import { Faults } from './faults.ts'
 import { isRoutineLine } from './log-filter.ts'
+import { enforceMemoryLimit } from './memory-limit.ts'
 import { OptionError, type Options } from './options.ts'
 import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'
-import { EDGE } from './processes.ts'
+import { apiOf, EDGE, EXTRA_EDGES } from './processes.ts'
 import { createProxies, listen, type Proxies } from './proxies.ts'
 import { readDistances } from './rtt.ts'
+import { PRODUCTION_RULES } from './rules.ts'
 
 /** workerd exited before the cluster was ready. */
 export class StartError extends Error {}
@@ -88,29 +91,39 @@ export async function startCluster(options: Options): Promise<void> {
     }
     return
   }
+  const faults = data.separate
+    ? await superviseProcesses(options, data, ports, pids, runtimes)
+    : null
   if (stopping) return
   const authRequired = 'QUORATE_ROOT_PASSWORD' in env
   process.stdout.write(banner(data, ports, pids, relativeDir, { ...options, authRequired }))
-  if (data.separate) enableFaultCommands(options, data, ports, pids, runtimes)
+  if (faults !== null) readFaultCommands(faults)
 }
 
-/** Enables the terminal commands that kill, pause and partition member processes. */
-function enableFaultCommands(
-  { front }: Options,
+/** Starts fault injection and, in strict mode, the memory limit. */
+async function superviseProcesses(
+  options: Options,
   data: DataDir,
   ports: Ports,
   pids: ReadonlyMap<string, number>,
   runtimes: readonly Runtime[],
-): void {
+): Promise<Faults> {
   // Socket paths are relative to this directory.
   process.chdir(join(data.path, 'run'))
-  const members = processesOf(data, ports, front).flatMap(({ member, sockets }, i) => {
-    const initialMember = data.founders.find(({ name }) => name === member)
+  const processes = processesOf(data, ports, options).flatMap(({ name, sockets }, i) => {
     const [address, runtime] = [sockets[0]?.address, runtimes[i]]
-    if (initialMember === undefined || address === undefined || runtime === undefined) return []
-    return [{ ...initialMember, address, runtime, pid: () => pids.get(initialMember.name) }]
+    if (address === undefined || runtime === undefined) return []
+    return [{ name, address, runtime, pid: () => pids.get(name) }]
   })
-  readFaultCommands(members, [EDGE, ...members.map(({ name }) => name)])
+  const members = data.founders.flatMap((initialMember) => {
+    const own = processes.find(({ name }) => name === initialMember.name)
+    return own === undefined ? [] : [{ ...initialMember, ...own }]
+  })
+  const names = processes.map(({ name }) => name)
+  const faults = new Faults(members, names, options.strict)
+  if (options.strict) for (const target of processes) void enforceMemoryLimit(target, faults)
+  await serveFaultCommands(faults)
+  return faults
 }
 
 /** Creates the gRPC proxies. Throws an OptionError if TLS cannot be set up. */
@@ -137,19 +150,19 @@ interface Process {
   readonly sockets: readonly Socket[]
   /**
    * The member that this process hosts. Null for the shared process, which hosts every member that
-   * does not have its own process.
+   * does not have its own process, and for the additional edges, which host none.
    */
   readonly member: string | null
 }
 
 /**
  * Returns the workerd processes to run. By default there is only one. If --separate is set, the
- * edge and each initial member get their own process.
+ * edge and each initial member get their own process. Strict mode adds more edge processes.
  */
 function processesOf(
   { founders: initialMembers, separate }: DataDir,
   ports: Ports,
-  front: boolean,
+  { front, strict }: Options,
 ): readonly Process[] {
   const addressOf = (name: string, port: number): string =>
     front ? `${UNIX}${portSocket(name)}` : `${HOST}:${port}`
@@ -174,6 +187,10 @@ function processesOf(
         const { name } = socket
         return { name, sockets: [socket, inside(name), ...watch], member: name }
       }),
+    ...(strict ? EXTRA_EDGES : []).map((name) => {
+      const api = { name: 'api', address: `${UNIX}${insideSocket(apiOf(name))}` }
+      return { name, sockets: [api, inside(name)], member: null }
+    }),
   ]
 }
 
@@ -196,11 +213,12 @@ function prepare(
     ports.members.map((member) => member.name),
     data.separate,
   )
-  const processes = processesOf(data, ports, options.front)
+  const processes = processesOf(data, ports, options)
   const configs = processes.map(({ name, sockets }) =>
     workerdConfig({
       compatibility: compatibility(),
       sockets,
+      strict: options.strict,
       vars: {
         QUORATE_MEMBERS: data.founders.map((initialMember) => initialMember.name).join(','),
         QUORATE_REGIONS: data.founders.map((initialMember) => initialMember.region).join(','),
@@ -208,9 +226,12 @@ function prepare(
         QUORATE_AUTO_COMPACTION_RETENTION: options.compaction.retention,
         ...(distances === null ? {} : { QUORATE_RTT: JSON.stringify(distances) }),
         ...(data.separate ? { QUORATE_PROCESS: name } : {}),
+        ...(options.strict ? { QUORATE_STRICT: 'true' } : {}),
         QUORATE_QUOTA_BACKEND_BYTES: String(options.quotaBytes),
         QUORATE_MEMORY_BUDGET_BYTES: String(options.memoryBytes),
-        QUORATE_SUBREQUEST_LIMIT: String(LOCAL_SUBREQUEST_LIMIT),
+        QUORATE_SUBREQUEST_LIMIT: String(
+          options.strict ? PRODUCTION_RULES.subrequests : LOCAL_SUBREQUEST_LIMIT,
+        ),
         QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
         QUORATE_LEADERS: options.leaders,
         // Disable the data center lookup. A local cluster has no data center and no outbound
@@ -223,6 +244,7 @@ function prepare(
       secrets: Object.keys(env),
       others: [
         ...processes.filter((other) => other.name !== name).map((other) => other.name),
+        ...(options.strict && name === EDGE ? EXTRA_EDGES.map(apiOf) : []),
         ...(options.front ? [METRICS] : []),
       ],
     }),
@@ -236,10 +258,14 @@ function prepare(
       name,
       autoRestart: options.restarts,
       configFile,
+      experimental: options.strict,
       socketFiles: sockets
         .filter(({ address }) => address.startsWith(UNIX))
         .map(({ address }) => join(dirname(configFile), address.slice(UNIX.length))),
-      dataPath: objectsDir(data, member),
+      // workerd would run the alarms that it finds in a shared directory.
+      dataPath: EXTRA_EDGES.includes(name)
+        ? makeDir(data.path, join('run', name))
+        : objectsDir(data, member),
       backupsPath: makeDir(data.path, 'backups'),
       lock: data.lock,
       sockets: sockets.map((socket) => socket.name),

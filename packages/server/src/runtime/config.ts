@@ -20,6 +20,11 @@ export interface WorkerdSetup {
   readonly others: readonly string[]
   /** Whether to keep idle objects in memory instead of evicting them. */
   readonly pinned?: boolean
+  /**
+   * Whether to enable the hooks that strict mode uses to measure memory and to limit the size of a
+   * database. workerd must then run with `--experimental`.
+   */
+  readonly strict?: boolean
 }
 
 /** The prefix of a Unix socket address. */
@@ -70,7 +75,9 @@ export const BACKUPS_SERVICE = 'backups'
  * network access is disabled because members only call each other through bindings.
  */
 export function workerdConfig(setup: WorkerdSetup): string {
-  const { compatibility, sockets, vars, secrets, others, pinned = false } = setup
+  const { compatibility, sockets, vars, secrets, others, pinned = false, strict = false } = setup
+  const flags = [...compatibility.flags, ...(strict ? ['experimental'] : [])]
+  const v8Flags = strict ? '  v8Flags = ["--expose-gc", "--expose-statistics"],\n' : ''
   const bindings = [
     ...Object.entries(vars).map(
       ([name, value]) => `(name = ${quote(name)}, text = ${quote(value)})`,
@@ -94,11 +101,11 @@ export function workerdConfig(setup: WorkerdSetup): string {
   return `using Workerd = import "/workerd/workerd.capnp";
 
 const config :Workerd.Config = (
-  services = [
+${v8Flags}  services = [
     (name = "quorate", worker = (
       modules = [(name = "worker.js", esModule = embed "worker.js")],
       compatibilityDate = ${quote(compatibility.date)},
-      compatibilityFlags = [${compatibility.flags.map(quote).join(', ')}],
+      compatibilityFlags = [${flags.map(quote).join(', ')}],
       bindings = [
         (name = "MEMBERS", durableObjectNamespace = "QuorateMember"),
         (name = "BACKUP_FILES", service = "${BACKUPS_SERVICE}"),

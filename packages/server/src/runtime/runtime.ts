@@ -16,6 +16,8 @@ export interface RuntimeOptions {
   /** Whether to restart workerd when it exits. */
   readonly autoRestart: boolean
   readonly configFile: string
+  /** Whether the configuration uses workerd's experimental features. */
+  readonly experimental?: boolean
   /** The paths of workerd's Unix sockets, which must be removed before each start. */
   readonly socketFiles: readonly string[]
   readonly dataPath: string
@@ -68,6 +70,7 @@ export class Runtime {
   readonly #options: RuntimeOptions
   #incarnation: Incarnation | undefined
   #stopping = false
+  #isRestarting = false
   /** Set by `kill`, and resolved when workerd may be restarted. */
   #held: PromiseWithResolvers<void> | undefined
   #finished: Promise<void> = Promise.resolve()
@@ -105,6 +108,12 @@ export class Runtime {
     if (this.#incarnation) terminate(this.#incarnation)
   }
 
+  /** Replaces workerd with a new process, even if automatic restarts are off. */
+  restart(): void {
+    this.#isRestarting = true
+    if (this.#incarnation) terminate(this.#incarnation)
+  }
+
   revive(): void {
     this.#held?.resolve()
     this.#held = undefined
@@ -135,11 +144,12 @@ export class Runtime {
       const startedAt = performance.now()
       const served = await incarnation.ready
       await incarnation.exited
-      const isHeld = this.#held !== undefined
+      const isRequested = this.#held !== undefined || this.#isRestarting
+      this.#isRestarting = false
       await this.#held?.promise
       if (this.#stopping) return
       const { name, autoRestart, log } = this.#options
-      if (isHeld) {
+      if (isRequested) {
         incarnation = this.#spawn()
         continue
       }
@@ -172,6 +182,7 @@ function terminate(incarnation: Incarnation): void {
 function spawnWorkerd({
   name,
   configFile,
+  experimental,
   socketFiles,
   dataPath,
   backupsPath,
@@ -185,6 +196,7 @@ function spawnWorkerd({
   const require = createRequire(import.meta.url)
   const workerd = require('workerd').default as string
   const args = ['serve', '--control-fd=3', `--directory-path=${DATA_SERVICE}=${dataPath}`]
+  if (experimental) args.push('--experimental')
   args.push(`--directory-path=${BACKUPS_SERVICE}=${backupsPath}`, configFile)
   const watch: Incarnation['watch'] = { port: null, key: randomBytes(32).toString('hex') }
   // Detach the child so that Ctrl-C reaches only this process, which can then shut down gracefully.

@@ -24,6 +24,7 @@ function bannerFor(flags: string, authRequired = false, dir = '.quorate'): strin
 test.each([
   '',
   `--separate --members ${MAX_MEMBERS} --port 65000 --rtt world:apac-ne`,
+  '--strict',
   '--auto-tls',
   '--cert-file a.pem --key-file a.key',
   '--auto-tls --client-cert-auth --trusted-ca-file ca.pem --separate --port 65000',

@@ -20,6 +20,7 @@ const defaults = {
   corruptCheckTime: '0',
   memoryBytes: 256 * 2 ** 20,
   separate: undefined,
+  strict: false,
   restarts: true,
 }
 const tls = { pair: null, years: 1, trustedCa: undefined, clientCertAuth: false, crl: undefined }
@@ -50,6 +51,12 @@ test.each([
     [],
     { QUORATE_AUTO_COMPACTION_MODE: 'revision', QUORATE_AUTO_COMPACTION_RETENTION: '5' },
     { ...defaults, compaction: { mode: 'revision', retention: '5' } },
+  ],
+  [
+    "strict mode, which implies --separate and production's memory budget",
+    ['--strict'],
+    {},
+    { ...defaults, strict: true, separate: true, memoryBytes: 80 * 2 ** 20 },
   ],
   ['preferred leaders', ['--leaders', 'm2, weur'], {}, { ...defaults, leaders: 'm2,weur' }],
   ['leader placement turned off', [], { QUORATE_LEADERS: 'off' }, { ...defaults, leaders: 'off' }],
