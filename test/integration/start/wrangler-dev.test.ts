@@ -55,6 +55,25 @@ test('the deployed Worker redirects a browser from / to the dashboard', async ()
   await page.body?.cancel()
 })
 
+// Miniflare compresses JSON responses without flushing, which would hold back a stream forever.
+test('a watch by POST streams its events to a client that accepts gzip', async () => {
+  const response = await fetch(`${url}/v3/watch`, {
+    method: 'POST',
+    headers: { 'accept-encoding': 'gzip' },
+    body: JSON.stringify({ create_request: { key: 'Z3ppcA==' } }),
+  })
+  const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader()
+  const nextLine = async (): Promise<unknown> => {
+    let line = ''
+    while (!line.endsWith('\n')) line += (await reader?.read())?.value ?? '\n'
+    return JSON.parse(line)
+  }
+  expect(await nextLine()).toMatchObject({ result: { created: true } })
+  await post(`${url}/v3/kv/put`, { key: 'Z3ppcA==', value: 'ZXZlbnQ=' }, 30_000)
+  expect(await nextLine()).toMatchObject({ result: { events: [{ kv: { value: 'ZXZlbnQ=' } }] } })
+  await reader?.cancel()
+})
+
 const HOST = `Host: page.example:${port}`
 /**
  * The headers that a browser sends for a page on that host. The page can add any header except
