@@ -51,8 +51,53 @@ async function allocatePorts(...names: string[]): Promise<MemberPorts[]> {
 
 export const urlAt = (port: number): string => `http://127.0.0.1:${port}`
 
+/** What the load and the checks need to know about a member. */
+export interface MemberUnderTest {
+  readonly name: string
+  readonly url: string
+  /** Describes the member's processes, for failure messages. */
+  readonly processes: string
+}
+
+/** What the load and the checks need to know about a cluster. */
+export interface ClusterUnderTest {
+  readonly members: readonly MemberUnderTest[]
+  /** The URLs that clients call. */
+  readonly endpoints: readonly string[]
+  readonly program: Program
+  /** The directory for the members' data and logs. */
+  readonly dir: string
+  end(): Promise<void>
+}
+
+/** Reports whether the endpoint can serve a linearizable read. */
+export function isHealthy(url: string, ms: number): Promise<boolean> {
+  return fetchState(url, ms).then(
+    () => true,
+    () => false,
+  )
+}
+
+/** Waits up to `ms` for the members to become healthy, and returns those that did not. */
+export async function waitForHealth(
+  members: readonly MemberUnderTest[],
+  ms: number,
+): Promise<readonly MemberUnderTest[]> {
+  const end = performance.now() + ms
+  const unhealthy = new Set(members)
+  const wait = async (member: MemberUnderTest): Promise<void> => {
+    while (!(await isHealthy(member.url, 1000))) {
+      if (performance.now() > end) return
+      await sleep(POLL_MS)
+    }
+    unhealthy.delete(member)
+  }
+  await Promise.all(members.map(wait))
+  return [...unhealthy]
+}
+
 /** One member, whether or not its processes are running. */
-export class Member {
+export class Member implements MemberUnderTest {
   readonly name: string
   readonly url: string
   readonly peerURL: string
@@ -155,21 +200,12 @@ export class Member {
     const stats = processTree(this.pid).map((pid) => readStat(String(pid)))
     return stats.map((stat) => `${stat?.name ?? 'gone'} ${stat?.state ?? ''}`).join(', ')
   }
-
-  /** Reports whether the member can serve a linearizable read. */
-  async isHealthy(ms: number): Promise<boolean> {
-    return fetchState(this.url, ms).then(
-      () => true,
-      () => false,
-    )
-  }
 }
 
-export class Cluster {
+export class Cluster implements ClusterUnderTest {
   readonly members: readonly Member[]
   readonly proxy: PeerProxy
   readonly program: Program
-  /** The directory for the members' data and logs. */
   readonly dir: string
   readonly #onExit = (): void => {
     for (const member of this.members) member.signal('SIGKILL')
@@ -205,7 +241,7 @@ export class Cluster {
       await proxy.join(name, peer, listen, () => members[i]?.pid)
     const cluster = new Cluster(program, dir, members, proxy)
     for (const member of members) member.start()
-    if ((await cluster.waitForHealth(START_MS)).length > 0) {
+    if ((await waitForHealth(members, START_MS)).length > 0) {
       await cluster.end()
       throw new Error(`the cluster failed to start: see ${dir}`)
     }
@@ -223,19 +259,8 @@ export class Cluster {
     return Cluster.#run(program, dir, members, allPorts)
   }
 
-  /** Waits up to `ms` for all members to become healthy, and returns those that did not. */
-  async waitForHealth(ms: number): Promise<readonly Member[]> {
-    const end = performance.now() + ms
-    const unhealthy = new Set(this.members)
-    const wait = async (member: Member): Promise<void> => {
-      while (!(await member.isHealthy(1000))) {
-        if (performance.now() > end) return
-        await sleep(POLL_MS)
-      }
-      unhealthy.delete(member)
-    }
-    await Promise.all(this.members.map(wait))
-    return [...unhealthy]
+  get endpoints(): readonly string[] {
+    return this.members.map(({ url }) => url)
   }
 
   async end(): Promise<void> {

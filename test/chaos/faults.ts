@@ -4,7 +4,13 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Prng } from '../harness/prng.ts'
 import { listMembers, post } from './api.ts'
-import type { Cluster, Member } from './cluster.ts'
+import {
+  type Cluster,
+  type ClusterUnderTest,
+  type Member,
+  type MemberUnderTest,
+  waitForHealth,
+} from './cluster.ts'
 import type { LinkFault } from './proxy.ts'
 
 /** How long to wait for a killed member to restart before it may be targeted again. */
@@ -13,7 +19,7 @@ const START_MS = 15_000
 const MEMBER_CHANGE_MS = 60_000
 const RESPONSE_MS = 5000
 
-export interface FaultKind {
+export interface FaultKind<C extends ClusterUnderTest = Cluster> {
   readonly name: string
   /**
    * How many members the fault targets. A fault that targets 'all' waits until no other fault is
@@ -22,19 +28,23 @@ export interface FaultKind {
   readonly targets: number | 'all'
   /** The fault's relative frequency. */
   readonly weight: number
-  readonly inject: (context: FaultContext) => Promise<void>
+  readonly inject: (context: FaultContext<C>) => Promise<void>
   readonly needsShim?: true
   /** The fault does not apply to etcd. */
   readonly isQuorateOnly?: true
   /** The fault destroys data, so it starts only when no other fault is active. */
   readonly losesData?: true
+  /** The fault is injected only if --only names it. */
+  readonly isOptIn?: true
 }
 
-interface FaultContext {
-  readonly cluster: Cluster
+type MemberOf<C extends ClusterUnderTest> = C['members'][number]
+
+export interface FaultContext<C extends ClusterUnderTest = Cluster> {
+  readonly cluster: C
   readonly prng: Prng
-  readonly targets: readonly Member[]
-  readonly others: readonly Member[]
+  readonly targets: readonly MemberOf<C>[]
+  readonly others: readonly MemberOf<C>[]
 }
 
 const MEAN_INTERVAL_MS = 100
@@ -151,9 +161,8 @@ async function retryOnAnyMember(
   }
 }
 
-async function waitUntilHealthy(member: Member): Promise<void> {
-  const end = performance.now() + START_MS
-  while (!(await member.isHealthy(1000)) && performance.now() < end) await sleep(50)
+export async function waitUntilHealthy(member: MemberUnderTest): Promise<void> {
+  await waitForHealth([member], START_MS)
 }
 
 async function pause({ targets, prng }: FaultContext, [min, max]: readonly [number, number]) {
@@ -163,7 +172,7 @@ async function pause({ targets, prng }: FaultContext, [min, max]: readonly [numb
 }
 
 /** Draws a fault duration that is usually too short to trigger an election. */
-function drawDuration(prng: Prng): number {
+export function drawDuration(prng: Prng): number {
   return prng.chance(0.7) ? prng.between(...SHORT) : prng.between(...LONG)
 }
 
@@ -222,16 +231,16 @@ export interface Fault {
 }
 
 /** Injects faults and tracks which members are affected. */
-export class Nemesis {
+export class Nemesis<C extends ClusterUnderTest> {
   readonly done: Fault[] = []
   readonly violations: string[] = []
-  readonly #cluster: Cluster
-  readonly #kinds: readonly FaultKind[]
+  readonly #cluster: C
+  readonly #kinds: readonly FaultKind<C>[]
   readonly #seed: string
-  readonly #busy = new Set<Member>()
+  readonly #busy = new Set<MemberUnderTest>()
   readonly #running = new Set<Promise<void>>()
 
-  constructor(cluster: Cluster, kinds: readonly FaultKind[], seed: string) {
+  constructor(cluster: C, kinds: readonly FaultKind<C>[], seed: string) {
     this.#kinds = kinds
     this.#cluster = cluster
     this.#seed = seed
@@ -268,8 +277,8 @@ export class Nemesis {
   }
 
   async #inject(
-    { name, inject }: FaultKind,
-    targets: readonly Member[],
+    { name, inject }: FaultKind<C>,
+    targets: readonly MemberOf<C>[],
     prng: Prng,
   ): Promise<void> {
     const begin = performance.now()

@@ -7,20 +7,25 @@ import { type Program, urlAt } from './cluster.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
+/** Returns the path of the CLI that {@link buildQuorate} installs in `dir`. */
+export function cliIn(dir: string): string {
+  return join(dir, 'dist/main.js')
+}
+
 /**
  * Builds the CLI and installs it in `dir`. The built CLI starts much faster than running from
  * source.
  */
-export function buildQuorate(dir: string): Program {
+export function buildQuorate(dir: string, hasShim: boolean): Program {
   execFileSync('npm', ['run', '-s', 'build', '-w', '@quorate/cli'], { cwd: root })
   // Use a copy, so that a concurrent build cannot delete the files during the run.
   cpSync(join(root, 'packages/cli/dist'), join(dir, 'dist'), { recursive: true })
   cpSync(join(root, 'packages/cli/package.json'), join(dir, 'package.json'))
   symlinkSync(join(root, 'node_modules'), join(dir, 'node_modules'))
-  const command = [process.execPath, join(dir, 'dist/main.js'), 'etcd']
+  const command = [process.execPath, cliIn(dir), 'etcd']
   const restore = (file: string) => ['--initial-snapshot', file]
-  buildShim(dir)
-  return { name: 'quorate', command, hasShim: true, restore }
+  if (hasShim) buildShim(dir)
+  return { name: 'quorate', command, hasShim, restore }
 }
 
 export function findEtcd(binDir: string): Program {

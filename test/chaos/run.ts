@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { compact, fetchHash, fetchState } from './api.ts'
 import { checkHistory } from './checker.ts'
-import { Cluster, type Program } from './cluster.ts'
+import { type ClusterUnderTest, waitForHealth } from './cluster.ts'
 import { CLOCK_AHEAD, type Fault, type FaultKind, Nemesis } from './faults.ts'
 import type { Change } from './history.ts'
 import { Holders } from './holders.ts'
@@ -12,7 +12,6 @@ import { Load } from './load.ts'
 import { checkSnapshot, takeSnapshot } from './snapshots.ts'
 import { fetchChanges, Watches } from './watches.ts'
 
-const MEMBERS = 3
 const CLIENTS = 9
 const HOLDERS = 4
 /** Small enough for Porcupine to check a round in a second or two. */
@@ -21,12 +20,12 @@ const FAULTS_PER_ROUND = 50
 const RECOVERY_TIMEOUT_MS = 60_000
 const RESPONSE_MS = 30_000
 
-export interface Options {
+export interface Options<C extends ClusterUnderTest> {
   readonly seed: string
   readonly faults: number
   readonly minutes: number
   /** The kinds of faults to inject. */
-  readonly only: readonly FaultKind[]
+  readonly only: readonly FaultKind<C>[]
   readonly checker: string
   readonly dir: string
 }
@@ -45,9 +44,12 @@ export interface Result {
   readonly violations: readonly string[]
 }
 
-/** Yields the cumulative result after each round. */
-export async function* run(program: Program, options: Options): AsyncGenerator<Result> {
-  const cluster = await Cluster.start(program, join(options.dir, program.name), MEMBERS)
+/** Yields the cumulative result after each round, and stops the cluster at the end. */
+export async function* run<C extends ClusterUnderTest>(
+  cluster: C,
+  options: Options<C>,
+): AsyncGenerator<Result> {
+  const { program } = cluster
   const end = performance.now() + options.minutes * 60_000
   const rounds: Result[] = []
   try {
@@ -84,19 +86,19 @@ function sumRounds(rounds: readonly Result[]): Result {
   }
 }
 
-async function runRound(
-  cluster: Cluster,
+async function runRound<C extends ClusterUnderTest>(
+  cluster: C,
   round: number,
   count: number,
-  { checker, dir, only, seed }: Options,
+  { checker, dir, only, seed }: Options<C>,
 ): Promise<Result> {
-  const endpoints = cluster.members.map(({ url }) => url)
+  const { endpoints } = cluster
   const [endpoint = ''] = endpoints
   const start = await fetchState(endpoint, RESPONSE_MS)
   if (start.revision > 1) await compact(endpoint, start.revision, RESPONSE_MS)
   const load = new Load(endpoints, cluster.program.name === 'quorate')
   const watches = new Watches()
-  watches.start(endpoints, MEMBERS, start.revision + 1)
+  watches.start(endpoints, endpoints.length, start.revision + 1)
   load.start(CLIENTS, round, seed)
   const holders = new Holders(endpoints, load)
   holders.start(HOLDERS, round, seed)
@@ -115,7 +117,7 @@ async function runRound(
   if (!hasRecovered())
     violations.push(`no write succeeded within ${RECOVERY_TIMEOUT_MS / 1000} s of the last fault`)
   const recovery = (load.progress.find((at) => at > healed) ?? Infinity) - healed
-  const unhealthy = await cluster.waitForHealth(RECOVERY_TIMEOUT_MS)
+  const unhealthy = await waitForHealth(cluster.members, RECOVERY_TIMEOUT_MS)
   await Promise.all([load.stop(), holders.stop()])
   const { calls, progress } = load
   const unknown = calls.filter(({ response }) => response === null).length
@@ -163,7 +165,7 @@ async function runRound(
 
 /** Reads the changes in a revision range from every member. Any difference is a violation. */
 async function fetchAllChanges(
-  { members }: Cluster,
+  { members }: ClusterUnderTest,
   from: number,
   to: number,
   violations: string[],
