@@ -33,6 +33,8 @@ export interface Options {
   readonly connections: readonly number[]
   readonly long: boolean
   readonly json: boolean
+  /** Whether `distance` runs Quorate in strict mode. */
+  readonly strict: boolean
   /** The number of keys in the small and the large cluster. */
   readonly sizes: readonly [number, number]
   /** The number of keys for the `scale` benchmark. */
@@ -77,6 +79,7 @@ Options:
   --soak N           duration of soak in seconds    15 (--long: 120)
   --before DIR       compare routes, watch, growth and deletion with another checkout
                      (create it with git worktree add, then run npm ci in it)
+  --strict           run distance in strict mode, which adds commit latency and cold starts
   --long             use the full counts, which takes more than half an hour
   --json             write JSON to stdout and the tables to stderr
 
@@ -92,6 +95,11 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   if (values.help) return 'help'
   const long = values.long ?? false
   const parts = new Set(positionals.length > 0 ? positionals.map(parsePart) : DEFAULT_PARTS)
+  const strict = values.strict ?? false
+  if (strict && [...parts].some((part) => part !== 'distance'))
+    throw new OptionError(
+      '--strict applies only to distance. Run: npm run bench -- distance --strict',
+    )
   const sizes = parseNumbers('--sizes', values.sizes ?? (long ? '1000,1000000' : '1000,100000'))
   const [small, large] = sizes
   if (
@@ -110,6 +118,7 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
     connections: parseNumbers('--connections', values.connections ?? '1,64,256'),
     long,
     json: values.json ?? false,
+    strict,
     sizes: [small, large],
     keys: Math.ceil(parsePositive('--keys', values.keys ?? '1000000')),
     puts: Math.ceil(parsePositive('--puts', values.puts ?? (long ? '100000' : '10000'))),
@@ -136,6 +145,7 @@ function readArgs(argv: readonly string[]) {
         before: string,
         long: boolean,
         json: boolean,
+        strict: boolean,
         help: { ...boolean, short: 'h' },
       },
     })

@@ -139,7 +139,7 @@ export async function distance(
     const ms = distancesOf(regions)
     const subjects: Subject[] = []
     try {
-      subjects.push(await prepareSubject(await startQuorate(regions, ms)))
+      subjects.push(await prepareSubject(await startQuorate(regions, ms, options)))
       if (etcd !== null)
         subjects.push(await prepareSubject(await startEtcdWithLatency(etcd.binary, regions, ms)))
       const quorum = quorumMs(regions, ms)
@@ -177,8 +177,9 @@ export async function distance(
   }
   return {
     name: 'distance',
-    tables: CLUSTERS.map((regions) => table(regions, cells, etcd?.version ?? null)),
-    verdicts: verdicts(cells),
+    tables: CLUSTERS.map((regions) => table(regions, cells, etcd?.version ?? null, options)),
+    // The targets assume that commits are free, as they are for the etcd that runs alongside.
+    verdicts: options.strict ? [] : verdicts(cells),
     data: cells.map(({ ms, ...cell }) => ({ ...cell, ms: Object.fromEntries(ms) })),
     failures: [],
   }
@@ -200,7 +201,11 @@ function quorumMs(regions: readonly string[], ms: OneWay): number {
   return trips[Math.floor(regions.length / 2)] ?? Number.NaN
 }
 
-async function startQuorate(regions: readonly string[], ms: OneWay): Promise<Target> {
+async function startQuorate(
+  regions: readonly string[],
+  ms: OneWay,
+  { strict }: Options,
+): Promise<Target> {
   const dir = temporaryDir('distances')
   const file = join(dir.path, 'rtt.json')
   const rtt = Object.fromEntries(
@@ -213,7 +218,15 @@ async function startQuorate(regions: readonly string[], ms: OneWay): Promise<Tar
   const cluster = await startCluster({
     name: 'quorate',
     members: regions.length,
-    args: ['--regions', regions.join(), '--rtt', file, '--leaders', 'm1'],
+    args: [
+      '--regions',
+      regions.join(),
+      '--rtt',
+      file,
+      '--leaders',
+      'm1',
+      ...(strict ? ['--strict'] : []),
+    ],
   })
   await awaitLeader(cluster)
   return { ...cluster, ports: regions.map((_, i) => cluster.port + 2 + i) }
@@ -376,12 +389,17 @@ function at(cell: Cell, target: string, q: number): number {
   return quantile(Float64Array.from(cell.ms.get(target) ?? []).sort(), q)
 }
 
-function table(regions: readonly string[], all: readonly Cell[], version: string | null): Table {
+function table(
+  regions: readonly string[],
+  all: readonly Cell[],
+  version: string | null,
+  { strict }: Options,
+): Table {
   const ms = distancesOf(regions)
   const trips = regions.map((region, i) => `${region} ${number(2 * ms(0, i))}`).slice(1)
   const cells = all.filter((cell) => cell.regions === regions)
   return {
-    title: `Distance: ${regions.length} voters, leader in ${regions[0]}, etcd ${version ?? 'not run (set ETCD)'}`,
+    title: `Distance${strict ? ' in strict mode' : ''}: ${regions.length} voters, leader in ${regions[0]}, etcd ${version ?? 'not run (set ETCD)'}`,
     head: ['ms', 'client region', 'expected', '', 'p50', 'p99', 'etcd p50', 'p99'],
     rows: cells.map((cell) => [
       cell.what,
