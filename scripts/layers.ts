@@ -133,8 +133,12 @@ export function importViolation(file: string, target: string): string | undefine
     return 'a folder may only import from lower layers'
   if (PURE.includes(from.folder) && to.folder !== 'base')
     return `src/${from.folder} is pure and may not import any layer except src/base`
-  if (from.folder === 'worker' && to.folder === 'durable' && !/\/(index|memory)\.ts$/.test(path))
-    return 'src/worker may only import index.ts and memory.ts from src/durable'
+  if (
+    from.folder === 'worker' &&
+    to.folder === 'durable' &&
+    !/\/(index|memory|stub)\.ts$/.test(path)
+  )
+    return 'src/worker may only import index.ts, memory.ts and stub.ts from src/durable'
   return undefined
 }
 

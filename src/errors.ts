@@ -182,6 +182,8 @@ const VARIABLE = [
   'clusterExists',
   'clusterLost',
   'clusterNotCreated',
+  'jurisdictionChanged',
+  'noJurisdictionSupport',
   'majorityAlive',
   'messageTooLarge',
   'noBackupBucket',
@@ -332,6 +334,21 @@ export const Errors = {
       Code.FailedPrecondition,
       `quorate: cannot recover: the cluster still has a quorum (${live} of ${voters} voters). Remove dead members with /v3/cluster/member/remove. {"force":true} recovers anyway and may lose writes`,
       'majorityAlive',
+    ),
+  /** `original` is the default cluster's jurisdiction, which is empty if it has none. */
+  jurisdictionChanged: (original: string) =>
+    new EtcdError(
+      Code.FailedPrecondition,
+      original === ''
+        ? 'quorate: the default cluster was created without a jurisdiction, which cannot change. Remove QUORATE_JURISDICTION'
+        : `quorate: the default cluster was created in the jurisdiction ${original}, which cannot change. Set QUORATE_JURISDICTION to "${original}"`,
+      'jurisdictionChanged',
+    ),
+  noJurisdictionSupport: (jurisdiction: string) =>
+    new EtcdError(
+      Code.FailedPrecondition,
+      `quorate: this runtime does not support the jurisdiction ${jurisdiction}. Jurisdictions work only on Cloudflare. For local development, use the jurisdiction "none" (QUORATE_JURISDICTION=none in .dev.vars)`,
+      'noJurisdictionSupport',
     ),
   clusterDeleted: (cluster: string): EtcdError =>
     new EtcdError(Code.NotFound, `quorate: cluster "${cluster}" was deleted`, 'clusterDeleted'),

@@ -100,8 +100,8 @@ export class MemoryBudget implements Memory {
    */
   forMember(object: string): MemberMemory {
     for (const entry of this.#ledger.entries) if (entry.holder.object === object) entry.release()
-    // An object's name is `<cluster>[.<generation>]/<member>`.
-    const cluster = `${object.split(/[./]/, 1)[0]}/members`
+    // An object's name is `<cluster>[.<generation>][@<jurisdiction>]/<member>`.
+    const cluster = `${object.split(/[.@/]/, 1)[0]}/members`
     return Object.assign(this.#createMemory(object), { cluster })
   }
 

@@ -50,12 +50,13 @@ export function decodeListChange(bytes: Uint8Array): ListChange {
 function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
   switch (change.kind) {
     case 'make': {
-      const { name, id, restored, initialMembers } = change
+      const { name, id, restored, jurisdiction, initialMembers } = change
       return {
         create: {
           name,
           id: fromU64(id),
           restored,
+          ...(jurisdiction !== '' && { jurisdiction }),
           initialMembers: initialMembers.map((member) => ({ ...member })),
         },
       }
@@ -79,8 +80,8 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
  */
 export function listChangeFromWire(wire: quorate.member.IClusterChange): ListChange {
   if (wire.create) {
-    const { name, id, restored, initialMembers } = recordFromWire(wire.create)
-    return { kind: 'make', name, id, restored, initialMembers }
+    const { name, id, restored, jurisdiction, initialMembers } = recordFromWire(wire.create)
+    return { kind: 'make', name, id, restored, jurisdiction, initialMembers }
   }
   if (wire.deletionRound) {
     const { generation, wiped, found, attempts, next } = wire.deletionRound
@@ -101,6 +102,7 @@ function recordToWire({
   id,
   ready,
   restored,
+  jurisdiction,
   initialMembers,
 }: ClusterRecord): quorate.member.IClusterRecord {
   return {
@@ -109,6 +111,7 @@ function recordToWire({
     id: fromU64(id),
     ready,
     restored,
+    ...(jurisdiction !== '' && { jurisdiction }),
     initialMembers: initialMembers.map((member) => ({ ...member })),
   }
 }
@@ -120,6 +123,7 @@ function recordFromWire(wire: quorate.member.IClusterRecord): ClusterRecord {
     id: clusterId(toU64(wire.id)),
     ready: wire.ready ?? false,
     restored: wire.restored ?? false,
+    jurisdiction: wire.jurisdiction ?? '',
     initialMembers: (wire.initialMembers ?? []).map(initialMemberFromWire),
   }
 }

@@ -6,7 +6,7 @@
 import { Code, EtcdError } from '../errors.ts'
 import { MAX_CLUSTER_LIST_BYTES, MAX_CLUSTERS } from '../limits.ts'
 import type { ClusterId } from '../types.ts'
-import { DEFAULT_CLUSTER, isName, objectPrefix } from './names.ts'
+import { DEFAULT_CLUSTER, isName, objectName, objectPrefix } from './names.ts'
 
 /** A member that was specified when the cluster was created. */
 export interface InitialMember {
@@ -26,6 +26,8 @@ export interface ClusterRecord {
   readonly ready: boolean
   /** Whether the cluster is initialized from a snapshot. */
   readonly restored: boolean
+  /** The jurisdiction of all of its objects, or empty if there is none. It never changes. */
+  readonly jurisdiction: string
   readonly initialMembers: readonly InitialMember[]
 }
 
@@ -55,6 +57,7 @@ export type ListChange =
       readonly name: string
       readonly id: ClusterId
       readonly restored: boolean
+      readonly jurisdiction: string
       readonly initialMembers: readonly InitialMember[]
     }
   | { readonly kind: 'ready'; readonly generation: number }
@@ -81,7 +84,7 @@ const LIST_ERRORS: Readonly<Record<number, (name: string) => EtcdError>> = {
   2: (name) =>
     new EtcdError(
       Code.AlreadyExists,
-      `quorate: cluster ${name} is being created with different members or regions. Retry with the same ones or with none, or delete the cluster`,
+      `quorate: cluster ${name} is being created with different members, regions or jurisdiction. Retry with the same ones or with none, or delete the cluster`,
     ),
   3: noSuchCluster,
   4: () => new EtcdError(Code.ResourceExhausted, 'quorate: too many clusters'),
@@ -119,21 +122,19 @@ export function listErrorFromCode(reason: number, change: ListChange): EtcdError
 export function checkListChange(list: ClusterList, change: ListChange): number {
   switch (change.kind) {
     case 'make': {
-      const { name, id, restored, initialMembers } = change
+      const { name, id, restored, jurisdiction, initialMembers } = change
       if (!isName(name) || name === DEFAULT_CLUSTER || initialMembers.length === 0) return 6
       const record = list.clusters.find((c) => c.name === name)
       if (record !== undefined) {
         if (record.id === id) return 0
         if (record.ready) return 1
         if (record.restored !== restored) return restored ? 8 : 7
+        if (record.jurisdiction !== jurisdiction) return 2
         return sameInitialMembers(record.initialMembers, initialMembers) ? 0 : 2
       }
       if (list.deleted.some((cluster) => cluster.id === id)) return 5
       if (list.clusters.length + list.deleted.length >= MAX_CLUSTERS) return 4
-      return estimateListBytes(list) + estimateRecordBytes(name, initialMembers) >
-        MAX_CLUSTER_LIST_BYTES
-        ? 4
-        : 0
+      return estimateListBytes(list) + estimateRecordBytes(change) > MAX_CLUSTER_LIST_BYTES ? 4 : 0
     }
     case 'ready':
       return list.clusters.some((c) => c.generation === change.generation) ? 0 : 5
@@ -151,7 +152,7 @@ export function checkListChange(list: ClusterList, change: ListChange): number {
 export function applyListChange(list: ClusterList, change: ListChange): ClusterList {
   switch (change.kind) {
     case 'make': {
-      const { name, id, restored, initialMembers } = change
+      const { name, id, restored, jurisdiction, initialMembers } = change
       if (list.clusters.some((c) => c.name === name)) return list
       const record = {
         name,
@@ -159,6 +160,7 @@ export function applyListChange(list: ClusterList, change: ListChange): ClusterL
         id,
         ready: false,
         restored,
+        jurisdiction,
         initialMembers,
       }
       const clusters = [...list.clusters, record].sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -201,8 +203,9 @@ export function applyListChange(list: ClusterList, change: ListChange): ClusterL
 }
 
 /** Returns the object names of the initial members, in order. */
-function objectNames({ name, generation, initialMembers }: ClusterRecord): string[] {
-  return initialMembers.map((member) => `${objectPrefix(name, generation)}/${member.name}`)
+function objectNames({ name, generation, jurisdiction, initialMembers }: ClusterRecord): string[] {
+  const prefix = objectPrefix(name, generation)
+  return initialMembers.map((member) => objectName(prefix, jurisdiction, member.name))
 }
 
 function toDeletedCluster(record: ClusterRecord): DeletedCluster {
@@ -246,16 +249,21 @@ const RECORD_BYTES = 48
 const INITIAL_MEMBER_BYTES = 8
 const OBJECT_BYTES = 8
 
-function estimateRecordBytes(name: string, initialMembers: readonly InitialMember[]): number {
+function estimateRecordBytes({
+  name,
+  jurisdiction,
+  initialMembers,
+}: Pick<ClusterRecord, 'name' | 'jurisdiction' | 'initialMembers'>): number {
   const bytes = (member: InitialMember): number =>
     INITIAL_MEMBER_BYTES + member.name.length + member.region.length + member.clientUrl.length
-  return initialMembers.reduce((sum, member) => sum + bytes(member), RECORD_BYTES + name.length)
+  const own = RECORD_BYTES + name.length + jurisdiction.length
+  return initialMembers.reduce((sum, member) => sum + bytes(member), own)
 }
 
 /** Estimates the size of the list on disk, in bytes. */
 function estimateListBytes({ clusters, deleted }: ClusterList): number {
   let sum = 0
-  for (const { name, initialMembers } of clusters) sum += estimateRecordBytes(name, initialMembers)
+  for (const record of clusters) sum += estimateRecordBytes(record)
   for (const { name, objects } of deleted) {
     sum += RECORD_BYTES + name.length
     for (const { object } of objects) sum += OBJECT_BYTES + object.length

@@ -9,6 +9,7 @@ import {
   type MemberId,
   memberId,
 } from '../types.ts'
+import { jurisdictionOf } from './names.ts'
 
 export interface MemberInfo {
   readonly id: MemberId
@@ -54,6 +55,11 @@ const GENERATION_STRIDE = 2 ** 44
 /** Returns a number that orders memberships, for callers that only track member addresses. */
 export function membersVersion(m: Membership): number {
   return m.generation * GENERATION_STRIDE + m.version
+}
+
+/** Returns the jurisdiction that all members share, or an empty string if there is none. */
+export function clusterJurisdiction({ members }: Membership): string {
+  return jurisdictionOf(members[0]?.object ?? '')
 }
 
 export function membershipToWire(m: Membership): quorate.member.IMembership {

@@ -16,6 +16,19 @@ export function objectPrefix(cluster: string, generation: number): string {
   return generation === 0 ? cluster : `${cluster}.${generation}`
 }
 
+/**
+ * Returns the name of a member's Durable Object. `prefix` comes from {@link objectPrefix}. The name
+ * includes the jurisdiction, so code that can address an object cannot lose its jurisdiction.
+ */
+export function objectName(prefix: string, jurisdiction: string, member: string): string {
+  return jurisdiction === '' ? `${prefix}/${member}` : `${prefix}@${jurisdiction}/${member}`
+}
+
+/** Returns the jurisdiction in an object's name, or an empty string if it has none. */
+export function jurisdictionOf(object: string): string {
+  return /^[^/@]*@([^/]*)/.exec(object)?.[1] ?? ''
+}
+
 /** Splits a comma-separated variable into its non-empty items. */
 export function splitCommaList(text: string): string[] {
   return text

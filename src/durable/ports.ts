@@ -98,8 +98,8 @@ export class DurableAlarm implements Alarm {
  * field omits the generation.
  */
 export function durableHost(ctx: DurableObjectState, object: () => string): Host {
-  // Strip the cluster's generation, and the ID suffix of a member that was added later.
-  const [, cluster = '', member = ''] = /^([^/.]*)[^/]*\/([^/.]*)/.exec(object()) ?? []
+  // Strip the cluster's generation and jurisdiction, and the ID suffix of an added member.
+  const [, cluster = '', member = ''] = /^([^/.@]*)[^/]*\/([^/.]*)/.exec(object()) ?? []
   return {
     abort: (reason) => ctx.abort(reason),
     log: (level, event, fields) => {

@@ -3,7 +3,6 @@
  * single request (the pipeline) or to open a WebSocket (the stream). The host name is reserved: the
  * Worker constructs every request to an object itself, and only ever uses the edge origin.
  */
-import { locationHintOptions } from '../cluster/regions.ts'
 import { STREAM_OPEN_MS } from '../limits.ts'
 import {
   type PeerAddress,
@@ -14,6 +13,7 @@ import {
   type TransportResult,
 } from '../ports.ts'
 import type { ConnectionLimiter } from './connection-limiter.ts'
+import { memberStub } from './stub.ts'
 
 export const PEER_ORIGIN = 'http://peer.quorate.internal'
 
@@ -38,15 +38,11 @@ class DurableTransport implements Transport {
     this.#limiter = limiter
   }
 
-  #stub(to: PeerAddress): DurableObjectStub {
-    const cached = this.#stubs.get(to.object)
-    if (cached !== undefined) return cached
-    const created = this.#namespace.get(this.#namespace.idFromName(to.object), {
-      ...locationHintOptions(to.region),
-      retry: { maxRetries: 0 },
-    })
-    this.#stubs.set(to.object, created)
-    return created
+  /** This is async so that a failure to create the stub fails the request, and not the turn. */
+  async #fetch(to: PeerAddress, init: RequestInit): Promise<Response> {
+    const stub = this.#stubs.get(to.object) ?? memberStub(this.#namespace, to)
+    this.#stubs.set(to.object, stub)
+    return stub.fetch(`${PEER_ORIGIN}/${to.object}`, init)
   }
 
   request(
@@ -73,8 +69,7 @@ class DurableTransport implements Transport {
         limiter.release()
         return
       }
-      this.#stub(to)
-        .fetch(`${PEER_ORIGIN}/${to.object}`, { method: 'POST', body, signal: call.signal })
+      this.#fetch(to, { method: 'POST', body, signal: call.signal })
         .finally(() => limiter.release())
         .then(async (response) => {
           const bytes = new Uint8Array(await response.arrayBuffer())
@@ -119,8 +114,7 @@ class DurableTransport implements Transport {
         return
       }
       const { signal } = call
-      this.#stub(to)
-        .fetch(`${PEER_ORIGIN}/${to.object}`, { headers: { Upgrade: 'websocket' }, signal })
+      this.#fetch(to, { headers: { Upgrade: 'websocket' }, signal })
         .finally(() => limiter.release())
         .then((response) => {
           if (response.webSocket === null) {

@@ -25,7 +25,7 @@ import { type LogIndex, memberId, type Term } from '../types.ts'
 import { CallDispatcher } from './api/dispatch.ts'
 import { Bootstrap } from './bootstrap/bootstrap.ts'
 import { forceNewCluster, prepareRecovery, recoveredToWire } from './bootstrap/force-new-cluster.ts'
-import { RemovedMember, writeDeletion, writeRemoval } from './bootstrap/removed-member.ts'
+import { RemovedMember, writeDeletion, writePin, writeRemoval } from './bootstrap/removed-member.ts'
 import { type Inspection, inspect } from './inspection.ts'
 import { OpenCalls } from './open-calls.ts'
 import { handlePeerRequest, type PeerRequestHost } from './peer-requests.ts'
@@ -88,6 +88,7 @@ export class Member {
       },
       turn: (fn) => this.#run(fn),
       startReplica: () => this.#openReplica(),
+      pin: (jurisdiction) => this.#becomeTombstone(() => writePin(this.#ports, jurisdiction)),
     })
     this.#openStored()
   }
@@ -218,13 +219,10 @@ export class Member {
     this.#turn.flush()
   }
 
-  /**
-   * Handles the deletion of a cluster that this object had not joined yet. Afterward, the object
-   * can no longer join that cluster.
-   */
-  #onWipedUninitialized(wipe: quorate.member.IWipe): void {
+  /** Writes a tombstone in an uninitialized object, so that it can never join a cluster. */
+  #becomeTombstone(write: () => void): void {
     this.#bootstrap.stop()
-    writeDeletion(this.#ports, wipe)
+    write()
     const row = loadRemovedMember(this.#ports.sql)
     invariant(row !== null, 'the removal record must exist after it is written')
     this.#becomeRemoved(row)
@@ -372,7 +370,7 @@ export class Member {
       maxFormat: this.#maxFormat,
       sql: this.#ports.sql,
       onRemoved: (reason) => this.#onRemoved(reason),
-      onWipedUninitialized: (wipe) => this.#onWipedUninitialized(wipe),
+      onWipedUninitialized: (wipe) => this.#becomeTombstone(() => writeDeletion(this.#ports, wipe)),
     }
   }
 

@@ -1,4 +1,5 @@
 /** The commands available to tests in addition to etcd's API. */
+import { memberStub } from '../durable/stub.ts'
 import { type Env, edge } from '../worker/edge.ts'
 import { type Faults, faultsOf, withFaults } from './faults.ts'
 import type { QuorateMember } from './member.ts'
@@ -146,8 +147,7 @@ export class Commands {
 
   #stub(cluster: string, member: string): DurableObjectStub<QuorateMember> {
     const object = faultsOf(cluster)?.objects.get(member) ?? ''
-    const members = this.#env.MEMBERS as DurableObjectNamespace<QuorateMember>
-    return members.get(members.idFromName(object))
+    return memberStub(this.#env.MEMBERS, { object, region: '' }) as DurableObjectStub<QuorateMember>
   }
 
   async #kill(cluster: string, member: string): Promise<void> {

@@ -28,6 +28,7 @@ const create = (
 ): ListChange => ({
   kind: 'make',
   restored: false,
+  jurisdiction: '',
   name,
   id: clusterId(id),
   initialMembers: members,
@@ -99,7 +100,7 @@ describe('validating a change', () => {
     [
       'resuming a creation with different members',
       create('half', initialMembers('m1')),
-      'quorate: cluster half is being created with different members or regions. Retry with the same ones or with none, or delete the cluster',
+      'quorate: cluster half is being created with different members, regions or jurisdiction. Retry with the same ones or with none, or delete the cluster',
     ],
     ['resuming a creation with the same members', create('half'), undefined],
     [

@@ -4,6 +4,7 @@
  */
 
 import { bytesOfBase64 } from '../../src/base/base64.ts'
+import { jurisdictionOf } from '../../src/cluster/names.ts'
 import { REGIONS } from '../../src/cluster/regions.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64 } from '../../src/proto/int64.ts'
@@ -65,6 +66,8 @@ export class Deployment {
   readonly host: string
   /** The names of the Durable Objects that the edge cannot reach. */
   readonly unreachable = new Set<string>()
+  /** The jurisdictions that the runtime supports. Clear it to behave like a local workerd. */
+  readonly jurisdictions = new Set(['eu', 'us', 'fedramp'])
   /** Injects a fault: 'before' drops the batch, and 'after' delivers it but drops the response. */
   fault: (batch: OutgoingBatch) => 'before' | 'after' | null = () => null
   /** Replaces the delivery of a batch. By default, each call completes before the next starts. */
@@ -90,9 +93,17 @@ export class Deployment {
     this.cluster = cluster
     this.env = env
     this.host = host
-    const namespace = {
+    const namespace = (jurisdiction: string): object => ({
+      jurisdiction: (name: string) => {
+        if (!this.jurisdictions.has(name))
+          throw new Error('Jurisdiction restrictions are not implemented in workerd.')
+        return namespace(name)
+      },
       idFromName: (name: string) => name,
       get: (object: string, options: { readonly locationHint?: string }) => {
+        // On Cloudflare, the same name in another jurisdiction is a different, empty object.
+        if (jurisdictionOf(object) !== jurisdiction)
+          this.#crash ??= new Violation(`${object} was addressed in jurisdiction "${jurisdiction}"`)
         if (
           'locationHint' in options &&
           !(REGIONS as readonly unknown[]).includes(options.locationHint)
@@ -105,8 +116,8 @@ export class Deployment {
             : { webSocket: this.#openWatch(object, new URL(url), new Headers(init.headers)) }
         return { fetch }
       },
-    }
-    const members = { ...env, MEMBERS: namespace as unknown as RoutingScope['env']['MEMBERS'] }
+    })
+    const members = { ...env, MEMBERS: namespace('') as RoutingScope['env']['MEMBERS'] }
     const callerOf = (scope: RequestScope): RoutingScope => ({
       ...scope,
       env: members,

@@ -93,7 +93,15 @@ export function clusterRecord(
     region: REGIONS[i] ?? 'wnam',
     clientUrl: '',
   }))
-  return { name, generation, id: clusterId(1n), ready: true, restored: false, initialMembers }
+  return {
+    name,
+    generation,
+    id: clusterId(1n),
+    ready: true,
+    restored: false,
+    jurisdiction: '',
+    initialMembers,
+  }
 }
 
 /** Returns the default cluster's response to a lookup that finds `records`. */

@@ -7,6 +7,7 @@ import { endpointUrls, resolveCredentials, tlsOptions } from './connect.ts'
 import { CommandError, EXIT } from './errors.ts'
 import { fetchWith } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
+import { printWarnings } from './placement.ts'
 import { progress } from './progress.ts'
 import type { Reason } from './reason.ts'
 
@@ -112,7 +113,7 @@ async function readLastLine({ body }: Response, onLine: OnLine): Promise<unknown
 }
 
 /** Restores a backup into the cluster named by `--cluster-name`, and shows progress. */
-export function requestRestore(
+export async function requestRestore(
   command: Command,
   query: URLSearchParams,
   upload?: Upload,
@@ -121,7 +122,11 @@ export function requestRestore(
   const onLine: OnLine = ({ restored, size }) => {
     if (restored !== undefined) progress(Number(restored), Number(size))
   }
-  return adminRequest(command, path, { body: upload, onLine }).finally(() => progress(0, 0))
+  const response = await adminRequest(command, path, { body: upload, onLine }).finally(() =>
+    progress(0, 0),
+  )
+  printWarnings(response)
+  return response
 }
 
 export function clusterPath(command: Command): string {

@@ -45,6 +45,26 @@ test.each([
     'doubtful',
     'are in weur',
   ],
+  [
+    `${SIGNAL}${MEMBERS}${MIGRATION}[vars]\nQUORATE_REGIONS = "sam,enam,oc"\n`,
+    'doubtful',
+    'may be in enam',
+  ],
+  [
+    `${SIGNAL}${MEMBERS}${MIGRATION}[vars]\nQUORATE_MEMBERS = "a,b,c,d,e"\n`,
+    'doubtful',
+    '3 of 5 voters are in wnam',
+  ],
+  [
+    `${SIGNAL}${MEMBERS}${MIGRATION}[vars]\nQUORATE_MEMBERS = "a"\nQUORATE_REGIONS = "sam"\n`,
+    'well',
+    'configured correctly',
+  ],
+  [
+    `${SIGNAL}${MEMBERS}${MIGRATION}[vars]\nQUORATE_JURISDICTION = "eu"\nQUORATE_REGIONS = "weur,eeur,oc"\n`,
+    'wrong',
+    'outside the jurisdiction eu',
+  ],
   [SERVICE, 'wrong', 'the public HTTP entry point'],
   [`${SERVICE}entrypoint = "QuorateBinding"\n`, 'well', 'configured correctly'],
   [`${BOUND}props = { user = "app", prefx = "a/" }\n`, 'wrong', 'unknown prop "prefx"'],

@@ -6,6 +6,7 @@
 import { textOf } from '../../base/bytes.ts'
 import type { ClusterList, ClusterRecord } from '../../cluster/list.ts'
 import { decodeListChange, encodeList, encodeListChange } from '../../cluster/list-wire.ts'
+import { clusterJurisdiction } from '../../cluster/membership.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import { WIPE_WAIT_MS } from '../../limits.ts'
@@ -130,6 +131,7 @@ export class ClusterCalls {
       id: identity.cluster,
       ready: true,
       restored: identity.restored,
+      jurisdiction: clusterJurisdiction(membership),
       initialMembers,
     }
   }

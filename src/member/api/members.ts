@@ -2,7 +2,9 @@
 
 import { parseAddress, parsePeerURLs } from '../../cluster/address.ts'
 import type { MemberChange } from '../../cluster/change.ts'
-import type { MemberInfo } from '../../cluster/membership.ts'
+import { clusterJurisdiction, type MemberInfo } from '../../cluster/membership.ts'
+import { objectName } from '../../cluster/names.ts'
+import { jurisdictionError } from '../../cluster/regions.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import {
   decodeMemberAdd,
@@ -81,7 +83,10 @@ function parseMemberChange(
     const { name, region, peerURLs } = replica.selfHosted.enabled
       ? { name: hex(id), region: '', peerURLs: parsePeerURLs(urls) }
       : parseAddress(urls)
-    const object = `${replica.key}/${name}.${hex(id)}`
+    const jurisdiction = clusterJurisdiction(replica.membership)
+    const outside = jurisdictionError(jurisdiction, [region])
+    if (outside !== null) throw outside
+    const object = objectName(replica.key, jurisdiction, `${name}.${hex(id)}`)
     const member = {
       id,
       name,

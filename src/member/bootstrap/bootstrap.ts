@@ -62,6 +62,8 @@ export interface BootstrapOwner {
   turn(fn: () => void): void
   /** Starts the replica. Called once the member's initial state has been written. */
   startReplica(): void
+  /** Turns the uninitialized object into the record of the default cluster's jurisdiction. */
+  pin(jurisdiction: string): void
 }
 
 /** Initializes an object as a member, and introduces the other initial members. */
@@ -121,6 +123,7 @@ export class Bootstrap {
     request: quorate.member.ICreateRequest,
     reply: (response: CallResponse) => void,
   ): void {
+    if (request.pinnedTo) throw Errors.jurisdictionChanged('')
     const id = toU64(request.id)
     if (id !== 0n && id !== identity.origin) {
       throw new EtcdError(
@@ -146,6 +149,7 @@ export class Bootstrap {
       this.#owner.turn(() => {
         this.#creating = false
         if (format instanceof EtcdError) reply(errorResponse(format))
+        else if (request.pinnedTo) reply(this.#pin(request.pinnedTo))
         else if (this.#owner.replica !== null) reply({})
         else if (request.restored) this.#createCluster(request, format, reply)
         else {
@@ -157,6 +161,14 @@ export class Bootstrap {
         }
       }),
     )
+  }
+
+  /** Records the default cluster's jurisdiction. The other initial members are uninitialized. */
+  #pin(jurisdiction: string): CallResponse {
+    if (this.#owner.replica !== null || this.#owner.removalError !== null)
+      return errorResponse(Errors.jurisdictionChanged(''))
+    this.#owner.pin(jurisdiction)
+    return {}
   }
 
   /**

@@ -9,6 +9,7 @@
  */
 import type { Membership } from '../../cluster/membership.ts'
 import { memberAddresses, memberToWire } from '../../cluster/membership.ts'
+import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import { APPLY_SLICE_ROWS } from '../../limits.ts'
 import { openStore } from '../../mvcc/index.ts'
@@ -22,7 +23,7 @@ import { type CallResponse, errorResponse } from '../turn/reply.ts'
 import { closeAllWithError } from '../watch/closing.ts'
 import { dropBlocks } from './restore-staging.ts'
 
-const { MemberAddresses, Method } = quorate.member
+const { CreateRequest, MemberAddresses, Method } = quorate.member
 const TABLES =
   "SELECT name FROM sqlite_master WHERE type = 'table' AND name <> 'member' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE '\\_cf\\_%' ESCAPE '\\'"
 
@@ -77,6 +78,14 @@ export function writeDeletion(
 }
 
 /**
+ * Writes a tombstone for an uninitialized object, which records that the default cluster is in a
+ * jurisdiction. This object would be its creator if the deployment lost that setting.
+ */
+export function writePin(ports: RowPorts, pinnedTo: string): void {
+  writeTombstone(ports, { clusterName: DEFAULT_CLUSTER, pinnedTo })
+}
+
+/**
  * Returns every object that may still hold cluster data, including removed members that have not
  * been notified.
  */
@@ -111,11 +120,18 @@ export class RemovedMember {
 
   /** The error returned to callers. */
   get error(): EtcdError {
+    if (this.#row.pinnedTo) return Errors.jurisdictionChanged(this.#row.pinnedTo)
     return this.#row.deleted ? Errors.clusterDeleted(this.#row.clusterName ?? '') : Errors.stopped()
   }
 
   call(call: quorate.member.ICall): CallResponse {
-    if (call.method === Method.MEMBER_ADDRESSES && !this.#row.deleted)
+    const pinnedTo = this.#row.pinnedTo ?? ''
+    if (call.method === Method.CREATE) {
+      const requested = CreateRequest.decode(call.body ?? new Uint8Array(0)).pinnedTo
+      if (requested !== '')
+        return requested === pinnedTo ? {} : errorResponse(Errors.jurisdictionChanged(pinnedTo))
+    }
+    if (call.method === Method.MEMBER_ADDRESSES && !this.#row.deleted && pinnedTo === '')
       return { body: MemberAddresses.encode(this.#row.addresses ?? {}).finish() }
     return errorResponse(this.error)
   }

@@ -364,6 +364,9 @@ export namespace quorate {
             /** ClusterRecord restored. */
             restored: boolean;
 
+            /** ClusterRecord jurisdiction. */
+            jurisdiction: string;
+
             /**
              * Encodes the specified ClusterRecord message. Does not implicitly {@link quorate.member.ClusterRecord.verify|verify} messages.
              * @param message ClusterRecord message or plain object to encode
@@ -405,6 +408,9 @@ export namespace quorate {
 
                 /** ClusterRecord restored */
                 restored?: (boolean|null);
+
+                /** ClusterRecord jurisdiction */
+                jurisdiction?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -1044,6 +1050,9 @@ export namespace quorate {
             /** RemovedMember origin. */
             origin: (number|Long);
 
+            /** RemovedMember pinnedTo. */
+            pinnedTo: string;
+
             /**
              * Encodes the specified RemovedMember message. Does not implicitly {@link quorate.member.RemovedMember.verify|verify} messages.
              * @param message RemovedMember message or plain object to encode
@@ -1094,6 +1103,9 @@ export namespace quorate {
 
                 /** RemovedMember origin */
                 origin?: (number|Long|null);
+
+                /** RemovedMember pinnedTo */
+                pinnedTo?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2901,6 +2913,9 @@ export namespace quorate {
             /** CreateRequest generation. */
             generation: (number|Long);
 
+            /** CreateRequest pinnedTo. */
+            pinnedTo: string;
+
             /**
              * Encodes the specified CreateRequest message. Does not implicitly {@link quorate.member.CreateRequest.verify|verify} messages.
              * @param message CreateRequest message or plain object to encode
@@ -2939,6 +2954,9 @@ export namespace quorate {
 
                 /** CreateRequest generation */
                 generation?: (number|Long|null);
+
+                /** CreateRequest pinnedTo */
+                pinnedTo?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

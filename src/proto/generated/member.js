@@ -505,6 +505,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [ready] ClusterRecord ready
              * @property {Array.<quorate.member.InitialMember.$Properties>|null} [initialMembers] ClusterRecord initialMembers
              * @property {boolean|null} [restored] ClusterRecord restored
+             * @property {string|null} [jurisdiction] ClusterRecord jurisdiction
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -586,6 +587,14 @@ export const quorate = $root.quorate = (() => {
             ClusterRecord.prototype.restored = false;
 
             /**
+             * ClusterRecord jurisdiction.
+             * @member {string} jurisdiction
+             * @memberof quorate.member.ClusterRecord
+             * @instance
+             */
+            ClusterRecord.prototype.jurisdiction = "";
+
+            /**
              * Encodes the specified ClusterRecord message. Does not implicitly {@link quorate.member.ClusterRecord.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.ClusterRecord
@@ -614,6 +623,8 @@ export const quorate = $root.quorate = (() => {
                         $root.quorate.member.InitialMember.encode(message.initialMembers[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.restored != null && $Object.hasOwnProperty.call(message, "restored") && message.restored !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.restored);
+                if (message.jurisdiction != null && $Object.hasOwnProperty.call(message, "jurisdiction") && message.jurisdiction !== "")
+                    writer.uint32(/* id 150, wireType 2 =*/1202).string(message.jurisdiction);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -709,6 +720,15 @@ export const quorate = $root.quorate = (() => {
                                 message.restored = value;
                             else
                                 delete message.restored;
+                            continue;
+                        }
+                    case 150: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.jurisdiction = value;
+                            else
+                                delete message.jurisdiction;
                             continue;
                         }
                     }
@@ -2233,6 +2253,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [term] RemovedMember term
              * @property {boolean|null} [deleted] RemovedMember deleted
              * @property {number|Long|null} [origin] RemovedMember origin
+             * @property {string|null} [pinnedTo] RemovedMember pinnedTo
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2337,6 +2358,14 @@ export const quorate = $root.quorate = (() => {
             RemovedMember.prototype.origin = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * RemovedMember pinnedTo.
+             * @member {string} pinnedTo
+             * @memberof quorate.member.RemovedMember
+             * @instance
+             */
+            RemovedMember.prototype.pinnedTo = "";
+
+            /**
              * Encodes the specified RemovedMember message. Does not implicitly {@link quorate.member.RemovedMember.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.RemovedMember
@@ -2370,6 +2399,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 50, wireType 0 =*/400).bool(message.deleted);
                 if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && (typeof message.origin === "object" ? message.origin.low || message.origin.high : message.origin !== 0))
                     writer.uint32(/* id 51, wireType 1 =*/409).fixed64(message.origin);
+                if (message.pinnedTo != null && $Object.hasOwnProperty.call(message, "pinnedTo") && message.pinnedTo !== "")
+                    writer.uint32(/* id 150, wireType 2 =*/1202).string(message.pinnedTo);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2490,6 +2521,15 @@ export const quorate = $root.quorate = (() => {
                                 message.origin = value;
                             else
                                 delete message.origin;
+                            continue;
+                        }
+                    case 150: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.pinnedTo = value;
+                            else
+                                delete message.pinnedTo;
                             continue;
                         }
                     }
@@ -7323,6 +7363,7 @@ export const quorate = $root.quorate = (() => {
              * @property {quorate.member.Restored.$Properties|null} [restored] CreateRequest restored
              * @property {number|Long|null} [id] CreateRequest id
              * @property {number|Long|null} [generation] CreateRequest generation
+             * @property {string|null} [pinnedTo] CreateRequest pinnedTo
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -7396,6 +7437,14 @@ export const quorate = $root.quorate = (() => {
             CreateRequest.prototype.generation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * CreateRequest pinnedTo.
+             * @member {string} pinnedTo
+             * @memberof quorate.member.CreateRequest
+             * @instance
+             */
+            CreateRequest.prototype.pinnedTo = "";
+
+            /**
              * Encodes the specified CreateRequest message. Does not implicitly {@link quorate.member.CreateRequest.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.CreateRequest
@@ -7422,6 +7471,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 50, wireType 1 =*/401).fixed64(message.id);
                 if (message.generation != null && $Object.hasOwnProperty.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
                     writer.uint32(/* id 51, wireType 0 =*/408).uint64(message.generation);
+                if (message.pinnedTo != null && $Object.hasOwnProperty.call(message, "pinnedTo") && message.pinnedTo !== "")
+                    writer.uint32(/* id 150, wireType 2 =*/1202).string(message.pinnedTo);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7505,6 +7556,15 @@ export const quorate = $root.quorate = (() => {
                                 message.generation = value;
                             else
                                 delete message.generation;
+                            continue;
+                        }
+                    case 150: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.pinnedTo = value;
+                            else
+                                delete message.pinnedTo;
                             continue;
                         }
                     }

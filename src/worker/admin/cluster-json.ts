@@ -1,17 +1,25 @@
 /** The JSON formats of the admin API for clusters. */
 import type { ClusterRecord, DeletedCluster, InitialMember } from '../../cluster/list.ts'
 import { isName } from '../../cluster/names.ts'
-import { AUTO_REGION, parseRegion } from '../../cluster/regions.ts'
+import {
+  AUTO_REGION,
+  configuredJurisdiction,
+  configuredMembers,
+  configuredRegions,
+  jurisdictionError,
+  NO_JURISDICTION,
+  type PlacementEnv,
+  parseRegion,
+  placementWarnings,
+  storedJurisdiction,
+} from '../../cluster/regions.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import { MAX_INITIAL_MEMBERS } from '../../limits.ts'
-import {
-  configuredInitialMembers,
-  DEFAULT_REGION,
-  type InitialMembersEnv,
-} from '../routing/cluster-locations.ts'
 
-/** The members and regions requested for a new cluster. Null selects the configured value. */
+/** The placement requested for a new cluster. Null selects the configured value. */
 export interface ClusterSpec {
+  /** Empty for no jurisdiction. */
+  readonly jurisdiction: string | null
   readonly members: readonly string[] | null
   readonly regions: readonly string[] | null
 }
@@ -30,18 +38,46 @@ export function specFromJSON(body: Uint8Array): ClusterSpec {
       'the body must be empty or a JSON object like {"members":["m1",…],"regions":["wnam",…]}',
     )
   }
-  const { members = null, regions = null, ...rest } = json as Record<string, unknown>
+  const {
+    members = null,
+    regions = null,
+    jurisdiction = null,
+    ...rest
+  } = json as Record<string, unknown>
   const [unknown] = Object.keys(rest)
   if (unknown !== undefined)
-    throw invalidSpec(`unknown field "${unknown.slice(0, 64)}". Valid fields: members, regions`)
-  return { members: parseNames('members', members), regions: parseNames('regions', regions) }
+    throw invalidSpec(
+      `unknown field "${unknown.slice(0, 64)}". Valid fields: members, regions, jurisdiction`,
+    )
+  return {
+    members: parseNames('members', members),
+    regions: parseNames('regions', regions),
+    jurisdiction: parseJurisdiction(jurisdiction),
+  }
 }
 
 /** Parses `?members=m1,m2,m3&regions=wnam,weur,apac`, for requests whose body is a file. */
 export function specFromQuery(query: URLSearchParams): ClusterSpec {
   const list = (field: string): readonly string[] | null =>
     parseNames(field, query.get(field)?.split(',') ?? null)
-  return { members: list('members'), regions: list('regions') }
+  return {
+    members: list('members'),
+    regions: list('regions'),
+    jurisdiction: parseJurisdiction(query.get('jurisdiction')),
+  }
+}
+
+function parseJurisdiction(value: unknown): string | null {
+  if (value === null) return null
+  // An empty value is more likely an unset shell variable than a decision to drop the restriction.
+  if (typeof value !== 'string' || value === '')
+    throw invalidSpec(`jurisdiction must be a name such as "eu", or "${NO_JURISDICTION}"`)
+  return storedJurisdiction(value)
+}
+
+/** Reports whether the request leaves the whole placement to the configuration. */
+export function isEmptySpec({ members, regions, jurisdiction }: ClusterSpec): boolean {
+  return members === null && regions === null && jurisdiction === null
 }
 
 function parseNames(field: string, list: unknown): readonly string[] | null {
@@ -53,28 +89,33 @@ function parseNames(field: string, list: unknown): readonly string[] | null {
   return list as string[]
 }
 
-/** Fills in the defaults. Throws an EtcdError if the members or regions are invalid. */
-export function resolveInitialMembers(
+/** Fills in the defaults. Throws an EtcdError if the placement is invalid. */
+export function resolvePlacement(
   spec: ClusterSpec,
-  env: InitialMembersEnv,
-): readonly InitialMember[] {
-  const defaults = configuredInitialMembers(env)
-  const count = spec.regions?.length ?? defaults.members.length
+  env: PlacementEnv,
+): Pick<ClusterRecord, 'jurisdiction' | 'initialMembers'> {
+  const jurisdiction = spec.jurisdiction ?? configuredJurisdiction(env)
+  const configured = configuredMembers(env)
+  const count = spec.regions?.length ?? configured.length
   const members =
     spec.members ??
-    (count === defaults.members.length
-      ? defaults.members
-      : Array.from({ length: count }, memberName))
-  const regions = spec.regions ?? members.map((_, i) => defaults.regions[i] ?? DEFAULT_REGION)
+    (count === configured.length ? configured : Array.from({ length: count }, memberName))
+  // QUORATE_REGIONS was chosen for the configured jurisdiction, so it does not apply to another.
+  const defaults =
+    jurisdiction === configuredJurisdiction(env) ? env : { QUORATE_JURISDICTION: jurisdiction }
+  const regions = spec.regions ?? configuredRegions(defaults, members.length)
   if (members.length !== regions.length)
     throw invalidSpec('members and regions must have the same length')
   const bad = members.find((name) => !isName(name))
   if (bad !== undefined)
     throw invalidSpec('a member name must be 1 to 63 characters of a-z, 0-9 and -')
   if (new Set(members).size !== members.length) throw invalidSpec('member names must be unique')
-  return members.map((name, i) => {
+  const initialMembers = members.map((name, i) => {
     return { name, region: parseRegion(regions[i] ?? AUTO_REGION), clientUrl: '' }
   })
+  const outside = jurisdictionError(jurisdiction, regions)
+  if (outside !== null) throw outside
+  return { jurisdiction, initialMembers }
 }
 
 function memberName(_: unknown, i: number): string {
@@ -100,6 +141,7 @@ export function clusterToJSON({
   generation,
   id,
   ready,
+  jurisdiction,
   initialMembers,
 }: ClusterRecord): object {
   const byName = initialMembers.toSorted((a, b) => (a.name < b.name ? -1 : 1))
@@ -110,7 +152,23 @@ export function clusterToJSON({
   // The default cluster's ID is chosen by its first initial member, so it is not available yet if
   // the edge has just created the cluster.
   const known = id === 0n ? {} : { id: String(id) }
-  return { name, generation, ...known, state: ready ? 'ready' : 'creating', members }
+  return {
+    name,
+    generation,
+    ...known,
+    state: ready ? 'ready' : 'creating',
+    ...(jurisdiction !== '' && { jurisdiction }),
+    members,
+  }
+}
+
+/**
+ * Returns the `warnings` field for the response that creates a cluster. Regions mean nothing in
+ * local development, so a request to a loopback address gets no warnings.
+ */
+export function warningsToJSON({ initialMembers }: ClusterRecord, isLoopback: boolean): object {
+  const warnings = placementWarnings(initialMembers.map(({ region }) => region || AUTO_REGION))
+  return isLoopback || warnings.length === 0 ? {} : { warnings }
 }
 
 /** Returns the JSON for a deleted cluster, listing the members that have not been wiped yet. */

@@ -13,13 +13,15 @@ import type { GateEnv } from '../identity/access-mode.ts'
 import type { IdentityEnv } from '../identity/identity.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
+import { probeJurisdiction } from '../routing/cluster-creation.ts'
 import { defaultRecord, type InitialMembersEnv } from '../routing/cluster-locations.ts'
 import { bootstrapAuth, isAuthEnabled, removeRootPasswordHash } from '../service/authenticate.ts'
 import type { Admin } from './authorize.ts'
 import {
   type ClusterSpec,
   invalidSpec,
-  resolveInitialMembers,
+  isEmptySpec,
+  resolvePlacement,
   sameInitialMembers,
 } from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
@@ -98,8 +100,11 @@ function defaultClusterRecord<E extends ClustersEnv>(
   const record = defaultRecord(env)
   // Validate the regions now, because an object cannot be moved once it has been placed.
   for (const { region } of record.initialMembers) if (region !== '') parseRegion(region)
-  const isCustom = spec.members !== null || spec.regions !== null
-  if (isCustom && !sameInitialMembers(resolveInitialMembers(spec, env), record.initialMembers)) {
+  if (isEmptySpec(spec)) return record
+  const { jurisdiction, initialMembers } = resolvePlacement(spec, env)
+  if (jurisdiction !== record.jurisdiction)
+    throw invalidSpec("the default cluster's jurisdiction must match QUORATE_JURISDICTION")
+  if (!sameInitialMembers(initialMembers, record.initialMembers)) {
     throw invalidSpec(
       "the default cluster's members and regions must match QUORATE_MEMBERS and QUORATE_REGIONS",
     )
@@ -113,14 +118,15 @@ async function registerCluster<E extends ClustersEnv>(
 ): Promise<ClusterRecord> {
   const name = context.target.cluster
   const restored = method === Method.RESTORE
+  const fields = { name, id: clusterId(0n), restored, ...resolvePlacement(spec, context.env) }
+  if (fields.jurisdiction !== '') {
+    // A listed cluster whose objects are unreachable could be neither created nor deleted. A named
+    // cluster never has generation 0, so the probed object does not belong to any cluster.
+    const unused = { ...fields, generation: 0, ready: false }
+    throwIfError(await probeJurisdiction(context.ports.initialMember(unused, context)))
+  }
   try {
-    const change: ListChange = {
-      kind: 'make',
-      name,
-      id: clusterId(0n),
-      restored,
-      initialMembers: resolveInitialMembers(spec, context.env),
-    }
+    const change: ListChange = { kind: 'make', ...fields }
     const [record] = (
       await changeList(context, change, {
         onBehalfOf: caller,
@@ -133,12 +139,13 @@ async function registerCluster<E extends ClustersEnv>(
     if (!(e instanceof EtcdError) || e.code !== Code.AlreadyExists) throw e
     const [record] = (await findClusters(context, name)).clusters
     const isUnfinished =
-      record?.ready === false &&
-      record.restored === restored &&
-      spec.members === null &&
-      spec.regions === null
+      record?.ready === false && record.restored === restored && isEmptySpec(spec)
     const needsAuth =
-      !restored && record?.ready === true && context.authRequired && !(await isAuthEnabled(context))
+      !restored &&
+      (spec.jurisdiction ?? record?.jurisdiction) === record?.jurisdiction &&
+      record?.ready === true &&
+      context.authRequired &&
+      !(await isAuthEnabled(context))
     if (record !== undefined && (isUnfinished || needsAuth)) return record
     throw e
   }

@@ -17,7 +17,12 @@ import { gatewayError, jsonResponse } from '../http/response.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
 import { callMember } from '../service/members.ts'
 import { type Admin, authorizeAdmin } from './authorize.ts'
-import { clusterToJSON, deletedClusterToJSON, specFromJSON } from './cluster-json.ts'
+import {
+  clusterToJSON,
+  deletedClusterToJSON,
+  specFromJSON,
+  warningsToJSON,
+} from './cluster-json.ts'
 import { changeList, findClusters, throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 
@@ -103,7 +108,7 @@ async function post<E extends ClustersEnv>(
       throwIfError(await context.ports.create(pending, context))
     },
   })
-  return jsonResponse(clusterToJSON(record))
+  return jsonResponse({ ...clusterToJSON(record), ...warningsToJSON(record, context.isLoopback) })
 }
 
 async function remove<E extends ClustersEnv>(

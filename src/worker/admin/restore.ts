@@ -35,7 +35,7 @@ import { holdMemory } from '../service/hold-memory.ts'
 import { pause } from '../transport/pause.ts'
 import { authorizeAdmin } from './authorize.ts'
 import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './bucket.ts'
-import { resolveInitialMembers, specFromQuery } from './cluster-json.ts'
+import { resolvePlacement, specFromQuery, warningsToJSON } from './cluster-json.ts'
 import { throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 import { type ProgressReporter, withProgress } from './progress.ts'
@@ -158,7 +158,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   const from = query.get('from')
   // Validate first, so that an invalid request leaves no entry in the list of clusters.
   const spec = specFromQuery(query)
-  resolveInitialMembers(spec, context.env)
+  resolvePlacement(spec, context.env)
   const source =
     from === null
       ? { upload: await openUpload(context.request, skipHashCheck) }
@@ -183,6 +183,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
       cluster,
       revision: String(revision),
       compact_revision: String(compacted),
+      ...warningsToJSON(record, context.isLoopback),
     })
   }
   return query.get('progress') === 'true' ? withProgress(work) : work(() => {})

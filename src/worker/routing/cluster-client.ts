@@ -291,8 +291,8 @@ class ClusterCall {
     if (!(this.#caller.autoCreate && cluster === DEFAULT_CLUSTER))
       return { response: notCreatedError(cluster).fields }
     if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { response }
-    await createDefaultCluster(this.#deadline, this.#caller)
-    return { next: location }
+    const failure = await createDefaultCluster(this.#deadline, this.#caller)
+    return failure === null ? { next: location } : { response: failure }
   }
 
   /** Whether the existence of this cluster must be hidden from the caller. */

@@ -1,15 +1,22 @@
 /** The edge's calls to a cluster's first initial member, which bootstraps the cluster. */
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
+import { jurisdictionError } from '../../cluster/regions.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64 } from '../../proto/int64.ts'
 import type { MemberClient } from '../context/contract.ts'
+import { reasonOf } from '../context/reason.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
 import { pause } from '../transport/pause.ts'
 import type { RoutingScope } from './caller.ts'
-import { defaultRecord, locationOfRecord, rememberLocation } from './cluster-locations.ts'
+import {
+  type ClusterLocation,
+  defaultRecord,
+  locationOfRecord,
+  rememberLocation,
+} from './cluster-locations.ts'
 import { backoffMs, failOver, type RetryPolicy } from './failover.ts'
 import { sendToMember } from './member-call.ts'
 
@@ -42,7 +49,55 @@ export async function createCluster(
   caller: RoutingScope,
   restored?: quorate.member.IRestored,
 ): Promise<CallResponse> {
-  const location = rememberLocation(record)
+  if (record.name === DEFAULT_CLUSTER && record.jurisdiction !== '') {
+    const pinned = await pinDefaultCluster(record, caller)
+    if (pinned.code) return pinned
+  }
+  return sendCreate(record, rememberLocation(record), caller, restored ? { restored } : {})
+}
+
+/**
+ * Records the default cluster's jurisdiction, or returns an error if it already has another one.
+ *
+ * The edge finds the default cluster through its settings alone, so after a change of
+ * QUORATE_JURISDICTION it sees only uninitialized objects. The one object that every setting can
+ * find is the creator of the default cluster without a jurisdiction. It becomes either that creator
+ * or the record of a jurisdiction, so a second default cluster can never be created.
+ */
+async function pinDefaultCluster(
+  record: ClusterRecord,
+  caller: RoutingScope,
+): Promise<CallResponse> {
+  const { jurisdiction, initialMembers } = record
+  const invalid = jurisdictionError(
+    jurisdiction,
+    initialMembers.map(({ region }) => region),
+  )
+  if (invalid !== null) return invalid.fields
+  // The record is permanent, so do not write it for a jurisdiction that turns out to be unusable.
+  const probed = await probeJurisdiction(initialMemberClient(record, caller))
+  if (probed.code) return probed
+  const unpinned = { ...record, jurisdiction: '' }
+  return sendCreate(unpinned, locationOfRecord(unpinned), caller, { pinnedTo: jurisdiction })
+}
+
+/** Calls an object in a jurisdiction without changing it. Returns an error if that fails. */
+export async function probeJurisdiction(object: MemberClient): Promise<CallResponse> {
+  const response = await object.call({
+    method: Method.MEMBER_ADDRESSES,
+    body: new Uint8Array(0),
+    timeoutMs: PROPOSAL_TIMEOUT_MS,
+    minRevision: 0,
+  })
+  return reasonOf(response) === 'uninitialized' ? {} : response
+}
+
+async function sendCreate(
+  record: ClusterRecord,
+  location: ClusterLocation,
+  caller: RoutingScope,
+  fields: Pick<quorate.member.ICreateRequest, 'restored' | 'pinnedTo'>,
+): Promise<CallResponse> {
   const [first] = location.initialMembers
   if (!first) return NO_INITIAL_MEMBERS
   const initialMembers = location.initialMembers.map(({ name, object, region }, i) => {
@@ -54,7 +109,7 @@ export async function createCluster(
     generation,
     id: fromU64(id),
     initialMembers,
-    ...(restored ? { restored } : {}),
+    ...fields,
   }
   const body = quorate.member.CreateRequest.encode(request).finish()
   const call: Call = { method: Method.CREATE, body, timeoutMs: PROPOSAL_TIMEOUT_MS }
@@ -107,14 +162,20 @@ export function notCreatedError(cluster: string): EtcdError {
 
 /**
  * Creates the default cluster. If another request in this isolate is doing so, it just waits
- * briefly.
+ * briefly. Returns the error if the settings are invalid, or null if the caller should retry.
  */
-export async function createDefaultCluster(deadline: number, caller: RoutingScope): Promise<void> {
+export async function createDefaultCluster(
+  deadline: number,
+  caller: RoutingScope,
+): Promise<CallResponse | null> {
   const now = Date.now()
   if (creatingUntil <= now) {
     creatingUntil = Math.min(now + CREATION_MS, deadline)
-    await createCluster(defaultRecord(caller.env), caller)
+    const response = await createCluster(defaultRecord(caller.env), caller)
     creatingUntil = 0
+    if (response.code === Code.InvalidArgument || reasonOf(response) === 'jurisdictionChanged')
+      return response
   }
   await pause(CREATION_POLL_MS)
+  return null
 }

@@ -6,17 +6,21 @@
 
 import { parseClientURLs } from '../../cluster/address.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
-import { DEFAULT_CLUSTER, objectPrefix, splitCommaList } from '../../cluster/names.ts'
-import { AUTO_REGION } from '../../cluster/regions.ts'
+import { DEFAULT_CLUSTER, objectName, objectPrefix } from '../../cluster/names.ts'
+import {
+  AUTO_REGION,
+  configuredJurisdiction,
+  configuredMembers,
+  configuredRegions,
+  type PlacementEnv,
+} from '../../cluster/regions.ts'
 import { ABSENT_CLUSTER_MS } from '../../limits.ts'
 import { clusterId } from '../../types.ts'
 import type { MemberAddress } from './member-addresses.ts'
 import { remember } from './remember.ts'
 
 /** The configuration of the default cluster's initial members. */
-export interface InitialMembersEnv {
-  readonly QUORATE_MEMBERS?: string
-  readonly QUORATE_REGIONS?: string
+export interface InitialMembersEnv extends PlacementEnv {
   /** The members' client URLs, as `name=url,name=url`. By default, members have none. */
   readonly QUORATE_CLIENT_URLS?: string
 }
@@ -29,12 +33,11 @@ export interface ClusterLocation {
   readonly cluster: string
   /** The cluster's name and generation. All other caches use it as the cluster's key. */
   readonly key: string
+  /** The jurisdiction of its objects, or empty if there is none. */
+  readonly jurisdiction: string
   /** The first member in this list bootstraps the cluster. */
   readonly initialMembers: readonly MemberAddress[]
 }
-
-/** The region used for an initial member if no region is configured. */
-export const DEFAULT_REGION = 'wnam'
 
 /** Locations by cluster name. */
 const locations = new Map<string, ClusterLocation>()
@@ -75,7 +78,7 @@ export function forgetLocation(cluster: string, location: ClusterLocation | null
 }
 
 function defaultLocation(env: InitialMembersEnv): ClusterLocation {
-  const key = `${env.QUORATE_MEMBERS} ${env.QUORATE_REGIONS}`
+  const key = `${env.QUORATE_MEMBERS} ${env.QUORATE_REGIONS} ${env.QUORATE_JURISDICTION}`
   const cached = defaultLocations.get(key)
   if (cached !== undefined) return cached
   const location = locationOfRecord(defaultRecord(env))
@@ -88,9 +91,9 @@ function defaultLocation(env: InitialMembersEnv): ClusterLocation {
  */
 export function defaultRecord(env: InitialMembersEnv): ClusterRecord {
   const urls = parseClientURLs(env.QUORATE_CLIENT_URLS ?? '')
-  const { members, regions } = configuredInitialMembers(env)
-  const initialMembers = members.map((name, i) => {
-    const region = regions[i] ?? DEFAULT_REGION
+  const regions = configuredRegions(env)
+  const initialMembers = configuredMembers(env).map((name, i) => {
+    const region = regions[i] ?? AUTO_REGION
     return { name, region: region === AUTO_REGION ? '' : region, clientUrl: urls.get(name) ?? '' }
   })
   return {
@@ -99,33 +102,24 @@ export function defaultRecord(env: InitialMembersEnv): ClusterRecord {
     id: clusterId(0n),
     ready: false,
     restored: false,
+    jurisdiction: configuredJurisdiction(env),
     initialMembers,
-  }
-}
-
-/** Returns the default members and regions of a new cluster. */
-export function configuredInitialMembers(env: InitialMembersEnv): {
-  readonly members: readonly string[]
-  readonly regions: readonly string[]
-} {
-  return {
-    members: splitCommaList(env.QUORATE_MEMBERS ?? 'm1,m2,m3'),
-    regions: splitCommaList(env.QUORATE_REGIONS ?? 'wnam,weur,apac'),
   }
 }
 
 export function locationOfRecord({
   name: cluster,
   generation,
+  jurisdiction,
   initialMembers,
 }: ClusterRecord): ClusterLocation {
   const key = objectPrefix(cluster, generation)
   const addresses = initialMembers.map(({ name, region }) => ({
     name,
-    object: `${key}/${name}`,
+    object: objectName(key, jurisdiction, name),
     region,
     learner: false,
     joining: false,
   }))
-  return { cluster, key, initialMembers: addresses }
+  return { cluster, key, jurisdiction, initialMembers: addresses }
 }

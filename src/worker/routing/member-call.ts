@@ -3,8 +3,8 @@
  * membership of each cluster, to decide which member to try first.
  */
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
-import { locationHintOptions } from '../../cluster/regions.ts'
 import { isolateMemory } from '../../durable/memory.ts'
+import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code } from '../../errors.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
 import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
@@ -90,6 +90,18 @@ export async function sendToMember(
   const { cluster, key } = location
   const lane = `${address.object} ${laneOf(call)}`
   const startedAt = Date.now()
+  const unusable = unusableJurisdiction(caller.env.MEMBERS, location.jurisdiction)
+  if (unusable !== null) {
+    const response = unusable.fields
+    return {
+      kind: 'responded',
+      response,
+      sentAt: startedAt,
+      leader: '',
+      boot: 0n,
+      membersVersion: 0,
+    }
+  }
   const batcher = unbatched || call.method === Method.NEXT ? new CallBatcher() : getBatcher(lane)
   const sender = new RequestSender(address, cluster, caller, call)
   const first = await batcher.send(call, deadline, sender)
@@ -195,15 +207,13 @@ class RequestSender implements BatchSender {
   }
 
   async post(body: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
-    const { object, region } = this.#address
+    const { object } = this.#address
     const { MEMBERS } = this.#caller.env
     this.#caller.subrequests?.add()
-    // The edge manages retries and deadlines itself, so the platform must not resend a batch.
-    const options = { ...locationHintOptions(region), retry: { maxRetries: 0 } }
-    const response = await MEMBERS.get(MEMBERS.idFromName(object), options).fetch(
-      `${EDGE_ORIGIN}/${object}`,
-      { method: 'POST', body },
-    )
+    const response = await memberStub(MEMBERS, this.#address).fetch(`${EDGE_ORIGIN}/${object}`, {
+      method: 'POST',
+      body,
+    })
     if (response.status !== 200) {
       await response.body?.cancel()
       throw new Error(`member ${object} responded with HTTP status ${response.status}`)

@@ -3,11 +3,11 @@
  * members, so they can be rough.
  */
 
-import type { Region } from '../../cluster/regions.ts'
+import { hostRegion, type Region } from '../../cluster/regions.ts'
 
 type Point = readonly [latitude: number, longitude: number]
 
-/** The approximate center of the area in which each location hint places an object. */
+/** The approximate center of each region. */
 const REGIONS: Readonly<Record<string, Point>> = {
   wnam: [39, -119],
   enam: [40, -78],
@@ -55,9 +55,12 @@ export function callerPoint(cf: unknown): Point | null {
   return typeof continent === 'string' ? (CONTINENTS[continent] ?? null) : null
 }
 
-/** Returns the great-circle distance in kilometers, or Infinity for an unknown region. */
+/**
+ * Returns the great-circle distance in kilometers to a member that was placed with the hint
+ * `region`, or Infinity for an unknown region.
+ */
 export function distance(point: Point, region: string): number {
-  const to = REGIONS[region]
+  const to = REGIONS[hostRegion(region)]
   if (!to) return Number.POSITIVE_INFINITY
   const rad = Math.PI / 180
   const sine = (degrees: number) => Math.sin((degrees * rad) / 2) ** 2

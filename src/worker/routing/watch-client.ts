@@ -3,7 +3,7 @@
  * member instead of forwarding the client's.
  */
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
-import { locationHintOptions } from '../../cluster/regions.ts'
+import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { WATCH_OPEN_MS } from '../../limits.ts'
 import {
@@ -78,7 +78,8 @@ export async function openMemberWatch(
     if (!uninitialized) throw result
     if (!caller.autoCreate) throw notCreatedError(cluster)
     if (Date.now() + CREATION_POLL_MS >= deadline) throw result
-    await createDefaultCluster(deadline, caller)
+    const failure = await createDefaultCluster(deadline, caller)
+    if (failure !== null) throw errorFromResponse(failure)
   }
 }
 
@@ -150,9 +151,9 @@ async function open(
   call: WatchCall,
 ): Promise<OpenResult> {
   if (subrequests?.isExhausted) return { kind: 'rejected', error: Errors.streamExpired() }
+  const unusable = unusableJurisdiction(env.MEMBERS, location.jurisdiction)
+  if (unusable !== null) return { kind: 'rejected', error: unusable }
   subrequests?.add()
-  const id = env.MEMBERS.idFromName(address.object)
-  const options = { ...locationHintOptions(address.region), retry: { maxRetries: 0 } }
   const flags = `${call.requireLeader ? '&leader' : ''}${call.acks ? '&acks' : ''}`
   const query = `watch${flags}${call.encoding === 'protobuf' ? '&protobuf' : ''}`
   const headers: Record<string, string> = { Upgrade: 'websocket' }
@@ -165,7 +166,7 @@ async function open(
   headers['quorate-who'] = encodeURIComponent(JSON.stringify(identity))
   // Sockets of authenticated callers do not count toward their network's limit.
   if (network && !token && !verified) headers['quorate-network'] = encodeURIComponent(network)
-  const opening = env.MEMBERS.get(id, options)
+  const opening = memberStub(env.MEMBERS, address)
     .fetch(`${EDGE_ORIGIN}/${address.object}?${query}`, { headers })
     .then(read, (): OpenResult => ({ kind: 'lost' }))
   const timeout = Promise.withResolvers<null>()

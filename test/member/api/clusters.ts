@@ -98,7 +98,14 @@ export function listChange(change: ListChange, metadata: ICall = {}): ICall {
 /** Builds the change that adds a cluster to the list. */
 export function createChange(name: string, names: readonly string[] = NAMES): ListChange {
   const initialMembers = names.map((member) => ({ name: member, region: 'wnam', clientUrl: '' }))
-  return { kind: 'make', name, id: clusterId(0n), restored: false, initialMembers }
+  return {
+    kind: 'make',
+    name,
+    id: clusterId(0n),
+    restored: false,
+    jurisdiction: '',
+    initialMembers,
+  }
 }
 
 /** Builds the call that bootstraps a cluster at its first member. */

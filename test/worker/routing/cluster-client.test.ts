@@ -408,7 +408,7 @@ describe('proximity', () => {
     ['Tokyo', { latitude: '35.7', longitude: '139.7' }, 'apac-ne'],
     ['Singapore', { latitude: '1.35', longitude: '103.8' }, 'apac-se'],
     ['Sydney', { latitude: '-33.9', longitude: '151.2' }, 'oc'],
-    ['somewhere in Africa', { continent: 'AF' }, 'afr'],
+    ['somewhere in Africa', { continent: 'AF' }, 'eeur'],
   ])('maps %s to its nearest region', (_, cf, region) => {
     const point = callerPoint(cf)
     expect(point && [...REGIONS].sort((a, b) => distance(point, a) - distance(point, b))[0]).toBe(

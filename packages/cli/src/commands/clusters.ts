@@ -4,17 +4,20 @@ import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
+import { jurisdictionOption, printWarnings } from '../placement.ts'
 import { confirm } from '../prompt.ts'
 
 interface Cluster {
   readonly name: string
   readonly state: string
+  readonly jurisdiction?: string
   readonly members?: readonly { readonly name: string; readonly region?: string }[]
 }
 
 export interface InitialMembers {
   readonly regions?: readonly string[]
   readonly members?: readonly string[]
+  readonly jurisdiction?: string
 }
 
 export function register(program: Command): void {
@@ -26,7 +29,7 @@ export function register(program: Command): void {
   remove(clusters)
 }
 
-/** Adds the options that set the names and regions of a new cluster's members. */
+/** Adds the options that set the names, regions and jurisdiction of a new cluster's members. */
 export function initialMembersOptions(command: Command): Command {
   const splitList = (text: string) => text.split(',').map((item) => item.trim())
   return command
@@ -41,6 +44,7 @@ export function initialMembersOptions(command: Command): Command {
         splitList,
       ),
     )
+    .addOption(jurisdictionOption())
 }
 
 function list(clusters: Command): void {
@@ -68,8 +72,9 @@ function formatCluster(cluster: Cluster): string {
   return `${cluster.name}, ${cluster.state}, ${formatMembers(cluster)}\n`
 }
 
-function formatMembers({ members = [] }: Cluster): string {
-  return members.map(({ name, region }) => (region ? `${name} in ${region}` : name)).join(', ')
+function formatMembers({ members = [], jurisdiction }: Cluster): string {
+  const names = members.map(({ name, region }) => (region ? `${name} in ${region}` : name))
+  return `${names.join(', ')}${jurisdiction ? ` (jurisdiction ${jurisdiction})` : ''}`
 }
 
 function create(clusters: Command): void {
@@ -77,15 +82,20 @@ function create(clusters: Command): void {
     .description(
       prose(`Create a cluster.
 
-Members and regions default to the deployment's configuration. If an earlier attempt was
-interrupted, running the command again resumes it.`),
+Members, regions and jurisdiction default to the deployment's configuration. If an earlier attempt
+was interrupted, running the command again resumes it.`),
     )
     .argument('<name>')
     .action(async (name: string, initialMembers: InitialMembers) => {
       const response = await adminRequest(command, pathOf(name), { body: initialMembers })
+      printWarnings(response)
       show(command, { simple: () => formatCluster(response as Cluster), json: () => response })
     })
-  example(command, 'quorate clusters create prod --regions weur,eeur,wnam')
+  example(
+    command,
+    'quorate clusters create prod --regions weur,eeur,wnam',
+    'quorate clusters create customers --jurisdiction eu',
+  )
 }
 
 function remove(clusters: Command): void {

@@ -4,7 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { QuorateError } from '@quorate/client'
 import type { Command } from 'commander'
 import { DEFAULT_CLUSTER } from '../../../../src/cluster/names.ts'
-import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import {
+  configuredJurisdiction,
+  configuredRegions,
+  isRegion,
+  jurisdictionError,
+  NO_JURISDICTION,
+  type PlacementEnv,
+  REGIONS,
+  storedJurisdiction,
+} from '../../../../src/cluster/regions.ts'
 import { AdminError, adminRequestWith } from '../admin-api.ts'
 import { clientTo, endpointUrls } from '../connect.ts'
 import { createAppUser } from '../deploy/app-user.ts'
@@ -23,6 +32,7 @@ import { example, prose } from '../help.ts'
 import { shellWord } from '../output/shell.ts'
 import { show, write } from '../output/show.ts'
 import { warn } from '../output/terminal.ts'
+import { jurisdictionOption, placementEnv, printWarnings, warnAboutRegions } from '../placement.ts'
 import { APP_USER, serviceEntry } from '../project/binding.ts'
 import { snippetFor } from '../project/config.ts'
 import { runWrangler } from '../project/wrangler.ts'
@@ -30,6 +40,7 @@ import { usageError } from '../ranges.ts'
 
 interface DeployOptions {
   readonly regions?: readonly string[]
+  readonly jurisdiction?: string
   readonly name: string
   readonly appUser?: string | true
   readonly dryRun?: boolean
@@ -41,6 +52,7 @@ interface Plan {
   readonly name: string
   readonly cluster: string
   readonly regions: readonly string[] | undefined
+  readonly jurisdiction: string | undefined
   readonly password: string | undefined
   /** The address of an existing deployment. */
   readonly url: string | undefined
@@ -58,7 +70,6 @@ interface DeployResult {
 
 const SECRET = 'QUORATE_ROOT_PASSWORD'
 const MIN_ROOT_PASSWORD_CHARS = 8
-const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']
 /** How long to wait for a new workers.dev hostname to propagate. */
 const PROPAGATION_MS = 180_000
 const RETRY_MS = 2000
@@ -77,9 +88,10 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     )
     .option(
       '--regions <regions>',
-      `comma-separated regions, one per member (default: ${DEFAULT_REGIONS})`,
+      `comma-separated regions, one per member (default: ${configuredRegions({})})`,
       splitList,
     )
+    .addOption(jurisdictionOption())
     .option('--name <name>', 'name of the Worker', 'quorate')
     .option(
       '--app-user [name]',
@@ -88,7 +100,10 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
     .option('--dry-run', 'print the steps without running them')
     .action(async (options: DeployOptions) => {
       const plan = buildPlan(command, options)
-      if (options.dryRun) return write(formatSteps(plan))
+      if (options.dryRun) {
+        warnAboutRegions(configuredRegions(initialVariables(plan)))
+        return write(formatSteps(plan))
+      }
       const result = await withWorker(plan.name, async (worker) => {
         const deployed = await deployedVersion(worker)
         return deployed === null ? create(worker, plan) : update(worker, deployed, plan)
@@ -110,13 +125,17 @@ function splitList(text: string): string[] {
   return text.split(',').map((item) => item.trim())
 }
 
-function buildPlan(command: Command, { name, regions, appUser }: DeployOptions): Plan {
+function buildPlan(
+  command: Command,
+  { name, regions, jurisdiction, appUser }: DeployOptions,
+): Plan {
   const globals = globalsOf(command)
   const { clusterName: cluster = DEFAULT_CLUSTER } = globals
   const password = globals.password ?? /^root:(.*)$/s.exec(globals.user ?? '')?.[1]
   const unknown = regions?.find((item) => !isRegion(item))
   if (unknown !== undefined)
     throw usageError(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
+  checkJurisdiction(storedJurisdiction(jurisdiction ?? ''), regions)
   if (!/^\w[\w-]*$/.test(name))
     throw usageError(`invalid Worker name "${name}". Use letters, digits, "_" and "-".`)
   // Reject trailing whitespace, because wrangler would trim it from the secret.
@@ -133,12 +152,20 @@ function buildPlan(command: Command, { name, regions, appUser }: DeployOptions):
     (hostname.startsWith(`${name}.`) && hostname.endsWith('.workers.dev'))
   const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
   const wantsUser = appUser !== undefined
-  return { globals, name, cluster, regions, password, url, binding, wantsUser }
+  return { globals, name, cluster, regions, jurisdiction, password, url, binding, wantsUser }
 }
 
-function initialVariables({ regions = DEFAULT_REGIONS }: Plan): Record<string, string> {
+function checkJurisdiction(jurisdiction: string, regions: readonly string[] | undefined): void {
+  const error = jurisdictionError(jurisdiction, regions)
+  if (error !== null) throw usageError(error.message.replace('quorate: ', ''))
+}
+
+function initialVariables(plan: Plan): Record<string, string> {
+  const jurisdiction = storedJurisdiction(plan.jurisdiction ?? '')
+  const pin = jurisdiction === '' ? {} : { QUORATE_JURISDICTION: jurisdiction }
+  const regions = plan.regions ?? configuredRegions(pin)
   const members = regions.map((_, i) => `m${i + 1}`)
-  return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join() }
+  return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join(), ...pin }
 }
 
 function formatSteps(plan: Plan): string {
@@ -157,7 +184,9 @@ wrangler versions deploy <version>@100% --name ${name}
 
 async function create(worker: Worker, plan: Plan): Promise<DeployResult> {
   warn(`Creating the Worker ${plan.name}, which does not exist yet.\n`)
-  const url = (await createWorker(worker, initialVariables(plan))) ?? plan.url
+  const variables = initialVariables(plan)
+  warnAboutRegions(configuredRegions(variables))
+  const url = (await createWorker(worker, variables)) ?? plan.url
   const password = plan.password ?? randomBytes(24).toString('base64url')
   try {
     await setPassword(worker, password)
@@ -179,7 +208,9 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
     throw usageError(
       '--app-user needs --endpoints and --password, because the Worker already exists',
     )
-  const variables = changedVariables(deployed, plan)
+  const env = placementEnv(Object.fromEntries(deployed.bindings.map((b) => [b.name, b.text])))
+  const variables = changedVariables(env, plan)
+  warnAboutRegions(configuredRegions({ ...env, ...variables }))
   warn('Updating the code. Bindings, crons and routes are kept, even if wrangler warns below.\n')
   await updateWorker(worker, deployed, variables)
   const notes = ['Updated the code and kept the configuration.']
@@ -203,11 +234,20 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
  * Returns the variables that `--regions` changes in an existing Worker. These variables apply only
  * to the default cluster.
  */
-function changedVariables(deployed: Version, { cluster, regions }: Plan): Record<string, string> {
-  if (regions === undefined || cluster !== DEFAULT_CLUSTER) return {}
+function changedVariables(
+  env: PlacementEnv,
+  { cluster, regions, jurisdiction }: Plan,
+): Record<string, string> {
+  if (cluster !== DEFAULT_CLUSTER) return {}
+  const current = configuredJurisdiction(env)
+  if (jurisdiction !== undefined && storedJurisdiction(jurisdiction) !== current)
+    throw usageError(
+      `the default cluster's jurisdiction is ${current || NO_JURISDICTION} and cannot be changed. Create another cluster with --cluster-name, or another Worker with --name.`,
+    )
+  if (regions === undefined) return {}
+  checkJurisdiction(current, regions)
   // The edge uses the member names to find the default cluster, so they must not change.
-  const members = deployed.bindings.find(({ name }) => name === 'QUORATE_MEMBERS')?.text
-  const count = members?.split(',').length ?? DEFAULT_REGIONS.length
+  const count = configuredRegions(env).length
   if (count !== regions.length)
     throw usageError(
       `--regions lists ${regions.length} regions, but the deployment has ${count} initial members. Use quorate member add and quorate member remove to resize a cluster.`,
@@ -224,7 +264,7 @@ async function setPassword({ name, folder }: Worker, password: string): Promise<
  * `waitMs` is how long a new address or password may take to start working.
  */
 async function setUp(plan: Plan, url: string, password: string, waitMs: number): Promise<string[]> {
-  const { cluster, regions, wantsUser, binding } = plan
+  const { cluster, regions, jurisdiction, wantsUser, binding } = plan
   const { authJwtToken: _, ...globals } = plan.globals
   const admin = {
     ...globals,
@@ -237,7 +277,8 @@ async function setUp(plan: Plan, url: string, password: string, waitMs: number):
   // The default cluster stores the list of clusters. Its regions come from the Worker's variables.
   await createCluster(admin, DEFAULT_CLUSTER, waitMs)
   const isNew =
-    cluster !== DEFAULT_CLUSTER && (await createCluster(admin, cluster, waitMs, regions))
+    cluster !== DEFAULT_CLUSTER &&
+    (await createCluster(admin, cluster, waitMs, { regions, jurisdiction }))
   // The owner may have deleted the user of an existing cluster on purpose.
   if (!isNew && !wantsUser) return []
   const { user } = binding.props
@@ -253,22 +294,42 @@ async function createCluster(
   admin: Globals,
   cluster: string,
   waitMs: number,
-  regions?: readonly string[],
+  placement?: Pick<Plan, 'regions' | 'jurisdiction'>,
 ): Promise<boolean> {
   const end = performance.now() + waitMs
   for (;;) {
     try {
-      const options = { body: regions && { regions }, timeout: REQUEST_TIMEOUT_MS }
-      await adminRequestWith(admin, `/clusters/${cluster}`, options)
+      const options = { body: placement, timeout: REQUEST_TIMEOUT_MS }
+      const response = await adminRequestWith(admin, `/clusters/${cluster}`, options)
+      // The default cluster's regions were checked before the upload.
+      if (cluster !== DEFAULT_CLUSTER) printWarnings(response)
       return true
     } catch (error) {
       if (!(error instanceof CommandError)) throw error
       const status = error instanceof AdminError ? error.status : 0
-      if (status === 409) return false
+      if (status === 409) {
+        await checkExistingCluster(admin, cluster, placement?.jurisdiction)
+        return false
+      }
       if (status === 400 || performance.now() > end) throw error
       await sleep(RETRY_MS)
     }
   }
+}
+
+/** Throws if a cluster that already exists is not in the requested jurisdiction. */
+async function checkExistingCluster(
+  admin: Globals,
+  cluster: string,
+  requested: string | undefined,
+): Promise<void> {
+  if (requested === undefined) return
+  const response = await adminRequestWith(admin, `/clusters/${cluster}`, { method: 'GET' })
+  const { jurisdiction = NO_JURISDICTION } = response as { readonly jurisdiction?: string }
+  if (jurisdiction !== requested)
+    throw new CommandError(
+      `the jurisdiction of cluster ${cluster} is ${jurisdiction} and cannot be changed`,
+    )
 }
 
 /**
@@ -280,6 +341,8 @@ function setupError(error: unknown, plan: Plan, url = '<url>', password?: string
   const retryCommand = [
     `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
     `--password=${plan.password === undefined ? password : '<password>'} deploy --name ${plan.name}`,
+    ...(plan.regions ? [`--regions ${plan.regions}`] : []),
+    ...(plan.jurisdiction ? [`--jurisdiction ${plan.jurisdiction}`] : []),
     ...(plan.wantsUser ? [`--app-user ${plan.binding.props.user}`] : []),
   ]
   return new CommandError(

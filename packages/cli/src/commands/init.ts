@@ -1,11 +1,13 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import type { Command } from 'commander'
+import { configuredRegions } from '../../../../src/cluster/regions.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { paintFor, warn } from '../output/terminal.ts'
+import { placementEnv, warnAboutRegions } from '../placement.ts'
 import { APP_USER, serviceEntry } from '../project/binding.ts'
 import {
   type Addition,
@@ -56,6 +58,7 @@ shown for confirmation first.`),
       const edits = name
         ? serviceBindingEdits(config, serviceEntry(name, appUser, clusterName), appUser)
         : embeddedEdits(config)
+      if (!name) warnAboutRegions(configuredRegions(placementEnv(config.data.vars)))
       const changed = edits.map((edit) => relative('', edit.file))
       if (edits.length > 0) {
         const paint = paintFor(process.stderr)

@@ -14,7 +14,7 @@ import {
   type ResponseHeader,
 } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { connect } from '../connect.ts'
+import { connect, endpointUrls } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
@@ -24,6 +24,7 @@ import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import type { CommandOutput } from '../output/show.ts'
 import { renderTable } from '../output/table.ts'
+import { voterRegions, warnAboutRegions } from '../placement.ts'
 import { parseHexId, usageError } from '../ranges.ts'
 
 interface MemberResponse {
@@ -60,6 +61,7 @@ function printChange<T extends MemberResponse>(
   done: string,
   more = '',
 ): void {
+  warnAboutRegions(voterRegions(endpointUrls(globalsOf(command))[0] ?? '', response.members))
   reply(command, message, response, {
     simple: () => `${done} cluster ${paddedId(response.header?.cluster_id ?? 0n)}\n${more}`,
     ...jsonResponse(command, message, response),

@@ -56,7 +56,7 @@ stop etcd's clients first.`),
 
 async function migrate(
   command: Command,
-  { from, fromUser, members, regions }: MigrateOptions,
+  { from, fromUser, members, regions, jurisdiction }: MigrateOptions,
   temporary: string,
 ): Promise<void> {
   const source = /^https?:\/\//.test(from)
@@ -70,6 +70,7 @@ async function migrate(
   const query = new URLSearchParams({
     ...(members && { members: members.join() }),
     ...(regions && { regions: regions.join() }),
+    ...(jurisdiction && { jurisdiction }),
   })
   const restored = requestRestore(command, query, upload)
   const response = await restored.catch((error: CommandError) => {

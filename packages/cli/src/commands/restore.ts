@@ -39,12 +39,13 @@ overwritten, so name the new one with --cluster-name.`),
     .option('--mark-compacted', 'mark earlier revisions as compacted, so that watchers resync')
     .option('--skip-hash-check', 'skip the checksum, for a file copied from a data directory')
     .action(async (backup: string, options: RestoreOptions) => {
-      const { members, regions, bumpRevision, markCompacted, skipHashCheck } = options
+      const { members, regions, jurisdiction, bumpRevision, markCompacted, skipHashCheck } = options
       const upload = openUpload(backup)
       const query = new URLSearchParams({
         ...(upload === undefined && { from: backup }),
         ...(members && { members: members.join() }),
         ...(regions && { regions: regions.join() }),
+        ...(jurisdiction && { jurisdiction }),
         ...(bumpRevision && { 'bump-revision': bumpRevision }),
         ...(markCompacted && { 'mark-compacted': 'true' }),
         ...(skipHashCheck && { 'skip-hash-check': 'true' }),

@@ -1,13 +1,14 @@
 /** The checks that `quorate doctor` runs against a cluster. */
 
 import type { Client } from '@quorate/client'
-import { Alarm, type Member, MemberList, Range, Status } from '@quorate/client/rpc'
+import { Alarm, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { clusterPath } from '../admin-api.ts'
 import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { formatDuration } from '../output/units.ts'
+import { isLoopback, voterRegions } from '../placement.ts'
 import { hasReason } from '../reason.ts'
 import type { Deployment } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
@@ -95,8 +96,8 @@ function authFindings(
   isQuorate: boolean,
   { user, password }: Globals,
 ): Finding[] {
-  const { protocol, hostname } = new URL(url)
-  const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(hostname)
+  const { protocol } = new URL(url)
+  const isLocal = isLoopback(url)
   const isUnencrypted = protocol === 'http:' && !isLocal && (user ?? password) !== undefined
   const advice = isQuorate
     ? 'Run "npx wrangler secret put QUORATE_ROOT_PASSWORD", then "quorate --user root clusters create default".'
@@ -182,7 +183,7 @@ async function membersFindings(
     0n,
   )
   const versions = new Set(statuses.flatMap((status) => (status ? [status.version] : [])))
-  const voters = members.filter(({ isLearner }) => !isLearner)
+  const regions = voterRegions(endpointUrls(globals)[0] ?? '', members)
   return [
     ...members.flatMap(({ name, ID }, i): Finding[] => {
       const status = statuses[i]
@@ -220,15 +221,6 @@ async function membersFindings(
           ),
         ]
       : []),
-    ...(voters.length === 0 ? [] : faultToleranceFindings(voters.map(regionOf))),
+    ...(regions.length === 0 ? [] : faultToleranceFindings(regions)),
   ]
-}
-
-/**
- * Returns the region in a peer URL of the form `http://<name>.<region>:2380`, or an empty string.
- */
-function regionOf({ name, peerURLs }: Member): string {
-  const host = URL.canParse(peerURLs[0] ?? '') ? new URL(peerURLs[0] ?? '').hostname : ''
-  const region = host.startsWith(`${name}.`) ? host.slice(name.length + 1) : ''
-  return region === 'auto' ? '' : region
 }

@@ -1,3 +1,5 @@
+import { placementRisk } from '../../../../src/cluster/regions.ts'
+
 /** The result of a `quorate doctor` check. */
 export interface Finding {
   /** `wrong` is an error that must be fixed, and `doubtful` is a warning. */
@@ -19,9 +21,9 @@ export function failure(what: string, advice: string): Finding {
   return { state: 'wrong', what, advice }
 }
 
-/** Checks how many failures the voters tolerate, and whether any of them share a region. */
+/** Checks how many failures the voters tolerate, and whether they survive a region's loss. */
 export function faultToleranceFindings(regions: readonly string[]): Finding[] {
-  const shared = regions.find((region, i) => region !== '' && regions.indexOf(region) !== i)
+  const risk = placementRisk(regions)
   const tolerated = Math.floor((regions.length - 1) / 2)
   if (regions.length === 1)
     return [
@@ -31,14 +33,7 @@ export function faultToleranceFindings(regions: readonly string[]): Finding[] {
       ),
     ]
   return [
-    ...(shared === undefined
-      ? []
-      : [
-          warning(
-            `Several members are in ${shared}`,
-            'An outage of that region affects all of them. Use a different region for each member.',
-          ),
-        ]),
+    ...(risk === null ? [] : [warning(risk.problem, risk.advice)]),
     regions.length % 2 === 0
       ? warning(
           `${regions.length} members tolerate no more failures (${tolerated}) than ${regions.length - 1} would`,

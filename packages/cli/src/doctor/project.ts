@@ -1,7 +1,17 @@
 /** The checks that `quorate doctor` runs on the directory of an app or a Quorate deployment. */
 import { existsSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { AUTO_REGION, isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import { splitCommaList } from '../../../../src/cluster/names.ts'
+import {
+  AUTO_REGION,
+  configuredJurisdiction,
+  configuredRegions,
+  isRegion,
+  jurisdictionError,
+  type PlacementEnv,
+  REGIONS,
+} from '../../../../src/cluster/regions.ts'
+import { placementEnv } from '../placement.ts'
 import {
   type Config,
   configFile,
@@ -118,21 +128,33 @@ function memberFindings(data: Config['data']): Finding[] {
         'Run "quorate init" to add the compatibility flag.',
       ),
     )
-  const { QUORATE_REGIONS: regionList, QUORATE_MEMBERS: names } = varsOf(data)
-  if (typeof regionList !== 'string' || regionList === '') return findings
-  const regions = regionList.split(',').map((item) => item.trim())
-  const unknown = regions.find((item) => !isRegion(item) && item !== AUTO_REGION)
+  return [...findings, ...placementFindings(placementEnv(data.vars))]
+}
+
+function placementFindings(env: PlacementEnv): Finding[] {
+  const listed = splitCommaList(env.QUORATE_REGIONS ?? '')
+  const unknown = listed.find((item) => !isRegion(item) && item !== AUTO_REGION)
   if (unknown !== undefined)
-    findings.push(failure(`unknown region "${unknown}"`, `Valid regions: ${REGIONS.join(', ')}`))
-  else if (typeof names === 'string' && names.split(',').length !== regions.length)
-    findings.push(
+    return [failure(`unknown region "${unknown}"`, `Valid regions: ${REGIONS.join(', ')}`)]
+  const regions = configuredRegions(env)
+  if (env.QUORATE_MEMBERS !== undefined && listed.length > 0 && listed.length !== regions.length)
+    return [
       failure(
         'QUORATE_MEMBERS and QUORATE_REGIONS have different lengths',
         'List one region per member.',
       ),
-    )
-  else findings.push(...faultToleranceFindings(regions).filter(({ state }) => state !== 'well'))
-  return findings
+    ]
+  const outside = jurisdictionError(configuredJurisdiction(env), regions)
+  if (outside !== null)
+    return [
+      failure(
+        outside.message.replace('quorate: ', ''),
+        'Check QUORATE_JURISDICTION and QUORATE_REGIONS.',
+      ),
+    ]
+  // A single member is a deliberate choice, which the check of the running cluster reports.
+  if (regions.length < 2) return []
+  return faultToleranceFindings(regions).filter(({ state }) => state !== 'well')
 }
 
 /** Checks the permissions of the data directory, which holds keys, values and password hashes. */

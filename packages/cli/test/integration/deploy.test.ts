@@ -186,3 +186,22 @@ test('rejects invalid arguments before it deploys anything', async () => {
   expect((await quorate('deploy', '--app-user', 'root')).code).toBe(128)
   expect(account().versions).toEqual([])
 })
+
+test('deploy pins a new Worker to a jurisdiction, and never changes it', async () => {
+  const { account, quorate } = await setUp()
+  const outside = await quorate('deploy', '--jurisdiction', 'eu', '--regions', 'weur,eeur,enam')
+  expect(outside.err).toContain('region "enam" is outside the jurisdiction eu')
+  const { code, err } = await quorate('deploy', '--jurisdiction', 'eu')
+  expect(code, err).toBe(0)
+  expect(err).toContain('Warning: 2 of 3 voters are in weur')
+  expect(account().versions[0]?.bindings).toEqual(
+    expect.arrayContaining([
+      variable('QUORATE_REGIONS', 'weur,eeur,weur'),
+      variable('QUORATE_JURISDICTION', 'eu'),
+    ]),
+  )
+  const before = account()
+  expect((await quorate('deploy', '--jurisdiction', 'none')).err).toContain('cannot be changed')
+  expect((await quorate('deploy', '--regions', 'weur,eeur,oc')).err).toContain('is outside')
+  expect(account()).toEqual(before)
+})

@@ -2,6 +2,7 @@
  * Parses `npm start --rtt`: the round-trip times between regions, and the region of the clients.
  */
 import { readFileSync } from 'node:fs'
+import { hostRegion } from '../../../../src/cluster/regions.ts'
 import { distance, regionPoint } from '../../../../src/worker/routing/proximity.ts'
 import type { Distances } from './distances.ts'
 
@@ -35,7 +36,11 @@ function estimateDistances(caller: string, regions: readonly string[]): Distance
   const rtt = Object.fromEntries(
     all.map((from) => [
       from,
-      Object.fromEntries(all.filter((to) => to !== from).map((to) => [to, roundTrip(from, to)])),
+      Object.fromEntries(
+        all
+          .filter((to) => to !== from)
+          .map((to) => [to, roundTrip(from === caller ? from : hostRegion(from), to)]),
+      ),
     ]),
   )
   return { caller, rtt }
