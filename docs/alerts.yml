@@ -30,6 +30,7 @@ groups:
           description: A member may be repeatedly disconnected or evicted. Search the logs for "leader" events.
 
       - alert: QuorateHeartbeatsLate
+        # Rarely fires on Cloudflare, where the clock does not advance while code runs.
         expr: increase(etcd_server_heartbeat_send_failures_total[15m]) > 20
         labels: { severity: warning }
         annotations:
@@ -85,6 +86,7 @@ groups:
           summary: "{{ $labels.instance }} has been unable to reach {{ $labels.peer }} for five minutes"
 
       - alert: QuorateSlowApply
+        # Rarely fires on Cloudflare, where the clock does not advance while code runs.
         expr: increase(etcd_server_slow_apply_total[15m]) > 10
         labels: { severity: warning }
         annotations:
