@@ -26,6 +26,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/guides/security.md',
       'docs/guides/operations.md',
       'docs/guides/backup.md',
+      'docs/guides/upgrading.md',
       'docs/guides/troubleshooting.md',
       'docs/guides/etcd-clients.md',
       'docs/guides/migrating-from-etcd.md',

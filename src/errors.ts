@@ -189,6 +189,7 @@ const VARIABLE = [
   'noBackupBucket',
   'responseTooLarge',
   'uninitialized',
+  'upgradeIncomplete',
 ] as const
 
 /**
@@ -349,6 +350,12 @@ export const Errors = {
       Code.FailedPrecondition,
       `quorate: this runtime does not support the jurisdiction ${jurisdiction}. Jurisdictions work only on Cloudflare. For local development, use the jurisdiction "none" (QUORATE_JURISDICTION=none in .dev.vars)`,
       'noJurisdictionSupport',
+    ),
+  upgradeIncomplete: (problem: string): EtcdError =>
+    new EtcdError(
+      Code.FailedPrecondition,
+      `quorate: cannot finalize the upgrade: ${problem}. Retry when every member is reachable and runs the new release`,
+      'upgradeIncomplete',
     ),
   clusterDeleted: (cluster: string): EtcdError =>
     new EtcdError(Code.NotFound, `quorate: cluster "${cluster}" was deleted`, 'clusterDeleted'),

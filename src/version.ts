@@ -5,10 +5,17 @@
 export const ETCD_VERSION = '3.7.3'
 export const ETCD_CLUSTER_VERSION = '3.7.0'
 export const ETCD_STORAGE_VERSION = '3.7.0'
+
+/** Defined only by test builds (esbuild's `define`), to imitate a release with a newer format. */
+declare const TEST_CLUSTER_FORMAT: number | undefined
+
 /**
- * The highest format of log entries and peer messages that this version supports. A cluster uses
- * the highest format that all its members support (see member/background/cluster-format.ts).
- * Increment it if, and only if, either encoding changes.
+ * The highest format of log entries, peer messages and stored data that this version supports. A
+ * cluster keeps its format until the owner finalizes the upgrade. Increment it if, and only if, one
+ * of those encodings changes (see "Changing a format" in docs/internals/raft.md).
  */
-export const CLUSTER_FORMAT = 4
+export const CLUSTER_FORMAT = typeof TEST_CLUSTER_FORMAT === 'number' ? TEST_CLUSTER_FORMAT : 4
 export const QUORATE_VERSION = '0.1.0'
+
+/** The first release that supports each cluster format, and so the limit for a rollback. */
+export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([[4, '0.1.0']])

@@ -104,6 +104,7 @@ function recordToWire({
   restored,
   jurisdiction,
   initialMembers,
+  deploymentFormat,
 }: ClusterRecord): quorate.member.IClusterRecord {
   return {
     name,
@@ -113,6 +114,7 @@ function recordToWire({
     restored,
     ...(jurisdiction !== '' && { jurisdiction }),
     initialMembers: initialMembers.map((member) => ({ ...member })),
+    ...(deploymentFormat ? { deploymentFormat } : {}),
   }
 }
 
@@ -125,6 +127,7 @@ function recordFromWire(wire: quorate.member.IClusterRecord): ClusterRecord {
     restored: wire.restored ?? false,
     jurisdiction: wire.jurisdiction ?? '',
     initialMembers: (wire.initialMembers ?? []).map(initialMemberFromWire),
+    ...(wire.deploymentFormat ? { deploymentFormat: wire.deploymentFormat } : {}),
   }
 }
 

@@ -29,6 +29,12 @@ export interface ClusterRecord {
   /** The jurisdiction of all of its objects, or empty if there is none. It never changes. */
   readonly jurisdiction: string
   readonly initialMembers: readonly InitialMember[]
+  /**
+   * The default cluster's format at the time of the lookup. A named cluster starts in this format,
+   * so that creating it does not prevent a rollback. It is not stored in the list, and is
+   * absent once the cluster is ready.
+   */
+  readonly deploymentFormat?: number
 }
 
 /** A deleted cluster whose members have not all been notified yet. */

@@ -24,6 +24,7 @@ import { metrics } from './admin/metrics.ts'
 import { recover } from './admin/recover.ts'
 import { restore } from './admin/restore.ts'
 import { snapshotFile } from './admin/snapshot.ts'
+import { finalizeUpgrade, upgradeStatus } from './admin/upgrade.ts'
 import { keepAliveSocket, watchSocket } from './gateway/sockets.ts'
 import { postStream } from './gateway/streams.ts'
 import { postUnary } from './gateway/unary.ts'
@@ -63,12 +64,14 @@ const POST_ROUTES: Readonly<Record<string, Handler>> = {
   '/recover': recover,
   '/restore': restore,
   '/backup': backupNow,
+  '/upgrade/finalize': finalizeUpgrade,
 }
 
 const GET_ROUTES: Readonly<Record<string, Handler>> = {
   '/backups': adminOnly('GET /backups', listBackups),
   '/events': events,
   '/snapshot': snapshotFile,
+  '/upgrade': adminOnly('GET /upgrade', upgradeStatus),
   '/version': version,
   '/health': adminOnly('GET /health', health),
   '/metrics': adminOnly('GET /metrics', metrics),

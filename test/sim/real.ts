@@ -6,9 +6,11 @@ import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { recordAppendedEntries, toSimMember } from '../harness/real-member.ts'
 import type { SimMember } from '../harness/sim-member.ts'
+import { finalizeUpgrades } from './finalize.ts'
 import type { Limits } from './limits.ts'
 
 recordAppendedEntries()
+finalizeUpgrades()
 
 export type CreateMember = (
   ports: Ports,

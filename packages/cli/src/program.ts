@@ -59,6 +59,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     'move-leader': () => import('./commands/move-leader.ts'),
     alarm: () => import('./commands/alarm.ts'),
     defrag: () => import('./commands/defrag.ts'),
+    upgrade: () => import('./commands/upgrade.ts'),
     downgrade: () => import('./commands/downgrade.ts'),
     etcd: () => import('./commands/etcd.ts'),
   },

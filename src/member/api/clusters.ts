@@ -110,9 +110,12 @@ export class ClusterCalls {
     const { lastGeneration, clusters, deleted } = this.#replica.clusters.list
     const all = [this.#defaultRecord, ...clusters]
     if (name === '') return { lastGeneration, clusters: all, deleted }
+    const deploymentFormat = this.#replica.flags.format
     return {
       lastGeneration,
-      clusters: all.filter((c) => c.name === name),
+      clusters: all
+        .filter((c) => c.name === name)
+        .map((c) => (c.ready ? c : { ...c, deploymentFormat })),
       deleted: deleted.filter((g) => g.name === name),
     }
   }

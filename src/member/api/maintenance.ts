@@ -1,5 +1,5 @@
 /**
- * Handles the Maintenance calls for alarms, downgrades, leader transfer, hashing and
+ * Handles the Maintenance calls for alarms, upgrades, downgrades, leader transfer, hashing and
  * defragmentation.
  */
 
@@ -20,6 +20,7 @@ import {
 } from '../../etcd/maintenance.ts'
 import { MAX_ALARMS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
+import { decodeMessage } from '../../proto/wire.ts'
 import { revision } from '../../types.ts'
 import { ETCD_CLUSTER_VERSION } from '../../version.ts'
 import { FlagsResult } from '../apply/flags.ts'
@@ -53,6 +54,11 @@ export class Maintenance {
       case Method.DOWNGRADE:
         this.#downgrade(call, body, reply)
         return
+      case Method.RAISE_FORMAT: {
+        const { format } = decodeMessage(quorate.member.FormatChange, body)
+        this.#replica.format.raise(format, this.#context.deadline(call), reply)
+        return
+      }
       case Method.DEFRAGMENT:
         this.#defragment(reply)
         return
@@ -72,8 +78,9 @@ export class Maintenance {
     }
   }
 
-  /** Builds the response to an applied alarm or downgrade request. */
+  /** Builds the response to an applied change of the flags. */
   buildResponse(request: EntryRequest, result: number): CallResponse {
+    if (request.kind === 'raiseFormat') return {}
     const header = this.#context.header()
     if (request.kind === 'downgrade')
       return { body: encodeDowngradeResponse(header, CLUSTER_VERSION) }

@@ -58,6 +58,8 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
   [Method.LEASE_LEASES, { access: 'read', handler: 'lease' }],
   [Method.ALARM, { access: 'body', handler: 'maintenance' }],
   [Method.DOWNGRADE, { access: 'root', handler: 'maintenance' }],
+  [Method.RAISE_FORMAT, { access: 'edge', handler: 'maintenance' }],
+  [Method.FORMAT_STATUS, { access: 'edge', handler: 'status', withoutState: true }],
   [Method.DEFRAGMENT, { access: 'root', handler: 'maintenance' }],
   [Method.HASH, { access: 'root', handler: 'maintenance' }],
   [Method.MOVE_LEADER, { access: 'root', handler: 'maintenance' }],

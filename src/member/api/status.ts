@@ -8,7 +8,7 @@ import { AlarmType, alarmTypeName } from '../../etcd/maintenance.ts'
 import type { Clock, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { NO_MEMBER, revision } from '../../types.ts'
-import { ETCD_STORAGE_VERSION, ETCD_VERSION } from '../../version.ts'
+import { ETCD_STORAGE_VERSION, ETCD_VERSION, QUORATE_VERSION } from '../../version.ts'
 import { renderMemberMetrics } from '../metrics/metrics.ts'
 import type { Replica } from '../replica/replica.ts'
 import { errorResponse, type Reply } from '../turn/reply.ts'
@@ -45,6 +45,9 @@ export class StatusCalls {
         return
       case Method.MEMBER_ADDRESSES:
         reply({ body: quorate.member.MemberAddresses.encode(memberAddresses(membership)).finish() })
+        return
+      case Method.FORMAT_STATUS:
+        reply({ body: this.#formatStatus() })
         return
       case Method.MEMBER_LIST:
         if (isLearner) throw Errors.learnerNotSupported()
@@ -88,6 +91,16 @@ export class StatusCalls {
       dbSizeQuota: quota.bytes,
       downgradeTarget: flags.downgrade,
     })
+  }
+
+  #formatStatus(): Uint8Array {
+    const { flags, membership } = this.#replica
+    return quorate.member.FormatStatus.encode({
+      format: flags.format,
+      maxFormat: flags.maxFormat,
+      release: QUORATE_VERSION,
+      addresses: memberAddresses(membership),
+    }).finish()
   }
 
   #metrics(): Uint8Array {

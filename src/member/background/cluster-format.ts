@@ -1,23 +1,23 @@
 /**
- * Negotiates the cluster _format_, which determines what entries and messages may contain.
+ * Tracks the cluster _format_, which determines what entries, messages and stored data may contain.
  *
- * During a deployment, members run different versions for seconds to minutes, so a member cannot
- * choose the format based on its own version. Instead, the log records the highest format number
- * that every member supports. Each peer batch carries the sender's maximum format. The leader
- * proposes an upgrade once all members have reported support for a higher format.
+ * During a deployment, members run different versions for up to minutes, and afterward the owner
+ * may roll back. So the running code cannot decide this alone. The format is a number in the log,
+ * and is raised only when the owner finalizes the upgrade (worker/admin/upgrade.ts).
  *
  * The format is never lowered. Older code that encounters a newer format throws NewerDataError and
  * serves no requests until newer code is deployed.
  */
 
 import type { Membership } from '../../cluster/membership.ts'
-import { ELECTION_TICKS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import type { Random } from '../../ports.ts'
+import { Errors } from '../../errors.ts'
+import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { Role } from '../../raft/index.ts'
-import type { MemberId, RequestId } from '../../types.ts'
+import type { MemberId } from '../../types.ts'
 import type { Flags } from '../apply/flags.ts'
 import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
+import type { Reply } from '../turn/reply.ts'
 
 /** The parts of the member that format negotiation depends on. */
 export interface FormatHost {
@@ -25,22 +25,22 @@ export interface FormatHost {
   readonly flags: Pick<Flags, 'format' | 'maxFormat'>
   readonly membership: Membership
   readonly role: Role
-  readonly ticks: number
-  readonly writes: Pick<PendingWrites, 'get' | 'addInternal'>
+  readonly writes: Pick<PendingWrites, 'addInternal'>
 }
 
 /** Tracks the maximum format that each peer has reported during this incarnation. */
 export class ClusterFormat {
   readonly #host: FormatHost
-  readonly #random: Random
+  readonly #ports: Pick<Ports, 'random' | 'host'>
   readonly #peerFormats = new Map<MemberId, number>()
-  #inFlight: RequestId | null = null
+  /** Whether this incarnation has logged that the upgrade can be finalized. */
+  #reminded = false
   /** The highest format seen in a peer's message. */
   #highest = 0
 
-  constructor(host: FormatHost, random: Random) {
+  constructor(host: FormatHost, ports: Pick<Ports, 'random' | 'host'>) {
     this.#host = host
-    this.#random = random
+    this.#ports = ports
   }
 
   /** The fields that every batch carries. */
@@ -70,29 +70,49 @@ export class ClusterFormat {
   }
 
   /**
-   * Returns the highest format that all members support. A member that has not reported during this
-   * incarnation could be running any version, so it counts as format 1.
+   * The newer format that all members support, or null if there is none or this member is not the
+   * leader. A member that has not reported during this incarnation could be running any version.
    */
-  #commonFormat(): number {
-    const { identity, membership, flags } = this.#host
+  get readyFormat(): number | null {
+    const { identity, membership, flags, role } = this.#host
+    if (role !== Role.Leader || flags.maxFormat === flags.format) return null
     const others = membership.members.filter((m) => m.id !== identity.id)
-    return Math.min(flags.maxFormat, ...others.map((m) => this.#peerFormats.get(m.id) ?? 1))
+    const format = Math.min(flags.maxFormat, ...others.map((m) => this.#peerFormats.get(m.id) ?? 1))
+    return format > flags.format ? format : null
   }
 
-  tick(now: number): void {
-    const { flags, role, ticks, writes } = this.#host
-    if (role !== Role.Leader || ticks % ELECTION_TICKS !== 0 || flags.maxFormat === flags.format)
+  /** Reminds the owner of an upgrade that is ready to be finalized. */
+  tick(): void {
+    const format = this.#reminded ? null : this.readyFormat
+    if (format === null) return
+    this.#reminded = true
+    this.#ports.host.log('info', 'upgrade ready to finalize', { format })
+  }
+
+  /**
+   * Raises the cluster's format, and replies once this member has applied the change. The caller
+   * must have checked that the other members support the format. Throws an EtcdError if this member
+   * does not.
+   */
+  raise(format: number, deadline: number, reply: Reply): void {
+    const { flags, identity, membership, writes } = this.#host
+    if (format > flags.maxFormat) {
+      const name = membership.members.find((m) => m.id === identity.id)?.name ?? ''
+      throw Errors.upgradeIncomplete(
+        `member ${name} supports formats only up to ${flags.maxFormat}`,
+      )
+    }
+    if (format <= flags.format) {
+      reply({})
       return
-    if (this.#inFlight !== null && writes.get(this.#inFlight) !== undefined) return
-    const format = this.#commonFormat()
-    if (format <= flags.format) return
-    const write = internalWrite(this.#random, {
+    }
+    const write = internalWrite(this.#ports.random, {
       method: quorate.member.Method.RAISE_FORMAT,
       body: quorate.member.FormatChange.encode({ format }).finish(),
       request: { kind: 'raiseFormat', format },
-      deadline: now + PROPOSAL_TIMEOUT_MS,
+      deadline,
+      reply,
     })
-    this.#inFlight = write.id
     writes.addInternal(write)
   }
 }

@@ -101,10 +101,10 @@ export function checkInitialMembers(request: CreateRequest, self: string): void 
 }
 
 /**
- * Checks that every other initial member is uninitialized, and collects the highest format that
- * each supports. `done` receives either an error or the cluster's initial format, which is the
- * minimum of the collected formats and `maxFormat`. Up to `maxAbsent` members may be unreachable.
- * They are initialized when they come up.
+ * Checks that every other initial member is uninitialized and collects their maximum formats.
+ * `done` receives either the error that prevents creation or the cluster's initial format, which is
+ * the lowest of those formats, `maxFormat` and the request's limit. Up to `maxAbsent` members may
+ * be unreachable. They are introduced when they come up.
  */
 export function probeInitialMembers(
   ports: Ports,
@@ -117,7 +117,7 @@ export function probeInitialMembers(
   let waiting = others.length
   let unreachable = 0
   let error: EtcdError | null = null
-  let format = maxFormat
+  let format = Math.min(maxFormat, request.maxFormat || maxFormat)
   if (waiting === 0) {
     done(format)
     return

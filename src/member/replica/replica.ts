@@ -166,7 +166,7 @@ export class Replica implements ReplicaHost {
     this.peers = openPeers(this, ports)
     this.peers.update(this.membership.members)
     this.flags = new Flags(ports, this.#options.maxFormat)
-    this.format = new ClusterFormat(this, ports.random)
+    this.format = new ClusterFormat(this, ports)
     this.clusters = new Clusters(ports)
     this.clusterDeletion = new ClusterDeletion(this, ports)
     this.quota = new Quota(this, ports, this.#options.quotaBytes)

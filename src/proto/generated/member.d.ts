@@ -146,6 +146,9 @@ export namespace quorate {
             /** RAISE_FORMAT value */
             RAISE_FORMAT = 95,
 
+            /** FORMAT_STATUS value */
+            FORMAT_STATUS = 120,
+
             /** AUTH_ADMIT value */
             AUTH_ADMIT = 80,
 
@@ -367,6 +370,9 @@ export namespace quorate {
             /** ClusterRecord jurisdiction. */
             jurisdiction: string;
 
+            /** ClusterRecord deploymentFormat. */
+            deploymentFormat: number;
+
             /**
              * Encodes the specified ClusterRecord message. Does not implicitly {@link quorate.member.ClusterRecord.verify|verify} messages.
              * @param message ClusterRecord message or plain object to encode
@@ -411,6 +417,9 @@ export namespace quorate {
 
                 /** ClusterRecord jurisdiction */
                 jurisdiction?: (string|null);
+
+                /** ClusterRecord deploymentFormat */
+                deploymentFormat?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -2916,6 +2925,9 @@ export namespace quorate {
             /** CreateRequest pinnedTo. */
             pinnedTo: string;
 
+            /** CreateRequest maxFormat. */
+            maxFormat: number;
+
             /**
              * Encodes the specified CreateRequest message. Does not implicitly {@link quorate.member.CreateRequest.verify|verify} messages.
              * @param message CreateRequest message or plain object to encode
@@ -2957,6 +2969,9 @@ export namespace quorate {
 
                 /** CreateRequest pinnedTo */
                 pinnedTo?: (string|null);
+
+                /** CreateRequest maxFormat */
+                maxFormat?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -4720,6 +4735,81 @@ export namespace quorate {
 
             /** Shape of a Flags. */
             type $Shape = quorate.member.Flags.$Properties;
+        }
+
+        /**
+         * Properties of a FormatStatus.
+         * @deprecated Use quorate.member.FormatStatus.$Properties instead.
+         */
+        interface IFormatStatus extends quorate.member.FormatStatus.$Properties {
+        }
+
+        /** Represents a FormatStatus. */
+        class FormatStatus {
+
+            /**
+             * Constructs a new FormatStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.FormatStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FormatStatus format. */
+            format: number;
+
+            /** FormatStatus maxFormat. */
+            maxFormat: number;
+
+            /** FormatStatus release. */
+            release: string;
+
+            /** FormatStatus addresses. */
+            addresses?: (quorate.member.MemberAddresses.$Properties|null);
+
+            /**
+             * Encodes the specified FormatStatus message. Does not implicitly {@link quorate.member.FormatStatus.verify|verify} messages.
+             * @param message FormatStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.FormatStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FormatStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.FormatStatus & quorate.member.FormatStatus.$Shape} FormatStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.FormatStatus & quorate.member.FormatStatus.$Shape;
+        }
+
+        namespace FormatStatus {
+
+            /** Properties of a FormatStatus. */
+            interface $Properties {
+
+                /** FormatStatus format */
+                format?: (number|null);
+
+                /** FormatStatus maxFormat */
+                maxFormat?: (number|null);
+
+                /** FormatStatus release */
+                release?: (string|null);
+
+                /** FormatStatus addresses */
+                addresses?: (quorate.member.MemberAddresses.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FormatStatus. */
+            type $Shape = quorate.member.FormatStatus.$Properties;
         }
 
         /**

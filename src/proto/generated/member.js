@@ -76,6 +76,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} AUTH_RECORD=77 AUTH_RECORD value
          * @property {number} AUTH_BOOTSTRAP=78 AUTH_BOOTSTRAP value
          * @property {number} RAISE_FORMAT=95 RAISE_FORMAT value
+         * @property {number} FORMAT_STATUS=120 FORMAT_STATUS value
          * @property {number} AUTH_ADMIT=80 AUTH_ADMIT value
          * @property {number} AUTH_RIGHT=81 AUTH_RIGHT value
          * @property {number} AUTH_WRONG=82 AUTH_WRONG value
@@ -140,6 +141,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[77] = "AUTH_RECORD"] = 77;
             values[valuesById[78] = "AUTH_BOOTSTRAP"] = 78;
             values[valuesById[95] = "RAISE_FORMAT"] = 95;
+            values[valuesById[120] = "FORMAT_STATUS"] = 120;
             values[valuesById[80] = "AUTH_ADMIT"] = 80;
             values[valuesById[81] = "AUTH_RIGHT"] = 81;
             values[valuesById[82] = "AUTH_WRONG"] = 82;
@@ -506,6 +508,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<quorate.member.InitialMember.$Properties>|null} [initialMembers] ClusterRecord initialMembers
              * @property {boolean|null} [restored] ClusterRecord restored
              * @property {string|null} [jurisdiction] ClusterRecord jurisdiction
+             * @property {number|null} [deploymentFormat] ClusterRecord deploymentFormat
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -595,6 +598,14 @@ export const quorate = $root.quorate = (() => {
             ClusterRecord.prototype.jurisdiction = "";
 
             /**
+             * ClusterRecord deploymentFormat.
+             * @member {number} deploymentFormat
+             * @memberof quorate.member.ClusterRecord
+             * @instance
+             */
+            ClusterRecord.prototype.deploymentFormat = 0;
+
+            /**
              * Encodes the specified ClusterRecord message. Does not implicitly {@link quorate.member.ClusterRecord.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.ClusterRecord
@@ -623,6 +634,8 @@ export const quorate = $root.quorate = (() => {
                         $root.quorate.member.InitialMember.encode(message.initialMembers[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
                 if (message.restored != null && $Object.hasOwnProperty.call(message, "restored") && message.restored !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.restored);
+                if (message.deploymentFormat != null && $Object.hasOwnProperty.call(message, "deploymentFormat") && message.deploymentFormat !== 0)
+                    writer.uint32(/* id 120, wireType 0 =*/960).uint32(message.deploymentFormat);
                 if (message.jurisdiction != null && $Object.hasOwnProperty.call(message, "jurisdiction") && message.jurisdiction !== "")
                     writer.uint32(/* id 150, wireType 2 =*/1202).string(message.jurisdiction);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -729,6 +742,15 @@ export const quorate = $root.quorate = (() => {
                                 message.jurisdiction = value;
                             else
                                 delete message.jurisdiction;
+                            continue;
+                        }
+                    case 120: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.deploymentFormat = value;
+                            else
+                                delete message.deploymentFormat;
                             continue;
                         }
                     }
@@ -7364,6 +7386,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [id] CreateRequest id
              * @property {number|Long|null} [generation] CreateRequest generation
              * @property {string|null} [pinnedTo] CreateRequest pinnedTo
+             * @property {number|null} [maxFormat] CreateRequest maxFormat
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -7445,6 +7468,14 @@ export const quorate = $root.quorate = (() => {
             CreateRequest.prototype.pinnedTo = "";
 
             /**
+             * CreateRequest maxFormat.
+             * @member {number} maxFormat
+             * @memberof quorate.member.CreateRequest
+             * @instance
+             */
+            CreateRequest.prototype.maxFormat = 0;
+
+            /**
              * Encodes the specified CreateRequest message. Does not implicitly {@link quorate.member.CreateRequest.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.CreateRequest
@@ -7471,6 +7502,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 50, wireType 1 =*/401).fixed64(message.id);
                 if (message.generation != null && $Object.hasOwnProperty.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
                     writer.uint32(/* id 51, wireType 0 =*/408).uint64(message.generation);
+                if (message.maxFormat != null && $Object.hasOwnProperty.call(message, "maxFormat") && message.maxFormat !== 0)
+                    writer.uint32(/* id 120, wireType 0 =*/960).uint32(message.maxFormat);
                 if (message.pinnedTo != null && $Object.hasOwnProperty.call(message, "pinnedTo") && message.pinnedTo !== "")
                     writer.uint32(/* id 150, wireType 2 =*/1202).string(message.pinnedTo);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -7565,6 +7598,15 @@ export const quorate = $root.quorate = (() => {
                                 message.pinnedTo = value;
                             else
                                 delete message.pinnedTo;
+                            continue;
+                        }
+                    case 120: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.maxFormat = value;
+                            else
+                                delete message.maxFormat;
                             continue;
                         }
                     }
@@ -12343,6 +12385,199 @@ export const quorate = $root.quorate = (() => {
             };
 
             return Flags;
+        })();
+
+        member.FormatStatus = (function() {
+
+            /**
+             * Properties of a FormatStatus.
+             * @typedef {Object} quorate.member.FormatStatus.$Properties
+             * @property {number|null} [format] FormatStatus format
+             * @property {number|null} [maxFormat] FormatStatus maxFormat
+             * @property {string|null} [release] FormatStatus release
+             * @property {quorate.member.MemberAddresses.$Properties|null} [addresses] FormatStatus addresses
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FormatStatus.
+             * @memberof quorate.member
+             * @interface IFormatStatus
+             * @augments quorate.member.FormatStatus.$Properties
+             * @deprecated Use quorate.member.FormatStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of a FormatStatus.
+             * @typedef {quorate.member.FormatStatus.$Properties} quorate.member.FormatStatus.$Shape
+             */
+
+            /**
+             * Constructs a new FormatStatus.
+             * @memberof quorate.member
+             * @classdesc Represents a FormatStatus.
+             * @constructor
+             * @param {quorate.member.FormatStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FormatStatus = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FormatStatus format.
+             * @member {number} format
+             * @memberof quorate.member.FormatStatus
+             * @instance
+             */
+            FormatStatus.prototype.format = 0;
+
+            /**
+             * FormatStatus maxFormat.
+             * @member {number} maxFormat
+             * @memberof quorate.member.FormatStatus
+             * @instance
+             */
+            FormatStatus.prototype.maxFormat = 0;
+
+            /**
+             * FormatStatus release.
+             * @member {string} release
+             * @memberof quorate.member.FormatStatus
+             * @instance
+             */
+            FormatStatus.prototype.release = "";
+
+            /**
+             * FormatStatus addresses.
+             * @member {quorate.member.MemberAddresses.$Properties|null|undefined} addresses
+             * @memberof quorate.member.FormatStatus
+             * @instance
+             */
+            FormatStatus.prototype.addresses = null;
+
+            /**
+             * Encodes the specified FormatStatus message. Does not implicitly {@link quorate.member.FormatStatus.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.FormatStatus
+             * @static
+             * @param {quorate.member.FormatStatus.$Properties} message FormatStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FormatStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.format);
+                if (message.maxFormat != null && $Object.hasOwnProperty.call(message, "maxFormat") && message.maxFormat !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.maxFormat);
+                if (message.release != null && $Object.hasOwnProperty.call(message, "release") && message.release !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.release);
+                if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses"))
+                    $root.quorate.member.MemberAddresses.encode(message.addresses, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FormatStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.FormatStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.FormatStatus & quorate.member.FormatStatus.$Shape} FormatStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FormatStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.FormatStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.format = value;
+                            else
+                                delete message.format;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.maxFormat = value;
+                            else
+                                delete message.maxFormat;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.release = value;
+                            else
+                                delete message.release;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.addresses = $root.quorate.member.MemberAddresses.decode(reader, reader.size(), $undefined, _depth + 1, message.addresses);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FormatStatus;
         })();
 
         member.FormatChange = (function() {

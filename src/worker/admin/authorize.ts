@@ -40,6 +40,9 @@ const ADMIN_CALLS = {
   'DELETE /clusters/<name>': 'either',
   'POST /restore': 'default',
   'GET /backups': 'either',
+  'GET /upgrade': 'either',
+  // Finalizing one cluster prevents a rollback of the whole deployment, so its root is not enough.
+  'POST /upgrade/finalize': 'default',
   // The recovering member checks for root itself, because there is no quorum to consult.
   'POST /recover': 'anyone',
   'GET /health': 'anyone',

@@ -57,6 +57,7 @@ const CHANGES: ReadonlyMap<Method, (message: Uint8Array) => AuditFields | null> 
   [Method.ALARM, alarmFields],
   [Method.MOVE_LEADER, (message) => ({ target: new Fields(message).uint64(1).toString(16) })],
   [Method.DOWNGRADE, noFields],
+  [Method.RAISE_FORMAT, (message) => ({ format: String(new Fields(message).uint64(1)) })],
   [Method.MEMBER_ADD, memberAddFields],
   [Method.MEMBER_PROMOTE, memberFields],
   [Method.MEMBER_UPDATE, memberFields],

@@ -110,6 +110,7 @@ async function sendCreate(
     id: fromU64(id),
     initialMembers,
     ...fields,
+    ...(record.deploymentFormat ? { maxFormat: record.deploymentFormat } : {}),
   }
   const body = quorate.member.CreateRequest.encode(request).finish()
   const call: Call = { method: Method.CREATE, body, timeoutMs: PROPOSAL_TIMEOUT_MS }

@@ -26,6 +26,7 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
     case Method.METRICS:
     case Method.EVENTS:
     case Method.STATUS:
+    case Method.FORMAT_STATUS:
     case Method.MEMBER_ADDRESSES:
     case Method.CLUSTER_FIND:
       return 'local'

@@ -4,6 +4,7 @@ import { connect } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { expect, test } from 'vitest'
+import { CLUSTER_FORMAT } from '../../../src/version.ts'
 import { start, temporaryDir, waitFor, waitForUrl } from '../../harness/processes.ts'
 import { call, get, type ListedMember, machines, membersOf, put, ready } from './machine.ts'
 
@@ -25,6 +26,12 @@ test.concurrent('three machines with a shared secret form a cluster, survive a c
   expect((await membersOf(m1.url)).map(({ clientURLs }) => clientURLs?.[0]).sort()).toEqual(
     [m1, m2, m3].map(({ url }) => url).sort(),
   )
+
+  // The admin API reaches the members on the other machines.
+  expect(await call(m1.url, '/upgrade/finalize', {})).toMatchObject({
+    state: 'finalized',
+    members: ['m1', 'm2', 'm3'].map((name) => ({ name, max_format: CLUSTER_FORMAT })),
+  })
 
   // A client without the secret gets no readable response, not even an error.
   const { port } = new URL(m2.peerURL)

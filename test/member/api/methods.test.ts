@@ -11,7 +11,6 @@ const WITHOUT_RULE = [
   'RECOVER',
   'NEXT',
   'HOLD',
-  'RAISE_FORMAT',
   'AUTH_TOKEN_USE',
 ]
 

@@ -58,6 +58,13 @@ function formats(cluster: Cluster): (number | undefined)[] {
 const waitForFormat = (cluster: Cluster, format: number) =>
   cluster.until(() => formats(cluster).every((f) => f === format))
 
+const { FormatChange, Method } = quorate.member
+
+const raiseFormat = (format: number) => ({
+  method: Method.RAISE_FORMAT,
+  body: FormatChange.encode({ format }).finish(),
+})
+
 /** Returns the format of each request in a member's log, in order. */
 function entryFormats({ liveReplica: { log } }: ClusterMember): number[] {
   const found = log.entries(
@@ -105,6 +112,7 @@ describe('the cluster format', () => {
     for (const member of [m1, m2]) member.evict()
     m3.start()
     m1.put('b')
+    m1.call(raiseFormat(3))
     waitForFormat(cluster, 3)
     m3.put('c')
     expect(entryFormats(m3)).toEqual(entryFormats(m1))
@@ -128,7 +136,7 @@ describe('the cluster format', () => {
     expect(m3.has('a')).toBe(true)
   })
 
-  test('is raised only after the last member is upgraded', () => {
+  test('stays the same after all members are upgraded, until it is raised', () => {
     const maxFormats = { ...allAt(2), m2: 1 }
     const cluster = createCluster(maxFormats)
     const { m1, m2, m3 } = cluster
@@ -137,29 +145,29 @@ describe('the cluster format', () => {
     expect(formats(cluster)).toEqual([1, 1, 1])
     deploy(m2, maxFormats, 2)
     m2.put('b')
+    cluster.run(20_000)
+    expect(formats(cluster)).toEqual([1, 1, 1])
+    expect(cluster.log.filter((line) => line.includes('upgrade ready to finalize'))).toHaveLength(1)
+    cluster.follower.call(raiseFormat(2))
     waitForFormat(cluster, 2)
     m2.put('c')
     m3.put('d')
     const versions = entryFormats(m1)
     expect(versions.slice(-2)).toEqual([2, 2])
     expect(versions.slice(0, 2)).toEqual([1, 1])
+    for (const format of [1, 2]) m1.call(raiseFormat(format))
     cluster.run(20_000)
     expect(entryFormats(m1)).toEqual(versions)
   })
 
-  test('is not raised while a member is unreachable', () => {
-    const maxFormats = allAt(2)
-    const cluster = createCluster(maxFormats)
-    waitForFormat(cluster, 2)
-    Object.assign(maxFormats, allAt(3))
-    const [offline, online] = cluster.bothFollowers
-    offline.partition()
-    cluster.evict()
-    online.put('a')
-    cluster.run(20_000)
-    expect(formats(cluster).filter((f) => f === 3)).toEqual([])
-    offline.heal()
-    waitForFormat(cluster, 3)
+  test('is not raised by a member that does not support the new one', () => {
+    const cluster = createCluster({ ...allAt(3), m2: 2 })
+    expect(cluster.m2.tryCall(raiseFormat(3))).toMatchObject({
+      reason: 'upgradeIncomplete',
+      message: expect.stringContaining('member m2 supports formats only up to 2'),
+    })
+    cluster.run(5000)
+    expect(formats(cluster)).toEqual([2, 2, 2])
   })
 
   test('stops a member that was rolled back with a clear error, while the others continue', () => {
@@ -189,6 +197,8 @@ describe('the cluster format', () => {
     // The member advertises the new format, and is partitioned before it learns the result.
     other.put('a')
     old.partition()
+    cluster.run(5000)
+    other.call(raiseFormat(2))
     cluster.until(() => other.replica?.flags.format === 2)
     deploy(old, maxFormats, 1)
     const socket = old.watch({ create_request: { key: btoa('b') } })

@@ -47,6 +47,8 @@ describe.each([
     ['GET', '/clusters'],
     ['GET', '/backups'],
     ['GET', '/events'],
+    ['GET', '/upgrade'],
+    ['POST', '/upgrade/finalize'],
     ['POST', '/clusters/more'],
     ['POST', '/clusters/more/restore?from=default'],
     ['DELETE', '/clusters/other'],
