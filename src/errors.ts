@@ -148,6 +148,10 @@ const FIXED = {
     Code.Unavailable,
     'quorate: the Worker and the member run different versions: retry the snapshot after the deployment finishes',
   ],
+  downgradeUnsupported: [
+    Code.FailedPrecondition,
+    'quorate: downgrading to another etcd version is not supported: to undo an upgrade of Quorate, deploy the previous release before you finalize',
+  ],
   // Internal to logins. The edge verifies the password again.
   userChanged: [Code.Aborted, 'quorate: the user was modified during authentication: retry'],
   // Internal to logins. The edge waits and retries on the same member.

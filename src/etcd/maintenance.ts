@@ -82,10 +82,3 @@ export function encodeHashResponse(header: Header, hash: number): Uint8Array {
   writeHeader(w, header)
   return w.finish()
 }
-
-export function encodeDowngrade({ action, version }: DowngradeRequest): Uint8Array {
-  const w = new ReverseWriter(32)
-  w.string(2, version)
-  w.number(1, action)
-  return w.finish()
-}

@@ -14,7 +14,6 @@ import {
   decodeDowngrade,
   decodeMoveLeader,
   encodeAlarmResponse,
-  encodeDowngrade,
   encodeDowngradeResponse,
   encodeHashResponse,
 } from '../../etcd/maintenance.ts'
@@ -27,7 +26,6 @@ import { FlagsResult } from '../apply/flags.ts'
 import type { PendingWrite } from '../proposal/pending-writes.ts'
 import type { Replica } from '../replica/replica.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
-import { requireRequestId } from '../turn/ids.ts'
 import { type CallResponse, errorResponse, type Reply } from '../turn/reply.ts'
 import type { HandlerContext } from './context.ts'
 
@@ -111,7 +109,10 @@ export class Maintenance {
     })
   }
 
-  /** Quorate implements only one etcd version, so a downgrade affects only what Status reports. */
+  /**
+   * Quorate implements only one etcd version, so it rejects a request to start a downgrade. A
+   * snapshot from etcd may contain a downgrade in progress, which can be canceled.
+   */
   #downgrade(call: Call, body: Uint8Array, reply: Reply): void {
     const { action, version } = decodeDowngrade(body)
     if (
@@ -121,28 +122,18 @@ export class Maintenance {
     )
       throw Errors.unknownMethod()
     const target = action === DowngradeAction.Cancel ? '' : parseTargetVersion(version)
-    const logged =
-      action === DowngradeAction.Enable
-        ? encodeDowngrade({ kind: 'downgrade', action, version: target })
-        : body
-    const write = (): void => this.#context.write(call, Method.DOWNGRADE, logged, reply)
     this.#context.read(call, true, reply, () => {
-      // An earlier attempt may already have made the change, which would fail the checks below.
-      if (this.#replica.store.recent(requireRequestId(call)) !== null) {
-        write()
-        return
-      }
       const isDowngrading = this.#replica.flags.downgrade !== null
+      const response = { body: encodeDowngradeResponse(this.#context.header(), CLUSTER_VERSION) }
       if (action === DowngradeAction.Cancel) {
-        if (isDowngrading) write()
-        else reply({ body: encodeDowngradeResponse(this.#context.header(), CLUSTER_VERSION) })
+        if (isDowngrading) this.#context.write(call, Method.DOWNGRADE, body, reply)
+        else reply(response)
         return
       }
       if (target !== LOWER_VERSION) throw Errors.invalidDowngradeTarget()
       if (isDowngrading) throw Errors.downgradeInProcess()
-      if (action === DowngradeAction.Validate)
-        reply({ body: encodeDowngradeResponse(this.#context.header(), CLUSTER_VERSION) })
-      else write()
+      if (action === DowngradeAction.Enable) throw Errors.downgradeUnsupported()
+      reply(response)
     })
   }
 

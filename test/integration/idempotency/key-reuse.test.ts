@@ -131,8 +131,6 @@ const CALLS: Readonly<
     '/v3/maintenance/alarm',
     () => ({ action: 'DEACTIVATE', memberID: 7, alarm: 'NOSPACE' }),
   ],
-  downgrade: ['/v3/maintenance/downgrade', () => ({ action: 'ENABLE', version: '3.6.0' })],
-  'downgrade off': ['/v3/maintenance/downgrade', () => ({ action: 'CANCEL' })],
   update: [
     '/v3/cluster/member/update',
     ({ members }) => ({ ID: members.m2, peerURLs: ['http://m2.weur:2380'] }),
@@ -259,7 +257,6 @@ const DIFFERENT: readonly Row[] = [
   ['root role add', 'root role grant', '200 200', 0],
   ['root role add', 'root role delete', '200 200', 0],
   ['root alarm on', 'root alarm off', '200 200', 0],
-  ['root downgrade', 'root downgrade off', '200 200', 0],
   ['root put', 'root update', '200 200', 1],
   ['root update', 'root put', '200 200', 1],
   ['root put', 'root remove', '200 404', 1],

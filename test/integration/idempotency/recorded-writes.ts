@@ -61,7 +61,7 @@ const WRITES: readonly (readonly [caller: Caller, path: string, body: object, st
   ['root', '/v3/auth/user/delete', { name: 'new' }, 200],
   ['root', '/v3/maintenance/alarm', { action: 'ACTIVATE', memberID: 7, alarm: 'NOSPACE' }, 200],
   ['root', '/v3/maintenance/alarm', { action: 'DEACTIVATE', memberID: 7, alarm: 'NOSPACE' }, 200],
-  ['root', '/v3/maintenance/downgrade', { action: 'ENABLE', version: '3.6.0' }, 200],
+  ['root', '/v3/maintenance/downgrade', { action: 'ENABLE', version: '3.6.0' }, 400],
   ['root', '/v3/maintenance/downgrade', { action: 'CANCEL' }, 200],
   ['root', `${MEMBER}/remove`, { ID: 99 }, 404],
 ]

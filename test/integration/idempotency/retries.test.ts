@@ -63,20 +63,6 @@ describe.each<[string, number[], () => unknown]>([
   )
 })
 
-test('a retry of a downgrade that is in progress gets the original response', async () => {
-  const body = { action: 'ENABLE', version: '3.6.0' }
-  const key = newKey()
-  const downgrade = async (member: number) => {
-    const reply = await api
-      .member(member)
-      .post('/v3/maintenance/downgrade', body, writes.tokens.root, key)
-    return { ...reply, body: { ...reply.body, header: undefined } }
-  }
-  const first = await downgrade(0)
-  expect(first.status).toBe(200)
-  expect(await downgrade(1)).toEqual(first)
-})
-
 test('the roots of two clusters do not share keys', async () => {
   const prod = api.cluster('prod')
   const status = async (method: string, token?: string, key?: string) =>

@@ -1,11 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest'
-import {
-  AlarmAction,
-  AlarmType,
-  decodeAlarm,
-  encodeAlarm,
-  encodeDowngrade,
-} from '../../../src/etcd/maintenance.ts'
+import { AlarmAction, AlarmType, decodeAlarm, encodeAlarm } from '../../../src/etcd/maintenance.ts'
 import { MAX_ALARMS } from '../../../src/limits.ts'
 import { memberId } from '../../../src/types.ts'
 import { callOutcome, rejectionMessage } from '../../harness/call-errors.ts'
@@ -204,12 +198,12 @@ describe('MoveLeader', () => {
   })
 })
 
-test('a downgrade must target the previous version, and shows in the status until it is canceled', () => {
+test('a downgrade can be validated and canceled, but not enabled', () => {
   const { m1 } = createCluster()
   const downgrade = (action: number, version: string): unknown =>
     m1.call({
       method: Method.DOWNGRADE,
-      body: encodeDowngrade({ kind: 'downgrade', action, version }),
+      body: etcd.DowngradeRequest.encode({ action, version }).finish(),
     })
   downgrade(0, '3.6')
   expect(rejectionMessage(() => downgrade(0, '3.5.0'))).toBe(
@@ -219,7 +213,13 @@ test('a downgrade must target the previous version, and shows in the status unti
     'etcdserver: wrong downgrade target version format',
   )
   expect(rejectionMessage(() => downgrade(5, '3.6'))).toBe('etcdserver: unknown method')
-  downgrade(1, '3.6.4')
+  expect(rejectionMessage(() => downgrade(1, '3.6.4'))).toContain('is not supported')
+  expect(m1.status().downgradeInfo).not.toMatchObject({ enabled: true })
+  // A snapshot from etcd can contain a downgrade in progress.
+  const { flags } = m1.liveReplica
+  m1.node.event('restore', () =>
+    m1.disk.transaction(() => flags.restore({ ...flags.toWire(), downgrade: '3.6.0' })),
+  )
   expect(m1.status().downgradeInfo).toMatchObject({ enabled: true, targetVersion: '3.6.0' })
   expect(rejectionMessage(() => downgrade(0, '3.6'))).toBe(
     'etcdserver: cluster has a downgrade job in progress',

@@ -7,14 +7,14 @@ import { reply } from '../output/message.ts'
 export function register(program: Command): void {
   const downgrade = program
     .command('downgrade')
-    .description('Prepare a cluster for a downgrade to an older version.')
+    .description('Prepare an etcd cluster for a downgrade to an older version.')
   define(
     downgrade,
     'validate',
     'VALIDATE',
     'Check whether the cluster can be downgraded to a version.',
   )
-  define(downgrade, 'enable', 'ENABLE', 'Start a downgrade to a version.')
+  define(downgrade, 'enable', 'ENABLE', 'Start a downgrade of etcd. Quorate rejects this.')
   define(downgrade, 'cancel', 'CANCEL', 'Cancel the downgrade in progress.')
 }
 
