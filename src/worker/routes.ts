@@ -16,6 +16,7 @@ import type { AdminCall } from './admin/authorize.ts'
 import { authorizeAdmin } from './admin/authorize.ts'
 import type { BackupsEnv } from './admin/backups.ts'
 import { backupNow, listBackups } from './admin/backups.ts'
+import { backedUpClusters } from './admin/cluster-list-backup.ts'
 import type { ClustersEnv } from './admin/cluster-provisioning.ts'
 import { cluster, clusters } from './admin/clusters.ts'
 import { events } from './admin/events.ts'
@@ -69,6 +70,7 @@ const POST_ROUTES: Readonly<Record<string, Handler>> = {
 
 const GET_ROUTES: Readonly<Record<string, Handler>> = {
   '/backups': adminOnly('GET /backups', listBackups),
+  '/backups/clusters': adminOnly('GET /backups/clusters', backedUpClusters),
   '/events': events,
   '/snapshot': snapshotFile,
   '/upgrade': adminOnly('GET /upgrade', upgradeStatus),

@@ -66,6 +66,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
   'Backup and migration:': {
     backup: () => import('./commands/backup.ts'),
     restore: () => import('./commands/restore.ts'),
+    rebuild: () => import('./commands/rebuild.ts'),
     snapshot: () => import('./commands/snapshot.ts'),
     recover: () => import('./commands/recover.ts'),
     migrate: () => import('./commands/migrate.ts'),

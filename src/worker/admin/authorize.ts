@@ -40,6 +40,7 @@ const ADMIN_CALLS = {
   'DELETE /clusters/<name>': 'either',
   'POST /restore': 'default',
   'GET /backups': 'either',
+  'GET /backups/clusters': 'default',
   'GET /upgrade': 'either',
   // Finalizing one cluster prevents a rollback of the whole deployment, so its root is not enough.
   'POST /upgrade/finalize': 'default',

@@ -33,6 +33,7 @@ import {
 } from '../service/backup.ts'
 import { presentsRootPassword } from './authorize.ts'
 import { type Bucket, type BucketEnv, backupBucket } from './bucket.ts'
+import { backUpClusterList } from './cluster-list-backup.ts'
 import { hasTrailingHash } from './source.ts'
 
 export interface BackupsEnv extends BucketEnv {
@@ -201,13 +202,16 @@ export async function backupNow<E extends BackupsEnv & JwtEnv & GateEnv>(
     const byClusterAdmin =
       !byDeploymentAdmin && (context.authRequired || (hasIdentity && cluster !== DEFAULT_CLUSTER))
     const keep = retentionCount(context.env)
-    const result = await backUp(backupBucket(context.env), clientFor, cluster, {
+    const bucket = backupBucket(context.env)
+    const result = await backUp(bucket, clientFor, cluster, {
       options,
       keep,
       now: new Date(),
       memory: context.memory,
       byClusterAdmin,
     })
+    if (cluster === DEFAULT_CLUSTER && !byClusterAdmin)
+      await backUpClusterList(bucket, clientFor(null), result)
     return jsonResponse({ cluster, ...result })
   } catch (e) {
     if (e instanceof EtcdError) return httpErrorResponse(e)
@@ -255,6 +259,8 @@ export async function scheduledBackups(
         memory: isolateMemory(env),
         now,
       })
+      if (cluster === DEFAULT_CLUSTER)
+        await backUpClusterList(bucket, clientFor({ cluster, member: null }), result)
       log('info', 'backup', { cluster, ...result })
     } catch (e) {
       const reason = e instanceof Error ? e.message : String(e)

@@ -30,6 +30,11 @@ export class SimBucket {
     this.meanMs = prng.pick([1, 10, 100])
   }
 
+  /** The keys of the snapshots, without the lists of clusters that are stored next to them. */
+  get backups(): string[] {
+    return [...this.files.keys()].filter((key) => key.endsWith('.db'))
+  }
+
   private async step(): Promise<void> {
     await this.time.sleep(this.prng.exponential(this.meanMs))
     if (!this.prng.chance(this.failureRate)) return

@@ -159,7 +159,7 @@ export class Callers {
   }
 
   private async restoreAny(name: string): Promise<void> {
-    const keys = [...this.world.bucket.files.keys()]
+    const keys = this.world.bucket.backups
     if (keys.length > 0) await this.restore(name, this.world.prng.pick(keys))
   }
 

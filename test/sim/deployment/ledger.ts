@@ -140,9 +140,9 @@ export class Ledger {
 
   /** Checks the edge's removal of a backup. `keep` is the number to retain, or 0 for all. */
   checkRemoval(key: string, keep: number): void {
-    if (!this.bucket.files.has(key)) return
+    if (!this.bucket.backups.includes(key)) return
     const { name, cluster, index } = this.parseBackupKey(key)
-    const stored = [...this.bucket.files.keys()].map((other) => this.parseBackupKey(other))
+    const stored = this.bucket.backups.map((other) => this.parseBackupKey(other))
     const others = stored.filter((other) => other.name === name && other.key !== key)
     if (keep === 0 || others.length < keep)
       violated(`${key} was removed, leaving ${others.length} backups instead of ${keep || 'all'}`)

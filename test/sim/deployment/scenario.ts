@@ -232,7 +232,7 @@ class Deployment {
       await this.eventually(`could not read from ${name}`, () => callers.read(name))
       await this.eventually(`could not back up ${name}`, () => callers.backUp(name))
     }
-    const from = prng.pick([...bucket.files.keys()])
+    const from = prng.pick(bucket.backups)
     await this.eventually(`could not restore ${from}`, () => callers.restore('again', from))
     await this.eventually(`could not read from the cluster restored from ${from}`, () =>
       callers.read('again'),
@@ -248,7 +248,8 @@ class Deployment {
       if (live.has(cluster.key)) this.checkRegions(cluster)
       else this.checkWiped(cluster)
     }
-    for (const [key, file] of this.bucket.allFiles) await this.checkBackup(key, file)
+    for (const [key, file] of this.bucket.allFiles)
+      if (key.endsWith('.db')) await this.checkBackup(key, file)
   }
 
   /** Waits until all members of deleted clusters have been notified. */

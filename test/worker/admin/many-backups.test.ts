@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, test, vi } from 'vitest'
 import { ADMIN_BACKUP_INTERVAL_MS, ADMIN_BACKUP_MIN_AGE_MS } from '../../../src/limits.ts'
 import { scheduledBackups } from '../../../src/worker/admin/backups.ts'
 import '../../harness/digest.ts'
+import { Cluster } from '../../harness/cluster.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { cheapPbkdf2, useCheapHashing } from '../../harness/hashing.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
@@ -116,7 +117,7 @@ describe('backups', () => {
     const env = { BACKUPS, QUORATE_BACKUP_CLUSTERS: `default, ${a},${b}` }
     await scheduledBackups(env, (target) => d.client(target), now)
     expect([...files.keys()].map((name) => name.split('/')[0]).sort()).toEqual(
-      ['default', a, b].sort(),
+      ['_clusters', 'default', a, b].sort(),
     )
     // The order rotates, in case a run has time for only one cluster.
     const first = new Set<string | undefined>()
@@ -131,6 +132,58 @@ describe('backups', () => {
     await expect(scheduledBackups(env, (target) => d.client(target), now)).rejects.toThrow(
       `backup failed for ${b}`,
     )
+  })
+})
+
+describe('the list of clusters', () => {
+  const lists = (files: Map<string, Uint8Array>) =>
+    [...files.keys()].filter((name) => name.startsWith('_clusters/'))
+
+  test('is backed up with the default cluster, and is enough to rebuild a deployment', async () => {
+    const { BACKUPS } = bucket()
+    const env = { BACKUPS, QUORATE_ROOT_PASSWORD: PASSWORD }
+    const lost = new Deployment(env, REMOTE_ORIGIN)
+    const name = uniqueName()
+    const path = `/clusters/${name}`
+    await lost.ok('/clusters/default', {}, OWNER)
+    const created = await lost.ok(path, { members: ['a'], regions: ['weur'] }, OWNER)
+    await lost.ok(`${path}/v3/kv/put`, key('k1'), await login(lost, name))
+    const named = await lost.ok(`${path}/backup`, {}, OWNER)
+    const { key: from } = await lost.ok('/backup', {}, OWNER)
+    expect(named.key).toContain(`-${BigInt(String(created.id)).toString(16)}.db`)
+    const headers = await login(lost, 'default')
+    expect((await lost.fetch(`/backups/clusters?from=${from}`, { headers })).status).toBe(401)
+
+    const d = new Deployment(env, REMOTE_ORIGIN, new Cluster({ created: false, seed: 2 }))
+    d.ports.forget(name)
+    expect(await d.ok(`/backups/clusters?from=${from}`, {}, OWNER, 'GET')).toMatchObject({
+      clusters: [{ name: 'default' }, created],
+    })
+    await d.ok(`/clusters/default/restore?from=${from}`, {}, OWNER)
+    expect(await d.ok(`${path}/backups`, {}, OWNER, 'GET')).toMatchObject({ backups: [named.key] })
+    const restore = `${path}/restore?from=${named.key}&members=a&regions=weur`
+    await d.ok(restore, {}, OWNER)
+    expect(await d.keys(path, await login(d, name))).toEqual(['k1'])
+    const again = await d.post(restore, {}, OWNER)
+    expect(again.headers.get('quorate-reason')).toBe('clusterExists')
+  })
+
+  test('follows each change, is deleted with its backup, and is rewritten if missing', async () => {
+    const { BACKUPS, files } = bucket()
+    const d = Deployment.single({ BACKUPS, QUORATE_BACKUP_KEEP: '1' })
+    const first = await d.ok('/backup')
+    const name = uniqueName()
+    await d.ok(`/clusters/${name}`)
+    const second = await d.ok('/backup')
+    expect(lists(files)).toHaveLength(1)
+    expect((await d.fetch(`/backups/clusters?from=${first.key}`)).status).toBe(404)
+    files.delete(lists(files)[0] ?? '')
+    expect(await d.ok('/backup')).toMatchObject({ made: false })
+    expect(await d.ok(`/backups/clusters?from=${second.key}`, {}, {}, 'GET')).toMatchObject({
+      clusters: [{ name: 'default' }, { name }],
+    })
+    for (const from of ['', 'default/../x'])
+      expect((await d.fetch(`/backups/clusters?from=${from}`)).status).toBe(400)
   })
 })
 

@@ -46,6 +46,7 @@ describe.each([
   test.each([
     ['GET', '/clusters'],
     ['GET', '/backups'],
+    ['GET', '/backups/clusters?from=default/a.db'],
     ['GET', '/events'],
     ['GET', '/upgrade'],
     ['POST', '/upgrade/finalize'],

@@ -1,0 +1,93 @@
+/** Restores a whole deployment from its backup bucket. See docs/guides/backup.md. */
+import type { Command } from 'commander'
+import { AdminError, adminRequestWith, globalsWithPassword } from '../admin-api.ts'
+import { CommandError } from '../errors.ts'
+import type { Globals } from '../globals.ts'
+import { example, prose } from '../help.ts'
+import { show } from '../output/show.ts'
+
+/** A cluster in the list that is stored with a backup of the default cluster. */
+interface ListedCluster {
+  readonly name: string
+  readonly id: string
+  readonly members: readonly { readonly name: string; readonly region: string }[]
+}
+
+interface Outcome {
+  readonly cluster: string
+  readonly result: 'restored' | 'skipped' | 'failed'
+  readonly detail: string
+}
+
+export function register(program: Command): void {
+  const command = program
+    .command('rebuild')
+    .description(
+      prose(`Restore all clusters of a deployment from its backup bucket.
+
+Restores the given backup of the default cluster. Then restores every cluster that existed at that
+time from its newest backup, with its original members and regions. Clusters that already exist are
+skipped, so you can run the command again after a failure.`),
+    )
+    .argument('<backup>')
+    .action(async (backup: string) => {
+      const globals = await globalsWithPassword(command)
+      const path = `/backups/clusters?${new URLSearchParams({ from: backup })}`
+      const { clusters } = (await adminRequestWith(globals, path, { method: 'GET' })) as {
+        readonly clusters: readonly ListedCluster[]
+      }
+      const outcomes = [await restore(globals, 'default', { from: backup })]
+      // The other clusters cannot be created without the default cluster.
+      for (const cluster of outcomes[0]?.result === 'failed' ? [] : clusters)
+        if (cluster.name !== 'default') outcomes.push(await restoreNewest(globals, cluster))
+      show(command, {
+        simple: () => outcomes.map((o) => `${o.cluster}: ${o.result}: ${o.detail}\n`).join(''),
+        json: () => ({ clusters: outcomes }),
+        rows: () => outcomes,
+      })
+      const failed = outcomes.filter(({ result }) => result === 'failed')
+      if (failed.length > 0)
+        throw new CommandError(`Failed to restore ${failed.map((o) => o.cluster).join(', ')}.`)
+    })
+  example(command, 'quorate --user root rebuild default/20260101T030000Z-r5-i6-ac7d.db')
+}
+
+async function restoreNewest(
+  globals: Globals,
+  { name, id, members }: ListedCluster,
+): Promise<Outcome> {
+  const path = `/clusters/${encodeURIComponent(name)}/backups`
+  const { backups } = (await adminRequestWith(globals, path, { method: 'GET' })) as {
+    readonly backups: readonly string[]
+  }
+  const from = backups.findLast((key) => key.endsWith('.db'))
+  if (from === undefined) return { cluster: name, result: 'failed', detail: 'it has no backup' }
+  // The backup may belong to another cluster that had the same name.
+  if (!from.replace('.admin.db', '.db').endsWith(`-${BigInt(id).toString(16)}.db`)) {
+    const detail = `its newest backup, ${from}, has a different cluster ID. Choose a backup and run "quorate restore"`
+    return { cluster: name, result: 'failed', detail }
+  }
+  return restore(globals, name, {
+    from,
+    members: members.map((member) => member.name).join(),
+    regions: members.map((member) => member.region).join(),
+  })
+}
+
+async function restore(
+  globals: Globals,
+  cluster: string,
+  query: { readonly from: string; readonly members?: string; readonly regions?: string },
+): Promise<Outcome> {
+  const path = `/clusters/${encodeURIComponent(cluster)}/restore?progress=true`
+  try {
+    // Progress lines keep the connection from going idle during a long restore.
+    await adminRequestWith(globals, `${path}&${new URLSearchParams(query)}`, { onLine: () => {} })
+    return { cluster, result: 'restored', detail: query.from }
+  } catch (error) {
+    if (!(error instanceof AdminError)) throw error
+    return error.reason === 'clusterExists'
+      ? { cluster, result: 'skipped', detail: 'the cluster already exists' }
+      : { cluster, result: 'failed', detail: error.message }
+  }
+}

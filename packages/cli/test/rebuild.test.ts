@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest'
+import { quorate, serve } from './run.ts'
+
+const members = [
+  { name: 'a', region: 'weur' },
+  { name: 'b', region: 'auto' },
+]
+const RESPONSES: Readonly<Record<string, object>> = {
+  '/backups/clusters?from=default/1.db': {
+    clusters: ['default', 'renewed', 'prod', 'there'].map((name) => ({ name, id: '255', members })),
+  },
+  '/clusters/renewed/backups': { backups: ['renewed/1-ff.db', 'renewed/2-aff.db'] },
+  '/clusters/prod/backups': { backups: ['prod/1-ff.db', 'prod/2-ff.admin.db'] },
+  '/clusters/there/backups': { backups: ['there/1-ff.db'] },
+}
+
+test('restores each listed cluster from its newest backup, if the cluster ID matches', async () => {
+  const restores: string[] = []
+  const url = await serve((request, response) => {
+    const path = decodeURIComponent(request.url ?? '')
+    if (path.startsWith('/clusters/there/restore'))
+      response.writeHead(409, { 'quorate-reason': 'clusterExists' })
+    else if (request.method === 'POST') restores.push(path.replace('progress=true&', ''))
+    response.end(JSON.stringify(RESPONSES[path] ?? {}))
+  })
+  const { out, err, code } = await quorate(['--endpoints', url, 'rebuild', 'default/1.db'])
+  expect(restores).toEqual([
+    '/clusters/default/restore?from=default/1.db',
+    '/clusters/prod/restore?from=prod/2-ff.admin.db&members=a,b&regions=weur,auto',
+  ])
+  expect(out).toContain('renewed: failed: its newest backup, renewed/2-aff.db, has a different')
+  expect(out).toContain('there: skipped')
+  expect([code, err]).toEqual([1, expect.stringContaining('Failed to restore renewed.')])
+})
