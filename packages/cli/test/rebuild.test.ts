@@ -7,8 +7,12 @@ const members = [
 ]
 const RESPONSES: Readonly<Record<string, object>> = {
   '/backups/clusters?from=default/1.db': {
-    clusters: ['default', 'renewed', 'prod', 'there'].map((name) => ({ name, id: '255', members })),
+    clusters: [
+      ...['default', 'pinned'].map((name) => ({ name, id: '255', members, jurisdiction: 'eu' })),
+      ...['renewed', 'prod', 'there'].map((name) => ({ name, id: '255', members })),
+    ],
   },
+  '/clusters/pinned/backups': { backups: ['pinned/1-ff.db'] },
   '/clusters/renewed/backups': { backups: ['renewed/1-ff.db', 'renewed/2-aff.db'] },
   '/clusters/prod/backups': { backups: ['prod/1-ff.db', 'prod/2-ff.admin.db'] },
   '/clusters/there/backups': { backups: ['there/1-ff.db'] },
@@ -25,8 +29,9 @@ test('restores each listed cluster from its newest backup, if the cluster ID mat
   })
   const { out, err, code } = await quorate(['--endpoints', url, 'rebuild', 'default/1.db'])
   expect(restores).toEqual([
-    '/clusters/default/restore?from=default/1.db',
-    '/clusters/prod/restore?from=prod/2-ff.admin.db&members=a,b&regions=weur,auto',
+    '/clusters/default/restore?from=default/1.db&jurisdiction=eu',
+    '/clusters/pinned/restore?from=pinned/1-ff.db&members=a,b&regions=weur,auto&jurisdiction=eu',
+    '/clusters/prod/restore?from=prod/2-ff.admin.db&members=a,b&regions=weur,auto&jurisdiction=none',
   ])
   expect(out).toContain('renewed: failed: its newest backup, renewed/2-aff.db, has a different')
   expect(out).toContain('there: skipped')

@@ -1,5 +1,6 @@
 /** Restores a whole deployment from its backup bucket. See docs/guides/backup.md. */
 import type { Command } from 'commander'
+import { NO_JURISDICTION } from '../../../../src/cluster/regions.ts'
 import { AdminError, adminRequestWith, globalsWithPassword } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
 import type { Globals } from '../globals.ts'
@@ -10,6 +11,7 @@ import { show } from '../output/show.ts'
 interface ListedCluster {
   readonly name: string
   readonly id: string
+  readonly jurisdiction?: string
   readonly members: readonly { readonly name: string; readonly region: string }[]
 }
 
@@ -26,8 +28,8 @@ export function register(program: Command): void {
       prose(`Restore all clusters of a deployment from its backup bucket.
 
 Restores the given backup of the default cluster. Then restores every cluster that existed at that
-time from its newest backup, with its original members and regions. Clusters that already exist are
-skipped, so you can run the command again after a failure.`),
+time from its newest backup, with its original members, regions and jurisdiction. Clusters that
+already exist are skipped, so you can run the command again after a failure.`),
     )
     .argument('<backup>')
     .action(async (backup: string) => {
@@ -36,7 +38,10 @@ skipped, so you can run the command again after a failure.`),
       const { clusters } = (await adminRequestWith(globals, path, { method: 'GET' })) as {
         readonly clusters: readonly ListedCluster[]
       }
-      const outcomes = [await restore(globals, 'default', { from: backup })]
+      // Name the jurisdiction, so that a deployment without that setting rejects the restore.
+      const jurisdiction = clusters.find(({ name }) => name === 'default')?.jurisdiction
+      const query = { from: backup, ...(jurisdiction && { jurisdiction }) }
+      const outcomes = [await restore(globals, 'default', query)]
       // The other clusters cannot be created without the default cluster.
       for (const cluster of outcomes[0]?.result === 'failed' ? [] : clusters)
         if (cluster.name !== 'default') outcomes.push(await restoreNewest(globals, cluster))
@@ -54,7 +59,7 @@ skipped, so you can run the command again after a failure.`),
 
 async function restoreNewest(
   globals: Globals,
-  { name, id, members }: ListedCluster,
+  { name, id, members, jurisdiction = NO_JURISDICTION }: ListedCluster,
 ): Promise<Outcome> {
   const path = `/clusters/${encodeURIComponent(name)}/backups`
   const { backups } = (await adminRequestWith(globals, path, { method: 'GET' })) as {
@@ -71,13 +76,14 @@ async function restoreNewest(
     from,
     members: members.map((member) => member.name).join(),
     regions: members.map((member) => member.region).join(),
+    jurisdiction,
   })
 }
 
 async function restore(
   globals: Globals,
   cluster: string,
-  query: { readonly from: string; readonly members?: string; readonly regions?: string },
+  query: { readonly from: string } & Readonly<Record<string, string>>,
 ): Promise<Outcome> {
   const path = `/clusters/${encodeURIComponent(cluster)}/restore?progress=true`
   try {
