@@ -83,6 +83,11 @@ const FIXED = {
   // resume a watch only on that code. The message differs from etcd's, because clientv3 would
   // otherwise replace the code.
   tooManyRequests: [Code.Unavailable, 'quorate: too many requests: retry later'],
+  // The platform failed a request to a member with its `overloaded` flag.
+  overloaded: [
+    Code.Unavailable,
+    'quorate: a member is overloaded: send fewer requests and retry later',
+  ],
   // Unlike with other ResourceExhausted errors, the write was applied.
   writeResponseTooLarge: [
     Code.ResourceExhausted,
@@ -231,6 +236,11 @@ export const REASONS: ReadonlySet<string> = new Set([
 /** Returns `name` as a reason, or null if this version does not recognize it. */
 export function parseReason(name: string | null | undefined): Reason | null {
   return name && REASONS.has(name) ? (name as Reason) : null
+}
+
+/** Reports whether the error sheds load. The edge never retries it, and sends `Retry-After`. */
+export function isLoadShedding(reason: Reason | null): boolean {
+  return reason === 'overloaded'
 }
 
 /** The serialized form of an error in a member's response. */

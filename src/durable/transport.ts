@@ -3,7 +3,9 @@
  * single request (the pipeline) or to open a WebSocket (the stream). The host name is reserved: the
  * Worker constructs every request to an object itself, and only ever uses the edge origin.
  */
-import { STREAM_OPEN_MS } from '../limits.ts'
+
+import { isOverloaded } from '../base/overload.ts'
+import { OVERLOADED_PEER_PAUSE_MS, STREAM_OPEN_MS } from '../limits.ts'
 import {
   type PeerAddress,
   type PeerStream,
@@ -32,6 +34,8 @@ class DurableTransport implements Transport {
   readonly #namespace: DurableObjectNamespace
   readonly #limiter: ConnectionLimiter
   readonly #stubs = new Map<string, DurableObjectStub>()
+  /** When each overloaded peer may be called again, in milliseconds since the epoch. */
+  readonly #pausedUntil = new Map<string, number>()
 
   constructor(namespace: DurableObjectNamespace, limiter: ConnectionLimiter) {
     this.#namespace = namespace
@@ -43,6 +47,28 @@ class DurableTransport implements Transport {
     const stub = this.#stubs.get(to.object) ?? memberStub(this.#namespace, to)
     this.#stubs.set(to.object, stub)
     return stub.fetch(`${PEER_ORIGIN}/${to.object}`, init)
+  }
+
+  /**
+   * Calls `send` with a connection slot. A request to an overloaded peer waits first. Raft cannot
+   * stop sending to a peer, but its messages accumulate in the meantime and share one request.
+   */
+  #acquire({ object }: PeerAddress, send: () => void): void {
+    const ms = (this.#pausedUntil.get(object) ?? 0) - Date.now()
+    if (ms > 0) {
+      setTimeout(() => this.#limiter.acquire(send), Math.min(ms, 2 * OVERLOADED_PEER_PAUSE_MS))
+      return
+    }
+    this.#pausedUntil.delete(object)
+    this.#limiter.acquire(send)
+  }
+
+  /** Handles a failed request, and returns the reason for the failure. */
+  #onError({ object }: PeerAddress, error: unknown): string {
+    this.#stubs.delete(object) // A stub is unusable after an error.
+    if (isOverloaded(error))
+      this.#pausedUntil.set(object, Date.now() + OVERLOADED_PEER_PAUSE_MS * (1 + Math.random()))
+    return error instanceof Error ? error.message : String(error)
   }
 
   request(
@@ -64,7 +90,7 @@ class DurableTransport implements Transport {
       call.abort()
       end({ ok: false, reason: TIMED_OUT })
     }, timeoutMs)
-    limiter.acquire(() => {
+    this.#acquire(to, () => {
       if (settled) {
         limiter.release()
         return
@@ -77,10 +103,7 @@ class DurableTransport implements Transport {
             ? { ok: true as const, body: bytes }
             : { ok: false as const, reason: `status ${response.status}` }
         })
-        .catch((e: unknown) => {
-          this.#stubs.delete(to.object) // A stub is unusable after an error.
-          return { ok: false as const, reason: e instanceof Error ? e.message : String(e) }
-        })
+        .catch((e: unknown) => ({ ok: false as const, reason: this.#onError(to, e) }))
         .then(end)
         // If the callback's turn threw, the member has already aborted.
         .catch(() => {})
@@ -108,7 +131,7 @@ class DurableTransport implements Transport {
       events.close(stream, reason)
     }
     const timer = setTimeout(() => end(TIMED_OUT), STREAM_OPEN_MS)
-    limiter.acquire(() => {
+    this.#acquire(to, () => {
       if (closed) {
         limiter.release()
         return
@@ -132,10 +155,7 @@ class DurableTransport implements Transport {
           socket.accept()
           events.open(stream)
         })
-        .catch((e: unknown) => {
-          this.#stubs.delete(to.object)
-          end(e instanceof Error ? e.message : String(e))
-        })
+        .catch((e: unknown) => end(this.#onError(to, e)))
     })
     return stream
   }

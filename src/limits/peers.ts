@@ -21,6 +21,12 @@ export const PIPELINE_TIMEOUT_MS = 2000
  */
 export const STREAM_OPEN_MS = 800
 
+/**
+ * How long a member waits before it sends another request to an overloaded peer. It is randomized
+ * up to twice this value, which is still well below the election timeout.
+ */
+export const OVERLOADED_PEER_PAUSE_MS = 200
+
 /** The delay before a failed stream to a peer is reopened. */
 export const STREAM_RETRY_MS = 1000
 

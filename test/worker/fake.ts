@@ -127,6 +127,10 @@ export const read = (method: Method, timeoutMs = 3000) => ({
 export const broken: BatchHandler = () => {
   throw new Error('this object was reset')
 }
+/** Throws the platform's error for a Durable Object that has too many queued requests. */
+export function overloaded(): never {
+  throw Object.assign(new Error('Durable Object is overloaded.'), { overloaded: true })
+}
 export const silent: BatchHandler = () => new Promise(() => {})
 export const respondWith =
   (response: CallResponse): BatchHandler =>

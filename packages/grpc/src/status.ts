@@ -63,6 +63,11 @@ export function unreachable(cause: unknown): StatusError {
   return new StatusError({ code: Code.Unavailable, text, reason: 'unreachable' })
 }
 
+/** Whether the error with this reason sheds load. The proxy never retries it. */
+export function isLoadShedding(reason: string | null | undefined): boolean {
+  return reason === 'overloaded'
+}
+
 /** Whether the cluster rejected the caller's token as missing, invalid or outdated. */
 export function isTokenError(error: unknown): error is StatusError {
   if (!(error instanceof StatusError)) return false

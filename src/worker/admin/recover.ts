@@ -105,8 +105,12 @@ async function checkMajorityLost<E>(
   const others = voters.filter((name) => name !== member)
   // A removed member also responds, but is missing from its own list.
   const alive = await Promise.all(
-    others.map(async (name) =>
-      (await membersAsSeenBy(name).catch((): string[] => [])).includes(name),
+    others.map((name) =>
+      membersAsSeenBy(name).then(
+        (names) => names.includes(name),
+        // An overloaded member still has its data.
+        (error: EtcdError) => error.reason === 'overloaded',
+      ),
     ),
   )
   // An earlier attempt of this call may already have recovered the cluster.

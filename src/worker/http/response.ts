@@ -1,7 +1,8 @@
 /** Builds all of the edge's HTTP responses, with etcd's headers, status codes and error bodies. */
 
 import { httpStatus, streamError } from '../../base/status.ts'
-import { Code, Errors, type EtcdError, UnknownOutcome } from '../../errors.ts'
+import { Code, Errors, type EtcdError, isLoadShedding, UnknownOutcome } from '../../errors.ts'
+import { RETRY_AFTER_MS } from '../../limits.ts'
 import { socketToken } from './headers.ts'
 import type { HeaderLookup } from './request-headers.ts'
 
@@ -15,7 +16,7 @@ const ALLOWED_HEADERS = [
 /** Response headers exposed by CORS, in addition to the safelisted ones. */
 const EXPOSED_HEADERS = [
   'server-timing, quorate-trace-id, quorate-outcome, quorate-reason, quorate-version',
-  'grpc-metadata-content-type, www-authenticate, content-disposition',
+  'grpc-metadata-content-type, www-authenticate, content-disposition, retry-after',
 ].join(', ')
 
 /** Every response has these headers, as with etcd's default `--cors '*'`. */
@@ -70,6 +71,7 @@ function headerSafe(text: string): string {
 function errorHeaders(error: EtcdError, unknown: boolean): Record<string, string> {
   const headers: Record<string, string> = { ...JSON_TYPE, 'quorate-reason': error.reason }
   if (error.code === Code.Unauthenticated) headers['www-authenticate'] = headerSafe(error.message)
+  if (isLoadShedding(error.reason)) headers['retry-after'] = String(RETRY_AFTER_MS / 1000)
   if (unknown) headers['quorate-outcome'] = 'unknown'
   else if (error.reason === 'writeResponseTooLarge') headers['quorate-outcome'] = 'done'
   return headers

@@ -127,6 +127,9 @@ class CallAttempts {
         ? UNKNOWN
         : { response: Errors.tooManyRequests().fields }
     }
+    // Neither a retry nor another member may add to the load.
+    if (outcome.kind === 'overloaded')
+      return { response: { ...Errors.overloaded().fields, unknown: this.#isWrite } }
     if (outcome.kind === 'unsent') return 'next'
     this.#maybeApplied = true
     return 'lost'

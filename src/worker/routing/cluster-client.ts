@@ -6,7 +6,7 @@
 import { noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError, isLoadShedding } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
@@ -257,7 +257,7 @@ class ClusterCall {
       if (response.unknown) this.#call.retry = true
       return { next: location }
     }
-    if (response.code === Code.Unavailable)
+    if (response.code === Code.Unavailable && !isLoadShedding(reasonOf(response)))
       this.#caller.waitUntil(recheckLocation(cluster, location, this.#caller, this.#hidesClusters))
     return result.notCreated ? this.#onNotCreated(location, response) : { response }
   }
@@ -339,8 +339,10 @@ export async function findLocation(
     const {
       code,
       message,
+      reason,
       body: found,
     } = await client.call({ method, body, timeoutMs, minRevision: 0 })
+    if (reason === 'overloaded') return Errors.overloaded()
     if (code)
       return new EtcdError(
         code as Code,

@@ -33,6 +33,7 @@ const NO_INITIAL_MEMBERS: CallResponse = {
   message: 'quorate: QUORATE_MEMBERS must list at least one member',
 }
 const TIMEOUT: CallResponse = Errors.timeout().fields
+const OVERLOADED: CallResponse = Errors.overloaded().fields
 
 /**
  * The deadline of this isolate's attempt to create the default cluster, in milliseconds since the
@@ -121,6 +122,7 @@ async function sendCreate(
     Date.now() + PROPOSAL_TIMEOUT_MS,
     caller,
   )
+  if (outcome.kind === 'overloaded') return OVERLOADED
   return outcome.kind === 'responded' ? outcome.response : TIMEOUT
 }
 
@@ -144,6 +146,7 @@ export function initialMemberClient(record: ClusterRecord, caller: RoutingScope)
           caller,
         )
         if (outcome.kind === 'responded') return outcome.response
+        if (outcome.kind === 'overloaded') return OVERLOADED
         return outcome.kind === 'lost' && Date.now() < time.deadline ? 'lost' : TIMEOUT
       })
       return response ?? TIMEOUT
@@ -163,7 +166,7 @@ export function notCreatedError(cluster: string): EtcdError {
 
 /**
  * Creates the default cluster. If another request in this isolate is doing so, it just waits
- * briefly. Returns the error if the settings are invalid, or null if the caller should retry.
+ * briefly. Returns an error if the caller must stop polling, and otherwise null.
  */
 export async function createDefaultCluster(
   deadline: number,
@@ -174,8 +177,8 @@ export async function createDefaultCluster(
     creatingUntil = Math.min(now + CREATION_MS, deadline)
     const response = await createCluster(defaultRecord(caller.env), caller)
     creatingUntil = 0
-    if (response.code === Code.InvalidArgument || reasonOf(response) === 'jurisdictionChanged')
-      return response
+    const isFinal = response === OVERLOADED || reasonOf(response) === 'jurisdictionChanged'
+    if (isFinal || response.code === Code.InvalidArgument) return response
   }
   await pause(CREATION_POLL_MS)
   return null

@@ -72,6 +72,7 @@ export async function findWithoutQuorum(
     const until = Math.min(deadline, Date.now() + MIN_ATTEMPT_MS)
     const call = { method: Method.CLUSTER_FIND, body, timeoutMs: Math.max(1, until - Date.now()) }
     const outcome = await sendToMember(call, address, defaultCluster, until, caller)
+    if (outcome.kind === 'overloaded') return Errors.overloaded()
     if (outcome.kind !== 'responded') continue
     const { code, message, body: found } = outcome.response
     if (code) {

@@ -119,12 +119,15 @@ export async function sendToMember(
     if (outcome.leader !== '') remember(leaders, key, outcome.leader)
     if (outcome.membersVersion > knownVersion(key) && call.method !== Method.MEMBER_ADDRESSES)
       caller.waitUntil(refreshMembers(location, [address], caller))
-  } else if (outcome.kind === 'rejected') countLimited(cluster)
+  } else if (outcome.kind === 'rejected' || outcome.kind === 'overloaded') countLimited(cluster)
   recordHealth(outcome, address, lane, startedAt, deadline)
   return outcome
 }
 
-/** Updates the circuit breaker. A timeout is ignored if the call had little time to begin with. */
+/**
+ * Updates the circuit breaker. A timeout is ignored if the call had little time to begin with.
+ * Overload does not count as a failure, because that would move the load to the other members.
+ */
 function recordHealth(
   outcome: SendOutcome,
   address: MemberAddress,
@@ -236,6 +239,7 @@ export async function refreshMembers(
   const call: Call = { method: Method.MEMBER_ADDRESSES, timeoutMs: MIN_ATTEMPT_MS }
   for (const address of addresses) {
     const outcome = await sendToMember(call, address, location, Date.now() + MIN_ATTEMPT_MS, caller)
+    if (outcome.kind === 'overloaded') return
     if (outcome.kind !== 'responded' || outcome.response.code) continue
     learnMembers(location.key, outcome.response.body ?? new Uint8Array(0))
     return

@@ -2,6 +2,8 @@
  * Opens a watch stream on the nearest member that accepts it. The edge builds a new request for the
  * member instead of forwarding the client's.
  */
+
+import { isOverloaded } from '../../base/overload.ts'
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
@@ -65,6 +67,7 @@ export async function openMemberWatch(
       call,
     )
     if (!(result instanceof EtcdError)) return result
+    if (result.reason === 'overloaded') throw result
     const uninitialized = result.reason === 'uninitialized'
     if (hasMoved(cluster, result.reason === 'clusterDeleted', uninitialized)) {
       forgetLocation(cluster, location)
@@ -133,7 +136,7 @@ async function openWithFailover(
       if (error.reason === 'uninitialized') {
         uninitialized = error
         uninitializedCount++
-      } else if (error.code === Code.Unavailable) rejection = error
+      } else if (error.code === Code.Unavailable && error.reason !== 'overloaded') rejection = error
       else return error
       return 'next'
     },
@@ -168,7 +171,7 @@ async function open(
   if (network && !token && !verified) headers['quorate-network'] = encodeURIComponent(network)
   const opening = memberStub(env.MEMBERS, address)
     .fetch(`${EDGE_ORIGIN}/${address.object}?${query}`, { headers })
-    .then(read, (): OpenResult => ({ kind: 'lost' }))
+    .then(read, failedOpen)
   const timeout = Promise.withResolvers<null>()
   const timer = setTimeout(() => timeout.resolve(null), ms)
   const opened = await Promise.race([opening, timeout.promise])
@@ -186,6 +189,10 @@ async function read(response: Response): Promise<OpenResult> {
   } catch {
     return { kind: 'lost' }
   }
+}
+
+function failedOpen(error: unknown): OpenResult {
+  return isOverloaded(error) ? { kind: 'rejected', error: Errors.overloaded() } : { kind: 'lost' }
 }
 
 function discard(opened: OpenResult): void {

@@ -1,6 +1,6 @@
 /** Responses that are too large to send at once. They are fetched and sent page by page. */
 
-import { Code, Errors, EtcdError, unknownOutcome } from '../../errors.ts'
+import { Code, Errors, EtcdError, type Reason, unknownOutcome } from '../../errors.ts'
 import type { Rpc } from '../../etcd/generated/rpcs.ts'
 import {
   LONG_RESPONSE_FROM_BYTES,
@@ -26,6 +26,8 @@ const TRANSIENT: readonly Code[] = [
   Code.ResourceExhausted,
   Code.DeadlineExceeded,
 ]
+/** Errors that are not retried, although they have one of those codes. */
+const FINAL: readonly Reason[] = ['snapshotExpired', 'overloaded']
 
 /**
  * Fetches the next part of a response. It retries transient errors, because all members may be
@@ -47,7 +49,7 @@ export async function fetchNextPart(
       })
     const error = responseError(response)
     if (error === null) return response
-    const isTransient = TRANSIENT.includes(error.code) && error.reason !== 'snapshotExpired'
+    const isTransient = TRANSIENT.includes(error.code) && !FINAL.includes(error.reason)
     if (!isTransient || Date.now() + wait >= until || !isCallerWaiting()) throw error
     await pause(wait)
   }

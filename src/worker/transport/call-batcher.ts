@@ -16,6 +16,7 @@
  *    response is reported as `lost`. The caller decides whether to retry it with the same request
  *    ID.
  */
+import { isOverloaded } from '../../base/overload.ts'
 import {
   BATCH_REQUEST_BYTES,
   BATCH_RESPONSE_BYTES,
@@ -77,6 +78,8 @@ export type SendOutcome =
     }
   /** The call was sent but got no response, so it may have been applied. */
   | { readonly kind: 'lost'; readonly worked?: boolean }
+  /** The platform reported that the member is overloaded. The call may have been applied. */
+  | { readonly kind: 'overloaded' }
   /** The call was not sent and never will be. */
   | { readonly kind: 'unsent' }
   | { readonly kind: 'rejected' }
@@ -125,6 +128,7 @@ interface InFlightBatch {
 }
 
 export const LOST: SendOutcome = { kind: 'lost' }
+export const OVERLOADED: SendOutcome = { kind: 'overloaded' }
 
 /** The queue of calls to one object, shared by all requests in an isolate. */
 export class CallBatcher {
@@ -292,8 +296,8 @@ export class CallBatcher {
             }
           : LOST
       })
-    } catch {
-      this.#end(batch, () => LOST)
+    } catch (e) {
+      this.#end(batch, () => (isOverloaded(e) ? OVERLOADED : LOST))
     }
     this.#expected = waiters.length + this.#queue.length
   }

@@ -2,6 +2,7 @@
  * Fetches deferred responses. A member defers a response that is slow or larger than the edge has
  * agreed to accept (durable/call-server.ts). The edge reserves its size, then fetches it with NEXT.
  */
+import { isOverloaded } from '../../base/overload.ts'
 import { Errors } from '../../errors.ts'
 import {
   CALL_OVERHEAD_BYTES,
@@ -11,7 +12,14 @@ import {
 } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber, toU64 } from '../../proto/int64.ts'
-import { type BatchSender, type Call, GRACE_MS, LOST, type SendOutcome } from './call-batcher.ts'
+import {
+  type BatchSender,
+  type Call,
+  GRACE_MS,
+  LOST,
+  OVERLOADED,
+  type SendOutcome,
+} from './call-batcher.ts'
 
 const { ResponseBatch, CallBatch, Method } = quorate.member
 
@@ -55,6 +63,7 @@ export async function fetchDeferred(
       }
       const until = worked ? Date.now() + WORKING_TIMEOUT_MS : deadline + GRACE_MS
       const batch = await sendNext(next ?? null, size, until, sender)
+      if (batch === 'overloaded') return OVERLOADED
       const response = batch?.responses[0]
       // The member has restarted and lost the call.
       if (!batch || !response || toU64(batch.boot) !== outcome.boot) return { kind: 'lost', worked }
@@ -74,7 +83,7 @@ async function sendNext(
   acceptBytes: number,
   until: number,
   sender: BatchSender,
-): Promise<quorate.member.ResponseBatch | null> {
+): Promise<quorate.member.ResponseBatch | 'overloaded' | null> {
   const { promise: timeout, resolve } = Promise.withResolvers<null>()
   const timer = setTimeout(() => resolve(null), until - Date.now())
   try {
@@ -82,8 +91,8 @@ async function sendNext(
     const response = sender.post(batch.finish() as Uint8Array<ArrayBuffer>)
     const bytes = await Promise.race([response, timeout])
     return bytes === null ? null : ResponseBatch.decode(bytes)
-  } catch {
-    return null
+  } catch (e) {
+    return isOverloaded(e) ? 'overloaded' : null
   } finally {
     clearTimeout(timer)
   }

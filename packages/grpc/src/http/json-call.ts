@@ -6,7 +6,14 @@ import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Caller } from '../client.ts'
 import { RPCS, type Rpc } from '../generated/rpcs.ts'
-import { Code, httpStatus, type Status, StatusError, streamError } from '../status.ts'
+import {
+  Code,
+  httpStatus,
+  isLoadShedding,
+  type Status,
+  StatusError,
+  streamError,
+} from '../status.ts'
 import { Attempts } from '../upstream/attempts.ts'
 import type { Clusters } from '../upstream/cluster.ts'
 import { type SessionCall, SessionLost } from '../upstream/session.ts'
@@ -110,7 +117,11 @@ export async function serveJsonCall(
     let upstream: SessionCall
     try {
       upstream = await sessions.start(start, { client, token, signal }, attempts)
-    } catch {
+    } catch (error) {
+      if (error instanceof StatusError && isLoadShedding(error.status.reason)) {
+        sendError(error.status, '', rpc, response)
+        return null
+      }
       // Fall back to the HTTP relay, so that the client gets the cluster's own error.
       const ageMs = requestId === null ? 0 : attempts.onSend()
       const extraHeaders: Header[] = ageMs === 0 ? [] : [['Quorate-Request-Age', String(ageMs)]]
@@ -160,6 +171,7 @@ function sendError(status: Status, timing: string, rpc: Rpc, response: ServerRes
     'server-timing': timing,
     'quorate-trace-id': /^trace;desc=(\w+)/.exec(timing)?.[1],
     'quorate-reason': reason,
+    'retry-after': isLoadShedding(reason) && '1',
     'quorate-outcome': isOutcomeUnknown ? 'unknown' : reason === 'writeResponseTooLarge' && 'done',
     'www-authenticate': code === Code.Unauthenticated && text.replace(/[^\x20-\x7e]/g, '?'),
   }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Caller } from '../client.ts'
 import { LOGINS, SNAPSHOTS } from '../slots.ts'
-import { Code, STOPPED, StatusError, unreachable } from '../status.ts'
+import { Code, isLoadShedding, STOPPED, StatusError, unreachable } from '../status.ts'
 import type { Attempts } from './attempts.ts'
 import type { Link } from './link.ts'
 import { Session, type SessionCall, type SessionRequest } from './session.ts'
@@ -156,6 +156,6 @@ function isTransient(error: unknown): error is StatusError {
 
 /** Returns `error` if it is retryable, and otherwise throws it. */
 function throwUnlessTransient(error: unknown): StatusError {
-  if (isTransient(error)) return error
+  if (isTransient(error) && !isLoadShedding(error.status.reason)) return error
   throw error
 }

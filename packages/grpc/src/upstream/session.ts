@@ -8,7 +8,7 @@ import type { Caller } from '../client.ts'
 import { RPCS } from '../generated/rpcs.ts'
 import { quorate } from '../generated/session.js'
 import { guard } from '../guard.ts'
-import { Code, STOPPED, StatusError } from '../status.ts'
+import { Code, isLoadShedding, STOPPED, StatusError } from '../status.ts'
 import { PROXY_ADDRESS } from './assertions.ts'
 import type { Link } from './link.ts'
 
@@ -245,7 +245,11 @@ export class Session {
       const call = this.#calls.get(id)
       if (!response.more && !response.partial) this.#forget(id)
       // A draining session rejects new calls and expires old ones with this code.
-      if (response.code === Code.Unavailable && this.#isDraining)
+      if (
+        response.code === Code.Unavailable &&
+        this.#isDraining &&
+        !isLoadShedding(response.reason)
+      )
         call?.fail(new SessionLost(response.unknown === true))
       else call?.onResponse(response)
     }

@@ -39,6 +39,11 @@ const MAX_RELEASE_ATTEMPTS = 3
  */
 const LEADERLESS_PAUSE_MS = 5000
 
+/** Reports whether the call must not be retried. Its key then stays until the lease ends. */
+function isOverloaded({ reason }: CallResponse): boolean {
+  return reason === 'overloaded'
+}
+
 /** Drops an error's code, as etcd's server does when it calls itself through an internal client. */
 function withoutCode(error: EtcdError): EtcdError {
   return error.hasEtcdPrefix ? new EtcdError(Code.Unknown, error.message, error.reason) : error
@@ -207,7 +212,7 @@ export class ConcurrencyClient {
     }, LOCK_CALLS_CHECK_MS)
     const call = this.#detachedCall(request, this.#timeLeft(0))
     const response = await this.#sendDetached(call)
-    if (response.unknown) this.#unresolvedJoin = call
+    if (response.unknown && !isOverloaded(response)) this.#unresolvedJoin = call
     const error = responseError(response)
     if (error !== null) throw withoutCode(error)
     return wire.decodeTxnResponse(response.body ?? EMPTY)
@@ -266,7 +271,9 @@ export class ConcurrencyClient {
     let response = await this.#sendDetached(call)
     for (
       let attempts = 1;
-      attempts < MAX_RELEASE_ATTEMPTS && responseError(response) !== null;
+      attempts < MAX_RELEASE_ATTEMPTS &&
+      responseError(response) !== null &&
+      !isOverloaded(response);
       attempts++
     )
       response = await this.#sendDetached({ ...call, retry: true })

@@ -1,0 +1,159 @@
+/** The edge does not add to the load of members that the platform reports as overloaded. */
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { Errors } from '../../../src/errors.ts'
+import { Method } from '../../../src/worker/context/contract.ts'
+import { callOptions } from '../../../src/worker/http/headers.ts'
+import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
+import { createCluster, initialMemberClient } from '../../../src/worker/routing/cluster-creation.ts'
+import { findWithoutQuorum } from '../../../src/worker/routing/hidden-clusters.ts'
+import { openMemberWatch } from '../../../src/worker/routing/watch-client.ts'
+import { fetchNextPart } from '../../../src/worker/service/paging.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { Deployment, uniqueName } from '../deployment.ts'
+import {
+  type BatchHandler,
+  clusterRecord,
+  type Fake,
+  fakeMembers,
+  overloaded,
+  read,
+  write,
+} from '../fake.ts'
+
+const MEMBERS = ['m1', 'm2', 'm3']
+const OVERLOADED = Errors.overloaded().fields
+
+let fake: Fake
+let cluster: string
+
+/** Sets the handler of each of `members`, in the cluster `name`. */
+function script(handler: BatchHandler, members = MEMBERS, name = cluster): void {
+  for (const member of members) fake.members.set(`${name}/${member}`, handler)
+}
+
+const client = (name = cluster) => clusterClient({ cluster: name, member: null }, fake.caller)
+
+/** Returns the result of `promise` after running all timers. */
+async function settled<T>(promise: Promise<T>): Promise<T> {
+  await vi.runAllTimersAsync()
+  return promise
+}
+
+function puts(count: number, name = cluster) {
+  return Promise.all(
+    Array.from({ length: count }, (_, i) => client(name).call(write(Method.PUT, i, 7000))),
+  )
+}
+
+const calledObjects = () => fake.sent.map(({ object }) => object)
+const sentCalls = () => fake.sent.flatMap(({ calls }) => calls)
+
+describe('with scripted members', () => {
+  beforeEach(async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
+    fake = fakeMembers()
+    cluster = `overload-${uniqueName()}`
+    // Cache the cluster's location.
+    await settled(puts(1))
+    fake.sent.length = 0
+  })
+  afterEach(() => void vi.useRealTimers())
+
+  test('100 puts take no more requests than when the members are healthy', async () => {
+    await settled(puts(100))
+    const healthy = fake.sent.splice(0).length
+    script(overloaded)
+    const responses = await settled(puts(100))
+    expect(responses).toEqual(Array(100).fill({ ...OVERLOADED, unknown: true }))
+    expect(sentCalls()).toHaveLength(100)
+    expect([healthy, fake.sent.length]).toEqual([2, 2])
+  })
+
+  test('neither a call nor later calls move to the healthy members', async () => {
+    script(overloaded, ['m1'])
+    for (let i = 0; i < 3; i++) {
+      const response = await settled(client().call(read(Method.RANGE)))
+      expect(response).toEqual({ ...OVERLOADED, unknown: false })
+    }
+    expect(calledObjects()).toEqual(Array(3).fill(`${cluster}/m1`))
+  })
+
+  test('a write is not resent if polling for its response fails', async () => {
+    script((calls) => (calls[0]?.method === Method.NEXT ? overloaded() : [{ deferred: true }]))
+    expect(await settled(puts(1))).toEqual([{ ...OVERLOADED, unknown: true }])
+    expect(sentCalls().map(({ method }) => method)).toEqual([Method.PUT, Method.NEXT])
+  })
+
+  test('a watch socket is requested once', async () => {
+    fake.accept = overloaded
+    const call = { token: null, verified: null, authRequired: false, requireLeader: false }
+    const opening = openMemberWatch({ cluster, member: null }, fake.caller, {
+      ...call,
+      acks: false,
+      encoding: 'json',
+    })
+    expect(await settled(opening.catch((e: unknown) => e))).toMatchObject(OVERLOADED)
+    expect(fake.upgrades).toHaveLength(1)
+  })
+
+  test.each([
+    ['creating a cluster', () => createCluster(clusterRecord(cluster), fake.caller)],
+    [
+      'a restore step',
+      () => initialMemberClient(clusterRecord(cluster), fake.caller).call(read(Method.RESTORE)),
+    ],
+    ['a cluster lookup', () => client('not-cached').call(read(Method.RANGE))],
+    ['a lookup without a quorum', () => findWithoutQuorum('other', fake.caller, Date.now() + 7000)],
+  ])('%s makes one request', async (_, call) => {
+    script(overloaded)
+    script(overloaded, MEMBERS, 'default')
+    expect(await settled<object>(call())).toMatchObject(OVERLOADED)
+    expect(fake.sent).toHaveLength(1)
+  })
+
+  test('the next page of a response is requested once', async () => {
+    script(overloaded)
+    const options = callOptions(new Headers())
+    const page = fetchNextPart(client(), Method.NEXT, new Uint8Array(0), options, () => true)
+    expect(await settled(page.catch((e: unknown) => e))).toMatchObject(OVERLOADED)
+    expect(fake.sent).toHaveLength(1)
+  })
+})
+
+describe('over HTTP', () => {
+  const PUT = { key: b64('k'), value: b64('v') }
+
+  test.each(['/v3/kv/put', '/v3/lock/lock'])('%s is sent once and fails with 503', async (path) => {
+    const d = new Deployment()
+    await d.ok('/v3/lease/grant', { ID: 7, TTL: 60 })
+    d.sent.length = 0
+    d.fault = overloaded
+    const { status, headers } = await d.post(path, { ...PUT, name: b64('l'), lease: 7 })
+    expect([status, headers.get('quorate-reason'), headers.get('retry-after')]).toEqual([
+      503,
+      'overloaded',
+      '1',
+    ])
+    expect(d.sent).toHaveLength(1)
+  })
+
+  test('a write that was applied before the error has an unknown outcome', async () => {
+    const d = new Deployment()
+    await d.keys('')
+    d.deliver = async (member, calls) => {
+      for (const call of calls) member.relay(call)
+      return overloaded()
+    }
+    expect((await d.post('/v3/kv/put', PUT)).headers.get('quorate-outcome')).toBe('unknown')
+    d.deliver = null
+    expect(await d.keys('')).toEqual(['k'])
+  })
+
+  test('recovery does not take overloaded members for lost', async () => {
+    const d = new Deployment()
+    await d.keys('')
+    d.fault = ({ object }) => (object.endsWith('/m1') ? null : overloaded())
+    const response = await d.post('/members/m1/recover')
+    expect(response.headers.get('quorate-reason')).toBe('majorityAlive')
+  })
+})
