@@ -84,3 +84,16 @@ export const WORKING_POLL_MS = 5000
 
 /** How long the `Retry-After` header tells a client to wait if the cluster is shedding load. */
 export const RETRY_AFTER_MS = 1000
+
+/**
+ * How many times an isolate may resend calls to the unresponsive members of one cluster before it
+ * has to earn more retries. If exceeded for `RETRY_GRACE_MS`: a call tries each member only once.
+ * Test: `test/worker/routing/overload.test.ts`
+ */
+export const RETRY_BUDGET = 20
+
+/** The fraction of a retry that each response from a member adds to `RETRY_BUDGET`. */
+export const RETRY_REFILL = 0.1
+
+/** How long retries may exceed `RETRY_BUDGET`, so that all calls survive a deploy. */
+export const RETRY_GRACE_MS = 3000

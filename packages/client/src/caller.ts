@@ -1,7 +1,7 @@
 /** Sends calls to a cluster, with endpoint failover, safe retries and token renewal. */
-import { cancellationError, QuorateError, toError } from './errors.ts'
+import { cancellationError, isLoadShedding, QuorateError, toError } from './errors.ts'
 import type { ResponseHeader } from './generated/messages.ts'
-import { Authenticate } from './rpc.ts'
+import { Authenticate, LeaseKeepAlive } from './rpc.ts'
 import {
   abortable,
   after,
@@ -81,6 +81,18 @@ export interface OpenStream<Request> extends Stream<Request> {
 /** Error reasons that the client can resolve by logging in again. */
 const NEEDS_LOGIN = ['invalidAuthToken', 'authOldRevision', 'userEmpty']
 
+/**
+ * The retry budget, in milliseconds. It refills in real time, so the cost of a retry is also the
+ * interval at which such retries can be sustained.
+ */
+const RETRY_BUDGET_MS = 10_000
+/** The cost of a retry after the cluster has shed load. */
+const SHED_RETRY_MS = 1000
+/** The cost of any other retry, once a call has used its free ones. */
+const RETRY_MS = 100
+/** Enough for any number of concurrent calls to outlast a failover or a deploy. */
+const FREE_RETRIES = 6
+
 /** In a Worker, a request must not await another request's promise, which may never settle. */
 const { navigator } = globalThis as { readonly navigator?: { readonly userAgent?: string } }
 export const isWorker = navigator?.userAgent === 'Cloudflare-Workers'
@@ -107,6 +119,8 @@ export class Caller {
   readonly #closeCallbacks = new Set<() => void>()
   /** The index of the transport to try first. */
   #preferred = 0
+  /** When the retry budget is full again, on the monotonic clock. */
+  #budgetFullAt = 0
   /** Null if no token is needed or available. Undefined if the client has to log in first. */
   #token: string | null | undefined
   /**
@@ -169,9 +183,16 @@ export class Caller {
           unknownOutcome ??= error
         // Try each endpoint once before backing off. If the backoff would run past the deadline,
         // throw this error now, because another attempt could only time out.
-        delayMs = failures < this.#transports.length ? 0 : backoff(failures)
+        const isShed = isLoadShedding(error)
+        delayMs = failures < this.#transports.length && !isShed ? 0 : backoff(failures, error)
+        // Keepalives are exempt from the budget, so that other calls cannot make a lease expire.
+        const isFree = rpc.path === LeaseKeepAlive.path || (!isShed && failures <= FREE_RETRIES)
         const shouldStop = isLast || signal?.aborted || age() + delayMs >= timeout
-        if (shouldStop || !this.#shouldRetry(error, transport, token))
+        if (
+          shouldStop ||
+          !this.#shouldRetry(error, transport, token) ||
+          !(isFree || this.#trySpend(isShed ? SHED_RETRY_MS : RETRY_MS))
+        )
           throw finalError(error, unknownOutcome)
       } finally {
         cancelSlowTimer()
@@ -225,13 +246,22 @@ export class Caller {
       if ((this.#token ?? undefined) === token) this.#token = undefined
       return username !== undefined || typeof configuredToken === 'function'
     }
-    // An expired stream does not mean that the endpoint is unhealthy, so do not fail over.
-    if (error.reason === 'streamExpired') return true
+    // Do not fail over if the endpoint is healthy, or if that would only move the load elsewhere.
+    if (error.reason === 'streamExpired' || isLoadShedding(error)) return true
     const isUnreachable = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'
     // Another call may have failed over already.
     if (isUnreachable && transport === this.#transport)
       this.#preferred = (this.#preferred + 1) % this.#transports.length
     return error.retryable
+  }
+
+  /** Charges `ms` to the retry budget. Returns false if the budget does not cover it. */
+  #trySpend(ms: number): boolean {
+    const now = performance.now()
+    const fullAt = Math.max(now, this.#budgetFullAt) + ms
+    if (fullAt > now + RETRY_BUDGET_MS) return false
+    this.#budgetFullAt = fullAt
+    return true
   }
 
   /** Registers a callback to run when the client is closed. Returns a function that removes it. */

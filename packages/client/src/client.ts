@@ -36,13 +36,13 @@ import {
 } from './check.ts'
 import { Election } from './election.ts'
 import { GetQuery } from './entry.ts'
-import { QuorateError } from './errors.ts'
+import { isLoadShedding, QuorateError } from './errors.ts'
 import { HTTPTransport } from './http.ts'
 import { type Bytes, KeySpace, type Range, toBytes } from './keys.ts'
 import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
 import { KeyIterator, type ListOptions } from './list.ts'
 import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './lock.ts'
-import { Mirror, type MirrorOptions } from './mirror.ts'
+import type { Mirror, MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
 import type { CachedOptions } from './snapshot.ts'
@@ -332,7 +332,11 @@ export class Client {
       prefix: BYTES,
       options: settings({ signal: SIGNAL, onChange: FUNCTION }),
     })
+    const { closeCount } = this.#caller
+    const { Mirror } = await import('./lazy.ts')
     const mirror = new Mirror(this.#caller, this.#space, prefix, options)
+    // The client may have been closed while the code was loading.
+    if (this.#caller.closeCount > closeCount) mirror.close()
     await mirror.load()
     void mirror.follow()
     return mirror
@@ -542,7 +546,7 @@ export class Client {
       .catch((error: QuorateError) => {
         // Fall back to a linearizable read below. The cluster may have been replaced, and the new
         // cluster may never reach this revision.
-        if (minRevision && error.retryable) return {}
+        if (minRevision && error.retryable && !isLoadShedding(error)) return {}
         throw error
       })
     // Quorate waits for `minRevision`, but an etcd member may return older data.

@@ -87,9 +87,9 @@ export class Election {
         }
       } catch (thrown) {
         if (isStopped()) return
-        const { code, retryable } = toError(thrown)
-        if (isFirst || (code !== 'OUT_OF_RANGE' && !retryable)) throw thrown
-        await sleep(backoff(failures++), signal)
+        const error = toError(thrown)
+        if (isFirst || (error.code !== 'OUT_OF_RANGE' && !error.retryable)) throw thrown
+        await sleep(backoff(failures++, error), signal)
       }
     }
   }

@@ -65,7 +65,7 @@ export class QuorateError extends Error {
   readonly outcome: ErrorOutcome
   /**
    * Whether the same call may succeed later. If retrying was safe, the client has already retried
-   * the call until its deadline.
+   * the call until its deadline, or until its retry budget ran out.
    */
   readonly retryable: boolean
   /**
@@ -95,6 +95,11 @@ export function serverError(
   const isRateLimit = reason === 'tooManyRequests' || reason === 'tooManyAttempts'
   const retryable = code === 'UNAVAILABLE' || isRateLimit
   return new QuorateError(code, message, { reason, retryable, outcome })
+}
+
+/** Reports whether the cluster returned `error` in order to reduce its load. */
+export function isLoadShedding(error: QuorateError | undefined): boolean {
+  return error?.reason === 'overloaded'
 }
 
 /** Returns the name of a numeric status code. */

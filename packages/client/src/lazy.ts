@@ -3,6 +3,7 @@
  * several small chunks would be larger in total.
  */
 export { callByBinding, openSession } from './binding-calls.ts'
+export { Mirror } from './mirror.ts'
 export { Session } from './session.ts'
 export { refreshSnapshot } from './snapshot.ts'
 export { stm } from './stm.ts'

@@ -11,7 +11,7 @@ import { type Bytes, KeySpace, toBytes } from './keys.ts'
 import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
 import { type Condition, revisionOf } from './operations.ts'
 import { Txn } from './rpc.ts'
-import { createDeadline, sleep, stopwatch } from './time.ts'
+import { backoff, createDeadline, sleep, stopwatch } from './time.ts'
 import { Watcher } from './watch.ts'
 
 /** Options for `q.lock`, `q.tryLock` and `election.campaign`. */
@@ -152,7 +152,8 @@ async function retryWhileLeased<T>(lease: Lease, attempt: () => Promise<T>): Pro
       const isLeaseOver = lease.lost.aborted || age() > lease.ttl * 1000
       if (isLeaseOver || !toError(thrown).retryable) throw thrown
     }
-    await sleep(1000, lease.lost)
+    // The call has already been retried, so use the longest backoff.
+    await sleep(backoff(Number.POSITIVE_INFINITY), lease.lost)
   }
 }
 

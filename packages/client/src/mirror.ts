@@ -126,7 +126,7 @@ export class Mirror implements Iterable<Entry> {
         // Reload if the changes that the mirror still needs have been compacted.
         if (error.code === 'OUT_OF_RANGE') needsReload = true
         else if (!error.retryable) this.#ended.abort(error)
-        await sleep(backoff(failures), this.ended)
+        await sleep(backoff(failures, error), this.ended)
       }
     }
   }

@@ -1,5 +1,5 @@
 /** Timers, deadlines and backoff. */
-import { cancellationError, QuorateError } from './errors.ts'
+import { cancellationError, isLoadShedding, QuorateError } from './errors.ts'
 
 /**
  * Wraps a signal that is aborted when the parent signal is aborted, when the timeout passes, or
@@ -70,9 +70,13 @@ export function sleep(ms: number, signal?: AbortSignal): Promise<void> {
   })
 }
 
-/** Returns the delay before the next retry, in milliseconds: exponential backoff with jitter. */
-export function backoff(failures: number): number {
-  return Math.min(2000, 50 * 2 ** failures) * (0.5 + Math.random() / 2)
+/**
+ * Returns the delay before the next retry, in milliseconds: exponential backoff with jitter. If
+ * `error` sheds load, the delay is at least the one second that its `Retry-After` header asks for.
+ */
+export function backoff(failures: number, error?: QuorateError): number {
+  const ms = isLoadShedding(error) ? 2000 : Math.min(2000, 50 * 2 ** failures)
+  return ms * (0.5 + Math.random() / 2)
 }
 
 /**

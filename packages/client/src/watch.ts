@@ -130,6 +130,7 @@ async function* follow(
   let next = create.start_revision ?? 0n
   let isCreated = false
   for (let failures = 0; ; failures++) {
+    let error: QuorateError
     const streamAge = stopwatch()
     const buffer = new MessageBuffer()
     const request = { ...create, start_revision: next, progress_notify: true, fragment: true }
@@ -171,14 +172,14 @@ async function* follow(
       }
     } catch (thrown) {
       if (signal.aborted) return
-      const error = toError(thrown)
+      error = toError(thrown)
       const isTimedOut = !isCreated && age() >= caller.timeout
       if (isTimedOut || !stream.shouldRetry(error)) throw error
     } finally {
       stream.close()
     }
     if (streamAge() > STABLE_STREAM_MS) failures = 0
-    await sleep(backoff(failures), signal)
+    await sleep(backoff(failures, error), signal)
   }
 }
 

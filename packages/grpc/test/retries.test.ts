@@ -1,6 +1,7 @@
 /** The proxy does not multiply the load on a cluster that is failing. */
-import { expect, test } from 'vitest'
-import { drain, fakeProxy, rejecting } from './fake.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import type { Client } from './client.ts'
+import { drain, fakeProxy, rejecting, type Script } from './fake.ts'
 
 const PUT = '/etcdserverpb.KV/Put'
 const OVERLOADED = { code: 14, message: 'overloaded', reason: 'overloaded' }
@@ -27,4 +28,38 @@ test('a JSON call that fails because of overload has Retry-After, and is not rel
   const url = `http://127.0.0.1:${port}/v3/kv/put`
   const { status, headers } = await fetch(url, { method: 'POST', body: '{}' })
   expect([status, headers.get('retry-after'), requests.length]).toEqual([503, '1', 0])
+})
+
+/** Starts `count` concurrent puts, and returns how many of them succeed. */
+async function succeeded(client: Client, count: number): Promise<number> {
+  const puts = Array.from({ length: count }, () => client.call(PUT, Buffer.of()))
+  return (await Promise.all(puts)).filter(({ code }) => code === 0).length
+}
+
+/** Returns a script that ends the session the first `times` times that it receives each call. */
+function losing(times: number): Script {
+  const received = new Map<string, number>()
+  return {
+    onCall(call) {
+      const id = Buffer.from(call.requestId ?? []).toString('hex')
+      const count = received.get(id) ?? 0
+      received.set(id, count + 1)
+      if (count >= times) return call.respond({ message: Buffer.of() })
+      drain(call)
+      call.respond({ code: 14, reason: 'stopped' })
+    },
+  }
+}
+
+test('any number of concurrent calls survive the loss of two sessions', async () => {
+  const { client } = await fakeProxy(losing(2))
+  expect(await succeeded(client(), 200)).toBe(200)
+})
+
+test('calls that keep losing their sessions share a retry budget', async () => {
+  const { client } = await fakeProxy(losing(3))
+  // The budget does not refill while this clock stands still.
+  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now())
+  onTestFinished(() => now.mockRestore())
+  expect(await succeeded(client(), 200)).toBe(100)
 })

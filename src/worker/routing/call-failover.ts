@@ -46,7 +46,7 @@ export async function callWithFailover(
   firstSentAt = Date.now(),
 ): Promise<FailoverResult> {
   const attempts = new CallAttempts(call, firstSentAt)
-  const time = { deadline, caller }
+  const time = { deadline, caller, budgetKey: location.key }
   const result = await failOver(addresses, RETRIES, time, async (attempt) => {
     const { address, losses } = attempt
     const budget = attemptTimeout(attempt)

@@ -136,7 +136,7 @@ export function initialMemberClient(record: ClusterRecord, caller: RoutingScope)
   return {
     async call({ method, body, timeoutMs }) {
       if (!first) return NO_INITIAL_MEMBERS
-      const time = { deadline: Date.now() + timeoutMs, caller }
+      const time = { deadline: Date.now() + timeoutMs, caller, budgetKey: location.key }
       const response = await failOver([first], STEP_RETRIES, time, async ({ address }) => {
         const outcome = await sendToMember(
           { method, body, timeoutMs },

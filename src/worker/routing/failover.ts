@@ -1,8 +1,9 @@
 /** The failover loop that unary calls and watch streams share. */
 
-import { pause } from '../transport/pause.ts'
+import { pause, withJitter } from '../transport/pause.ts'
 import type { RoutingScope } from './caller.ts'
 import type { MemberAddress } from './member-addresses.ts'
+import { tryRetry } from './retry-budget.ts'
 
 /** The retry policy for a member that does not respond. */
 export interface RetryPolicy {
@@ -10,6 +11,7 @@ export interface RetryPolicy {
   readonly maxAttempts: number
   /**
    * Returns the delay in milliseconds before retrying a member, which is usually just restarting.
+   * Jitter is added to it.
    */
   readonly pauseMs: (losses: number) => number
 }
@@ -24,6 +26,8 @@ export interface FailoverLimits {
   /** In milliseconds since the epoch. An attempt may extend it. */
   deadline: number
   readonly caller: Pick<RoutingScope, 'signal'>
+  /** The key of the cluster whose retry budget is charged, or null if the call is exempt. */
+  readonly budgetKey: string | null
 }
 
 /** One attempt on one member. */
@@ -41,7 +45,8 @@ export interface MemberAttempt {
  * Calls `attempt` for each address in order, and returns the first result. `attempt` can instead
  * return:
  *
- * - `'lost'` if the member did not respond. It is retried after all the others.
+ * - `'lost'` if the member did not respond. It is retried after all the others, if the retry
+ *   budget allows.
  * - `'next'` if the member returned an error that another member might not.
  *
  * Returns null if no member gave a result, the deadline passed, or the caller disconnected.
@@ -58,7 +63,10 @@ export async function failOver<T extends object>(
   let tried = false
   for (let address = queue.shift(); address; address = queue.shift()) {
     const losses = lost?.get(address) ?? 0
-    if (losses > 0) await pause(pauseMs(losses))
+    if (losses > 0) {
+      if (limits.budgetKey !== null && !tryRetry(limits.budgetKey)) return null
+      await pause(withJitter(pauseMs(losses)))
+    }
     const remainingMs = limits.deadline - Date.now()
     if (remainingMs <= 0 || (tried && limits.caller.signal?.aborted)) return null
     tried = true

@@ -25,6 +25,7 @@ import type { ClusterLocation } from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
 import { type callerPoint, distance } from './proximity.ts'
 import { remember } from './remember.ts'
+import { refillRetries } from './retry-budget.ts'
 
 const { Method } = quorate.member
 
@@ -116,6 +117,7 @@ export async function sendToMember(
       Date.now() - outcome.sentAt,
       outcome.response,
     )
+    refillRetries(key)
     if (outcome.leader !== '') remember(leaders, key, outcome.leader)
     if (outcome.membersVersion > knownVersion(key) && call.method !== Method.MEMBER_ADDRESSES)
       caller.waitUntil(refreshMembers(location, [address], caller))

@@ -120,7 +120,7 @@ async function openWithFailover(
   let uninitialized: EtcdError | null = null
   let uninitializedCount = 0
   let rejection: EtcdError | null = null
-  const time = { deadline, caller }
+  const time = { deadline, caller, budgetKey: location.key }
   const result = await failOver(
     addresses,
     RETRIES,

@@ -13,7 +13,7 @@ import type { PagedJSON } from '../../proto/json/protojson.ts'
 import type { CallOptions } from '../context/context.ts'
 import type { CallResponse, ClientCall, MemberClient } from '../context/contract.ts'
 import { Method } from '../context/contract.ts'
-import { pause } from '../transport/pause.ts'
+import { pause, withJitter } from '../transport/pause.ts'
 import { type Account, longResponse, type PageSource } from './long-response.ts'
 import { bodyOrThrow, buildCall, responseError } from './members.ts'
 import type { EncodedResponse } from './responses.ts'
@@ -51,7 +51,7 @@ export async function fetchNextPart(
     if (error === null) return response
     const isTransient = TRANSIENT.includes(error.code) && !FINAL.includes(error.reason)
     if (!isTransient || Date.now() + wait >= until || !isCallerWaiting()) throw error
-    await pause(wait)
+    await pause(withJitter(wait))
   }
 }
 

@@ -1,3 +1,8 @@
+/** Randomly lengthens a backoff by up to half, so that calls that failed together spread out. */
+export function withJitter(ms: number): number {
+  return Math.round(ms * (1 + Math.random() / 2))
+}
+
 /**
  * Resolves after `ms` milliseconds. Rejects with the signal's reason once the signal is aborted.
  */

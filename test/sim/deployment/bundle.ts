@@ -12,6 +12,7 @@ const root = fileURLToPath(SRC)
 /** The platform globals that an isolate replaces. */
 export const GLOBALS = [
   'Date',
+  'Math',
   'setTimeout',
   'clearTimeout',
   'setInterval',

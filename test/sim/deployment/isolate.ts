@@ -24,6 +24,8 @@ export interface IsolateWorld {
   readonly net: Network
   readonly faults: FaultCounts
   readonly prng: Prng
+  /** The source of `Math.random`, which the edge uses for jitter. */
+  readonly jitter: Prng
   /** The probability that a batch or its response is lost between the edge and a member. */
   loss: number
   /** The Worker's variables and bindings, except for MEMBERS. */
@@ -111,7 +113,7 @@ export class Isolate {
   }
 
   private evaluate(): { readonly exports: Edge } {
-    const { time, prng, log } = this.world
+    const { time, prng, jitter, log } = this.world
     const now = (): number => Math.floor(EPOCH + time.loop.now)
     class VirtualDate extends Date {
       static override now = now
@@ -150,6 +152,7 @@ export class Isolate {
     evaluate(
       module,
       VirtualDate,
+      Object.create(Math, { random: { value: () => jitter.float() } }),
       (fn: () => void, ms = 0) => startTimer(fn, ms, false),
       cancel,
       (fn: () => void, ms = 0) => startTimer(fn, ms, true),

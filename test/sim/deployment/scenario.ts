@@ -118,6 +118,7 @@ class Deployment {
     })
     this.isolateWorld = {
       ...{ time, net, faults, prng: new Prng(seed, 'isolates'), limits: limitsOf(limits) },
+      jitter: new Prng(seed, 'jitter'),
       loss: 0,
       env: {
         QUORATE_OPEN: 'true',

@@ -68,6 +68,7 @@ export class Sessions {
     const { net, faults, nodes } = world
     this.edgeWorld = {
       ...{ time, net, faults, prng: new Prng(seed, 'isolates') },
+      jitter: new Prng(seed, 'jitter'),
       get loss() {
         return world.loss
       },

@@ -1,7 +1,8 @@
 /** The edge does not add to the load of members that the platform reports as overloaded. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import { Errors } from '../../../src/errors.ts'
-import { Method } from '../../../src/worker/context/contract.ts'
+import { RETRY_BUDGET, RETRY_GRACE_MS, RETRY_REFILL } from '../../../src/limits.ts'
+import { type CallResponse, Method } from '../../../src/worker/context/contract.ts'
 import { callOptions } from '../../../src/worker/http/headers.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { createCluster, initialMemberClient } from '../../../src/worker/routing/cluster-creation.ts'
@@ -12,11 +13,13 @@ import { b64 } from '../../harness/encoding.ts'
 import { Deployment, uniqueName } from '../deployment.ts'
 import {
   type BatchHandler,
+  broken,
   clusterRecord,
   type Fake,
   fakeMembers,
   overloaded,
   read,
+  respondWith,
   write,
 } from '../fake.ts'
 
@@ -117,6 +120,76 @@ describe('with scripted members', () => {
     const page = fetchNextPart(client(), Method.NEXT, new Uint8Array(0), options, () => true)
     expect(await settled(page.catch((e: unknown) => e))).toMatchObject(OVERLOADED)
     expect(fake.sent).toHaveLength(1)
+  })
+
+  describe('the retry budget', () => {
+    const failures = (responses: readonly CallResponse[]) => responses.filter(({ code }) => code)
+
+    /** Fails every request to the cluster for `ms`, as a deploy does. */
+    function resetAll(ms: number, name = cluster): void {
+      script(broken, MEMBERS, name)
+      setTimeout(() => script(respondWith({}), MEMBERS, name), ms)
+    }
+
+    /** Keeps calling unresponsive members until the grace period is over. */
+    async function exhaust(): Promise<void> {
+      script(broken)
+      const start = Date.now()
+      while (Date.now() - start < 2 * RETRY_GRACE_MS) {
+        void puts(10)
+        await vi.advanceTimersByTimeAsync(500)
+      }
+      await vi.runAllTimersAsync()
+      fake.sent.length = 0
+    }
+
+    test('in a lasting outage, each call tries each member once', async () => {
+      await exhaust()
+      expect(failures(await settled(puts(100)))).toHaveLength(100)
+      expect(sentCalls()).toHaveLength(300)
+    })
+
+    test('all calls survive a deploy, including those that arrive during it', async () => {
+      for (let deploy = 0; deploy < 2; deploy++) {
+        resetAll(600)
+        const early = puts(300)
+        await vi.advanceTimersByTimeAsync(400)
+        const late = puts(100)
+        expect(failures([...(await settled(early)), ...(await late)])).toEqual([])
+        await vi.advanceTimersByTimeAsync(60_000)
+      }
+    })
+
+    test('all calls fail over from a lost member, even if the budget is exhausted', async () => {
+      await exhaust()
+      script(respondWith({}), ['m3'])
+      expect(failures(await settled(puts(300)))).toEqual([])
+    })
+
+    test('responses refill it', async () => {
+      await exhaust()
+      script(respondWith({}))
+      await settled(puts(RETRY_BUDGET / RETRY_REFILL + 1))
+      resetAll(100)
+      expect(failures(await settled(puts(100)))).toEqual([])
+    })
+
+    test('one cluster cannot exhaust the budget of another', async () => {
+      await exhaust()
+      const other = `other-${uniqueName()}`
+      resetAll(100, other)
+      expect(failures(await settled(puts(100, other)))).toEqual([])
+    })
+
+    test('calls that failed together retry at different times', async () => {
+      const times = new Set<number>()
+      script((...args) => {
+        times.add(Date.now())
+        return broken(...args)
+      })
+      await settled(puts(20))
+      expect(times.size).toBeGreaterThan(50)
+    })
   })
 })
 

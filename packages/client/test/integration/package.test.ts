@@ -268,14 +268,14 @@ test('the bundle has the size stated in the README, and unused code is tree-shak
   const stated = [...readme.matchAll(/^\| (.*?) +\| +([\d.]+) \|$/gm)]
   expect(stated.map(([, part]) => part)).toEqual([
     '`connect` (total)',
-    'Included: watches, mirrors, caching',
+    'Included: watches, caching',
     'Included: leases, locks, elections',
     '`QuorateError` alone',
-    'Loaded on demand: bindings, sessions, `stm`',
+    'Loaded on demand: bindings, sessions, mirrors, `stm`',
   ])
   const measured = [
     first,
-    sizeOf('watch', 'streams', 'mirror', 'cached'),
+    sizeOf('watch', 'streams', 'cached'),
     sizeOf('lease', 'lock', 'election'),
     error.first,
     later,

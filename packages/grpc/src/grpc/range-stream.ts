@@ -40,7 +40,8 @@ export async function rangeStream(call: GrpcCall, { sessions }: Cluster): Promis
       }
       return call.respond(chunks.last())
     } catch (error) {
-      if (!(error instanceof SessionLost) || hasSent || attempts.isExpired) throw error
+      if (!(error instanceof SessionLost) || hasSent) throw error
+      await attempts.onSessionLost(error, call.signal, sessions.retryBudget)
     }
   }
 }

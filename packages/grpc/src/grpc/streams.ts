@@ -52,6 +52,7 @@ export async function resumeAcrossSessions(
 ): Promise<void> {
   call.signal.throwIfAborted()
   if (call.requireLeader) void leaderMonitors.leaderLost(call).then((status) => call.end(status))
+  const attempts = new Attempts()
   for (let isResumed = false; ; isResumed = true) {
     try {
       return await serve()
@@ -60,6 +61,9 @@ export async function resumeAcrossSessions(
       // final, so return Unavailable instead. The client then opens a new stream with a new token.
       if (isResumed && isTokenError(error)) throw new StatusError(STOPPED)
       if (!(error instanceof SessionLost)) throw error
+      attempts.renew()
+      // Streams are exempt from the retry budget, so that other calls cannot make leases expire.
+      await attempts.onSessionLost(error, call.signal, null)
     }
   }
 }

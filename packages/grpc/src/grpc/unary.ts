@@ -31,7 +31,8 @@ export async function unary(call: GrpcCall, rpc: Rpc, { sessions }: Cluster): Pr
       // A lock or campaign may have waited a long time for another client. That time should not
       // count against the retry deadline.
       if (rpc.blocking) attempts.renew()
-      if (!(error instanceof SessionLost) || attempts.isExpired) throw error
+      if (!(error instanceof SessionLost)) throw error
+      await attempts.onSessionLost(error, call.signal, sessions.retryBudget)
     }
   }
 }

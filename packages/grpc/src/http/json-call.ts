@@ -139,7 +139,8 @@ export async function serveJsonCall(
         return null
       }
       // The outcome is unknown, so close the connection, as a crashed etcd would.
-      if ((error.mayHaveRun && !isIdempotent) || attempts.isExpired) throw error
+      if (error.mayHaveRun && !isIdempotent) throw error
+      await attempts.onSessionLost(error, signal, sessions.retryBudget)
     }
   }
 }

@@ -41,7 +41,12 @@ export class Cluster {
         const response = await call.receive()
         return response !== null && etcd.AuthStatusResponse.decode(response).enabled === true
       } catch (error) {
-        if (!(error instanceof SessionLost) || attempts.isExpired) return true
+        if (!(error instanceof SessionLost)) return true
+        try {
+          await attempts.onSessionLost(error, signal, this.sessions.retryBudget)
+        } catch {
+          return true
+        }
       }
     }
   }

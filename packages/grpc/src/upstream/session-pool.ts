@@ -5,6 +5,7 @@ import { LOGINS, SNAPSHOTS } from '../slots.ts'
 import { Code, isLoadShedding, STOPPED, StatusError, unreachable } from '../status.ts'
 import type { Attempts } from './attempts.ts'
 import type { Link } from './link.ts'
+import { RetryBudget } from './retry-budget.ts'
 import { Session, type SessionCall, type SessionRequest } from './session.ts'
 
 /** The proxy stops reading requests while more than this many bytes are queued for the cluster. */
@@ -14,6 +15,7 @@ const POLL_MS = 5
 export class SessionPool {
   /** Whether the cluster has ever accepted a session. */
   hasConnected = false
+  readonly retryBudget = new RetryBudget()
   readonly #link: Link
   readonly #sessions = new Set<Session>()
   #opening: Promise<void> | null = null

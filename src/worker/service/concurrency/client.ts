@@ -18,7 +18,7 @@ import {
   type MemberClient,
   Method,
 } from '../../context/contract.ts'
-import { pause } from '../../transport/pause.ts'
+import { pause, withJitter } from '../../transport/pause.ts'
 import { buildCall, callMember, responseError } from '../members.ts'
 import { sizeOfBatch } from '../responses.ts'
 import type { RunningCall } from '../running-call.ts'
@@ -158,7 +158,7 @@ export class ConcurrencyClient {
     from: number,
   ): AsyncGenerator<wire.WatchedEvent> {
     let next = from
-    for (let canceled = false; !canceled; await pause(WATCH_RETRY_MS, this.#signal)) {
+    for (let canceled = false; !canceled; await pause(withJitter(WATCH_RETRY_MS), this.#signal)) {
       const stream = await this.#openWatch()
       try {
         await stream.send([wire.encodeWatchCreate(key, rangeEnd, next)])
@@ -193,7 +193,7 @@ export class ConcurrencyClient {
       } catch (e) {
         if (!(e instanceof EtcdError) || e.reason !== 'noLeader') throw e
       }
-      await pause(ms, this.#signal)
+      await pause(withJitter(ms), this.#signal)
     }
   }
 
