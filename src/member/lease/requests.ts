@@ -62,7 +62,9 @@ export class LeaseRequests {
 
   /** @throws EtcdError too many requests */
   add(call: LeaseCall): void {
-    if (this.#pending.size >= MAX_WAITING_CALLS) throw Errors.tooManyRequests()
+    // Time-to-live requests must leave capacity for keepalives.
+    const limit = call.renew ? MAX_WAITING_CALLS : MAX_WAITING_CALLS / 2
+    if (this.#pending.size >= limit) throw Errors.tooManyRequests()
     const sequence = ++this.#sequence
     this.#pending.set(sequence, {
       sequence,

@@ -7,6 +7,7 @@ import { Code, Errors } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { reasonOf } from '../context/reason.ts'
 import type { Call, CallResponse, SendOutcome } from '../transport/call-batcher.ts'
+import { laneOf } from '../transport/lanes.ts'
 import type { RoutingScope } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs, failOver, type MemberAttempt, type RetryPolicy } from './failover.ts'
@@ -46,7 +47,8 @@ export async function callWithFailover(
   firstSentAt = Date.now(),
 ): Promise<FailoverResult> {
   const attempts = new CallAttempts(call, firstSentAt)
-  const time = { deadline, caller, budgetKey: location.key }
+  // Other calls must not be able to use up the retries that keep leases alive.
+  const time = { deadline, caller, budgetKey: laneOf(call) === 'keepalives' ? null : location.key }
   const result = await failOver(addresses, RETRIES, time, async (attempt) => {
     const { address, losses } = attempt
     const budget = attemptTimeout(attempt)

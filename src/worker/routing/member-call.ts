@@ -59,7 +59,7 @@ export function rankMembers(
   if (point === null && breaker.isClosed && addresses[0]?.name === leader) return addresses
   const now = Date.now()
   const names = ({ object }: MemberAddress): string[] =>
-    lane === null ? [object] : [object, `${object} ${lane}`]
+    lane === null ? [object] : [object, laneKey(object, lane)]
   const rank = (address: MemberAddress): number[] => [
     names(address).some((name) => breaker.isOpen(name, now)) ? 1 : 0,
     point ? distance(point, address.region) : 0,
@@ -89,7 +89,7 @@ export async function sendToMember(
   unbatched = false,
 ): Promise<SendOutcome> {
   const { cluster, key } = location
-  const lane = `${address.object} ${laneOf(call)}`
+  const lane = laneKey(address.object, laneOf(call))
   const startedAt = Date.now()
   const unusable = unusableJurisdiction(caller.env.MEMBERS, location.jurisdiction)
   if (unusable !== null) {
@@ -128,7 +128,8 @@ export async function sendToMember(
 
 /**
  * Updates the circuit breaker. A timeout is ignored if the call had little time to begin with.
- * Overload does not count as a failure, because that would move the load to the other members.
+ * Overload does not count as a failure, because that would move the load to the other members. Only
+ * later keepalives avoid the member, since they are cheap and leases depend on them.
  */
 function recordHealth(
   outcome: SendOutcome,
@@ -144,6 +145,8 @@ function recordHealth(
     // affect only this lane.
     if (now < deadline) breaker.onFailure(address.object, now)
     else if (hadEnoughTime) breaker.onFailure(lane, now)
+  } else if (outcome.kind === 'overloaded') {
+    breaker.onFailure(laneKey(address.object, 'keepalives'), now)
   } else if (outcome.kind === 'responded') {
     breaker.onSuccess(address.object)
     // A partitioned member waits for its peers until the timeout, and then reports an error.
@@ -151,6 +154,10 @@ function recordHealth(
     if (!isUnavailable) breaker.onSuccess(lane)
     else if (hadEnoughTime && now - startedAt >= MIN_ATTEMPT_MS / 2) breaker.onFailure(lane, now)
   }
+}
+
+function laneKey(object: string, lane: Lane): string {
+  return `${object} ${lane}`
 }
 
 function getBatcher(key: string): CallBatcher {

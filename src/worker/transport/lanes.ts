@@ -7,7 +7,7 @@ const { Method } = quorate.member
 const EMPTY = new Uint8Array(0)
 
 /** Only calls in the same lane share a batch. */
-export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow'
+export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow' | 'keepalives'
 
 /**
  * Returns a call's lane. A batch returns only when its slowest call does, so potentially slow calls
@@ -16,6 +16,7 @@ export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow'
  * - `local` calls need no quorum, and must not wait for one that is unavailable.
  * - `slow` calls take long by nature.
  * - `ranges` and `localRanges` read many keys. Their responses may be large and have to queue.
+ * - `keepalives` must not queue behind a flood of other calls, or leases would expire.
  */
 export function laneOf({ method, body, minRevision }: Call): Lane {
   if (minRevision !== undefined && minRevision !== null && Number(minRevision) > 0) return 'slow'
@@ -30,6 +31,9 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
     case Method.MEMBER_ADDRESSES:
     case Method.CLUSTER_FIND:
       return 'local'
+    case Method.LEASE_KEEP_ALIVE:
+    case Method.LEASE_KEEP_ALIVES:
+      return 'keepalives'
     case Method.RANGE:
       return laneOfRange(body ?? EMPTY)
     case Method.COMPACT:

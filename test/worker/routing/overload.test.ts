@@ -9,6 +9,7 @@ import { createCluster, initialMemberClient } from '../../../src/worker/routing/
 import { findWithoutQuorum } from '../../../src/worker/routing/hidden-clusters.ts'
 import { openMemberWatch } from '../../../src/worker/routing/watch-client.ts'
 import { fetchNextPart } from '../../../src/worker/service/paging.ts'
+import { MAX_BATCHES_IN_FLIGHT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { Deployment, uniqueName } from '../deployment.ts'
 import {
@@ -20,6 +21,7 @@ import {
   overloaded,
   read,
   respondWith,
+  silent,
   write,
 } from '../fake.ts'
 
@@ -122,6 +124,27 @@ describe('with scripted members', () => {
     expect(fake.sent).toHaveLength(1)
   })
 
+  test('a keepalive does not queue behind puts', async () => {
+    script((calls, object) => (calls[0]?.method === Method.PUT ? silent(calls, object) : [{}]))
+    const stuck = []
+    for (let i = 0; i < MAX_BATCHES_IN_FLIGHT; i++) {
+      stuck.push(puts(1))
+      await vi.advanceTimersByTimeAsync(SLOW_MS)
+    }
+    const renewed = vi.fn()
+    void client().call(read(Method.LEASE_KEEP_ALIVE)).then(renewed)
+    await vi.advanceTimersByTimeAsync(10)
+    expect(renewed).toHaveBeenCalledOnce()
+    await settled(Promise.all(stuck))
+  })
+
+  test('keepalives avoid a member that has failed other calls because of overload', async () => {
+    script(overloaded, ['m1'])
+    await settled(puts(1))
+    expect((await settled(client().call(read(Method.LEASE_KEEP_ALIVE)))).code).toBeFalsy()
+    expect(calledObjects()).toEqual([`${cluster}/m1`, `${cluster}/m2`])
+  })
+
   describe('the retry budget', () => {
     const failures = (responses: readonly CallResponse[]) => responses.filter(({ code }) => code)
 
@@ -164,6 +187,12 @@ describe('with scripted members', () => {
       await exhaust()
       script(respondWith({}), ['m3'])
       expect(failures(await settled(puts(300)))).toEqual([])
+    })
+
+    test('keepalives are exempt', async () => {
+      await exhaust()
+      resetAll(100)
+      expect((await settled(client().call(read(Method.LEASE_KEEP_ALIVE)))).code).toBeFalsy()
     })
 
     test('responses refill it', async () => {
