@@ -88,6 +88,10 @@ const FIXED = {
     Code.Unavailable,
     'quorate: a member is overloaded: send fewer requests and retry later',
   ],
+  writeRateLimited: [
+    Code.Unavailable,
+    'quorate: the cluster has reached its limit of writes per second (QUORATE_MAX_WRITES_PER_SECOND): retry later',
+  ],
   // Unlike with other ResourceExhausted errors, the write was applied.
   writeResponseTooLarge: [
     Code.ResourceExhausted,
@@ -240,7 +244,7 @@ export function parseReason(name: string | null | undefined): Reason | null {
 
 /** Reports whether the error sheds load. The edge never retries it, and sends `Retry-After`. */
 export function isLoadShedding(reason: Reason | null): boolean {
-  return reason === 'overloaded'
+  return reason === 'overloaded' || reason === 'writeRateLimited'
 }
 
 /** The serialized form of an error in a member's response. */

@@ -18,6 +18,7 @@ import {
   parseLeaderPreference,
   parseQuota,
   parseRetention,
+  parseWriteRate,
   type Retention,
   RetentionError,
   type WatchOptions,
@@ -45,6 +46,8 @@ export interface MemberEnv extends MemoryEnv {
   readonly QUORATE_AUTO_COMPACTION_RETENTION?: string
   /** etcd's --quota-backend-bytes. */
   readonly QUORATE_QUOTA_BACKEND_BYTES?: string
+  /** The limit on writes per second for each cluster. Empty or "0" disables it. */
+  readonly QUORATE_MAX_WRITES_PER_SECOND?: string
   /**
    * The preferred leaders: member names or regions, in order of preference. `off` disables leader
    * placement. If empty, leadership moves to the member that receives the most writes.
@@ -106,6 +109,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       ...(machine !== null && { tickMs: machine.tickMs, watchProgressMs: machine.watchProgressMs }),
       retention: this.#retention(object),
       quotaBytes: this.#quota(object),
+      maxWritesPerSecond: this.#writeRate(object),
       corruptCheckMs: this.#corruptCheck(object),
       leaders: parseLeaderPreference(this.env.QUORATE_LEADERS),
       clientURLs: parseClientURLs(this.env.QUORATE_CLIENT_URLS ?? ''),
@@ -134,6 +138,15 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     const bytes = parseQuota(text)
     if (bytes === null) durableHost(this.ctx, () => object).log('error', 'invalid quota', { text })
     return bytes ?? DEFAULT_QUOTA_BYTES
+  }
+
+  /** An invalid rate disables the limit. */
+  #writeRate(object: string): number {
+    const text = this.env.QUORATE_MAX_WRITES_PER_SECOND
+    const rate = parseWriteRate(text)
+    if (rate === null)
+      durableHost(this.ctx, () => object).log('error', 'invalid write rate limit', { text })
+    return rate ?? 0
   }
 
   /** An invalid interval disables the check. */

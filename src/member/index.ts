@@ -9,6 +9,7 @@ export {
 export { parseLeaderPreference } from './leadership/placement.ts'
 export { Member } from './member.ts'
 export { parseQuota } from './proposal/quota.ts'
+export { parseWriteRate } from './proposal/write-rate-limit.ts'
 export type { MemberConfig } from './state.ts'
 export { responseSize } from './turn/reply.ts'
 export type { WatchOptions } from './watch/streams.ts'

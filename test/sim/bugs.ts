@@ -35,7 +35,7 @@ const UNBOUND: Mutation = {
  */
 const NO_EARLY_DENIAL: Mutation = {
   file: 'member/api/dispatch.ts',
-  find: 'const denial = this.#checkPermission(call, id, principal, request)',
+  find: 'const denial = checkPermission(replica, call, id, principal, request)',
   replace: 'const denial = null',
 }
 

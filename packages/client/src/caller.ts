@@ -184,6 +184,9 @@ export class Caller {
         // Try each endpoint once before backing off. If the backoff would run past the deadline,
         // throw this error now, because another attempt could only time out.
         const isShed = isLoadShedding(error)
+        // If no attempt can have been applied, the next one counts as the first. The cluster can
+        // then report a definite outcome if it sheds that attempt too.
+        if (isShed && unknownOutcome === undefined) firstSentAt = undefined
         delayMs = failures < this.#transports.length && !isShed ? 0 : backoff(failures, error)
         // Keepalives are exempt from the budget, so that other calls cannot make a lease expire.
         const isFree = rpc.path === LeaseKeepAlive.path || (!isShed && failures <= FREE_RETRIES)

@@ -99,7 +99,7 @@ export function serverError(
 
 /** Reports whether the cluster returned `error` in order to reduce its load. */
 export function isLoadShedding(error: QuorateError | undefined): boolean {
-  return error?.reason === 'overloaded'
+  return error?.reason === 'overloaded' || error?.reason === 'writeRateLimited'
 }
 
 /** Returns the name of a numeric status code. */

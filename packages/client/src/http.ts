@@ -1,6 +1,6 @@
 /** The HTTP transport. It uses etcd's JSON gateway, which both Quorate and etcd serve. */
 
-import { describe, type ErrorOutcome, QuorateError, toError } from './errors.ts'
+import { describe, type ErrorOutcome, isLoadShedding, QuorateError, toError } from './errors.ts'
 import {
   errorFromBody,
   findGatewayError,
@@ -150,7 +150,8 @@ export class HTTPTransport implements Transport {
   ): QuorateError {
     const { code, message } = error
     // A proxy may have replaced Quorate's response with its own.
-    const isFromQuorate = this.#isQuorate && findGatewayError(response) !== undefined
+    const isFromQuorate =
+      isLoadShedding(error) || (this.#isQuorate && findGatewayError(response) !== undefined)
     const isRejection =
       isFromQuorate ||
       (!AMBIGUOUS_CODES.test(code) && (code !== 'UNKNOWN' || message.startsWith('etcdserver: ')))

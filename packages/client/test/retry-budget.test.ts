@@ -70,3 +70,9 @@ test('keepalives are retried after other calls have spent the budget', async () 
     [],
   )
 })
+
+test('a write that was rate limited is resent as a first attempt', async () => {
+  const { q, requests } = failing('writeRateLimited', 500)
+  expect(await errorsOf([q.put('k', 'v')])).toEqual([])
+  expect(requests.map(({ headers }) => headers.get('quorate-request-age'))).toEqual([null, null])
+})

@@ -65,7 +65,7 @@ export function unreachable(cause: unknown): StatusError {
 
 /** Whether the error with this reason sheds load. The proxy never retries it. */
 export function isLoadShedding(reason: string | null | undefined): boolean {
-  return reason === 'overloaded'
+  return reason === 'overloaded' || reason === 'writeRateLimited'
 }
 
 /** Whether the cluster rejected the caller's token as missing, invalid or outdated. */

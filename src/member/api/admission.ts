@@ -6,6 +6,7 @@ import { Errors } from '../../errors.ts'
 import { CALL_OVERHEAD_BYTES, REQUEST_WINDOW_ENTRIES } from '../../limits.ts'
 import type { TxnRequest } from '../../mvcc/index.ts'
 import type { Memory } from '../../ports.ts'
+import type { CallResponse } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
 
 /**
@@ -30,6 +31,16 @@ export function reserveOperations({ reservation }: IncomingCall, txn: TxnRequest
   const bytes = countOperations(txn) * OPERATION_BYTES
   if (bytes <= CALL_OVERHEAD_BYTES / 2 || reservation === undefined) return
   if (!reservation.tryResize(reservation.bytes + bytes)) throw Errors.tooManyRequests()
+}
+
+/**
+ * Returns the response to a write that exceeds the rate limit. The outcome is unknown if an earlier
+ * attempt has been applied or may still be. Every write with a client-assigned request ID has the
+ * retry flag, so only its age shows that there was such an attempt.
+ */
+export function rateLimitedResponse(call: IncomingCall, isDuplicate: boolean): CallResponse {
+  const isRetry = call.clientAssignedId ? (call.ageMs ?? 0) > 0 : call.retry === true
+  return { ...Errors.writeRateLimited().fields, unknown: isDuplicate || isRetry }
 }
 
 function countOperations({ compare, success, failure }: TxnRequest): number {

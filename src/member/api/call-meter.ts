@@ -23,6 +23,7 @@ const LIMITS: ReadonlyMap<string, string> = new Map<Reason, string>([
   ['tooManyRequests', 'requests'],
   ['tooManyAttempts', 'tries'],
   ['noSpace', 'space'],
+  ['writeRateLimited', 'writes'],
 ])
 
 /** Methods that are never logged as slow, because they are internal or are expected to block. */

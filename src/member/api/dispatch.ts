@@ -18,7 +18,7 @@ import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-e
 import { requireRequestId } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
-import { reserveOperations, reserveRequest } from './admission.ts'
+import { rateLimitedResponse, reserveOperations, reserveRequest } from './admission.ts'
 import { AuthCalls } from './auth.ts'
 import { CallMeter, type IncomingCall } from './call-meter.ts'
 import { ClusterCalls } from './clusters.ts'
@@ -308,13 +308,23 @@ export class CallDispatcher {
     const recent = replica.store.recent(id)
     // A retry of an applied request does not count against the quota.
     if (recent === null && replica.quota.rejectIfFull(request, reply)) return
-    const denial = this.#checkPermission(call, id, principal, request)
+    const denial = checkPermission(replica, call, id, principal, request)
+    const confirm = (onError: Reply): void =>
+      this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, onError, () =>
+        this.#write(call, method, body, reply, true),
+      )
     if (denial !== null) {
       if (isConfirmed) throw denial
       // The permission may have been granted by an entry that this member has not applied yet.
-      this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, reply, () =>
-        this.#write(call, method, body, reply, true),
-      )
+      confirm(reply)
+      return
+    }
+    const isDuplicate = recent !== null || replica.writes.get(id) !== undefined
+    if (!replica.writeRate.tryAdmit(request, isDuplicate)) {
+      // An earlier attempt may be in an entry that this member has not applied yet.
+      if (call.retry && !isConfirmed && !isDuplicate)
+        confirm((error) => reply({ ...error, unknown: true }))
+      else reply(rateLimitedResponse(call, isDuplicate))
       return
     }
     // `proposeAndApply` proposes it at the end of this turn. `WriteResponses` responds once it is
@@ -332,29 +342,6 @@ export class CallDispatcher {
       ...this.#attemptBounds(call, recent),
       proposedAt: null,
     })
-  }
-
-  /**
-   * Checks a write's permissions before it is proposed. Returns the error that applying it now
-   * would produce, or null if it may be proposed. This only avoids a wasted log entry, since every
-   * entry is checked again when it is applied.
-   */
-  #checkPermission(
-    call: Call,
-    id: RequestId,
-    principal: Principal | null,
-    request: EntryRequest,
-  ): EtcdError | null {
-    const { store, flags, writes } = this.#replica
-    if (isStateRequest(request)) return null
-    // Skip the check if an earlier attempt may still be applied, because only the log can order
-    // this attempt after it. The retry flag is ignored for client-assigned request IDs, since a
-    // client could set it on any request.
-    if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
-    const permission = permitsWrite(store, principal ?? ANONYMOUS_PRINCIPAL, request)
-    return permission === AuthResult.Ok
-      ? null
-      : resultToError(flags.checkAlarms(request) ?? permission)
   }
 
   /**
@@ -411,4 +398,27 @@ export class CallDispatcher {
       user: this.#replica.access.principalOf(call),
     })
   }
+}
+
+/**
+ * Checks a write's permissions before it is proposed. Returns the error that applying it now
+ * would produce, or null if it may be proposed. This only avoids a wasted log entry, since every
+ * entry is checked again when it is applied.
+ */
+function checkPermission(
+  { store, flags, writes }: Replica,
+  call: Call,
+  id: RequestId,
+  principal: Principal | null,
+  request: EntryRequest,
+): EtcdError | null {
+  if (isStateRequest(request)) return null
+  // Skip the check if an earlier attempt may still be applied, because only the log can order
+  // this attempt after it. The retry flag is ignored for client-assigned request IDs, since a
+  // client could set it on any request.
+  if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
+  const permission = permitsWrite(store, principal ?? ANONYMOUS_PRINCIPAL, request)
+  return permission === AuthResult.Ok
+    ? null
+    : resultToError(flags.checkAlarms(request) ?? permission)
 }

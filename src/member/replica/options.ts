@@ -27,6 +27,8 @@ export interface ReplicaOptions {
   readonly watchProgressMs: number
   /** The database size at which this member raises NOSPACE. A negative value disables the quota. */
   readonly quotaBytes: number
+  /** The cluster's limit on writes per second. 0 disables it. */
+  readonly maxWritesPerSecond: number
   /** The preferred leaders, by member or region. */
   readonly leaders: LeaderPreference
   /** How long after a write the members compare their data. 0 disables the check. */
@@ -63,6 +65,7 @@ export function withDefaults(options: Partial<ReplicaOptions>): ReplicaOptions {
     maxRenewed: MAX_RENEWED,
     retention: null,
     quotaBytes: DEFAULT_QUOTA_BYTES,
+    maxWritesPerSecond: 0,
     leaders: [],
     corruptCheckMs: 0,
     oneRound: true,

@@ -52,6 +52,7 @@ import { PendingReads } from '../proposal/pending-reads.ts'
 import { PendingWrites } from '../proposal/pending-writes.ts'
 import { Proposer } from '../proposal/proposer.ts'
 import { Quota } from '../proposal/quota.ts'
+import { WriteRateLimit } from '../proposal/write-rate-limit.ts'
 import { AbsentMembers } from '../sleep/absent-members.ts'
 import { Sleeper } from '../sleep/sleeper.ts'
 import { type Identity, loadHardState, loadIdentity } from '../storage/member-table.ts'
@@ -100,6 +101,7 @@ export class Replica implements ReplicaHost {
   readonly clusters: Clusters
   readonly clusterDeletion: ClusterDeletion
   readonly quota: Quota
+  readonly writeRate: WriteRateLimit
   readonly transfers: Transfers
   readonly leaderMover: LeaderMover
   readonly colos: Colos
@@ -170,6 +172,7 @@ export class Replica implements ReplicaHost {
     this.clusters = new Clusters(ports)
     this.clusterDeletion = new ClusterDeletion(this, ports)
     this.quota = new Quota(this, ports, this.#options.quotaBytes)
+    this.writeRate = new WriteRateLimit(this, ports.clock, this.#options.maxWritesPerSecond)
     this.transfers = new Transfers(this)
     this.leaderMover = new LeaderMover(this, this.#options.leaders)
     this.colos = new Colos(this, ports.locator)

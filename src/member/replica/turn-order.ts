@@ -84,7 +84,7 @@ function drain({ proposer: proposals, reads, raft, consensus, ticks }: Replica):
  * Reports applied entries to leases and metrics, and returns the local writes that they complete.
  */
 function completeWrites(
-  { leases, writes, applyMeter }: Replica,
+  { leases, writes, applyMeter, writeRate }: Replica,
   applied: readonly Applied[],
 ): readonly CompletedWrite[] {
   const completed: CompletedWrite[] = []
@@ -98,6 +98,7 @@ function completeWrites(
     const write = writes.take(result.id)
     applyMeter.onApplied(result, write?.waits)
     if (write !== undefined) completed.push({ write, applied: result })
+    else if (result.kind === 'write') writeRate.onRemoteWrite(result.request, result.index)
   }
   return completed
 }

@@ -140,6 +140,9 @@ class CallAttempts {
   #onResponse(response: CallResponse, address: MemberAddress): FailoverResult | 'lost' | 'next' {
     const reason = reasonOf(response)
     if (reason === 'writeTooOld') return this.#onTooOld(response, address)
+    // The limit applies to the whole cluster, so no other member is tried.
+    if (reason === 'writeRateLimited')
+      return { response: { ...response, unknown: response.unknown || this.#maybeApplied } }
     if (response.unknown) this.#maybeApplied = true
     // A member can return this error before it checks for duplicates, so the earlier attempt may
     // still have been applied.

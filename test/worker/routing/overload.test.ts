@@ -124,6 +124,15 @@ describe('with scripted members', () => {
     expect(fake.sent).toHaveLength(1)
   })
 
+  test('a rate-limited write is final, and unknown only after a lost attempt', async () => {
+    const limited = Errors.writeRateLimited().fields
+    script(respondWith(limited))
+    expect(await settled(puts(1))).toMatchObject([{ ...limited, unknown: false }])
+    expect(fake.sent).toHaveLength(1)
+    script(broken, ['m1'])
+    expect(await settled(puts(1))).toMatchObject([{ ...limited, unknown: true }])
+  })
+
   test('a keepalive does not queue behind puts', async () => {
     script((calls, object) => (calls[0]?.method === Method.PUT ? silent(calls, object) : [{}]))
     const stuck = []

@@ -32,6 +32,8 @@ export interface Options {
   readonly compaction: { readonly mode: string; readonly retention: string }
   /** etcd's --quota-backend-bytes. */
   readonly quotaBytes: number
+  /** The limit on writes per second for each cluster, or 0 for none. */
+  readonly maxWritesPerSecond: number
   /** The memory budget of each workerd process. */
   readonly memoryBytes: number
   /** etcd's --corrupt-check-time, passed on to the members. */
@@ -108,6 +110,8 @@ Storage and memory:
                                  [QUORATE_AUTO_COMPACTION_RETENTION]
   --quota-backend-bytes N        Database size above which writes are rejected, or negative
                                  for no limit (default: 8 GiB) [QUORATE_QUOTA_BACKEND_BYTES]
+  --max-writes-per-second N      Writes per second above which a cluster rejects them (default:
+                                 0, no limit) [QUORATE_MAX_WRITES_PER_SECOND]
   --memory-budget-bytes N        Memory for requests, responses, watches and caches (default:
                                  256 MiB; 80 MiB with --strict) [QUORATE_MEMORY_BUDGET_BYTES]
   --corrupt-check-time D         Compare the members' data this long after a write, such as 1h
@@ -185,6 +189,11 @@ export function parseOptions(
   const quotaBytes = parseQuota(quota?.text)
   if (quotaBytes === null)
     throw new OptionError(`${quota?.from}: ${JSON.stringify(quota?.text)} is not a whole number`)
+  const writeRate = pick(
+    flags['max-writes-per-second'],
+    'max-writes-per-second',
+    'QUORATE_MAX_WRITES_PER_SECOND',
+  )
   const memory = pick(
     flags['memory-budget-bytes'],
     'memory-budget-bytes',
@@ -198,6 +207,7 @@ export function parseOptions(
       : defaultMemory,
     compaction: compaction(mode, retention),
     quotaBytes,
+    maxWritesPerSecond: writeRate ? integer(writeRate, 0, 999_999_999) : 0,
     corruptCheckTime: duration(
       pick(flags['corrupt-check-time'], 'corrupt-check-time', 'QUORATE_CORRUPT_CHECK_TIME'),
     ),
@@ -238,6 +248,7 @@ function readFlags(argv: readonly string[]) {
         'memory-budget-bytes': string,
         leaders: string,
         'corrupt-check-time': string,
+        'max-writes-per-second': string,
         'cert-file': string,
         'key-file': string,
         'trusted-ca-file': string,

@@ -228,6 +228,7 @@ function prepare(
         ...(data.separate ? { QUORATE_PROCESS: name } : {}),
         ...(options.strict ? { QUORATE_STRICT: 'true' } : {}),
         QUORATE_QUOTA_BACKEND_BYTES: String(options.quotaBytes),
+        QUORATE_MAX_WRITES_PER_SECOND: String(options.maxWritesPerSecond),
         QUORATE_MEMORY_BUDGET_BYTES: String(options.memoryBytes),
         QUORATE_SUBREQUEST_LIMIT: String(
           options.strict ? PRODUCTION_RULES.subrequests : LOCAL_SUBREQUEST_LIMIT,

@@ -89,6 +89,7 @@ export function buildSettings(
       QUORATE_MEMORY_BUDGET_BYTES:
         env.QUORATE_MEMORY_BUDGET_BYTES || String(SELF_HOSTED_MEMORY_BUDGET_BYTES),
       QUORATE_CORRUPT_CHECK_TIME: flags['corrupt-check-time'],
+      QUORATE_MAX_WRITES_PER_SECOND: env.QUORATE_MAX_WRITES_PER_SECOND || '0',
       QUORATE_LEADERS: env.QUORATE_LEADERS || 'off',
       QUORATE_TRACE_URL: '', // This member is not in a Cloudflare data center.
       ...(isOpen && { QUORATE_OPEN: 'true' }),

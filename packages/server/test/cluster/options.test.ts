@@ -17,6 +17,7 @@ const defaults = {
   rtt: undefined,
   quotaBytes: 8 * 1024 ** 3,
   leaders: '',
+  maxWritesPerSecond: 0,
   corruptCheckTime: '0',
   memoryBytes: 256 * 2 ** 20,
   separate: undefined,
@@ -110,6 +111,7 @@ test.each([
   [['--regions', 'mars'], {}, '--regions: unknown region "mars". Valid regions: wnam, enam'],
   [['--regions', 'wnam', '--members', '3'], {}, '--regions: 1 regions for 3 members'],
   [['--leaders', 'm1,M 2'], {}, '--leaders: "M 2" is not a valid member or region name'],
+  [[], { QUORATE_MAX_WRITES_PER_SECOND: '1.5' }, '"1.5" is not a whole number'],
   [['--corrupt-check-time', '5'], {}, '--corrupt-check-time: "5" is not a duration'],
   [['--data-dir', ''], {}, '--data-dir must not be empty'],
   [
