@@ -65,6 +65,13 @@ groups:
           summary: "A NOSPACE alarm is active, and writes that add data are rejected"
           description: Compact the history, then run "quorate alarm disarm".
 
+      - alert: QuorateSafeMode
+        expr: quorate_safe_mode_index > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} is in safe mode because it cannot apply log entry {{ $value }}"
+          description: Run "quorate doctor" to see the error. Save a snapshot, then deploy a fix or roll back.
+
       - alert: QuorateCorrupt
         expr: quorate_alarms{alarm="CORRUPT"} > 0
         labels: { severity: critical }

@@ -57,7 +57,8 @@ function fastRules(): string {
     .replace('< 360', '< 60')
 }
 
-const options = ['--port', '0', '--data-dir', data, '--separate']
+const entry = 'test/harness/apply-bug.worker.ts'
+const options = ['--port', '0', '--data-dir', data, '--separate', '--entry', entry]
 const server = run('npm', 'start', '--', ...options, '--quota-backend-bytes', `${QUOTA_MIB * MIB}`)
 let url = ''
 
@@ -278,6 +279,22 @@ const SCENARIOS: readonly Scenario[] = [
       return () => {
         writes()
         return freeSpace()
+      }
+    },
+  },
+  {
+    description: 'a log entry cannot be applied',
+    alerts: ['QuorateSafeMode'],
+    inject: async () => {
+      const fixedAt = Date.now() + 30_000
+      await call('/v3/kv/put', { key: btoa('poison'), value: btoa(String(fixedAt)) })
+      const reads = repeat(() => call('/v3/kv/range', { key: btoa('a') }), 500)
+      return async () => {
+        reads()
+        await sleep(Math.max(0, fixedAt - Date.now()))
+        terminal('k m1 m2 m3')
+        await sleep(1000)
+        heal()
       }
     },
   },

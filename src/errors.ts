@@ -201,6 +201,7 @@ const VARIABLE = [
   'messageTooLarge',
   'noBackupBucket',
   'responseTooLarge',
+  'safeMode',
   'uninitialized',
   'upgradeIncomplete',
 ] as const
@@ -307,6 +308,9 @@ const fixed = Object.fromEntries(
   ]),
 ) as { readonly [R in keyof typeof FIXED]: () => ErrorFor<R> }
 
+/** How the `safeMode` error starts. Status lists errors as text only. */
+export const SAFE_MODE = 'quorate: this member is in safe mode'
+
 /** Error factories. Each call returns a new object, so that stack traces are accurate. */
 export const Errors = {
   ...fixed,
@@ -377,6 +381,12 @@ export const Errors = {
     ),
   clusterDeleted: (cluster: string): EtcdError =>
     new EtcdError(Code.NotFound, `quorate: cluster "${cluster}" was deleted`, 'clusterDeleted'),
+  safeMode: (index: number, cause: string | null): EtcdError =>
+    new EtcdError(
+      Code.Unavailable,
+      `${SAFE_MODE} because it cannot apply log entry ${index}${cause === null ? '' : ` (${cause})`}: save a snapshot, then deploy a fix`,
+      'safeMode',
+    ),
   /** The member does not belong to a cluster. */
   uninitialized: (detail: string): EtcdError =>
     new EtcdError(Code.Unavailable, `${UNINITIALIZED}: ${detail}`, 'uninitialized'),

@@ -309,6 +309,35 @@ export interface MemberMemory extends Memory {
   readonly cluster: string
 }
 
+/** A log entry whose apply threw an exception. */
+export interface ApplyFailure {
+  readonly index: number
+  /** The CRC-32C of the entry's data. */
+  readonly checksum: number
+  /** The number of incarnations that aborted on this entry. */
+  readonly count: number
+  readonly error: string
+}
+
+/**
+ * What an aborting incarnation passes on to the next. It cannot use storage: an abort discards the
+ * turn's writes, and the platform may reject all further writes after SQLITE_FULL. The record is
+ * kept in the isolate instead. If it is lost, the same failure occurs and is recorded again.
+ */
+export interface Crashes {
+  /** Whether the last incarnation ended with an exception. */
+  hasAborted: boolean
+  /** The number of aborts because of a full database since the member last raised NOSPACE. */
+  full: number
+  /** The last entry that was applied or being applied at the time of an abort. */
+  stepUntil: number
+  apply: ApplyFailure | null
+}
+
+export function noCrashes(): Crashes {
+  return { hasAborted: false, full: 0, stepUntil: 0, apply: null }
+}
+
 export interface Ports {
   readonly sql: Sql
   readonly clock: Clock
@@ -318,5 +347,6 @@ export interface Ports {
   readonly sockets: Sockets
   readonly locator: Locator
   readonly host: Host
+  readonly crashes: Crashes
   readonly memory: MemberMemory
 }

@@ -10,7 +10,7 @@ import { parseClientURLs } from '../cluster/address.ts'
 import { parseMachine } from '../cluster/machine.ts'
 import { EDGE_ORIGIN } from '../cluster/names.ts'
 import { Errors } from '../errors.ts'
-import { DEFAULT_QUOTA_BYTES } from '../limits.ts'
+import { DEFAULT_QUOTA_BYTES, MAX_QUOTA_BYTES } from '../limits.ts'
 import {
   Member,
   type MemberConfig,
@@ -34,6 +34,8 @@ import {
   durableHost,
   durableRandom,
   durableSql,
+  keepingCrashes,
+  loadCrashes,
   type RowCounter,
 } from './ports.ts'
 import { ClientSockets } from './sockets.ts'
@@ -88,6 +90,8 @@ export class QuorateMember extends DurableObject<MemberEnv> {
   /** Returns the member's platform dependencies. Tests override this to wrap them. */
   protected ports(object: string): Ports {
     const limiter = new ConnectionLimiter()
+    const crashes = loadCrashes(this.ctx)
+    const host = durableHost(this.ctx, () => object)
     return {
       sql: durableSql(this.ctx.storage, this.rows),
       clock: durableClock,
@@ -96,7 +100,8 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       alarm: this.#alarm,
       sockets: this.#sockets,
       locator: durableLocator(this.env.QUORATE_TRACE_URL ?? TRACE_URL, limiter),
-      host: durableHost(this.ctx, () => object),
+      host: keepingCrashes(host, this.ctx, crashes),
+      crashes,
       memory: isolateMemory(this.env).forMember(object),
     }
   }
@@ -108,7 +113,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       machine,
       ...(machine !== null && { tickMs: machine.tickMs, watchProgressMs: machine.watchProgressMs }),
       retention: this.#retention(object),
-      quotaBytes: this.#quota(object),
+      quotaBytes: this.#quota(object, machine === null ? MAX_QUOTA_BYTES : Infinity),
       maxWritesPerSecond: this.#writeRate(object),
       corruptCheckMs: this.#corruptCheck(object),
       leaders: parseLeaderPreference(this.env.QUORATE_LEADERS),
@@ -132,12 +137,14 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     }
   }
 
-  /** An invalid quota falls back to the default. */
-  #quota(object: string): number {
+  /** An invalid quota falls back to the default, and one above `max` is lowered to it. */
+  #quota(object: string, max: number): number {
     const text = this.env.QUORATE_QUOTA_BACKEND_BYTES
     const bytes = parseQuota(text)
-    if (bytes === null) durableHost(this.ctx, () => object).log('error', 'invalid quota', { text })
-    return bytes ?? DEFAULT_QUOTA_BYTES
+    const quota = Math.min(bytes ?? DEFAULT_QUOTA_BYTES, max)
+    if (quota !== bytes)
+      durableHost(this.ctx, () => object).log('error', 'invalid quota', { text, quota })
+    return quota
   }
 
   /** An invalid rate disables the limit. */
@@ -203,7 +210,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
         : { network }
     const lacksLeader = options.has('leader') && member.replica?.mayHaveLeader === false
     const rejection =
-      member.rejection ??
+      member.watchRejection ??
       (lacksLeader ? Errors.noLeader() : this.#sockets.checkLimit(holder, Date.now()))
     if (rejection !== null) return Response.json(rejection.fields, { status: 503 })
     const { socket, response } = this.#sockets.accept(holder)

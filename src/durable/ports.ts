@@ -1,5 +1,14 @@
 /** Implements the interfaces in ../ports.ts on top of the Durable Object APIs. */
-import type { Alarm, Clock, Host, Random, Sql, SqlValue } from '../ports.ts'
+import {
+  type Alarm,
+  type Clock,
+  type Crashes,
+  type Host,
+  noCrashes,
+  type Random,
+  type Sql,
+  type SqlValue,
+} from '../ports.ts'
 
 /** Running totals of rows read and written, as reported by SQL cursors. */
 export interface RowCounter {
@@ -91,6 +100,29 @@ export class DurableAlarm implements Alarm {
     this.#at = null
     void this.#storage.deleteAlarm()
   }
+}
+
+/** The maximum number of objects whose crashes the isolate remembers. */
+const MAX_CRASH_RECORDS = 1000
+/** The records of the objects that have aborted in this isolate, least recent first. */
+const crashRecords = new Map<string, Crashes>()
+
+/** Returns the record that the object's earlier incarnations left in this isolate, or a new one. */
+export function loadCrashes(ctx: DurableObjectState): Crashes {
+  return crashRecords.get(ctx.id.toString()) ?? noCrashes()
+}
+
+/** Returns a `Host` that keeps `crashes` for the next incarnation when it aborts. */
+export function keepingCrashes(host: Host, ctx: DurableObjectState, crashes: Crashes): Host {
+  const abort = (reason: string): void => {
+    const id = ctx.id.toString()
+    crashRecords.delete(id)
+    crashRecords.set(id, crashes)
+    const [oldest = id] = crashRecords.keys()
+    if (crashRecords.size > MAX_CRASH_RECORDS) crashRecords.delete(oldest)
+    host.abort(reason)
+  }
+  return { ...host, abort }
 }
 
 /**

@@ -56,3 +56,27 @@ export const QUOTA_REFRESH_MS = 100
 
 /** The total size of the writes admitted before the quota check refreshes the database size. */
 export const QUOTA_REFRESH_BYTES = 1 * MiB
+
+/**
+ * The highest storage quota in a Durable Object. It leaves room below the platform's 10 GB for the
+ * reserve and for deletes. If exceeded: this quota is used instead, and an error is logged.
+ */
+export const MAX_QUOTA_BYTES = 9000 * MiB
+
+/**
+ * The unit of the space that a member reserves for recovering from a full database. A smaller
+ * database has no reserve. Each unit costs one row write.
+ */
+export const RESERVE_ROW_BYTES = MiB / 4
+
+/** The reserve is as large as the data up to this size, and then grows by 1/64 of the data. */
+export const RESERVE_BASE_BYTES = 16 * MiB
+
+/** The maximum size of the reserve. */
+export const MAX_RESERVE_BYTES = 64 * MiB
+
+/**
+ * The number of times that a member may abort while it applies the same log entry. If exceeded: it
+ * enters safe mode and rejects calls with `safeMode`.
+ */
+export const SAFE_MODE_CRASHES = 3

@@ -8,8 +8,7 @@
  */
 
 import { invariant } from '../base/invariant.ts'
-import { membersVersion } from '../cluster/membership.ts'
-import { Code, Errors, EtcdError, UNINITIALIZED } from '../errors.ts'
+import { Errors, type EtcdError, UNINITIALIZED } from '../errors.ts'
 import { StoreFormatError } from '../mvcc/index.ts'
 import type {
   ClientSocket,
@@ -23,6 +22,7 @@ import { quorate } from '../proto/generated/member.js'
 import { toU64 } from '../proto/int64.ts'
 import { type LogIndex, memberId, type Term } from '../types.ts'
 import { CallDispatcher } from './api/dispatch.ts'
+import { recordAbort } from './apply/safe-mode.ts'
 import { Bootstrap } from './bootstrap/bootstrap.ts'
 import { forceNewCluster, prepareRecovery, recoveredToWire } from './bootstrap/force-new-cluster.ts'
 import { RemovedMember, writeDeletion, writePin, writeRemoval } from './bootstrap/removed-member.ts'
@@ -32,7 +32,13 @@ import { handlePeerRequest, type PeerRequestHost } from './peer-requests.ts'
 import { withDefaults } from './replica/options.ts'
 import { Replica } from './replica/replica.ts'
 import { proposeAndApply, resume, serveAndSchedule } from './replica/turn-order.ts'
-import type { ActiveState, MemberConfig, MemberState } from './state.ts'
+import {
+  type ActiveState,
+  type MemberConfig,
+  type MemberState,
+  membersVersionOf,
+  unavailableError,
+} from './state.ts'
 import { isUninitialized, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
 import { decodePeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec.ts'
 import type { RemovalReason } from './storage/removal.ts'
@@ -65,6 +71,8 @@ export class Member {
   #state: MemberState = INITIAL_STATE
   /** Set after a turn has thrown. The in-memory state is then invalid. */
   #ended = false
+  /** Set once the calls and watches from before safe mode have been failed. */
+  #isInSafeMode = false
   readonly #openCalls: OpenCalls
 
   constructor(ports: Ports, config: MemberConfig) {
@@ -72,7 +80,7 @@ export class Member {
     this.#maxFormat = withDefaults(config).maxFormat
     this.#turn = new Turn(ports.sql, {
       finishTurn: () => this.#finishTurn(),
-      onFailed: (e) => this.end(e instanceof Error ? (e.stack ?? e.message) : String(e)),
+      onFailed: (e) => this.end(recordAbort(e, ports.crashes, this.replica?.safeMode)),
       onTransactionDone: () => this.#onTransactionDone(),
       onFlushed: () => this.#onFlushed(),
     })
@@ -107,7 +115,7 @@ export class Member {
     const { replica } = this
     if (replica !== null) this.#run(() => resume(replica))
     else if (this.#state.kind !== 'removed')
-      closeAllWithError(this.#ports.sockets, this.#unavailable())
+      closeAllWithError(this.#ports.sockets, unavailableError(this.#state))
   }
 
   #logContext(): { readonly term: Term; readonly index: LogIndex } | null {
@@ -187,6 +195,11 @@ export class Member {
 
   #onTransactionDone(): void {
     const { replica } = this
+    if (replica?.safeMode.isActive && !this.#isInSafeMode) {
+      this.#isInSafeMode = true
+      closeAllWithError(this.#ports.sockets, replica.safeMode.error(false))
+      this.#openCalls.failAll(replica.safeMode.error(false))
+    }
     const newer = replica?.unknownFormat ?? null
     if (newer !== null) this.#retire(new NewerDataError(newer, this.#maxFormat).message)
   }
@@ -250,8 +263,8 @@ export class Member {
     this.#ports.host.log('error', 'member needs upgrade', { object: this.#config.object, reason })
     this.replica?.stop('retired')
     this.#state = { kind: 'retired', reason }
-    closeAllWithError(this.#ports.sockets, this.#unavailable())
-    this.#openCalls.failAll(this.#unavailable())
+    closeAllWithError(this.#ports.sockets, unavailableError(this.#state))
+    this.#openCalls.failAll(unavailableError(this.#state))
   }
 
   // ---- external events ----
@@ -285,41 +298,38 @@ export class Member {
     const state = this.#state
     const { method } = call
     const body = call.body ?? EMPTY
-    if (state.kind === 'retired') reply(errorResponse(this.#unavailable()))
+    if (state.kind === 'retired') reply(errorResponse(unavailableError(this.#state)))
     else if (state.kind === 'removed') reply(state.removed.call(call))
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)
     else if (method === Method.RESTORE) reply(this.#bootstrap.restore(body))
-    else if (state.kind === 'uninitialized') reply(errorResponse(this.#unavailable()))
-    else if (method === Method.RECOVER)
+    else if (state.kind === 'uninitialized') reply(errorResponse(unavailableError(this.#state)))
+    else if (method === Method.RECOVER && !this.#isInSafeMode)
       replyOnError(reply, () => this.#requestRecovery(state, call, reply))
     else state.calls.handle(call, reply)
-  }
-
-  /** Returns the error of an uninitialized or retired member. */
-  #unavailable(): EtcdError {
-    const hint = 'it does not belong to a cluster yet. Create one with POST /clusters/<name>'
-    return this.#state.kind === 'retired'
-      ? new EtcdError(Code.Unavailable, this.#state.reason)
-      : Errors.uninitialized(hint)
   }
 
   /** The error that this object rejects all requests with, or null if it is an active member. */
   get rejection(): EtcdError | null {
     if (this.#state.kind === 'removed') return this.#state.removed.error
-    return this.#state.kind === 'active' ? null : this.#unavailable()
+    return this.#state.kind === 'active' ? null : unavailableError(this.#state)
+  }
+
+  /** The error that this object rejects watches with, or null if it serves them. */
+  get watchRejection(): EtcdError | null {
+    return this.replica?.safeMode.isActive ? this.replica.safeMode.error(false) : this.rejection
   }
 
   /** Registers a newly accepted watch socket. */
   openWatch(socket: ClientSocket, options: WatchOptions): void {
-    const replica = this.replica
-    if (replica === null) closeWithError(socket, this.rejection ?? this.#unavailable())
-    else this.#run(() => replica.watches.open(socket, options))
+    const rejection = this.watchRejection
+    if (rejection !== null) closeWithError(socket, rejection)
+    else this.#run(() => this.replica?.watches.open(socket, options))
   }
 
   /** Handles one message on a watch socket: watch requests or an acknowledgment. */
   onSocketMessage(socket: ClientSocket, data: string | Uint8Array): void {
     const watches = this.replica?.watches
-    if (watches === undefined || this.#ended) return
+    if (watches === undefined || this.#ended || this.#isInSafeMode) return
     if (!watches.onAcknowledgement(socket, data, () => this.#run(() => {})))
       this.#run(() => watches.onMessage(socket, data))
   }
@@ -337,9 +347,7 @@ export class Member {
 
   /** The version of this object's member address list. */
   get membersVersion(): number {
-    const replica = this.replica
-    if (replica !== null) return membersVersion(replica.membership)
-    return this.#state.kind === 'removed' ? this.#state.removed.membersVersion : 0
+    return membersVersionOf(this.#state)
   }
 
   get boot(): bigint {

@@ -1,3 +1,5 @@
+import { membersVersion } from '../cluster/membership.ts'
+import { Code, Errors, EtcdError } from '../errors.ts'
 import type { CallDispatcher } from './api/dispatch.ts'
 import type { RemovedMember } from './bootstrap/removed-member.ts'
 import type { ReplicaOptions } from './replica/options.ts'
@@ -39,4 +41,18 @@ export type Ending =
 export interface MemberConfig extends Partial<ReplicaOptions> {
   /** The object's name, such as `default/m1`. */
   readonly object: string
+}
+
+/** Returns the error of an uninitialized or retired member. */
+export function unavailableError(state: MemberState): EtcdError {
+  const hint = 'it does not belong to a cluster yet. Create one with POST /clusters/<name>'
+  return state.kind === 'retired'
+    ? new EtcdError(Code.Unavailable, state.reason)
+    : Errors.uninitialized(hint)
+}
+
+/** Returns the version of the object's member address list. */
+export function membersVersionOf(state: MemberState): number {
+  if (state.kind === 'active') return membersVersion(state.replica.membership)
+  return state.kind === 'removed' ? state.removed.membersVersion : 0
 }

@@ -9,6 +9,7 @@ export { rangeRequest } from './model/range-defaults.ts'
 export { Result, resultToError } from './model/results.ts'
 export * from './model/types.ts'
 export { bounds, isReadOnly } from './model/validate.ts'
+export { crc32c } from './read/crc32c.ts'
 export { isPageable } from './read/range.ts'
 export {
   BACKUP_FORMAT,

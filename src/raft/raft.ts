@@ -1,7 +1,7 @@
 import { invariant } from '../base/invariant.ts'
 import { type LogIndex, logIndex, type MemberId, NO_MEMBER, type Term } from '../types.ts'
 import { type ConfChange, encodeConfChange } from './confchange.ts'
-import { Core, message, ZERO_INDEX, ZERO_TERM } from './core.ts'
+import { becomeFollower, Core, message, ZERO_INDEX, ZERO_TERM } from './core.ts'
 import { hup } from './election.ts'
 import { dataBytes } from './log.ts'
 import { applyConfChange, restoreConf } from './membership.ts'
@@ -195,6 +195,11 @@ export class Raft {
   /** Starts a leadership transfer to `to`. A follower forwards the request to its leader. */
   transferLeadership(to: MemberId): void {
     this.#local(MessageType.TransferLeader, to)
+  }
+
+  /** Makes a leader a follower in the same term, as if it had lost its quorum. */
+  stepDown(): void {
+    if (this.core.role === Role.Leader) becomeFollower(this.core, this.core.term, NO_MEMBER)
   }
 
   forgetLeader(): void {

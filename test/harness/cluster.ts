@@ -2,7 +2,7 @@
 import { Errors } from '../../src/errors.ts'
 import { Member } from '../../src/member/index.ts'
 import type { ReplicaOptions } from '../../src/member/replica/options.ts'
-import type { Ports } from '../../src/ports.ts'
+import { noCrashes, type Ports } from '../../src/ports.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { toU64 } from '../../src/proto/int64.ts'
 import { etcd } from '../proto/generated/etcd.js'
@@ -128,6 +128,7 @@ export class Cluster {
       incarnation: null,
     }
     const member = new ClusterMember(memberObject, this)
+    node.crashes = noCrashes()
     if (options.latencyMs !== 'random') node.diskMs = 0.1
     if (options.exact) {
       node.exact = true

@@ -41,6 +41,8 @@ export class Disk implements Sql {
   throwIn = 0
   /** Whether an injected error was thrown since the last crash. */
   threw = false
+  /** If set, a write that leaves the database larger than this throws SQLITE_FULL. */
+  maxBytes: number | null = null
   /** Called after each turn that wrote something. */
   onTurn: (() => void) | null = null
   statementsRun = 0
@@ -146,7 +148,14 @@ export class Disk implements Sql {
   get size(): number {
     let pages = 0
     for (const row of this.query('PRAGMA page_count')) pages = row[0] as number
-    return pages * 4096
+    return this.maxBytes === null ? pages * 4096 : this.usedBytes
+  }
+
+  /** The size without free pages, which is what the platform limits. */
+  private get usedBytes(): number {
+    const pages = (name: string) =>
+      this.use(`PRAGMA ${name}`, (s) => (s.get() as unknown as number[])[0] ?? 0)
+    return (pages('page_count') - pages('freelist_count')) * 4096
   }
 
   // ---- The alarm, which is stored with the rows ----
@@ -254,6 +263,10 @@ export class Disk implements Sql {
   }
 
   private recordWrite(sql: string, bindings: readonly SqlValue[]): void {
+    if (this.maxBytes !== null && this.usedBytes > this.maxBytes) {
+      this.threw = true
+      throw new InjectedThrow('database or disk is full: SQLITE_FULL')
+    }
     if (this.open !== null) this.open.push([sql, bindings])
     else this.finishTurn([[sql, bindings]])
   }

@@ -3,7 +3,14 @@
 import { MemoryBudget } from '../../src/base/memory-budget.ts'
 import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
 import { MEMBER_PRINCIPAL } from '../../src/member/replica/working-memory.ts'
-import type { ClientSocket, Host, Ports, Reservation, Timer } from '../../src/ports.ts'
+import {
+  type ClientSocket,
+  type Host,
+  noCrashes,
+  type Ports,
+  type Reservation,
+  type Timer,
+} from '../../src/ports.ts'
 import { Disk } from './disk.ts'
 import { type Fault, type FaultCounts, Violation, violated } from './faults.ts'
 import type { Loop, ScheduledEvent } from './loop.ts'
@@ -74,6 +81,8 @@ export class SimNode {
    * reserved for itself is not included.
    */
   callerBytes = (): number => 0
+  /** The crash record in the node's isolate. If null, each incarnation has a new isolate. */
+  crashes: Ports['crashes'] | null = null
   /** The open client sockets, which survive an eviction. */
   readonly sockets = new Set<NodeSocket>()
   incarnation: Incarnation | null = null
@@ -364,6 +373,7 @@ export class SimNode {
       },
       locator: { colo: (done) => this.lookUpColo(incarnation, done) },
       host: this.host,
+      crashes: this.crashes ?? noCrashes(),
     }
   }
 

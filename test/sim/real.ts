@@ -92,6 +92,8 @@ export function createRealMember(
       object.endsWith('/m2') && incarnation <= l.oldCodeIncarnations
         ? CLUSTER_FORMAT - 1
         : CLUSTER_FORMAT,
+    // Simulated disks never fill up.
+    reservesSpace: false,
     leaders: l.leaders,
     corruptCheckMs: l.corruptCheckMs,
     oneRound: l.oneRound === 'all' || (l.oneRound === 'm1' && object.endsWith('/m1')),

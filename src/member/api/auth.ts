@@ -2,6 +2,7 @@
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, authResultToError, ROOT } from '../../auth/index.ts'
 import { textOf } from '../../base/bytes.ts'
+import { invariant } from '../../base/invariant.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Errors } from '../../errors.ts'
@@ -13,13 +14,15 @@ import {
   encodeNamesResponse,
   encodeRoleGetResponse,
 } from '../../etcd/auth.ts'
-import type { Header } from '../../etcd/convert.ts'
 import { MAX_USER_NAME_BYTES, USER_LOGIN_BURST, USER_LOGINS_PER_SECOND } from '../../limits.ts'
 import type { Clock, Random } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { decodeMessage } from '../../proto/wire.ts'
 import type { Credentials } from '../access/access.ts'
 import type { Replica } from '../replica/replica.ts'
+import type { CallResponse, Reply } from '../turn/reply.ts'
+import type { IncomingCall } from './call-meter.ts'
+import type { HandlerContext } from './context.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -36,23 +39,47 @@ type AuthCaller = Credentials & Pick<quorate.member.ICall, 'network'>
 export class AuthCalls {
   readonly #replica: Replica
   readonly #ports: { readonly clock: Clock; readonly random: Random }
-  readonly #header: () => Header
+  readonly #context: HandlerContext
   readonly #loginLimiter = new LoginRateLimiter({
     perName: [USER_LOGIN_BURST, USER_LOGINS_PER_SECOND],
     perCaller: null,
   })
 
-  constructor(replica: Replica, ports: { clock: Clock; random: Random }, header: () => Header) {
+  constructor(replica: Replica, ports: { clock: Clock; random: Random }, context: HandlerContext) {
     this.#replica = replica
     this.#ports = ports
-    this.#header = header
+    this.#context = context
+  }
+
+  /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
+  handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
+    if (this.#handleImmediate(method, body, call)) {
+      reply({})
+      return
+    }
+    const read = this.#read(method, body, call)
+    if (read !== null) {
+      const onReadFailed = (response: CallResponse): void => {
+        this.#onReadFailed(method, body, call)
+        reply(response)
+      }
+      this.#context.read(call, true, onReadFailed, () => {
+        // A login's record is small, and must not wait behind large responses.
+        if (method === Method.AUTH_RECORD) reply({ body: read() })
+        else this.#context.whenMemoryAvailable(call, reply, () => ({ body: read() }))
+      })
+      return
+    }
+    const write = this.#write(method, body, call)
+    invariant(write !== null, 'an auth call must be a report, a read or a write')
+    this.#context.write(call, method, write, reply)
   }
 
   /**
    * Handles login result reports and admission checks, which need no ReadIndex round. Returns false
    * for any other call. Throws an EtcdError to reject the call.
    */
-  handleImmediate(method: Method, body: Uint8Array, call: AuthCaller): boolean {
+  #handleImmediate(method: Method, body: Uint8Array, call: AuthCaller): boolean {
     const text = (): string => textOf(body)
     if (method === Method.AUTH_RIGHT) this.#loginLimiter.recordSuccess(text(), call.network || null)
     else if (method === Method.AUTH_WRONG)
@@ -69,13 +96,17 @@ export class AuthCalls {
    * ReadIndex round, or null if the call is not a read. etcd sends these calls through its log,
    * which has the same effect. Both this method and the returned function may throw an EtcdError.
    */
-  read(method: Method, body: Uint8Array, call: AuthCaller): (() => Uint8Array) | null {
+  #read(method: Method, body: Uint8Array, call: AuthCaller): (() => Uint8Array) | null {
     switch (method) {
       case Method.AUTH_STATUS:
         return () => {
           const { access, store } = this.#replica
           access.identify(call)
-          return encodeAuthStatusResponse(this.#header(), store.auth.enabled, store.auth.revision)
+          return encodeAuthStatusResponse(
+            this.#context.header(),
+            store.auth.enabled,
+            store.auth.revision,
+          )
         }
       case Method.USER_GET:
         return () => this.#userGet(decodeAuthName(body), call)
@@ -107,13 +138,13 @@ export class AuthCalls {
   /**
    * Refunds a login attempt after a failed ReadIndex round, since no password hash was returned.
    */
-  onReadFailed(method: Method, body: Uint8Array, call: AuthCaller): void {
+  #onReadFailed(method: Method, body: Uint8Array, call: AuthCaller): void {
     if (method === Method.AUTH_RECORD)
       this.#loginLimiter.refundUser(textOf(body), call.network || null)
   }
 
   /** Returns the request body to propose, or null if the call is not an auth write. */
-  write(method: Method, body: Uint8Array, call: AuthCaller): Uint8Array | null {
+  #write(method: Method, body: Uint8Array, call: AuthCaller): Uint8Array | null {
     if (method === Method.AUTH_TOKEN_USE || decodeAuthOp(method, body) === null) return null
     if (method !== Method.AUTHENTICATE) return body
     const { name, revision } = decodeMessage(quorate.member.AuthenticateRequest, body)
@@ -142,7 +173,7 @@ export class AuthCalls {
     if (admin !== AuthResult.Ok && name !== principal.user) throwIfDenied(admin)
     const user = store.auth.user(name)
     if (user === null) throw Errors.userNotFound()
-    return encodeNamesResponse(this.#header(), user.roles)
+    return encodeNamesResponse(this.#context.header(), user.roles)
   }
 
   #roleGet(name: string, call: Credentials): Uint8Array {
@@ -152,12 +183,12 @@ export class AuthCalls {
     if (admin !== AuthResult.Ok && !store.auth.hasRole(principal.user, name)) throwIfDenied(admin)
     const permissions = store.auth.role(name)
     if (permissions === null) throw Errors.roleNotFound()
-    return encodeRoleGetResponse(this.#header(), permissions)
+    return encodeRoleGetResponse(this.#context.header(), permissions)
   }
 
   #listNames(call: Credentials, names: () => readonly string[]): Uint8Array {
     this.#replica.access.requireRoot(call)
-    return encodeNamesResponse(this.#header(), names())
+    return encodeNamesResponse(this.#context.header(), names())
   }
 
   #authRecord(name: string, { authRequired }: AuthCaller): Uint8Array {
@@ -169,7 +200,7 @@ export class AuthCalls {
     const user = auth.enabled ? auth.user(name) : null
     return quorate.member.AuthRecord.encode({
       revision: auth.revision,
-      response: encodeAuthResponse(this.#header(), null),
+      response: encodeAuthResponse(this.#context.header(), null),
       cluster: this.#replica.key,
       decoy: auth.user(ROOT)?.password ?? EMPTY,
       ...(user === null ? {} : { password: user.password, noPassword: user.noPassword }),

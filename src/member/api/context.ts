@@ -12,6 +12,8 @@ export interface HandlerContext {
   deadline(call: IncomingCall): number
   /** Throws an EtcdError if this member is being restored from a snapshot. */
   requireState(): void
+  /** Throws an EtcdError if this member is in safe mode. */
+  rejectInSafeMode(call: IncomingCall): void
   /**
    * Runs `serve` when the read is safe: immediately, once a minimum revision is applied, or after a
    * ReadIndex round.

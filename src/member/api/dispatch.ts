@@ -1,7 +1,6 @@
 /** The entry point for etcd API calls on a member. */
 
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
-import { invariant } from '../../base/invariant.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
@@ -26,10 +25,10 @@ import type { HandlerContext } from './context.ts'
 import { LeaseCalls, prepareGrant } from './lease.ts'
 import { Maintenance } from './maintenance.ts'
 import { changeMembers } from './members.ts'
-import { methodRule } from './methods.ts'
+import { methodRule, SAFE_MODE_METHODS } from './methods.ts'
 import { ReadCalls } from './reads.ts'
 import { scopedRequestId } from './request-id.ts'
-import { Backups, continuesBackup, isLinearizable } from './snapshot.ts'
+import { allowsSafeMode, Backups, continuesBackup, isLinearizable } from './snapshot.ts'
 import { StatusCalls } from './status.ts'
 import { WriteResponses } from './write-responses.ts'
 
@@ -43,7 +42,7 @@ interface DispatcherPorts {
   readonly random: Random
   readonly host: Host
   readonly memory: Memory
-  readonly sql: Pick<Sql, 'size' | 'rows'>
+  readonly sql: Pick<Sql, 'rows'>
 }
 
 /** Admits and authorizes each call, routes it to its handler, and queues writes for proposal. */
@@ -66,18 +65,19 @@ export class CallDispatcher {
     this.#clock = ports.clock
     this.#memory = ports.memory
     this.#meter = new CallMeter(replica.counters, ports.clock, new Logger(ports.host, ports.clock))
-    this.#authCalls = new AuthCalls(replica, ports, () => this.#header())
     this.#backups = new Backups(replica, ports)
     const context: HandlerContext = {
       header: (at) => this.#header(at),
       deadline: (call) => this.#deadline(call),
       requireState: () => this.#requireState(),
+      rejectInSafeMode: (call) => this.#rejectInSafeMode(call),
       read: (call, linearizable, reply, serve) =>
         this.#readCalls.whenReadable(call, linearizable, reply, serve),
       write: (call, method, body, reply) => this.#write(call, method, body, reply),
       whenMemoryAvailable: (call, reply, build) => this.#whenMemoryAvailable(call, reply, build),
     }
     this.#readCalls = new ReadCalls(replica, ports.clock, context)
+    this.#authCalls = new AuthCalls(replica, ports, context)
     this.#maintenance = new Maintenance(replica, context)
     this.#clusterCalls = new ClusterCalls(replica, ports, context)
     this.#leaseCalls = new LeaseCalls(replica, ports.clock, context)
@@ -118,6 +118,7 @@ export class CallDispatcher {
         return
       }
       if (this.#handleContinuation(call, reply)) return
+      if (!SAFE_MODE_METHODS.has(call.method ?? 0)) this.#rejectInSafeMode(call)
       if (call.requireLeader && !this.#replica.mayHaveLeader) throw Errors.noLeader()
       // Another member may have just issued the token. A ReadIndex round makes it visible here.
       if (!access.isBehind(call) || this.#replica.isLearner || !access.mayConfirmToken(call))
@@ -197,7 +198,7 @@ export class CallDispatcher {
         this.#handleKeys(call, method, body, reply)
         return
       case 'auth':
-        this.#handleAuth(call, method, body, reply)
+        this.#authCalls.handle(call, method, body, reply)
         return
       case 'lease':
         this.#leaseCalls.handle(call, method, body, reply)
@@ -226,7 +227,11 @@ export class CallDispatcher {
   #startBackup(call: Call, body: Uint8Array, reply: Reply): void {
     const start = (): void =>
       this.#whenMemoryAvailable(call, reply, () => this.#backups.handle(body))
+    const { isActive, hasFailedEntry } = this.#replica.safeMode
+    if (!allowsSafeMode(body)) this.#rejectInSafeMode(call)
     if (isLinearizable(body)) this.#readCalls.whenReadable(call, true, reply, start)
+    // Between two aborts, the member may lack entries that precede the failing one.
+    else if (hasFailedEntry && !isActive) this.#readCalls.whenReadable(call, true, reply, start)
     else start()
   }
 
@@ -256,29 +261,6 @@ export class CallDispatcher {
     }
   }
 
-  #handleAuth(call: Call, method: Method, body: Uint8Array, reply: Reply): void {
-    if (this.#authCalls.handleImmediate(method, body, call)) {
-      reply({})
-      return
-    }
-    const read = this.#authCalls.read(method, body, call)
-    if (read !== null) {
-      const onReadFailed = (response: CallResponse): void => {
-        this.#authCalls.onReadFailed(method, body, call)
-        reply(response)
-      }
-      this.#readCalls.whenReadable(call, true, onReadFailed, () => {
-        // A login's record is small, and must not wait behind large responses.
-        if (method === Method.AUTH_RECORD) reply({ body: read() })
-        else this.#whenMemoryAvailable(call, reply, () => ({ body: read() }))
-      })
-      return
-    }
-    const write = this.#authCalls.write(method, body, call)
-    invariant(write !== null, 'an auth call must be a report, a read or a write')
-    this.#write(call, method, write, reply)
-  }
-
   #header(at: Revision = this.#replica.store.revision): convert.Header {
     const { identity, term } = this.#replica
     return { clusterId: identity.cluster, memberId: identity.id, revision: at, raftTerm: term }
@@ -299,6 +281,7 @@ export class CallDispatcher {
     isConfirmed = false,
   ): void {
     const replica = this.#replica
+    this.#rejectInSafeMode(call)
     if (replica.isLearner) throw Errors.learnerNotSupported()
     if (replica.applyLag > MAX_APPLY_LAG) throw Errors.etcdTooManyRequests()
     // A caller that is logging in has no identity yet.
@@ -377,6 +360,11 @@ export class CallDispatcher {
     return request.kind === 'leaseGrant' ? { ...request, time: this.#clock.now() } : request
   }
 
+  #rejectInSafeMode({ authRequired }: Call): void {
+    const { safeMode, store } = this.#replica
+    if (safeMode.isActive) throw safeMode.error(!authRequired && !store.auth.enabled)
+  }
+
   #requireState(): void {
     if (!this.#replica.store.restoring) return
     throw new EtcdError(
@@ -406,7 +394,7 @@ export class CallDispatcher {
  * entry is checked again when it is applied.
  */
 function checkPermission(
-  { store, flags, writes }: Replica,
+  { store, flags, writes, quota }: Replica,
   call: Call,
   id: RequestId,
   principal: Principal | null,
@@ -419,6 +407,6 @@ function checkPermission(
   if (writes.get(id) !== undefined || (call.retry && !call.clientAssignedId)) return null
   const permission = permitsWrite(store, principal ?? ANONYMOUS_PRINCIPAL, request)
   return permission === AuthResult.Ok
-    ? null
+    ? quota.alarmError(id, request)
     : resultToError(flags.checkAlarms(request) ?? permission)
 }

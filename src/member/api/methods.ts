@@ -108,6 +108,24 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
 ])
 
 /**
+ * The methods that a member in safe mode may serve. It still rejects them if they write or need a
+ * ReadIndex round.
+ */
+export const SAFE_MODE_METHODS: ReadonlySet<Method> = new Set([
+  Method.RANGE,
+  Method.TXN,
+  Method.HASH_KV,
+  Method.SNAPSHOT,
+  Method.STATUS,
+  Method.METRICS,
+  Method.EVENTS,
+  Method.MEMBER_LIST,
+  Method.MEMBER_ADDRESSES,
+  Method.CLUSTER_FIND,
+  Method.AUTH_ADMIT,
+])
+
+/**
  * Returns the rule for a method, or undefined if the method is unsupported or is handled earlier
  * (by `Member.#call` or `CallDispatcher.#handleContinuation`).
  */

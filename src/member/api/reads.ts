@@ -25,17 +25,14 @@ import type { HandlerContext } from './context.ts'
 import { encodeResponse } from './write-responses.ts'
 
 type Call = IncomingCall
+type ReadContext = Pick<HandlerContext, 'header' | 'deadline' | 'requireState' | 'rejectInSafeMode'>
 
 export class ReadCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #context: Pick<HandlerContext, 'header' | 'deadline' | 'requireState'>
+  readonly #context: ReadContext
 
-  constructor(
-    replica: Replica,
-    clock: Clock,
-    context: Pick<HandlerContext, 'header' | 'deadline' | 'requireState'>,
-  ) {
+  constructor(replica: Replica, clock: Clock, context: ReadContext) {
     this.#replica = replica
     this.#clock = clock
     this.#context = context
@@ -49,9 +46,11 @@ export class ReadCalls {
     this.#context.requireState()
     const minRevision = revision(toNumber(call.minRevision))
     const read = minRevision > 0 ? () => this.#atRevision(minRevision, call, reply, serve) : serve
+    if (linearizable && minRevision === 0) this.#context.rejectInSafeMode(call)
+    const { isCurrent, safeMode } = this.#replica
     // After a restart, every read needs a ReadIndex round until the member has reapplied everything
-    // that its previous incarnation may have served.
-    if (!this.#replica.isCurrent || (linearizable && minRevision === 0))
+    // that its previous incarnation may have served. In safe mode, it never will.
+    if ((!isCurrent && !safeMode.isActive) || (linearizable && minRevision === 0))
       this.#afterReadIndex(call, linearizable, reply, read)
     else replyOnError(reply, read)
   }
@@ -62,6 +61,7 @@ export class ReadCalls {
       replyOnError(reply, serve)
       return
     }
+    this.#context.rejectInSafeMode(call)
     reads.addAtRevision(minRevision, {
       serve: () => {
         call.waits?.onReached(this.#clock.now())

@@ -36,6 +36,11 @@ export function isLinearizable(body: Uint8Array): boolean {
   return decodeMessage(quorate.member.BackupRequest, body).linearizable
 }
 
+/** Reports whether the caller accepts a backup from a member in safe mode. */
+export function allowsSafeMode(body: Uint8Array): boolean {
+  return decodeMessage(quorate.member.BackupRequest, body).allowSafeMode
+}
+
 /**
  * The backups in progress. They are lost on restart, but a backup can resume if no entry has been
  * applied since it started.

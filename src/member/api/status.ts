@@ -22,12 +22,12 @@ type Method = quorate.member.Method
 export class StatusCalls {
   readonly #replica: Replica
   readonly #clock: Clock
-  readonly #sql: Pick<Sql, 'size' | 'rows'>
+  readonly #sql: Pick<Sql, 'rows'>
   readonly #context: Pick<HandlerContext, 'header' | 'read'>
 
   constructor(
     replica: Replica,
-    ports: { readonly clock: Clock; readonly sql: Pick<Sql, 'size' | 'rows'> },
+    ports: { readonly clock: Clock; readonly sql: Pick<Sql, 'rows'> },
     context: Pick<HandlerContext, 'header' | 'read'>,
   ) {
     this.#replica = replica
@@ -71,11 +71,12 @@ export class StatusCalls {
   }
 
   #status(): Uint8Array {
-    const { store, likelyLeader, term, commit, isLearner, flags, quota } = this.#replica
-    const { size } = this.#sql
+    const { store, likelyLeader, term, commit, isLearner, flags, quota, safeMode } = this.#replica
+    const size = quota.dataBytes
     const errors = flags.alarms.map(
       ({ member, type }) => `memberID:${member} alarm:${alarmTypeName(type)}`,
     )
+    if (safeMode.isActive) errors.push(safeMode.error(true).message)
     return convert.encodeStatusResponse(this.#context.header(), {
       version: ETCD_VERSION,
       dbSize: size,
@@ -104,7 +105,8 @@ export class StatusCalls {
   }
 
   #metrics(): Uint8Array {
-    const { size, rows } = this.#sql
+    const { rows } = this.#sql
+    const size = this.#replica.quota.dataBytes
     return new TextEncoder().encode(
       renderMemberMetrics(this.#replica, { now: this.#clock.now(), size, rows }),
     )

@@ -43,6 +43,7 @@ import type { Applied } from './applied.ts'
 import { Backlog } from './backlog.ts'
 import type { Clusters } from './cluster-list.ts'
 import type { Flags } from './flags.ts'
+import type { SafeMode } from './safe-mode.ts'
 
 /**
  * Applies a membership change at its position in the log. Returns 0 on success, or a numeric
@@ -60,6 +61,7 @@ export class Applier {
   readonly #store: Store
   readonly #confChange: ApplyConfChange
   readonly #state: { readonly flags: Flags; readonly clusters: Clusters }
+  readonly #safeMode: SafeMode
   readonly #backlog: Backlog
   /** The index of the last entry that was queued or applied. */
   #last: LogIndex
@@ -79,11 +81,13 @@ export class Applier {
       readonly flags: Flags
       readonly clusters: Clusters
       readonly log: Pick<SqlLog, 'entry'>
+      readonly safeMode: SafeMode
     },
     confChange: ApplyConfChange,
   ) {
     this.#store = store
     this.#state = state
+    this.#safeMode = state.safeMode
     this.#backlog = new Backlog(state.log)
     this.#confChange = confChange
     this.#last = store.appliedIndex
@@ -181,14 +185,15 @@ export class Applier {
    */
   run(): readonly Applied[] {
     const applied: Applied[] = []
-    if (!this.#mayRun) return applied
+    let entry = this.#mayRun ? this.#next() : undefined
+    if (entry === undefined) return applied
+    const { isStepping } = this.#safeMode
+    const limit = isStepping ? 1 : APPLY_BATCH_ENTRIES
     const batch = this.#store.beginBatch()
     const { auth } = this.#store
     const { enabled, revision } = auth
     this.#rows = APPLY_SLICE_ROWS
-    for (let n = 0; n < APPLY_BATCH_ENTRIES && this.#rows > 0; n++) {
-      const entry = this.#backlog.first()
-      if (entry === undefined) break
+    for (let n = 1; entry !== undefined; n++) {
       invariant(
         entry.index === this.#store.appliedIndex + 1,
         'entries must be applied in order, exactly once',
@@ -205,9 +210,17 @@ export class Applier {
         if (auth.enabled !== enabled || auth.revision !== revision) this.#rows = 0
       }
       this.#backlog.shift()
+      entry = n < limit && this.#rows > 0 ? this.#next() : undefined
     }
     batch.finish()
+    if (isStepping) this.#store.flush()
     return applied
+  }
+
+  /** Returns the next entry, unless there is none or safe mode stops at it. */
+  #next(): Entry | undefined {
+    const entry = this.#backlog.first()
+    return entry !== undefined && this.#safeMode.admit(entry) ? entry : undefined
   }
 
   get #mayRun(): boolean {

@@ -25,7 +25,7 @@ export interface LeaderMoverHost {
   readonly log: Pick<SqlLog, 'lastIndex'>
   readonly writes: { readonly received: number }
   readonly transfers: { readonly busy: boolean }
-  readonly catchUp: { readonly isSending: boolean }
+  readonly catchUp: { readonly isSending: boolean; canLead(id: MemberId): boolean }
   readonly liveness: Pick<Liveness, 'isAlive'>
   readonly sleeper: { readonly meter: { readonly wakes: number } }
   readonly events: { onPlacement(to: MemberId): void }
@@ -101,6 +101,7 @@ export class LeaderMover {
       if (id === identity.id) return true
       const peer = progress.get(id)
       if (peer === undefined || !conf.voters.includes(id) || !liveness.isAlive(id)) return false
+      if (!this.#host.catchUp.canLead(id)) return false
       return peer.state === 'replicate' && log.lastIndex() - peer.match <= PLACEMENT_LAG_ENTRIES
     }
     const stable =

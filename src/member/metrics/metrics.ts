@@ -80,6 +80,11 @@ function memberFamilies(replica: Replica): Family[] {
       })),
     ),
     gauge(
+      'quorate_safe_mode_index',
+      'The log entry that this member cannot apply if it is in safe mode, and 0 otherwise.',
+      replica.safeMode.failure?.index ?? 0,
+    ),
+    gauge(
       'quorate_member_lost_data',
       'Whether each member is known to have lost its data. 1 if it has, 0 otherwise.',
       membership.members.map(({ id, name }) => ({

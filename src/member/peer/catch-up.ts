@@ -37,6 +37,7 @@ export interface CatchUpHost {
   readonly membership: Membership
   readonly flags: Flags
   readonly clusters: Clusters
+  readonly safeMode: { readonly isActive: boolean }
   /** Notified when a peer has received a snapshot from this member. */
   readonly corruption: { onSnapshotSent(): void }
   readonly term: Term
@@ -94,6 +95,14 @@ export class CatchUp {
     return this.#host.store.restoring && this.#host.log.lastIndex() === 0
   }
 
+  /**
+   * Whether this member has no state that it could lead with. Every outgoing batch carries this
+   * flag.
+   */
+  get hasNoState(): boolean {
+    return this.#host.store.restoring || this.#host.safeMode.isActive
+  }
+
   /** Whether this member is receiving or waiting for a snapshot. */
   get isReceiving(): boolean {
     return this.#host.store.restoring || this.#host.store.importing !== null
@@ -137,9 +146,14 @@ export class CatchUp {
     if (wantsSnapshot) this.#sendRequested(from)
   }
 
+  /** Returns false if a peer last reported that it is being restored or is in safe mode. */
+  canLead(id: MemberId): boolean {
+    return !this.#withoutState.has(id)
+  }
+
   /** Reports whether a peer has state that is recent enough not to need a snapshot. */
   hasState(id: MemberId): boolean {
-    return !this.#withoutState.has(id) && !this.#sender.sendsTo(id)
+    return this.canLead(id) && !this.#sender.sendsTo(id)
   }
 
   #sendRequested(to: MemberId): void {

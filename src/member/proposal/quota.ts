@@ -1,25 +1,50 @@
 /**
  * Enforces the storage quota. The check runs before a write is proposed, because every member must
  * apply a committed entry the same way.
+ *
+ * The platform's limit may be lower than the quota. The turn that reaches it aborts, and the next
+ * incarnation releases the reserve (storage/reserve.ts) and raises the same NOSPACE alarm.
  */
-import { Errors } from '../../errors.ts'
+import { Errors, type EtcdError } from '../../errors.ts'
 import { AlarmType } from '../../etcd/maintenance.ts'
-import { DEFAULT_QUOTA_BYTES, QUOTA_REFRESH_BYTES, QUOTA_REFRESH_MS } from '../../limits.ts'
-import type { Store } from '../../mvcc/index.ts'
+import {
+  DEFAULT_QUOTA_BYTES,
+  QUOTA_REFRESH_BYTES,
+  QUOTA_REFRESH_MS,
+  RESERVE_ROW_BYTES,
+} from '../../limits.ts'
+import { Result, type Store, type WriteRequest } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
-import type { MemberId, RequestId } from '../../types.ts'
+import type { Entry } from '../../raft/index.ts'
+import { type MemberId, NO_MEMBER, type RequestId, type Revision } from '../../types.ts'
 import { estimateCost } from '../apply/cost.ts'
 import type { Flags } from '../apply/flags.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
+import { Reserve } from '../storage/reserve.ts'
 import { errorResponse, type Reply } from '../turn/reply.ts'
 import type { PendingWrites } from './pending-writes.ts'
 import { raiseAlarm } from './raise-alarm.ts'
 
+/** The reserve is resized after this many bytes of entries have been committed. */
+const RESIZE_AFTER_BYTES = RESERVE_ROW_BYTES / 4
+/**
+ * After more aborts than this, the alarm itself may not fit. The member then stops raising it
+ * unasked, so that it can at least start and serve snapshots.
+ */
+const MAX_ALARM_ABORTS = 2
+
+type QuotaPorts = Pick<Ports, 'sql' | 'clock' | 'random' | 'host' | 'crashes'>
+
 /** The parts of the replica that the quota check needs. */
 export interface QuotaHost {
   readonly identity: { readonly id: MemberId }
-  readonly flags: Pick<Flags, 'alarms'>
-  readonly store: Pick<Store, 'hasTwoStates'>
+  readonly flags: Pick<Flags, 'alarms' | 'has' | 'checkAlarms'>
+  readonly store: Pick<Store, 'hasTwoStates' | 'restoring' | 'recent' | 'compactRevision'>
+  readonly physical: {
+    wait(waiter: { revision: Revision; done: () => void; working: undefined }): void
+  }
+  readonly leader: MemberId
+  runTurnSoon(): void
   readonly writes: PendingWrites
 }
 
@@ -27,16 +52,108 @@ export interface QuotaHost {
 export class Quota {
   readonly bytes: number
   readonly #host: QuotaHost
-  readonly #ports: Pick<Ports, 'sql' | 'clock' | 'random'>
+  readonly #ports: QuotaPorts
+  readonly #reserve: Reserve
+  /** The size of the entries committed since the reserve was last resized. */
+  #committed = 0
+  /** The first commit of an incarnation resizes it, because the earlier count is lost. */
+  #resizeAfter = 1
+  #hadAlarm = false
+  #awaitsCompaction = false
   #size = 0
   #measuredAt = Number.NEGATIVE_INFINITY
   #admitted = 0
   #pendingAlarm: RequestId | null = null
 
-  constructor(host: QuotaHost, ports: Pick<Ports, 'sql' | 'clock' | 'random'>, bytes: number) {
+  constructor(
+    host: QuotaHost,
+    ports: QuotaPorts,
+    options: { readonly quotaBytes: number; readonly reservesSpace: boolean },
+  ) {
     this.#host = host
     this.#ports = ports
-    this.bytes = bytes
+    this.bytes = options.quotaBytes
+    this.#reserve = new Reserve(ports.sql, options.reservesSpace)
+  }
+
+  /** The size of the database without the reserve, in bytes. */
+  get dataBytes(): number {
+    return this.#reserve.dataBytes
+  }
+
+  /** Whether the platform has rejected a write and this member has not raised NOSPACE since. */
+  get isFull(): boolean {
+    return this.#ports.crashes.full > 0
+  }
+
+  /** Releases the reserve if the database is full. Must be the incarnation's first write. */
+  releaseIfFull(): void {
+    if (!this.isFull) return
+    this.#ports.host.log('error', 'database full', { releasedBytes: this.#reserve.release() })
+    this.#reportFull()
+  }
+
+  #reportFull(): void {
+    const { store, writes } = this.#host
+    if (this.#ports.crashes.full > MAX_ALARM_ABORTS || store.restoring) return
+    if (this.#pendingAlarm !== null && writes.get(this.#pendingAlarm) !== undefined) return
+    // Propose it even if it is active, because the log may hold a disarm that is not applied yet.
+    this.#proposeAlarm(() => {})
+    this.#host.runTurnSoon()
+  }
+
+  onCommitted(entries: readonly Entry[]): void {
+    for (const { data } of entries) this.#committed += data.length
+  }
+
+  /**
+   * Runs at the end of a turn, and keeps the reserve in step with the data. After NOSPACE has been
+   * disarmed, it rebuilds the reserve. If that does not fit, the alarm is raised again.
+   */
+  settle(): void {
+    const { flags, leader } = this.#host
+    if (this.isFull && leader !== NO_MEMBER) this.#reportFull()
+    if (this.isFull || flags.has(AlarmType.NoSpace)) {
+      this.#hadAlarm = true
+      return
+    }
+    if (this.#hadAlarm && this.#reserve.exists) this.#rebuildAfterCompaction()
+    else if (this.#committed >= this.#resizeAfter && !this.#awaitsCompaction) this.#resize()
+    this.#hadAlarm = false
+  }
+
+  /**
+   * The space for the reserve may still be held by compacted rows. The rebuild also needs a turn of
+   * its own, so that the disarm is not rolled back if the reserve does not fit.
+   */
+  #rebuildAfterCompaction(): void {
+    const { physical, store } = this.#host
+    const done = (): void => {
+      this.#awaitsCompaction = false
+      this.#resizeAfter = 0
+      this.#host.runTurnSoon()
+    }
+    this.#awaitsCompaction = true
+    physical.wait({ revision: store.compactRevision, done, working: undefined })
+  }
+
+  #resize(): void {
+    // During a snapshot the database temporarily holds two states.
+    if (this.#host.store.hasTwoStates) return
+    const isGrowing = this.#reserve.resize()
+    this.#committed = 0
+    this.#resizeAfter = isGrowing ? 0 : RESIZE_AFTER_BYTES
+    if (isGrowing) this.#host.runTurnSoon()
+  }
+
+  /**
+   * Returns the error for a new write that NOSPACE would reject at apply time, or null. Such writes
+   * must stay out of the log, where they would use up the space that a full member has released.
+   */
+  alarmError(id: RequestId, request: WriteRequest): EtcdError | null {
+    const { flags, store } = this.#host
+    if (flags.checkAlarms(request) !== Result.NoSpace || !this.#reserve.exists) return null
+    return store.recent(id) === null ? Errors.noSpace() : null
   }
 
   /**
@@ -45,13 +162,16 @@ export class Quota {
    */
   rejectIfFull(request: EntryRequest, reply: Reply): boolean {
     const cost = estimateCost(request)
-    if (cost === 0 || this.bytes < 0) return false
-    this.#refreshSize()
-    if (this.#size + this.#admitted + cost < this.bytes) {
-      this.#admitted += cost
-      return false
-    }
+    if (cost === 0 || (!this.isFull && this.#admit(cost))) return false
     this.#raiseAlarm(() => reply(errorResponse(Errors.noSpace())))
+    return true
+  }
+
+  #admit(cost: number): boolean {
+    if (this.bytes < 0) return true
+    this.#refreshSize()
+    if (this.#size + this.#admitted + cost >= this.bytes) return false
+    this.#admitted += cost
     return true
   }
 
@@ -61,7 +181,7 @@ export class Quota {
     const now = this.#ports.clock.now()
     const age = now - this.#measuredAt
     if (age >= 0 && age < QUOTA_REFRESH_MS && this.#admitted < QUOTA_REFRESH_BYTES) return
-    this.#size = this.#ports.sql.size
+    this.#size = this.dataBytes
     this.#measuredAt = now
     this.#admitted = 0
   }
@@ -77,7 +197,16 @@ export class Quota {
       raising.replies.push(done)
       return
     }
-    this.#pendingAlarm = raiseAlarm(writes, this.#ports, identity.id, AlarmType.NoSpace, done)
+    this.#proposeAlarm(done)
+  }
+
+  #proposeAlarm(done: () => void): void {
+    const { identity, writes } = this.#host
+    const reply: Reply = ({ code, unknown }) => {
+      if (!code && !unknown) this.#ports.crashes.full = 0
+      done()
+    }
+    this.#pendingAlarm = raiseAlarm(writes, this.#ports, identity.id, AlarmType.NoSpace, reply)
   }
 }
 

@@ -57,6 +57,7 @@ export interface ConsensusHost {
   readonly store: Store
   /** A member must not campaign until its incarnation has been recorded in the membership. */
   readonly joining: { readonly started: boolean }
+  readonly safeMode: { readonly mayCampaign: boolean }
   /** The number of membership changes that are committed but not yet applied. */
   readonly unappliedConfChanges: number
   /** The leader when this member last went to sleep. It is stored with the hard state. */
@@ -260,7 +261,7 @@ function openCore(
     incarnationOf: (id) => host.roster.get(id)?.incarnation ?? 0n,
     // A member without a state machine cannot lead. It can still vote, because its log is intact,
     // and its vote may be needed to elect the leader that will send it a snapshot.
-    mayCampaign: () => host.joining.started && !host.store.restoring,
+    mayCampaign: () => host.joining.started && !host.store.restoring && host.safeMode.mayCampaign,
     unappliedConfChanges: () => host.unappliedConfChanges,
   })
 }

@@ -8,6 +8,7 @@ import type { Applier } from '../apply/applier.ts'
 import type { ApplyMeter } from '../apply/apply-meter.ts'
 import type { Flags } from '../apply/flags.ts'
 import type { Roster } from '../apply/roster.ts'
+import type { SafeMode } from '../apply/safe-mode.ts'
 import type { ClusterFormat } from '../background/cluster-format.ts'
 import type { CorruptionCheck } from '../background/corruption-check.ts'
 import type { Events } from '../events/events.ts'
@@ -25,6 +26,7 @@ import type { Peers } from '../peer/peers.ts'
 import type { PendingReads } from '../proposal/pending-reads.ts'
 import type { PendingWrites } from '../proposal/pending-writes.ts'
 import type { Proposer } from '../proposal/proposer.ts'
+import type { Quota } from '../proposal/quota.ts'
 import type { Sleeper } from '../sleep/sleeper.ts'
 import type { Identity } from '../storage/member-table.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
@@ -61,6 +63,8 @@ export interface ReplicaHost {
   readonly liveness: Liveness
   readonly sleeper: Sleeper
   readonly applier: Applier
+  readonly safeMode: SafeMode
+  readonly quota: Quota
   readonly applyMeter: ApplyMeter
   readonly format: ClusterFormat
   readonly forwards: Forwards

@@ -23,6 +23,8 @@ import type { ReplicaOwner } from './options.ts'
 
 /** The rejection sent to a removed peer. */
 const REMOVED = 'removed'
+/** The rejection of a request that a member in safe mode cannot serve. */
+const IN_SAFE_MODE = 'safe mode'
 
 /**
  * Filters out messages from other clusters, from removed members or in unsupported formats, and
@@ -71,6 +73,7 @@ export class PeerInbox {
       )
       return
     }
+    if (this.#host.safeMode.hasWithdrawn) return
     const from = memberId(toU64(batch.from))
     this.#host.peers.addUnknown(from)
     this.#onMessages(from, batch, true)
@@ -108,6 +111,9 @@ export class PeerInbox {
       this.#owner.onRemoved(batch.removal)
       return () => PeerResponse.encode(this.#format.fields).finish()
     }
+    const { safeMode } = this.#host
+    if (batch.snapshot) safeMode.onSnapshotOffered()
+    if (safeMode.hasWithdrawn || (safeMode.isActive && batch.hash)) return IN_SAFE_MODE
     if (batch.sleep) {
       this.#onContact(from)
       if (batch.lease) this.#host.leases.onMessage(from, toU64(batch.boot), batch.lease)
@@ -147,7 +153,7 @@ export class PeerInbox {
         from: self,
         messages: this.#host.peers.take(from).map(messageToWire),
         wantsSnapshot: this.#host.catchUp.wantsSnapshot,
-        noState: this.#host.store.restoring,
+        noState: this.#host.catchUp.hasNoState,
         lease: this.#host.leases.messageFor(from),
         colo: this.#host.colos.own,
       }

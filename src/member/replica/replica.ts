@@ -27,6 +27,7 @@ import { ApplyMeter } from '../apply/apply-meter.ts'
 import { Clusters } from '../apply/cluster-list.ts'
 import { Flags } from '../apply/flags.ts'
 import { Roster } from '../apply/roster.ts'
+import { SafeMode } from '../apply/safe-mode.ts'
 import { AutoCompact } from '../background/auto-compaction.ts'
 import { ClusterFormat } from '../background/cluster-format.ts'
 import { CorruptionCheck } from '../background/corruption-check.ts'
@@ -121,6 +122,7 @@ export class Replica implements ReplicaHost {
   readonly #owner: ReplicaOwner
   readonly #options: ReplicaOptions
   readonly applier: Applier
+  readonly safeMode: SafeMode
   readonly applyMeter: ApplyMeter
   readonly #logger: Logger
   readonly autoCompact: AutoCompact
@@ -129,6 +131,8 @@ export class Replica implements ReplicaHost {
   readonly proposer: Proposer
   readonly campaignTimer: CampaignTimer
   readonly #parts: Parts
+  /** The parts that still tick and may keep the member awake in safe mode. */
+  readonly #safeModeParts: Parts
   #ticks = 0
   #isTurnScheduled = false
   readonly #tickTimer: TickTimer
@@ -145,6 +149,7 @@ export class Replica implements ReplicaHost {
     this.boot = bootId(mintId(ports.random))
     this.roster = new Roster(sql, this.identity)
     this.store = openStore(sql)
+    this.safeMode = new SafeMode(this, ports.crashes)
     this.consensus = openConsensus(this, ports, this.#options)
     const { log, raft } = this.consensus
     this.log = log
@@ -171,7 +176,7 @@ export class Replica implements ReplicaHost {
     this.format = new ClusterFormat(this, ports)
     this.clusters = new Clusters(ports)
     this.clusterDeletion = new ClusterDeletion(this, ports)
-    this.quota = new Quota(this, ports, this.#options.quotaBytes)
+    this.quota = new Quota(this, ports, this.#options)
     this.writeRate = new WriteRateLimit(this, ports.clock, this.#options.maxWritesPerSecond)
     this.transfers = new Transfers(this)
     this.leaderMover = new LeaderMover(this, this.#options.leaders)
@@ -198,6 +203,7 @@ export class Replica implements ReplicaHost {
     this.inbox = new PeerInbox(this, owner, this.format, this.forwards, this.#logger)
     this.#tickTimer = new TickTimer(ports.clock, this.#options.tickMs)
     this.#parts = this.#listParts()
+    this.#safeModeParts = new Parts([this.jobs, this.hashes, this.peers])
   }
 
   /**
@@ -349,6 +355,7 @@ export class Replica implements ReplicaHost {
 
   /** Handles the platform's alarm within a turn. */
   alarm(): void {
+    if (this.safeMode.isActive) return
     if (this.asleep) this.leases.onWake()
     const now = this.#ports.clock.now()
     this.leases.beforeAlarm(now)
@@ -362,14 +369,18 @@ export class Replica implements ReplicaHost {
 
   // ---- operations on all parts ----
 
+  get #runningParts(): Parts {
+    return this.safeMode.isActive ? this.#safeModeParts : this.#parts
+  }
+
   /** Returns the pending work that needs the other members, or null. */
   wakeReason(): WakeReason | null {
-    return this.#parts.wakeReason()
+    return this.#runningParts.wakeReason()
   }
 
   /** Returns the local work that keeps this member awake, or null. */
   busyReason(): BusyReason | null {
-    return this.#parts.busyReason()
+    return this.#runningParts.busyReason()
   }
 
   /** Advances time by one tick, within a turn. */
@@ -380,7 +391,7 @@ export class Replica implements ReplicaHost {
     const now = this.#ports.clock.now()
     if (this.#ticks % FLUSH_TICKS === 0) this.store.flush()
     this.#expireWrites(now)
-    this.#parts.tick(now, this.#ticks)
+    this.#runningParts.tick(now, this.#ticks)
     this.raft.tick()
   }
 

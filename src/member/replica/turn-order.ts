@@ -21,6 +21,7 @@ const NO_WRITES: readonly CompletedWrite[] = []
  */
 export function proposeAndApply(replica: Replica): readonly CompletedWrite[] {
   const { writes, reads, transfers, sleeper, leases, applier, store, log } = replica
+  if (replica.safeMode.isActive) return followOnly(replica)
   if (writes.unproposed || reads.size > 0 || transfers.busy) sleeper.resetIdle()
   sleeper.wakeIfNeeded()
   leases.followLeader()
@@ -31,9 +32,28 @@ export function proposeAndApply(replica: Replica): readonly CompletedWrite[] {
   const applied = applier.run()
   if (log.needsFlush) store.flush()
   const completed = completeWrites(replica, applied)
+  replica.safeMode.onApplied()
   // A membership change or a completed long entry may have produced another Ready.
-  drain(replica)
+  if (replica.safeMode.isActive) enterSafeMode(replica)
+  else drain(replica)
   return completed
+}
+
+/** Saves the commit index, so that any later incarnation can apply this far without a leader. */
+function enterSafeMode(replica: Replica): void {
+  const { consensus, sleeper, quota, log, store } = replica
+  if (!consensus.isCommitSaved && !quota.isFull) consensus.saveLastLeader(sleeper.lastLeader)
+  log.setWritten(store.writtenIndex)
+  followOnly(replica)
+}
+
+/** Replaces proposing and applying in safe mode: the member only keeps up its part in Raft. */
+function followOnly({ safeMode, consensus, leases, sleeper }: Replica): readonly CompletedWrite[] {
+  sleeper.findLeader()
+  do safeMode.resign()
+  while (consensus.step())
+  leases.followLeader()
+  return NO_WRITES
 }
 
 /**
@@ -42,11 +62,13 @@ export function proposeAndApply(replica: Replica): readonly CompletedWrite[] {
  */
 export function resume(replica: Replica): void {
   const { store } = replica
+  replica.quota.releaseIfFull()
   let applied: number = Number.NEGATIVE_INFINITY
   while (store.appliedIndex > applied) {
     applied = store.appliedIndex
     proposeAndApply(replica)
   }
+  if (replica.safeMode.isActive) return
   replica.watches.wake()
 }
 
@@ -56,6 +78,11 @@ export function resume(replica: Replica): void {
  */
 export function serveAndSchedule(replica: Replica, now: number): void {
   const { reads, applier, store, leases, transfers, jobs, watches, deadlines } = replica
+  if (replica.safeMode.isActive) {
+    jobs.run()
+    if (jobs.ready) replica.runTurnSoon()
+    return
+  }
   if (!store.restoring) reads.serve(applier.readable, store.revision)
   leases.serve()
   transfers.settle()
@@ -65,6 +92,7 @@ export function serveAndSchedule(replica: Replica, now: number): void {
   replica.autoCompact.settle()
   replica.corruption.settle()
   replica.clusterDeletion.settle()
+  replica.quota.settle()
   deadlines.armAlarm(now)
   if (!store.restoring) replica.log.setWritten(store.writtenIndex)
   scheduleNextTurn(replica, hasWatchWork)

@@ -19,12 +19,13 @@ export function openConsensus(
   ports: Ports,
   options: Pick<ReplicaOptions, 'log' | 'oneRound'>,
 ): Consensus {
-  const { identity, boot, roster, store } = replica
+  const { identity, boot, roster, store, safeMode } = replica
   const host: ConsensusHost = {
     identity,
     boot,
     roster,
     store,
+    safeMode,
     get joining() {
       return replica.joining
     },
@@ -44,6 +45,7 @@ export function openConsensus(
     },
     onVoted: () => replica.writes.proposeAgain(),
     send(message) {
+      if (message.type === MessageType.PreVoteResp && message.reject) safeMode.onCandidateRejected()
       if (message.type === MessageType.Snap) replica.catchUp.send(message)
       else replica.peers.send(message)
     },
@@ -51,6 +53,7 @@ export function openConsensus(
     onCommitted(entries) {
       replica.applyMeter.onCommitted(entries.at(-1)?.index ?? replica.commit)
       replica.applier.push(entries)
+      replica.quota.onCommitted(entries)
     },
     onReadState: (state) => replica.reads.onConfirmed(state),
   }
@@ -78,7 +81,7 @@ export function openPeers(
       return replica.catchUp.wantsSnapshot
     },
     get noState() {
-      return replica.store.restoring
+      return replica.catchUp.hasNoState
     },
     get asleep() {
       return replica.asleep

@@ -47,6 +47,7 @@ export interface SleeperHost {
   readonly watches: Watches
   readonly physical: PhysicalCompaction
   readonly absent: AbsentMembers
+  readonly safeMode: { readonly isActive: boolean }
   readonly consensus: {
     /** Persists the leader and the commit index so that they survive a restart. */
     saveLastLeader(leader: MemberId): void
@@ -277,8 +278,10 @@ export class Sleeper {
   }
 
   #appliedAll(index: LogIndex): boolean {
-    const { log, commit, store } = this.#host
-    return log.lastIndex() === index && commit === index && store.appliedIndex === index
+    const { log, commit, store, safeMode, role } = this.#host
+    if (log.lastIndex() !== index || commit !== index) return false
+    // A follower in safe mode has applied all that it can. A leader has to step down first.
+    return store.appliedIndex === index || (safeMode.isActive && role !== Role.Leader)
   }
 
   #prepareSleep(): LogEnd | null {

@@ -1398,6 +1398,9 @@ export namespace quorate {
             /** BackupRequest format. */
             format: number;
 
+            /** BackupRequest allowSafeMode. */
+            allowSafeMode: boolean;
+
             /**
              * Encodes the specified BackupRequest message. Does not implicitly {@link quorate.member.BackupRequest.verify|verify} messages.
              * @param message BackupRequest message or plain object to encode
@@ -1442,6 +1445,9 @@ export namespace quorate {
 
                 /** BackupRequest format */
                 format?: (number|null);
+
+                /** BackupRequest allowSafeMode */
+                allowSafeMode?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -3252,6 +3252,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [probe] BackupRequest probe
              * @property {number|Long|null} [since] BackupRequest since
              * @property {number|null} [format] BackupRequest format
+             * @property {boolean|null} [allowSafeMode] BackupRequest allowSafeMode
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -3340,6 +3341,14 @@ export const quorate = $root.quorate = (() => {
             BackupRequest.prototype.format = 0;
 
             /**
+             * BackupRequest allowSafeMode.
+             * @member {boolean} allowSafeMode
+             * @memberof quorate.member.BackupRequest
+             * @instance
+             */
+            BackupRequest.prototype.allowSafeMode = false;
+
+            /**
              * Encodes the specified BackupRequest message. Does not implicitly {@link quorate.member.BackupRequest.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.BackupRequest
@@ -3369,6 +3378,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.since);
                 if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
                     writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.format);
+                if (message.allowSafeMode != null && $Object.hasOwnProperty.call(message, "allowSafeMode") && message.allowSafeMode !== false)
+                    writer.uint32(/* id 130, wireType 0 =*/1040).bool(message.allowSafeMode);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3474,6 +3485,15 @@ export const quorate = $root.quorate = (() => {
                                 message.format = value;
                             else
                                 delete message.format;
+                            continue;
+                        }
+                    case 130: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.allowSafeMode = value;
+                            else
+                                delete message.allowSafeMode;
                             continue;
                         }
                     }

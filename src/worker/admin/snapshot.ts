@@ -1,20 +1,28 @@
 /** `GET …/snapshot`: downloads a snapshot in the format of `etcdctl snapshot save`. */
 
 import { EtcdError } from '../../errors.ts'
+import { AS_ADMIN } from '../context/context.ts'
 import { memoryOwner } from '../context/memory-owner.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { readCallOptions } from '../http/request-context.ts'
 import { fileResponse, httpErrorResponse } from '../http/response.ts'
+import type { GateEnv } from '../identity/access-mode.ts'
 import type { JwtEnv } from '../identity/jwt.ts'
 import { FILE_CHUNK_BYTES, openBackup, SHA_BYTES } from '../service/backup.ts'
 import { abortedResponseError, withLength } from '../service/truncation.ts'
+import { presentsRootPassword } from './authorize.ts'
 
-/** Returns the snapshot file: the database followed by its SHA-256. */
-export async function snapshotFile<E extends JwtEnv>(
+/**
+ * Returns the snapshot file: the database followed by its SHA-256. The caller may present the
+ * deployment's root password instead of a token, because a cluster in safe mode cannot issue one.
+ */
+export async function snapshotFile<E extends JwtEnv & GateEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
   try {
-    const options = await readCallOptions(context)
+    const { QUORATE_ROOT_PASSWORD: password = '' } = context.env
+    const isAdmin = password !== '' && (await presentsRootPassword(context, password))
+    const options = isAdmin ? AS_ADMIN : await readCallOptions(context)
     const backup = await openBackup(context.ports.client(context.target, context), options, {
       memory: context.memory,
       owner: memoryOwner(context, options),

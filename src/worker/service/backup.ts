@@ -9,7 +9,7 @@
 import { type ClusterState, FillPass, putKeys, putSizes } from '../../backup/index.ts'
 import { BBOLT_PAGE_BYTES, layout, Writer } from '../../bbolt/index.ts'
 import { membershipFromWire } from '../../cluster/membership.ts'
-import { EtcdError } from '../../errors.ts'
+import { EtcdError, type Reason } from '../../errors.ts'
 import { BACKUP_MEMORY_BYTES, LONG_RESPONSE_MS, PAGE_HOLD_MS } from '../../limits.ts'
 import { BACKUP_FORMAT } from '../../mvcc/index.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -33,6 +33,15 @@ export const SHA_BYTES = 32
  * encoding a few hundred key versions.
  */
 export const FILE_CHUNK_BYTES = 256 * 1024
+
+/** Failover reports only the last member's error. After these, others may be in safe mode. */
+const NO_HEALTHY_MEMBER: readonly Reason[] = [
+  'safeMode',
+  'timeout',
+  'unavailable',
+  'uninitialized',
+  'stopped',
+]
 
 /** The timeout for probing a member's last log index, in milliseconds. */
 const PROBE_TIMEOUT_MS = 2000
@@ -80,7 +89,11 @@ export async function pinSnapshot(
   options: CallOptions,
   linearizable = false,
 ): Promise<PinnedSnapshot> {
-  const first = await callBackup(client, options, { linearizable })
+  const first = await callBackup(client, options, { linearizable }).catch((e: unknown) => {
+    if (linearizable || !(e instanceof EtcdError) || !NO_HEALTHY_MEMBER.includes(e.reason)) throw e
+    // A member in safe mode may be far behind the others, so it is the last resort.
+    return callBackup(client, options, { allowSafeMode: true })
+  })
   const wire = quorate.member.BackupState.decode(first.body)
   const membership = membershipFromWire(wire.membership ?? {})
   const index = logIndex(toNumber(wire.index))

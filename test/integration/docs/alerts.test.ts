@@ -48,6 +48,7 @@ const CASES: Readonly<Record<string, Case>> = {
     [`etcd_server_quota_backend_bytes{${M1}}`]: '1000+0x80',
   }),
   QuorateNoSpace: shortIncident({ [`quorate_alarms{alarm="NOSPACE",${M1}}`]: gaugeSpike(0, 1) }),
+  QuorateSafeMode: shortIncident({ [`quorate_safe_mode_index{${M1}}`]: gaugeSpike(0, 7) }),
   QuorateCorrupt: shortIncident({ [`quorate_alarms{alarm="CORRUPT",${M1}}`]: gaugeSpike(0, 1) }),
   QuorateMemberLostData: shortIncident({
     [`quorate_member_lost_data{member="m2",${M1}}`]: gaugeSpike(0, 1),

@@ -3,6 +3,7 @@
 import type { Client } from '@quorate/client'
 import { Alarm, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
+import { SAFE_MODE } from '../../../../src/errors.ts'
 import { clusterPath } from '../admin-api.ts'
 import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
@@ -20,6 +21,8 @@ import { type Finding, failure, faultToleranceFindings, passed, warning } from '
 const MAX_SKEW_MS = 5000
 /** How many log entries a healthy member may lag behind under write load. */
 const MAX_LAG = 1000n
+const SAFE_MODE_ADVICE =
+  'Save a snapshot, then deploy a fix or roll back. See "Recover from safe mode" in the operations guide.'
 const KEY = Buffer.from('quorate-doctor')
 
 export async function clusterFindings(
@@ -121,6 +124,8 @@ async function healthFindings(command: Command): Promise<Finding[]> {
     await client.call(Range, { key: KEY })
   } catch (error) {
     const { message, code } = error as { readonly message: string; readonly code?: string }
+    if (hasReason(error, 'safeMode'))
+      return [failure(`A test read failed: ${message}`, SAFE_MODE_ADVICE)]
     // A permission error still proves that the cluster has a quorum.
     if (code !== 'PERMISSION_DENIED')
       return [
@@ -172,10 +177,15 @@ async function membersFindings(
     .call(MemberList, { linearizable: false })
     .catch(() => ({ members: [] }))
   const { clusterName: _, ...plain } = globals
+  const safeModeErrors = new Map<string, string>()
   const statuses = await Promise.all(
     members.map(async ({ name, clientURLs }) => {
       const urls = url === null ? clientURLs : [`${url}${clusterPath(command)}/members/${name}`]
-      return (await clientTo(urls, plain)).call(Status, {}).catch(() => null)
+      return (await clientTo(urls, plain)).call(Status, {}).catch((error: unknown) => {
+        // A member in safe mode cannot check a token that was issued after it stopped.
+        if (hasReason(error, 'safeMode')) safeModeErrors.set(name, (error as Error).message)
+        return null
+      })
     }),
   )
   const last = statuses.reduce(
@@ -187,6 +197,9 @@ async function membersFindings(
   return [
     ...members.flatMap(({ name, ID }, i): Finding[] => {
       const status = statuses[i]
+      const safeMode =
+        safeModeErrors.get(name) ?? status?.errors.find((text) => text.startsWith(SAFE_MODE))
+      if (safeMode !== undefined) return [failure(`${name}: ${safeMode}`, SAFE_MODE_ADVICE)]
       if (status == null)
         return [
           failure(
