@@ -224,10 +224,8 @@ export class Member {
   }
 
   #finishRemoval(): void {
-    const row = loadRemovedMember(this.#ports.sql)
-    invariant(row !== null, 'a removed member must have a removal record')
     this.replica?.stop('removed')
-    const { error } = this.#becomeRemoved(row)
+    const { error } = this.#becomeRemoved()
     this.#openCalls.failAll(error)
     this.#turn.flush()
   }
@@ -236,12 +234,11 @@ export class Member {
   #becomeTombstone(write: () => void): void {
     this.#bootstrap.stop()
     write()
-    const row = loadRemovedMember(this.#ports.sql)
-    invariant(row !== null, 'the removal record must exist after it is written')
-    this.#becomeRemoved(row)
+    this.#becomeRemoved()
   }
 
-  #becomeRemoved(row: quorate.member.IRemovedMember): RemovedMember {
+  #becomeRemoved(row = loadRemovedMember(this.#ports.sql)): RemovedMember {
+    invariant(row !== null, 'a removed member must have a removal record')
     const removed = new RemovedMember(this.#ports, row, (fn) => this.#run(fn))
     this.#state = { kind: 'removed', removed }
     return removed
