@@ -30,6 +30,21 @@ test('a JSON call that fails because of overload has Retry-After, and is not rel
   expect([status, headers.get('retry-after'), requests.length]).toEqual([503, '1', 0])
 })
 
+test('a JSON write has an unknown outcome if its retry is rejected because of overload', async () => {
+  let upgrades = 0
+  const { port } = await fakeProxy({
+    onCall: ({ socket }) => socket.terminate(),
+    onUpgrade: (request, socket, accept) =>
+      upgrades++ === 0 ? accept() : rejecting(OVERLOADED).onUpgrade?.(request, socket, accept),
+  })
+  const { status, headers } = await fetch(`http://127.0.0.1:${port}/v3/kv/put`, {
+    method: 'POST',
+    headers: { 'quorate-request-id': 'ab'.repeat(16) },
+    body: '{}',
+  })
+  expect([status, headers.get('quorate-outcome')]).toEqual([503, 'unknown'])
+})
+
 /** Starts `count` concurrent puts, and returns how many of them succeed. */
 async function succeeded(client: Client, count: number): Promise<number> {
   const puts = Array.from({ length: count }, () => client.call(PUT, Buffer.of()))

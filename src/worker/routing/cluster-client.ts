@@ -162,7 +162,7 @@ class ClusterCall {
       if (location instanceof EtcdError)
         return revealsClusters(location, this.#hidesClusters)
           ? this.#decoyResponse()
-          : location.fields
+          : this.#lookupFailed(location)
       const step = await this.#callAt(location)
       if ('response' in step) return step.response
       location = step.next
@@ -293,6 +293,11 @@ class ClusterCall {
     if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { response }
     const failure = await createDefaultCluster(this.#deadline, this.#caller)
     return failure === null ? { next: location } : { response: failure }
+  }
+
+  /** An earlier attempt of a write may have been applied, even if the lookup fails now. */
+  #lookupFailed({ code, fields }: EtcdError): CallResponse {
+    return this.#call.retry && code === Code.Unavailable ? { ...fields, unknown: true } : fields
   }
 
   /** Whether the existence of this cluster must be hidden from the caller. */

@@ -3,6 +3,7 @@ import { Errors } from '../../../src/errors.ts'
 import {
   LOCK_CALLS_CHECK_MS,
   MAX_LOCK_CALLS_PER_LEASE,
+  RETRY_AFTER_MS,
   WATCH_RETRY_MS,
 } from '../../../src/limits.ts'
 import { type ClientCall, Method } from '../../../src/worker/context/contract.ts'
@@ -503,6 +504,23 @@ describe.each(BLOCKING_CALLS)('a disconnecting client: %s', (path, requestFor) =
     await settled()
     expect(memberCalls.map(({ retry }) => retry ?? false)).toEqual([false, true, false])
     expect(queue.order).toEqual([])
+  })
+
+  test('leaves no key after overload, and waits before each attempt to remove it', async () => {
+    const queue = new LockQueue()
+    const { start, memberCalls } = lockClient(queue)
+    const overloaded = { ...Errors.overloaded().fields, unknown: true }
+    // The enqueue is applied but reported as overloaded. The first delete is not applied.
+    queue.d.intercept = async (call, route) => {
+      if (call === memberCalls[2]) return overloaded
+      const done = await route()
+      return call === memberCalls[0] ? overloaded : done
+    }
+    await start(path, requestFor(2)).done
+    await settled()
+    expect([memberCalls.length, queue.order]).toEqual([1, ['l/2']])
+    await pause(3 * RETRY_AFTER_MS)
+    expect([memberCalls.length, queue.order]).toEqual([4, []])
   })
 
   test.each([{ loopback: false }, { loopback: true }])(

@@ -111,6 +111,12 @@ export async function serveJsonCall(
   const { sessions } = LOOPBACK.test(host) ? clusters.direct : clusters.forwarded
   if (sessions.isCongested) await sessions.drained()
 
+  let mayBeApplied = false
+  // The rejection of a retry says nothing about an earlier attempt.
+  const fail = (status: Status, timing: string): null => {
+    sendError(mayBeApplied ? { ...status, isOutcomeUnknown: true } : status, timing, rpc, response)
+    return null
+  }
   // If the cluster has not accepted a session yet, do not wait and retry. It may still be able to
   // serve the call over HTTP.
   for (const attempts = new Attempts(null, { waits: sessions.hasConnected }); ; ) {
@@ -118,10 +124,8 @@ export async function serveJsonCall(
     try {
       upstream = await sessions.start(start, { client, token, signal }, attempts)
     } catch (error) {
-      if (error instanceof StatusError && isLoadShedding(error.status.reason)) {
-        sendError(error.status, '', rpc, response)
-        return null
-      }
+      if (error instanceof StatusError && isLoadShedding(error.status.reason))
+        return fail(error.status, '')
       // Fall back to the HTTP relay, so that the client gets the cluster's own error.
       const ageMs = requestId === null ? 0 : attempts.onSend()
       const extraHeaders: Header[] = ageMs === 0 ? [] : [['Quorate-Request-Age', String(ageMs)]]
@@ -134,12 +138,10 @@ export async function serveJsonCall(
       // Throwing closes the connection, so that the client cannot mistake a truncated response for
       // a complete response.
       if (!(error instanceof StatusError) || response.headersSent) throw error
-      if (!(error instanceof SessionLost)) {
-        sendError(error.status, upstream.timing, rpc, response)
-        return null
-      }
+      if (!(error instanceof SessionLost)) return fail(error.status, upstream.timing)
       // The outcome is unknown, so close the connection, as a crashed etcd would.
       if (error.mayHaveRun && !isIdempotent) throw error
+      mayBeApplied ||= rpc.write && error.mayHaveRun
       await attempts.onSessionLost(error, signal, sessions.retryBudget)
     }
   }

@@ -8,7 +8,12 @@ import { Code, Errors, EtcdError } from '../../../errors.ts'
 import * as wire from '../../../etcd/concurrency.ts'
 import * as convert from '../../../etcd/convert.ts'
 import { checkDeleteRange, checkTxn } from '../../../etcd/rpcs.ts'
-import { LOCK_CALLS_CHECK_MS, PROPOSAL_TIMEOUT_MS, WATCH_RETRY_MS } from '../../../limits.ts'
+import {
+  LOCK_CALLS_CHECK_MS,
+  PROPOSAL_TIMEOUT_MS,
+  RETRY_AFTER_MS,
+  WATCH_RETRY_MS,
+} from '../../../limits.ts'
 import type { RangeRequest, TxnRequest } from '../../../mvcc/model/types.ts'
 import { type LeaseId, NO_LEASE } from '../../../types.ts'
 import type { CallContext, CallOptions } from '../../context/context.ts'
@@ -39,11 +44,6 @@ const MAX_RELEASE_ATTEMPTS = 3
  */
 const LEADERLESS_PAUSE_MS = 5000
 
-/** Reports whether the call must not be retried. Its key then stays until the lease ends. */
-function isOverloaded({ reason }: CallResponse): boolean {
-  return reason === 'overloaded'
-}
-
 /** Drops an error's code, as etcd's server does when it calls itself through an internal client. */
 function withoutCode(error: EtcdError): EtcdError {
   return error.hasEtcdPrefix ? new EtcdError(Code.Unknown, error.message, error.reason) : error
@@ -63,6 +63,8 @@ export class ConcurrencyClient {
   #supersededTimer: ReturnType<typeof setInterval> | null = null
   /** The call that joins the queue. Set only while its outcome is unknown. */
   #unresolvedJoin: ClientCall | null = null
+  /** Whether the last detached call failed because a member was overloaded. */
+  #isOverloaded = false
   /** Whether the position belongs to the caller's own lease, so that a retry can find it. */
   #hasOwnLease = false
 
@@ -212,7 +214,7 @@ export class ConcurrencyClient {
     }, LOCK_CALLS_CHECK_MS)
     const call = this.#detachedCall(request, this.#timeLeft(0))
     const response = await this.#sendDetached(call)
-    if (response.unknown && !isOverloaded(response)) this.#unresolvedJoin = call
+    if (response.unknown) this.#unresolvedJoin = call
     const error = responseError(response)
     if (error !== null) throw withoutCode(error)
     return wire.decodeTxnResponse(response.body ?? EMPTY)
@@ -271,9 +273,7 @@ export class ConcurrencyClient {
     let response = await this.#sendDetached(call)
     for (
       let attempts = 1;
-      attempts < MAX_RELEASE_ATTEMPTS &&
-      responseError(response) !== null &&
-      !isOverloaded(response);
+      attempts < MAX_RELEASE_ATTEMPTS && responseError(response) !== null;
       attempts++
     )
       response = await this.#sendDetached({ ...call, retry: true })
@@ -291,10 +291,17 @@ export class ConcurrencyClient {
 
   /**
    * Sends a call without the caller's signal, so that it is not dropped if the caller disconnects.
+   *
+   * The cleanup of a queue key is the only call that the edge resends after `overloaded`, and it
+   * waits first. An abandoned key would block the lock for as long as its lease is renewed.
    */
-  #sendDetached(call: ClientCall): Promise<CallResponse> {
+  async #sendDetached(call: ClientCall): Promise<CallResponse> {
+    if (this.#isOverloaded) await pause(withJitter(RETRY_AFTER_MS))
     const { ports, target } = this.#context
-    return callMember(ports.client(target, { ...this.#context, signal: undefined }), call, false)
+    const client = ports.client(target, { ...this.#context, signal: undefined })
+    const response = await callMember(client, call, false)
+    this.#isOverloaded = response.reason === 'overloaded'
+    return response
   }
 }
 
