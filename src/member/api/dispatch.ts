@@ -102,7 +102,8 @@ export class CallDispatcher {
     // Resolve the user first, because the call may invalidate its own token. If this member has not
     // applied the token yet, resolve the user afterward instead.
     const user = call.audited ? access.userNameOrEmpty(call) : ''
-    const reply: Reply = (response) => {
+    const reply: Reply = (original) => {
+      const response = withoutStaleDenial(this.#replica, call, original)
       this.#meter.onResponse(call, response)
       const audited = call.audited
         ? { ...response, user: user || access.userNameOrEmpty(call) }
@@ -118,7 +119,6 @@ export class CallDispatcher {
         return
       }
       if (this.#handleContinuation(call, reply)) return
-      if (!SAFE_MODE_METHODS.has(call.method ?? 0)) this.#rejectInSafeMode(call)
       if (call.requireLeader && !this.#replica.mayHaveLeader) throw Errors.noLeader()
       // Another member may have just issued the token. A ReadIndex round makes it visible here.
       if (!access.isBehind(call) || this.#replica.isLearner || !access.mayConfirmToken(call))
@@ -166,6 +166,7 @@ export class CallDispatcher {
       this.#requireState()
       this.#replica.access.admit(call)
     }
+    if (!SAFE_MODE_METHODS.has(call.method ?? 0)) this.#rejectInSafeMode(call)
     this.#dispatch(call, reply)
   }
 
@@ -386,6 +387,22 @@ export class CallDispatcher {
       user: this.#replica.access.principalOf(call),
     })
   }
+}
+
+/**
+ * Replaces an auth error from a member in safe mode with the `safeMode` error, so that the edge
+ * tries another member. This member's users and tokens may be out of date. A caller whose token
+ * could be forged keeps the auth error, which does not reveal that the cluster exists.
+ */
+function withoutStaleDenial(
+  { safeMode, access }: Replica,
+  call: Call,
+  response: CallResponse,
+): CallResponse {
+  const isDenial = response.code === Code.Unauthenticated || response.code === Code.PermissionDenied
+  return isDenial && safeMode.isActive && access.mayConfirmToken(call)
+    ? errorResponse(safeMode.error(false))
+    : response
 }
 
 /**

@@ -121,6 +121,7 @@ export const SAFE_MODE_METHODS: ReadonlySet<Method> = new Set([
   Method.EVENTS,
   Method.MEMBER_LIST,
   Method.MEMBER_ADDRESSES,
+  Method.FORMAT_STATUS,
   Method.CLUSTER_FIND,
   Method.AUTH_ADMIT,
 ])

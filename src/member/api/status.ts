@@ -95,12 +95,13 @@ export class StatusCalls {
   }
 
   #formatStatus(): Uint8Array {
-    const { flags, membership } = this.#replica
+    const { flags, membership, safeMode } = this.#replica
     return quorate.member.FormatStatus.encode({
       format: flags.format,
       maxFormat: flags.maxFormat,
       release: QUORATE_VERSION,
       addresses: memberAddresses(membership),
+      safeMode: safeMode.isActive,
     }).finish()
   }
 

@@ -58,6 +58,8 @@ export class Quota {
   #committed = 0
   /** The first commit of an incarnation resizes it, because the earlier count is lost. */
   #resizeAfter = 1
+  /** Whether NOSPACE was active at the end of the last turn. */
+  #isArmed = false
   #hadAlarm = false
   #awaitsCompaction = false
   #size = 0
@@ -112,8 +114,13 @@ export class Quota {
    */
   settle(): void {
     const { flags, leader } = this.#host
+    const { crashes } = this.#ports
+    const wasArmed = this.#isArmed
+    this.#isArmed = flags.has(AlarmType.NoSpace)
+    // A member that has stopped raising the alarm has no other way to leave the full state.
+    if (wasArmed && !this.#isArmed && crashes.full > MAX_ALARM_ABORTS) crashes.full = 0
     if (this.isFull && leader !== NO_MEMBER) this.#reportFull()
-    if (this.isFull || flags.has(AlarmType.NoSpace)) {
+    if (this.isFull || this.#isArmed) {
       this.#hadAlarm = true
       return
     }

@@ -64,6 +64,7 @@ export interface ReplicaHost {
   readonly sleeper: Sleeper
   readonly applier: Applier
   readonly safeMode: SafeMode
+  readonly leader: MemberId
   readonly quota: Quota
   readonly applyMeter: ApplyMeter
   readonly format: ClusterFormat

@@ -112,8 +112,10 @@ export class PeerInbox {
       return () => PeerResponse.encode(this.#format.fields).finish()
     }
     const { safeMode } = this.#host
-    if (batch.snapshot) safeMode.onSnapshotOffered()
-    if (safeMode.hasWithdrawn || (safeMode.isActive && batch.hash)) return IN_SAFE_MODE
+    // A delayed offer from a deposed leader does not show that this member needs a snapshot.
+    if (batch.snapshot && from === this.#host.leader) safeMode.onSnapshotOffered()
+    if (safeMode.hasWithdrawn || (safeMode.isActive && (batch.hash || batch.snapshot)))
+      return IN_SAFE_MODE
     if (batch.sleep) {
       this.#onContact(from)
       if (batch.lease) this.#host.leases.onMessage(from, toU64(batch.boot), batch.lease)

@@ -4774,6 +4774,9 @@ export namespace quorate {
             /** FormatStatus addresses. */
             addresses?: (quorate.member.MemberAddresses.$Properties|null);
 
+            /** FormatStatus safeMode. */
+            safeMode: boolean;
+
             /**
              * Encodes the specified FormatStatus message. Does not implicitly {@link quorate.member.FormatStatus.verify|verify} messages.
              * @param message FormatStatus message or plain object to encode
@@ -4809,6 +4812,9 @@ export namespace quorate {
 
                 /** FormatStatus addresses */
                 addresses?: (quorate.member.MemberAddresses.$Properties|null);
+
+                /** FormatStatus safeMode */
+                safeMode?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

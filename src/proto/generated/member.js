@@ -12416,6 +12416,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [maxFormat] FormatStatus maxFormat
              * @property {string|null} [release] FormatStatus release
              * @property {quorate.member.MemberAddresses.$Properties|null} [addresses] FormatStatus addresses
+             * @property {boolean|null} [safeMode] FormatStatus safeMode
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -12480,6 +12481,14 @@ export const quorate = $root.quorate = (() => {
             FormatStatus.prototype.addresses = null;
 
             /**
+             * FormatStatus safeMode.
+             * @member {boolean} safeMode
+             * @memberof quorate.member.FormatStatus
+             * @instance
+             */
+            FormatStatus.prototype.safeMode = false;
+
+            /**
              * Encodes the specified FormatStatus message. Does not implicitly {@link quorate.member.FormatStatus.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.FormatStatus
@@ -12503,6 +12512,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.release);
                 if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses"))
                     $root.quorate.member.MemberAddresses.encode(message.addresses, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.safeMode != null && $Object.hasOwnProperty.call(message, "safeMode") && message.safeMode !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.safeMode);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12578,6 +12589,15 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             message.addresses = $root.quorate.member.MemberAddresses.decode(reader, reader.size(), $undefined, _depth + 1, message.addresses);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.safeMode = value;
+                            else
+                                delete message.safeMode;
                             continue;
                         }
                     }

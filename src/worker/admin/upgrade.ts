@@ -116,7 +116,8 @@ async function probe<E>(context: RequestContext<E>, member: string | null): Prom
 function findProblems(members: readonly MemberReport[], format: number): string[] {
   return members.flatMap(({ name, status }) => {
     if (status instanceof EtcdError) return [`member ${name} is unreachable (${status.message})`]
-    const { release, maxFormat } = status
+    const { release, maxFormat, safeMode } = status
+    if (safeMode) return [`member ${name} is in safe mode`]
     return maxFormat < format
       ? [`member ${name} runs release ${release}, which supports formats only up to ${maxFormat}`]
       : []

@@ -85,6 +85,18 @@ test('the alarm returns if it is disarmed before there is space for the reserve'
   expect(m1.del('k', { rangeEnd: 'l' })).toBeGreaterThanOrEqual(keys.length)
 })
 
+test('a member that aborted too often to raise the alarm accepts writes after a disarm', () => {
+  const cluster = createCluster(4e6, 1)
+  const { m1 } = cluster
+  fill(cluster, 50_000)
+  Object.assign(m1.node.crashes ?? {}, { full: 10 })
+  expect(m1.liveReplica.quota.isFull).toBe(true)
+  m1.disk.maxBytes = 1e9
+  disarm(cluster)
+  m1.put('after')
+  expect(m1.alarm(Get, AlarmType.None)).toEqual([])
+})
+
 test('a follower that fills up raises the alarm although it receives no calls', () => {
   const cluster = createCluster(1e9)
   const { m1, m3 } = cluster

@@ -69,6 +69,25 @@ test('the runbook: save a snapshot, restore it elsewhere, deploy the fix', async
   expect((await d.fetch('/livez')).status).toBe(200)
 })
 
+test('the upgrade status is available in safe mode, and finalizing is blocked', async () => {
+  const d = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
+  await d.ok('/clusters/default', {}, ADMIN)
+  poison(d, [...d.cluster.members], await d.login('root', PASSWORD))
+  const { format } = await d.ok('/upgrade', {}, ADMIN, 'GET')
+  const error = await d.errorMessage('/upgrade/finalize', { format: Number(format) + 1 }, ADMIN)
+  expect(error).toContain('member m1 is in safe mode')
+})
+
+test('a member in safe mode does not reveal itself to a caller with a forged token', async () => {
+  const d = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
+  await d.ok('/clusters/default', {}, ADMIN)
+  poison(d, [...d.cluster.members], await d.login('root', PASSWORD))
+  const forged = withToken('AAAAAAAAAAAAAAAA.1')
+  expect(await d.errorMessage('/v3/kv/put', { key: b64('k') }, forged)).toBe(
+    'etcdserver: invalid auth token',
+  )
+})
+
 test('with auth, a snapshot needs a valid token or the root password', async () => {
   const d = deploy({ QUORATE_ROOT_PASSWORD: PASSWORD })
   await d.ok('/clusters/default', {}, ADMIN)
@@ -83,7 +102,8 @@ test('with auth, a snapshot needs a valid token or the root password', async () 
   expect(login).not.toContain('planted bug')
 
   d.cluster.run(3_600_000)
-  expect(await status(withToken(token))).toBe(401)
+  // The token has expired here, but a healthy member might have renewed it.
+  expect(await status(withToken(token))).toBe(503)
   expect(await status()).toBe(400)
   expect(await status({ authorization: `Basic ${btoa('root:wrong')}` })).toBe(401)
   const other = deploy()
