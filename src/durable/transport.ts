@@ -4,7 +4,7 @@
  * Worker constructs every request to an object itself, and only ever uses the edge origin.
  */
 
-import { isOverloaded } from '../base/overload.ts'
+import { isOverloaded } from '../base/platform-errors.ts'
 import { OVERLOADED_PEER_PAUSE_MS, STREAM_OPEN_MS } from '../limits.ts'
 import {
   type PeerAddress,

@@ -11,6 +11,7 @@ import { Errors, type EtcdError } from '../../src/errors.ts'
 /** Files that may match on a message because no code or reason is available. */
 const EXEMPT: Readonly<Record<string, string>> = {
   'src/errors.ts': "etcd's client identifies its own errors by message prefix",
+  'src/base/platform-errors.ts': "the platform's SQLite errors have no code",
 }
 
 /** Matches an error message: a `message` field or local variable. */

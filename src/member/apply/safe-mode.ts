@@ -10,13 +10,13 @@
  * to commit the entries before the failing one.
  */
 import { invariant } from '../../base/invariant.ts'
+import { isDatabaseFull, isPlatformError } from '../../base/platform-errors.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import { ELECTION_TICKS, SAFE_MODE_CRASHES } from '../../limits.ts'
 import { crc32c, type Store } from '../../mvcc/index.ts'
 import type { ApplyFailure, Crashes } from '../../ports.ts'
 import { type ConfState, type Entry, type Raft, Role } from '../../raft/index.ts'
 import type { LogIndex, MemberId, Term } from '../../types.ts'
-import { isDatabaseFull } from '../storage/reserve.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { LogLine } from '../turn/logger.ts'
 
@@ -188,12 +188,4 @@ export function recordAbort(error: unknown, crashes: Crashes, safeMode?: SafeMod
  */
 function isSameEntry({ index, checksum }: ApplyFailure, entry: Entry): boolean {
   return index === entry.index && checksum === crc32c(0, entry.data)
-}
-
-/** Reports whether an exception is a temporary failure of the platform, whatever the entry. */
-function isPlatformError(error: unknown): boolean {
-  if (!(error instanceof Error)) return false
-  const flags = error as { retryable?: unknown; overloaded?: unknown; durableObjectReset?: unknown }
-  if (flags.retryable || flags.overloaded || flags.durableObjectReset) return true
-  return /SQLITE_(IOERR|NOMEM|BUSY|CANTOPEN|INTERRUPT)|^internal error/.test(error.message)
 }

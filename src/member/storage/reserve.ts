@@ -11,12 +11,6 @@ const DATA_PER_BYTE = 64
 /** The maximum number of rows that one turn adds. */
 const ROWS_PER_TURN = 8
 
-/** Reports whether an exception means that the database cannot grow. */
-export function isDatabaseFull(error: unknown): boolean {
-  // The platform's errors have no code, so the text is all there is to match.
-  return error instanceof Error && /SQLITE_FULL|database or disk is full/.test(error.message)
-}
-
 /** The only writer of the `reserve` table. Its rows are numbered from 1. */
 export class Reserve {
   readonly #sql: Sql
@@ -77,7 +71,7 @@ export class Reserve {
   }
 
   #truncate(rows: number): void {
-    this.#sql.run('DELETE FROM reserve WHERE n > ?', rows)
+    this.#sql.run('DELETE FROM reserve WHERE n > +?', rows)
     this.#count = rows
   }
 }

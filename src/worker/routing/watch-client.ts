@@ -3,7 +3,7 @@
  * member instead of forwarding the client's.
  */
 
-import { isOverloaded } from '../../base/overload.ts'
+import { isOverloaded } from '../../base/platform-errors.ts'
 import { EDGE_ORIGIN } from '../../cluster/names.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'

@@ -16,7 +16,7 @@
  *    response is reported as `lost`. The caller decides whether to retry it with the same request
  *    ID.
  */
-import { isOverloaded } from '../../base/overload.ts'
+import { isOverloaded } from '../../base/platform-errors.ts'
 import {
   BATCH_REQUEST_BYTES,
   BATCH_RESPONSE_BYTES,

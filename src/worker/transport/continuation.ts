@@ -2,7 +2,7 @@
  * Fetches deferred responses. A member defers a response that is slow or larger than the edge has
  * agreed to accept (durable/call-server.ts). The edge reserves its size, then fetches it with NEXT.
  */
-import { isOverloaded } from '../../base/overload.ts'
+import { isOverloaded } from '../../base/platform-errors.ts'
 import { Errors } from '../../errors.ts'
 import {
   CALL_OVERHEAD_BYTES,
