@@ -125,11 +125,11 @@ function checkRecovery(
   const allNotified = (): boolean =>
     others.every((n) => n.incarnation?.member?.inspect().removedMember)
   waitFor(NOTIFY_TIMEOUT_MS, 'some former members did not learn of their removal', allNotified)
-  const add = etcd.MemberAddRequest.encode({ peerURLs: ['http://anew.weur:2380'] }).finish()
+  const add = etcd.MemberAddRequest.encode({ peerURLs: ['http://added.weur:2380'] }).finish()
   const call = { method: Method.MEMBER_ADD, body: add, timeoutMs: 5000 }
   send(clients, receiver, { ...call, requestId: clients.prng.bytes(16) }, () => {})
   const hash = (node?: SimNode) => node?.incarnation?.member?.inspect().hashKV() ?? null
-  const newcomer = () => nodes.find(({ object }) => object.startsWith('default/anew'))
+  const newcomer = () => nodes.find(({ object }) => object.startsWith('default/added'))
   waitFor(RECOVERY_TIMEOUT_MS, 'the new member did not catch up', () => {
     const newcomerHash = hash(newcomer())
     return newcomerHash !== null && newcomerHash === hash(receiver)
