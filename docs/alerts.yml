@@ -23,7 +23,7 @@ groups:
         # An evicted cluster starts a new term each time it wakes, so the threshold grows with wakes.
         expr: >-
           increase(etcd_server_leader_changes_seen_total[15m])
-          > 4 + 2 * (sum without (why) (increase(quorate_wakes_total[15m])) or 0 * etcd_server_has_leader)
+          > 4 + 2 * (sum without (reason) (increase(quorate_wakes_total[15m])) or 0 * etcd_server_has_leader)
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has seen {{ $value | humanize }} leader changes in 15 minutes"
@@ -143,7 +143,7 @@ groups:
           description: The member is billed while it is awake. Look for short lease TTLs or a client that polls.
 
       - alert: QuorateWakeStorm
-        expr: sum without (why) (increase(quorate_wakes_total[1h])) > 600
+        expr: sum without (reason) (increase(quorate_wakes_total[1h])) > 600
         labels: { severity: info }
         annotations:
           summary: "{{ $labels.instance }} woke {{ $value | humanize }} times in an hour"

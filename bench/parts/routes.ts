@@ -54,7 +54,7 @@ export async function routes(
 }
 
 async function start(route: Route, root: string | null): Promise<Target> {
-  const args = route === 'workerd alone' ? ['--no-front'] : []
+  const args = route === 'workerd alone' ? ['--no-grpc'] : []
   const name = root === null ? 'quorate' : 'before'
   const cluster = await startCluster({ name, members: 3, args, ...(root !== null && { root }) })
   await awaitLeader(cluster)

@@ -57,7 +57,7 @@ export async function startCluster({
     String(members),
     ...extraArgs,
   ]
-  if (separate) args.push('--separate', '--no-front')
+  if (separate) args.push('--separate', '--no-grpc')
   if (entry !== undefined) args.push('--entry', entry)
   // The checkout's own `npm start`, which replaces the shell with Node.
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))

@@ -201,7 +201,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
       return text === null ? null : decodeURIComponent(text)
     }
     const network = readHeader('quorate-network')
-    const credentials = JSON.parse(readHeader('quorate-who') ?? '{}') as NonNullable<
+    const credentials = JSON.parse(readHeader('quorate-identity') ?? '{}') as NonNullable<
       WatchOptions['credentials']
     >
     const holder =

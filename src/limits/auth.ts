@@ -180,7 +180,7 @@ export const MAX_AUDIT_CHARS = 256
 
 /**
  * The burst of rejected calls that an isolate writes to the audit log per network. If exceeded:
- * lines are suppressed and counted in `left_out`. Test:
+ * lines are suppressed and counted in `suppressed`. Test:
  * `test/worker/identity/unauthenticated.test.ts`
  */
 export const AUDIT_REJECTION_BURST = 60

@@ -6,7 +6,7 @@ import type { QuorateMember } from './member.ts'
 
 export type Command =
   /** Creates a cluster with this many members and a unique name. */
-  | { readonly do: 'make'; readonly members: number }
+  | { readonly do: 'create'; readonly members: number }
   | { readonly do: 'delete' }
   /** Waits for a leader and returns its name. */
   | { readonly do: 'leader' }
@@ -58,7 +58,7 @@ export class Commands {
 
   async #execute(cluster: string, command: Command): Promise<CommandResponse> {
     switch (command.do) {
-      case 'make':
+      case 'create':
         return this.#create(command.members)
       case 'delete':
         // Reconnect all members first, because a deleted cluster still counts until every member

@@ -47,7 +47,7 @@ export class QuorateBinding extends WorkerEntrypoint<Env, BindingProps> {
   /** Runs a command on this binding's current cluster. */
   async testing(command: Command): Promise<CommandResponse> {
     const response = await new Commands(this.env, this.ctx).run(this.#cluster, command)
-    if (command.do === 'make' && response.cluster !== undefined) {
+    if (command.do === 'create' && response.cluster !== undefined) {
       current.set(this.#configuredName, response.cluster)
     }
     return response

@@ -159,7 +159,7 @@ export class Deployment {
       requireLeader: searchParams.has('leader'),
       encoding: searchParams.has('protobuf') ? ('protobuf' as const) : ('json' as const),
       acks: searchParams.has('acks'),
-      credentials: JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? '{}')),
+      credentials: JSON.parse(decodeURIComponent(headers.get('quorate-identity') ?? '{}')),
     }
     const socket = new WatchSocket(this.cluster.object(object), options, () => this.deliverEvents())
     this.sockets.push(socket)

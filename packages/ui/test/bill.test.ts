@@ -8,8 +8,8 @@ quorate_info{version="0.1.0",cluster="default",member="m1",boot="${boot}"} 1
 quorate_member_colo{member="m2",colo="LHR"} 1
 quorate_member_colo{member="m1",colo="AMS"} 1
 quorate_awake 1
-quorate_wakes_total{why="peer message"} 2
-quorate_wakes_total{why="write"} 3
+quorate_wakes_total{reason="peer message"} 2
+quorate_wakes_total{reason="write"} 3
 quorate_rows_written_total ${rows}
 quorate_calls_total{method="put"} 10
 quorate_peer_stream_messages_total 40

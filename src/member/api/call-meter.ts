@@ -21,7 +21,7 @@ type MeteredCall = quorate.member.ICall & { waits: Waits }
 /** Maps the reason of each limit error to its metric label. */
 const LIMITS: ReadonlyMap<string, string> = new Map<Reason, string>([
   ['tooManyRequests', 'requests'],
-  ['tooManyAttempts', 'tries'],
+  ['tooManyAttempts', 'attempts'],
   ['noSpace', 'space'],
   ['writeRateLimited', 'writes'],
 ])

@@ -60,7 +60,7 @@ export class Events {
       this.#electedTerm = term
       // Re-electing the previous leader after a restart or sleep is not a leader change.
       if (last !== NO_MEMBER && last !== identity.id)
-        this.#addLeader(term === this.#handoverTerm + 1 ? Cause.HANDOVER : Cause.SILENCE, last)
+        this.#addLeader(term === this.#handoverTerm + 1 ? Cause.HANDOVER : Cause.TIMEOUT, last)
     } else if (before.role === Role.Leader && leader === NO_MEMBER && term === this.#electedTerm)
       this.#addLeader(Cause.NO_MAJORITY, NO_MEMBER)
     if (leader !== NO_MEMBER) this.#leader = leader

@@ -131,8 +131,8 @@ function incarnationFamilies(replica: Replica, { now, rows }: MetricsContext): F
     counter(
       'quorate_wakes_total',
       'The total number of wakes since the last restart, by cause.',
-      [...meter.wakesByReason].map(([why, value]) => ({
-        labels: { why: WAKE_LABELS[why] },
+      [...meter.wakesByReason].map(([reason, value]) => ({
+        labels: { reason: WAKE_LABELS[reason] },
         value,
       })),
     ),

@@ -43,7 +43,7 @@ export class AwakeMeter {
     const { requests, streamMessages } = this.#sent
     const { read, written } = this.#ports.sql.rows
     this.#atWake = { at: this.#ports.clock.now(), text, read, written, requests, streamMessages }
-    this.#ports.host.log('info', 'wake', { why: text })
+    this.#ports.host.log('info', 'wake', { reason: text })
   }
 
   onSleep(reason: SleepReason): void {
@@ -53,8 +53,8 @@ export class AwakeMeter {
     this.#awakeMs += ms
     const { read, written } = this.#ports.sql.rows
     this.#ports.host.log('info', 'sleep', {
-      why: SLEEP_TEXTS[reason],
-      woke: text,
+      reason: SLEEP_TEXTS[reason],
+      wakeReason: text,
       awakeMs: ms,
       rowsRead: read - before.read,
       rowsWritten: written - before.written,

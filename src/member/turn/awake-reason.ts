@@ -35,8 +35,8 @@ export type BusyReason =
 export type SleepReason = 'idle' | 'leaderless'
 
 /**
- * The values of the `why` label of `quorate_wakes_total`, also used in logs. Dashboards depend on
- * them, so do not change them.
+ * The values of the `reason` label of `quorate_wakes_total`, also used in logs. Dashboards depend
+ * on them, so do not change them.
  */
 export const WAKE_LABELS: Readonly<Record<WakeReason, string>> = {
   created: 'bootstrap',

@@ -26,7 +26,7 @@ export class Logger {
 
   /**
    * Writes at most one line of each kind per LOG_LINE_MS. The next line reports the number of
-   * suppressed lines in `left_out`.
+   * suppressed lines in `suppressed`.
    */
   throttled(level: Level, event: string, fields: Fields, kind = event): void {
     const now = this.#clock.now()
@@ -40,7 +40,9 @@ export class Logger {
     this.#host.log(
       level,
       event,
-      last !== undefined && last.suppressed > 0 ? { ...fields, left_out: last.suppressed } : fields,
+      last !== undefined && last.suppressed > 0
+        ? { ...fields, suppressed: last.suppressed }
+        : fields,
     )
   }
 }

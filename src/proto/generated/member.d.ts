@@ -5666,8 +5666,8 @@ export namespace quorate {
                 /** UNKNOWN value */
                 UNKNOWN = 0,
 
-                /** SILENCE value */
-                SILENCE = 1,
+                /** TIMEOUT value */
+                TIMEOUT = 1,
 
                 /** HANDOVER value */
                 HANDOVER = 2,

@@ -14813,7 +14813,7 @@ export const quorate = $root.quorate = (() => {
              * @name quorate.member.LeaderEvent.Cause
              * @enum {number}
              * @property {number} UNKNOWN=0 UNKNOWN value
-             * @property {number} SILENCE=1 SILENCE value
+             * @property {number} TIMEOUT=1 TIMEOUT value
              * @property {number} HANDOVER=2 HANDOVER value
              * @property {number} PLACEMENT=3 PLACEMENT value
              * @property {number} NO_MAJORITY=4 NO_MAJORITY value
@@ -14821,7 +14821,7 @@ export const quorate = $root.quorate = (() => {
             LeaderEvent.Cause = (function() {
                 const valuesById = $Object.create(null), values = $Object.create(valuesById);
                 values[valuesById[0] = "UNKNOWN"] = 0;
-                values[valuesById[1] = "SILENCE"] = 1;
+                values[valuesById[1] = "TIMEOUT"] = 1;
                 values[valuesById[2] = "HANDOVER"] = 2;
                 values[valuesById[3] = "PLACEMENT"] = 3;
                 values[valuesById[4] = "NO_MAJORITY"] = 4;

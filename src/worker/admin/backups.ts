@@ -46,7 +46,7 @@ export interface BackupsEnv extends BucketEnv {
 export interface BackupResult {
   readonly key: string
   /** False if nothing has changed since the last backup. `key` then refers to that backup. */
-  readonly made: boolean
+  readonly created: boolean
   readonly revision: string
   /** The keys of the backups that were deleted because they exceeded the retention count. */
   readonly removed: readonly string[]
@@ -152,7 +152,7 @@ async function backUp(
     const [, , lastRevision = '', index, clusterHex] = BACKUP_NAME.exec(newest) ?? []
     const state = { index: logIndex(Number(index)), cluster: BigInt(`0x${clusterHex}`) }
     if (await isUnchanged(clientFor, options, state))
-      return { key: newest, made: false, revision: lastRevision, removed: [] }
+      return { key: newest, created: false, revision: lastRevision, removed: [] }
   }
   if (byClusterAdmin) checkTurnover(isTruncated ? existing.slice(0, -1) : existing, keep, now)
   const snapshot = await pinSnapshot(clientFor(null), { ...options, minRevision: 0 }, true)
@@ -169,7 +169,7 @@ async function backUp(
   const latest = latestBackup(all, snapshot.cluster)
   const removed = [...old, ...truncated].filter((other) => other !== key && other !== latest)
   for (const other of removed) await bucket.delete(other)
-  return { key, made: true, revision, removed }
+  return { key, created: true, revision, removed }
 }
 
 /**

@@ -35,7 +35,7 @@ function eventsToJSON({ leaders, changes }: quorate.member.Events): object {
     leaders: leaders.map(({ time, term, cause, member }) => ({
       time: isoTime(time),
       term: String(term),
-      why: LeaderEvent.Cause[cause ?? 0]?.toLowerCase(),
+      reason: LeaderEvent.Cause[cause ?? 0]?.toLowerCase(),
       ...(member ? { member } : {}),
     })),
     changes: changes.map(({ time, user, change, unknown }) => ({

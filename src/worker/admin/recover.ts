@@ -71,7 +71,7 @@ export async function recover<E extends GateEnv & AuthEnv>(
     cluster_id: String(cluster),
     member_id: String(member),
     revision: String(revision),
-    unsure_entries: String(unconfirmedEntries),
+    unconfirmed_entries: String(unconfirmedEntries),
     lost_members: lost,
     warning: DATA_LOSS_WARNING,
   })

@@ -41,7 +41,7 @@ const FORBIDDEN_HEADERS = ['origin', 'sec-fetch-site', 'upgrade'] as const
  */
 const ENCODINGS = /^gzip\b.*\bdeflate\b/i
 /** The query parameter that identifies a client that has followed the redirect. */
-const CHALLENGE_PARAM = 'quorate-here'
+const CHALLENGE_PARAM = 'quorate-challenge'
 
 /**
  * The random value of the challenge parameter in this isolate. A client can only obtain it by

@@ -201,7 +201,7 @@ function runAudited<T>(
     }
     log('info', 'audit', {
       ...sanitizeFields(fields),
-      ...(suppressed > 0 ? { left_out: suppressed } : {}),
+      ...(suppressed > 0 ? { suppressed } : {}),
     })
     suppressed = 0
   }

@@ -166,7 +166,7 @@ async function open(
     ...(verified ? { verified: verifiedAt(location, verified) } : {}),
     ...(authRequired ? { authRequired } : {}),
   }
-  headers['quorate-who'] = encodeURIComponent(JSON.stringify(identity))
+  headers['quorate-identity'] = encodeURIComponent(JSON.stringify(identity))
   // Sockets of authenticated callers do not count toward their network's limit.
   if (network && !token && !verified) headers['quorate-network'] = encodeURIComponent(network)
   const opening = memberStub(env.MEMBERS, address)

@@ -92,7 +92,7 @@ const CASES: Readonly<Record<string, Case>> = {
     cleared: 410,
   },
   QuorateWakeStorm: {
-    series: { [`quorate_wakes_total{why="write",${M1}}`]: '0+12x70 840+0x90' },
+    series: { [`quorate_wakes_total{reason="write",${M1}}`]: '0+12x70 840+0x90' },
     fires: 65,
     cleared: 150,
   },

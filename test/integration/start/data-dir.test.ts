@@ -69,11 +69,21 @@ describe.concurrent('data directory', () => {
   test('rejects data from another version', async ({ dir }) => {
     writeFileSync(
       join(dir, 'quorate.json'),
-      '{"format":99,"founders":[{"name":"m1","region":"weur"}]}',
+      '{"format":99,"initialMembers":[{"name":"m1","region":"weur"}]}',
     )
     const started = startStub(dir)
     expect(await started.exited).not.toBe(0)
     expect(started.output()).toContain('belongs to another version of Quorate: its format is 99')
+  })
+
+  test('explains how to convert a directory from a prerelease version', async ({ dir }) => {
+    writeFileSync(
+      join(dir, 'quorate.json'),
+      '{"format":1,"founders":[{"name":"m1","region":"weur"}]}',
+    )
+    const started = startStub(dir)
+    expect(await started.exited).not.toBe(0)
+    expect(started.output()).toContain('rename "founders" to "initialMembers" in quorate.json')
   })
 
   test('rejects a directory with unrelated files', async ({ dir }) => {

@@ -79,7 +79,7 @@ const SKIPPED = [
 
 async function startCluster(): Promise<string> {
   const dir = temporaryDir(onTestFinished)
-  return waitForUrl(start(['--port', '0', '--data-dir', dir, '--no-front'], { direct: true }))
+  return waitForUrl(start(['--port', '0', '--data-dir', dir, '--no-grpc'], { direct: true }))
 }
 
 describe('docs/openapi.json', () => {

@@ -142,7 +142,7 @@ describe('DNS rebinding', () => {
       expect(response).toMatch(/^HTTP\/1\.1 307 /)
       expect(response).not.toContain('secret')
       const location =
-        /^location: http:\/\/localhost:\d+(\/snapshot\?quorate-here=[0-9a-f]{32})\r$/im.exec(
+        /^location: http:\/\/localhost:\d+(\/snapshot\?quorate-challenge=[0-9a-f]{32})\r$/im.exec(
           response,
         )?.[1] ?? ''
       const crossOrigin = [

@@ -92,7 +92,7 @@ async function expectLogged(
   event: string,
   reason: string,
 ): Promise<void> {
-  const line = new RegExp(`"event":"${event}","cluster":"${cluster}".*"why":"${reason}"`)
+  const line = new RegExp(`"event":"${event}","cluster":"${cluster}".*"reason":"${reason}"`)
   expect(await waitFor(() => line.test(output()), WAIT_MS), String(line)).toBe(true)
 }
 

@@ -248,7 +248,7 @@ describe('with auth enabled', () => {
 
   test('an identity in the URL of a watch is ignored', async () => {
     const url = `ws://127.0.0.1:${port}/v3/watch?acks&leader&who=${identity}`
-    const socket = new WebSocket(url, ['quorate-who', 'x'])
+    const socket = new WebSocket(url, ['quorate-identity', 'x'])
     socket.addEventListener('open', () =>
       socket.send(JSON.stringify({ create_request: { key: b64('a') } })),
     )

@@ -45,7 +45,7 @@ describe('leadership events', () => {
     second.kill(60_000)
     cluster.until(() => cluster.leaderOrNull !== null && cluster.leader.name !== second.name)
     const third = cluster.leader
-    const expected = `SILENCE ${second.name} ${third.term}`
+    const expected = `TIMEOUT ${second.name} ${third.term}`
     expect(leaders(third).at(-1)).toBe(expected)
     third.evict()
     expect(leaders(third).at(-1)).toBe(expected)

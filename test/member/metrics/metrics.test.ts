@@ -30,7 +30,7 @@ test('sleeps, wakes and calls are counted, and a scrape wakes no member', () => 
   cluster.run(10_000)
   const before = cluster.m2.metrics()
   expect(sampleValue(before, 'quorate_awake')).toBe(0)
-  expect(sampleValue(before, 'quorate_wakes_total', { why: 'peer message' })).toBe(1)
+  expect(sampleValue(before, 'quorate_wakes_total', { reason: 'peer message' })).toBe(1)
   expect(sampleValue(before, 'quorate_sleeps_total')).toBe(1)
   expect(sampleValue(before, 'etcd_server_has_leader')).toBe(1)
   cluster.run(1000)
@@ -41,7 +41,7 @@ test('sleeps, wakes and calls are counted, and a scrape wakes no member', () => 
   expect(sampleValue(after, 'quorate_peer_requests_total')).toBe(
     sampleValue(before, 'quorate_peer_requests_total'),
   )
-  expect(sampleValue(after, 'quorate_wakes_total', { why: 'peer message' })).toBe(1)
+  expect(sampleValue(after, 'quorate_wakes_total', { reason: 'peer message' })).toBe(1)
   expect(sampleValue(after, 'quorate_rows_written_total')).toBe(written)
   expect([cluster.messages, cluster.alarmsSet]).toEqual([messages, alarmsSet])
 })

@@ -250,7 +250,7 @@ export class Isolate {
       requireLeader: searchParams.has('leader'),
       encoding: searchParams.has('protobuf') ? ('protobuf' as const) : ('json' as const),
       acks: searchParams.has('acks'),
-      credentials: JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? '{}')),
+      credentials: JSON.parse(decodeURIComponent(headers.get('quorate-identity') ?? '{}')),
     }
     const webSocket = this.newSocket()
     const link = new SimSocket(node, options, {

@@ -87,7 +87,7 @@ describe('backups', () => {
       await d.ok(`/clusters/${name}/v3/kv/put`, key(`k-${name}`))
       expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({
         cluster: name,
-        made: true,
+        created: true,
         revision: '2',
       })
     }
@@ -105,7 +105,7 @@ describe('backups', () => {
     await d.ok(`/clusters/${a}`, {}, {}, 'DELETE')
     await d.ok(`/clusters/${a}`)
     await d.ok(`/clusters/${a}/v3/kv/put`, key('k-recreated'))
-    expect(await d.ok(`/clusters/${a}/backup`)).toMatchObject({ made: true, revision: '2' })
+    expect(await d.ok(`/clusters/${a}/backup`)).toMatchObject({ created: true, revision: '2' })
   })
 
   test('run on a schedule for every configured cluster, even with auth enabled', async () => {
@@ -178,7 +178,7 @@ describe('the list of clusters', () => {
     expect(lists(files)).toHaveLength(1)
     expect((await d.fetch(`/backups/clusters?from=${first.key}`)).status).toBe(404)
     files.delete(lists(files)[0] ?? '')
-    expect(await d.ok('/backup')).toMatchObject({ made: false })
+    expect(await d.ok('/backup')).toMatchObject({ created: false })
     expect(await d.ok(`/backups/clusters?from=${second.key}`, {}, {}, 'GET')).toMatchObject({
       clusters: [{ name: 'default' }, { name }],
     })
@@ -206,7 +206,7 @@ describe('a backup', () => {
     const behind = m1?.inspection?.revision
     const second = await d.ok(`/clusters/${name}/backup`)
     expect([first.revision, behind, second.revision]).toEqual(['2', 2, '3'])
-    expect(second.made).toBe(true)
+    expect(second.created).toBe(true)
   })
 
   test('does not wake the cluster if nothing has changed since the last backup', async () => {
@@ -217,7 +217,7 @@ describe('a backup', () => {
     const { key: firstKey } = await d.ok(`/clusters/${name}/backup`)
     d.cluster.sleep(30_000)
     const { wakes } = d.cluster
-    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ key: firstKey, made: false })
+    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ key: firstKey, created: false })
     expect(d.cluster.wakes).toBe(wakes)
     expect(d.cluster.asleep).toBe(true)
   })
@@ -230,7 +230,7 @@ describe('a backup', () => {
     // In string order, r10 sorts before r9.
     for (let i = 2; i <= 9; i++) await d.ok(`/clusters/${name}/v3/kv/put`, key(`k${i}`))
     for (const revision of ['9', '10', '11']) {
-      expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, revision })
+      expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ created: true, revision })
       expect([...files.keys()]).toEqual([expect.stringContaining(`-r${revision}-`)])
       await d.ok(`/clusters/${name}/v3/kv/put`, key('k'))
     }
@@ -288,7 +288,10 @@ describe('a backup', () => {
     const { key: original } = await d.ok(`/clusters/${name}/backup`)
     const later = String(original).replace(/\d{8}T/, '20990101T')
     files.set(later, files.get(String(original))?.subarray(0, 4096) ?? new Uint8Array(0))
-    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true, removed: [later] })
+    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({
+      created: true,
+      removed: [later],
+    })
     expect([...files.values()].every((file) => file.length % 512 === 32)).toBe(true)
   })
 
@@ -312,7 +315,7 @@ describe('a backup', () => {
         return list.call(BACKUPS, options)
       },
     })
-    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ made: true })
+    expect(await d.ok(`/clusters/${name}/backup`)).toMatchObject({ created: true })
     failures = Number.POSITIVE_INFINITY
     expect(await d.json('POST', `/clusters/${name}/backup`)).toMatchObject([
       503,
@@ -427,7 +430,7 @@ describe("a tenant's admin", () => {
         { message: expect.stringMatching(/too many backups/) },
       ])
       expect([...files.keys()]).toEqual(keys)
-      expect(await backUp(OWNER)).toMatchObject([200, { made: true, removed: [] }])
+      expect(await backUp(OWNER)).toMatchObject([200, { created: true, removed: [] }])
     },
   )
 

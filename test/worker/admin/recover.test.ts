@@ -38,7 +38,7 @@ describe('recover', () => {
       cluster_id: '7',
       member_id: '9',
       revision: '12',
-      unsure_entries: '2',
+      unconfirmed_entries: '2',
       lost_members: ['m1'],
     })
     expect(body.warning).toMatch(/are lost/)

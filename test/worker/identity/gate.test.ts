@@ -367,7 +367,7 @@ describe('a local cluster and requests from web pages', () => {
         const { status, location, text, callCount } = await get(url, agent, encodings, extraHeaders)
         expect([status, text, callCount]).toEqual([307, '', 0])
         expect(location).toMatch(
-          /^http:\/\/localhost:2379\/health\?serializable=true&quorate-here=[0-9a-f]{32}$/,
+          /^http:\/\/localhost:2379\/health\?serializable=true&quorate-challenge=[0-9a-f]{32}$/,
         )
         expect(await get(String(location), agent, encodings, extraHeaders)).toMatchObject({
           status: 200,

@@ -492,9 +492,9 @@ describe('an invalid token', () => {
     expect(JSON.parse(audits().at(AUDIT_REJECTION_BURST) ?? '')).toMatchObject({
       change: 'authenticate',
       code: 'OK',
-      left_out: NETWORK_TOKEN_BURST - AUDIT_REJECTION_BURST,
+      suppressed: NETWORK_TOKEN_BURST - AUDIT_REJECTION_BURST,
     })
-    expect(JSON.parse(audits().at(-1) ?? '')).not.toHaveProperty('left_out')
+    expect(JSON.parse(audits().at(-1) ?? '')).not.toHaveProperty('suppressed')
   })
 })
 

@@ -106,7 +106,7 @@ test('validates the token first, then forwards only the token and the leader req
   expect(fake.sent.at(-1)?.calls).toMatchObject([{ method: Method.AUTH_ADMIT, token: 'secret' }])
   const [{ url, headers }] = fake.upgrades as [Request]
   expect(url).toBe('http://door.quorate.internal/plain/a?watch&leader')
-  expect(JSON.parse(decodeURIComponent(headers.get('quorate-who') ?? ''))).toEqual({
+  expect(JSON.parse(decodeURIComponent(headers.get('quorate-identity') ?? ''))).toEqual({
     token: 'secret',
   })
 })

@@ -5,7 +5,7 @@ import { show } from '../output/show.ts'
 
 interface Backup {
   readonly key: string
-  readonly made: boolean
+  readonly created: boolean
   readonly revision: string
   readonly removed: readonly string[]
 }
@@ -24,11 +24,11 @@ use "quorate snapshot save".`),
       if (list) return listAll(command)
       const path = `${clusterPath(command)}/backup`
       const response = (await adminRequest(command, path, { useToken: true })) as Backup
-      const { key, made, revision, removed } = response
+      const { key, created, revision, removed } = response
       const removedLines = removed.map((old) => `Removed ${old}\n`).join('')
       show(command, {
         simple: () =>
-          made
+          created
             ? `Created backup ${key} at revision ${revision}\n${removedLines}`
             : `No changes since backup ${key}\n`,
         json: () => response,

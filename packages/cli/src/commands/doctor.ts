@@ -27,15 +27,15 @@ authentication, and suggests a fix for each problem. Exits with code 5 if it fin
         }),
         json: () => findings,
       })
-      if (findings.some(({ state }) => state === 'wrong')) process.exitCode = EXIT.unhealthy
+      if (findings.some(({ state }) => state === 'failed')) process.exitCode = EXIT.unhealthy
     })
   example(command, 'quorate doctor', 'quorate --endpoints https://quorate.example.com doctor')
 }
 
-const SYMBOLS = { well: ['green', '✓'], doubtful: ['magenta', '?'], wrong: ['red', '✗'] } as const
+const SYMBOLS = { passed: ['green', '✓'], warning: ['magenta', '?'], failed: ['red', '✗'] } as const
 
-function formatFinding({ state, what, advice }: Finding, paint: Paint): string {
+function formatFinding({ state, message, advice }: Finding, paint: Paint): string {
   const [style, sign] = SYMBOLS[state]
   const rest = advice ? `  ${printable(advice)}\n` : ''
-  return `${paint(style, sign)} ${printable(what)}\n${rest}`
+  return `${paint(style, sign)} ${printable(message)}\n${rest}`
 }

@@ -2,23 +2,23 @@ import { placementRisk } from '../../../../src/cluster/regions.ts'
 
 /** The result of a `quorate doctor` check. */
 export interface Finding {
-  /** `wrong` is an error that must be fixed, and `doubtful` is a warning. */
-  readonly state: 'well' | 'doubtful' | 'wrong'
-  readonly what: string
+  /** `failed` is an error that must be fixed. */
+  readonly state: 'passed' | 'warning' | 'failed'
+  readonly message: string
   /** The suggested fix. */
   readonly advice?: string
 }
 
-export function passed(what: string): Finding {
-  return { state: 'well', what }
+export function passed(message: string): Finding {
+  return { state: 'passed', message }
 }
 
-export function warning(what: string, advice: string): Finding {
-  return { state: 'doubtful', what, advice }
+export function warning(message: string, advice: string): Finding {
+  return { state: 'warning', message, advice }
 }
 
-export function failure(what: string, advice: string): Finding {
-  return { state: 'wrong', what, advice }
+export function failure(message: string, advice: string): Finding {
+  return { state: 'failed', message, advice }
 }
 
 /** Checks how many failures the voters tolerate, and whether they survive a region's loss. */

@@ -67,7 +67,7 @@ async function configFindings(dir: string, deployment?: Deployment): Promise<Fin
     )
   return findings.length === 0
     ? [passed(`${name} is configured correctly`)]
-    : findings.map((item) => ({ ...item, what: `${name}: ${item.what}` }))
+    : findings.map((item) => ({ ...item, message: `${name}: ${item.message}` }))
 }
 
 function varsOf(data: Config['data']): Readonly<Record<string, unknown>> {
@@ -154,7 +154,7 @@ function placementFindings(env: PlacementEnv): Finding[] {
     ]
   // A single member is a deliberate choice, which the check of the running cluster reports.
   if (regions.length < 2) return []
-  return faultToleranceFindings(regions).filter(({ state }) => state !== 'well')
+  return faultToleranceFindings(regions).filter(({ state }) => state !== 'passed')
 }
 
 /** Checks the permissions of the data directory, which holds keys, values and password hashes. */

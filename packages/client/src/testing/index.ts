@@ -56,7 +56,7 @@ export async function testCluster(options: TestOptions = {}): Promise<TestCluste
     options: settings({ members: MEMBERS, binding: BINDING }),
   })
   const { members = 3, binding } = options
-  const createCommand = { do: 'make', members }
+  const createCommand = { do: 'create', members }
   if (binding !== undefined) {
     const run = bindingRunner(binding)
     return new TestCluster(run, binding, undefined, (await run(createCommand)).members ?? [])

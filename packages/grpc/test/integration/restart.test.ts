@@ -89,11 +89,11 @@ test.concurrent('watches resume, observers and keepalives continue, and writes a
   expect(keepAlive.messages.length).toBe(2)
 })
 
-test.concurrent('with --no-front, workerd listens directly and serves JSON but not gRPC', async ({
+test.concurrent('with --no-grpc, workerd listens directly and serves JSON but not gRPC', async ({
   onTestFinished,
 }) => {
   const dir = temporaryDir(onTestFinished)
-  const args = ['--port', '0', '--data-dir', dir, '--members', '1', '--no-front']
+  const args = ['--port', '0', '--data-dir', dir, '--members', '1', '--no-grpc']
   const url = await waitForUrl(start(args, { direct: true }))
   expect(await (await fetch(`${url}/version`)).json()).toMatchObject({ etcdserver: '3.7.3' })
   const client = new Client(url)

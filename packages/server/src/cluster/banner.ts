@@ -9,7 +9,7 @@ import { type Ports, urlAt } from './ports.ts'
 
 const COLUMNS = 80
 
-type Cluster = Pick<DataDir, 'founders' | 'separate'>
+type Cluster = Pick<DataDir, 'initialMembers' | 'separate'>
 
 interface Mode extends Pick<Options, 'rtt' | 'tls' | 'strict'> {
   /** True if QUORATE_ROOT_PASSWORD is set, so clients must authenticate. */
@@ -28,7 +28,7 @@ export function banner(
   mode: Mode,
 ): string {
   const url = urlAt(ports, ports.common)
-  const spare = ports.members.slice(cluster.founders.length).map(({ port }) => port)
+  const spare = ports.members.slice(cluster.initialMembers.length).map(({ port }) => port)
   const details = [`Dashboard    ${url}/ui`, `Data         ${dir}`]
   if (spare.length > 0) details.push(`Spare ports  ${spare[0]}-${spare.at(-1)}, for new members`)
   if (mode.rtt !== undefined) details.push(`Latency      emulated from ${mode.rtt}`)
@@ -47,7 +47,7 @@ Press Ctrl-C to stop. Your data is kept.
 }
 
 function memberTable(
-  { founders: initialMembers, separate }: Cluster,
+  { initialMembers, separate }: Cluster,
   ports: Ports,
   pids: ReadonlyMap<string, number>,
 ): string[] {

@@ -33,7 +33,7 @@ export interface InitialMember {
 
 /** The settings that are fixed when a cluster is bootstrapped. */
 interface ClusterLayout {
-  readonly founders: readonly InitialMember[]
+  readonly initialMembers: readonly InitialMember[]
   /** Whether each member has its own process and storage. */
   readonly separate: boolean
 }
@@ -55,7 +55,7 @@ export async function openDataDir(
   const existing = readLayout(path)
   if (existing) checkUnchanged(path, existing, { members, regions, separate })
   const record = existing ?? {
-    founders: createInitialMembers(
+    initialMembers: createInitialMembers(
       members ?? regions?.length ?? DEFAULT_MEMBERS,
       regions ?? DEFAULT_REGIONS,
     ),
@@ -73,28 +73,18 @@ export function objectsDir({ path }: DataDir, member: string | null): string {
  * Writes the bootstrap record. Nothing else is written before this record. If a start is rejected
  * earlier, the user can therefore still start again with different settings.
  */
-export function initDataDir({
-  path,
-  founders: initialMembers,
-  separate,
-  hadCluster,
-}: DataDir): void {
+export function initDataDir({ path, initialMembers, separate, hadCluster }: DataDir): void {
   if (hadCluster) return
   writeBootstrapFile(path, {
     format: separate ? SEPARATE_FORMAT : FORMAT,
-    founders: initialMembers,
+    initialMembers,
   })
   // The directory may be inside an app's repository, and should not be committed.
   writeFileSync(join(path, GITIGNORE), '*\n', { mode: PRIVATE_FILE_MODE })
 }
 
 /** Undoes `initDataDir` after a failed start, unless a member has already stored data. */
-export function rollBackDataDir({
-  path,
-  founders: initialMembers,
-  separate,
-  hadCluster,
-}: DataDir): void {
+export function rollBackDataDir({ path, initialMembers, separate, hadCluster }: DataDir): void {
   if (hadCluster) return
   const memberDirs = separate
     ? [...initialMembers.map(({ name }) => join('members', name)), 'members']
@@ -117,7 +107,7 @@ function createInitialMembers(count: number, regions: readonly string[]): Initia
 
 function checkUnchanged(
   path: string,
-  { founders: initialMembers, separate: wasSeparate }: ClusterLayout,
+  { initialMembers, separate: wasSeparate }: ClusterLayout,
   { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
 ): void {
   const recordedRegions = initialMembers.map((initialMember) => initialMember.region).join(',')
@@ -149,9 +139,13 @@ function readLayout(path: string): ClusterLayout | undefined {
       `${path} belongs to another version of Quorate: its format is ${record.format}, but this version reads ${FORMAT} and ${SEPARATE_FORMAT}.`,
     )
   }
-  if (!('founders' in record) || !Array.isArray(record.founders) || record.founders.length === 0)
+  if (
+    !('initialMembers' in record) ||
+    !Array.isArray(record.initialMembers) ||
+    record.initialMembers.length === 0
+  )
     throw damagedError
-  const initialMembers = record.founders.map((initialMember: unknown) => {
+  const initialMembers = record.initialMembers.map((initialMember: unknown) => {
     if (
       typeof initialMember !== 'object' ||
       initialMember === null ||
@@ -163,7 +157,7 @@ function readLayout(path: string): ClusterLayout | undefined {
       throw damagedError
     return { name: initialMember.name, region: initialMember.region }
   })
-  return { founders: initialMembers, separate: record.format === SEPARATE_FORMAT }
+  return { initialMembers, separate: record.format === SEPARATE_FORMAT }
 }
 
 /**

@@ -138,7 +138,7 @@ Testing and debugging:
                                  more faults: "o all" overloads all members, and "d all" resets
                                  them as a deploy does
   --no-restart                   Do not restart a process that exits
-  --no-front                     Run without the gRPC proxy: JSON only, so no etcdctl
+  --no-grpc                      Run without the gRPC proxy: JSON only, so no etcdctl
   --entry FILE                   Use a different main module for the Worker
   --verbose                      Show all member logs, not only warnings and errors
   --help                         Show this help
@@ -216,7 +216,7 @@ export function parseOptions(
     dataDir: resolve(dataDir?.text ?? '.quorate'),
     members: count,
     regions: regions && regionList(regions, count),
-    front: !(flags['no-front'] ?? false),
+    front: !(flags['no-grpc'] ?? false),
     tls: tlsFlags(flags),
     entry: flags.entry === undefined ? WORKER : resolve(flags.entry),
     rtt: pick(flags.rtt, 'rtt', 'RTT')?.text,
@@ -256,7 +256,7 @@ function readFlags(argv: readonly string[]) {
         'self-signed-cert-validity': string,
         'client-cert-auth': { type: 'boolean' },
         'auto-tls': { type: 'boolean' },
-        'no-front': { type: 'boolean' },
+        'no-grpc': { type: 'boolean' },
         entry: string,
         separate: { type: 'boolean' },
         strict: { type: 'boolean' },
@@ -293,7 +293,7 @@ function tlsFlags(flags: ReturnType<typeof readFlags>): TlsFlags | undefined {
       )
     return undefined
   }
-  if (flags['no-front']) throw new OptionError('--no-front cannot be combined with TLS')
+  if (flags['no-grpc']) throw new OptionError('--no-grpc cannot be combined with TLS')
   const pair = cert === undefined || key === undefined ? null : { cert, key }
   return { pair, years, trustedCa, clientCertAuth, crl }
 }

@@ -53,7 +53,7 @@ export async function startCluster(options: Options): Promise<void> {
   const data = await openDataDir(options.dataDir, options)
   const ports = await choosePorts(
     options.port,
-    data.founders.map((initialMember) => initialMember.name),
+    data.initialMembers.map((initialMember) => initialMember.name),
     options.tls === undefined ? 'http' : 'https',
   )
   const env = authEnv(process.env)
@@ -85,7 +85,7 @@ export async function startCluster(options: Options): Promise<void> {
       rollBackDataDir(data)
       await choosePorts(
         ports.common,
-        data.founders.map((initialMember) => initialMember.name),
+        data.initialMembers.map((initialMember) => initialMember.name),
       ) // Throws a more specific error if a port is in use.
       throw new StartError('workerd failed to start. See its output above.')
     }
@@ -115,7 +115,7 @@ async function superviseProcesses(
     if (address === undefined || runtime === undefined) return []
     return [{ name, address, runtime, pid: () => pids.get(name) }]
   })
-  const members = data.founders.flatMap((initialMember) => {
+  const members = data.initialMembers.flatMap((initialMember) => {
     const own = processes.find(({ name }) => name === initialMember.name)
     return own === undefined ? [] : [{ ...initialMember, ...own }]
   })
@@ -160,7 +160,7 @@ interface Process {
  * edge and each initial member get their own process. Strict mode adds more edge processes.
  */
 function processesOf(
-  { founders: initialMembers, separate }: DataDir,
+  { initialMembers, separate }: DataDir,
   ports: Ports,
   { front, strict }: Options,
 ): readonly Process[] {
@@ -202,7 +202,7 @@ function prepare(
   env: Readonly<Record<string, string>>,
   pids: Map<string, number>,
 ): RuntimeOptions[] {
-  const regions = data.founders.map((initialMember) => initialMember.region)
+  const regions = data.initialMembers.map((initialMember) => initialMember.region)
   const distances = options.rtt === undefined ? null : readDistances(options.rtt, regions)
   const entry =
     distances === null
@@ -220,8 +220,8 @@ function prepare(
       sockets,
       strict: options.strict,
       vars: {
-        QUORATE_MEMBERS: data.founders.map((initialMember) => initialMember.name).join(','),
-        QUORATE_REGIONS: data.founders.map((initialMember) => initialMember.region).join(','),
+        QUORATE_MEMBERS: data.initialMembers.map((initialMember) => initialMember.name).join(','),
+        QUORATE_REGIONS: data.initialMembers.map((initialMember) => initialMember.region).join(','),
         QUORATE_AUTO_COMPACTION_MODE: options.compaction.mode,
         QUORATE_AUTO_COMPACTION_RETENTION: options.compaction.retention,
         ...(distances === null ? {} : { QUORATE_RTT: JSON.stringify(distances) }),
@@ -284,7 +284,7 @@ function prepare(
 
 /** Returns the contents of members.json. */
 function describeMembers(data: DataDir, ports: Ports, pids: ReadonlyMap<string, number>): object[] {
-  return data.founders.map(({ name, region }) => ({
+  return data.initialMembers.map(({ name, region }) => ({
     name,
     region,
     pid: pids.get(name) ?? null,

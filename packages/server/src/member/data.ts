@@ -16,7 +16,7 @@ export interface BootstrapRecord {
    * existing cluster.
    */
   readonly key: string | null
-  readonly founders: readonly InitialMember[]
+  readonly initialMembers: readonly InitialMember[]
   /** For an initial member, the SHA-256 hash of its `--initial-cluster-token`, in hex. */
   readonly token?: string
 }

@@ -345,11 +345,11 @@ export const starter: ExportedHandler<MemberEnv> = {
       await localStub(env).handOver()
       return new Response()
     }
-    if (pathname === '/make' || pathname === '/enable-auth') {
+    if (pathname === '/bootstrap' || pathname === '/enable-auth') {
       // Bypass the HTTP API, whose authorization check needs a quorum that may not exist yet.
       const waitUntil = (promise: Promise<unknown>): void => ctx.waitUntil(promise)
       const caller = { env: withPeers(env), cf: undefined, autoCreate: true, waitUntil }
-      const { code, message } = await (pathname === '/make'
+      const { code, message } = await (pathname === '/bootstrap'
         ? createCluster(defaultRecord(env), caller)
         : enableAuth(env, { ...caller, autoCreate: false }))
       return new Response(message, { status: code ? 503 : 200 })

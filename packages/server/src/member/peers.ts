@@ -53,7 +53,7 @@ export async function acceptPeers(
   for (const { address, text } of urls) {
     const serve = (socket: Socket): void => join(socket.setNoDelay(), connect(path))
     const onRejected = (reason: string) =>
-      log('warn', 'rejected connection on peer endpoint', { why: reason })
+      log('warn', 'rejected connection on peer endpoint', { reason })
     const server = createPort({ noDelay: true }, security.guard(serve, onRejected))
     await listen(server, address)
     log('info', 'serving peer traffic', { address: text })
@@ -88,7 +88,10 @@ export async function relayToPeers(path: string, security: PeerSecurity, log: Lo
       (error: NodeJS.ErrnoException) => {
         // Do not warn about a peer that is down, because the member already reports that.
         if (error.syscall !== 'connect' && error.syscall !== 'getaddrinfo')
-          warn('cannot connect to peer', { url: formatAddress(options), why: error.message.trim() })
+          warn('cannot connect to peer', {
+            url: formatAddress(options),
+            reason: error.message.trim(),
+          })
         done?.(error, null as never)
       },
     )

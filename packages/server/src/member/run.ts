@@ -66,7 +66,7 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   storage.checkBeforeStart()
   const dir = openMemberDir(path, lock, () => bootstrapFromFlags(flags))
   const tls = lazyTlsOptions(flags, dir, log)
-  const peers = peerListenURLs(listedPeers, flags, dir.bootstrap.founders, (text) =>
+  const peers = peerListenURLs(listedPeers, flags, dir.bootstrap.initialMembers, (text) =>
     log('warn', text),
   )
   const security = peerSecurity(flags, peers, () => pairOf(tls().files), {
@@ -90,7 +90,8 @@ export async function runMember(flags: Flags, warnings: readonly string[] = []):
   const supervision = {
     socket: insideSocket(STARTER),
     // The first initial member bootstraps the cluster.
-    bootstraps: dir.bootstrap.key !== null && dir.bootstrap.founders[0]?.key === dir.bootstrap.key,
+    bootstraps:
+      dir.bootstrap.key !== null && dir.bootstrap.initialMembers[0]?.key === dir.bootstrap.key,
     snapshot,
     storage,
     password: settings.secrets.QUORATE_ROOT_PASSWORD,
@@ -125,7 +126,7 @@ function fatal(log: Log, message: string): never {
 function bootstrapFromFlags(flags: Flags): BootstrapRecord {
   const ownUrls = parseURLList(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls')
   const state = flags['initial-cluster-state']
-  if (state === 'existing') return { key: null, founders: [] }
+  if (state === 'existing') return { key: null, initialMembers: [] }
   if (state !== 'new')
     throw new FlagError(
       `--initial-cluster-state: ${JSON.stringify(state)} must be "new" or "existing"`,
@@ -142,7 +143,7 @@ function bootstrapFromFlags(flags: Flags): BootstrapRecord {
       `--initial-cluster has ${flags.name}=${self.peerURLs.join()} but --initial-advertise-peer-urls=${ownUrls.join()}`,
     )
   const token = createHash('sha256').update(flags['initial-cluster-token']).digest('hex')
-  return { key: self.key, founders: initialMembers, token }
+  return { key: self.key, initialMembers, token }
 }
 
 /** Returns a function that builds the TLS options for the client ports on demand. */
@@ -171,7 +172,8 @@ function lazyTlsOptions(flags: Flags, dir: MemberDir, log: Log) {
       ...options,
       bounds: tlsBounds(flags),
       log: (line: string) => log('warn', line),
-      onRefused: (why: string) => log('warn', 'rejected connection on client endpoint', { why }),
+      onRefused: (reason: string) =>
+        log('warn', 'rejected connection on client endpoint', { reason }),
     }
   }
 }

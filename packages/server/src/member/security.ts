@@ -147,7 +147,7 @@ function verifiesPeers(flags: Flags): boolean {
  * machines.
  */
 function localSecretAuth(flags: Flags, { env, bootstrap }: PeerContext): PeerSecurity {
-  const isAlone = bootstrap.founders.length === 1
+  const isAlone = bootstrap.initialMembers.length === 1
   const fail = (reason: string): never => {
     throw new FlagError(
       `QUORATE_ROOT_PASSWORD requires authenticated peers, but ${reason}: ${HOW_TO_AUTHENTICATE}`,
@@ -156,7 +156,7 @@ function localSecretAuth(flags: Flags, { env, bootstrap }: PeerContext): PeerSec
   if (flags['insecure-peers']) fail('--insecure-peers is set')
   const remote = [
     ...parseURLList(flags['initial-advertise-peer-urls'], 'initial-advertise-peer-urls'),
-    ...bootstrap.founders.flatMap(({ peerURLs }) => peerURLs),
+    ...bootstrap.initialMembers.flatMap(({ peerURLs }) => peerURLs),
   ].find((url) => isRemote({ address: addressOf(url) }))
   if (!isAlone && remote !== undefined) fail(`${remote} is not a loopback address`)
   try {

@@ -39,7 +39,7 @@ export interface Settings {
 /** Returns the Worker's variables and secrets. Throws a FlagError if a flag is invalid. */
 export function buildSettings(
   flags: Flags,
-  { key, founders: initialMembers, token = '' }: BootstrapRecord,
+  { key, initialMembers, token = '' }: BootstrapRecord,
   clients: readonly ListenURL[],
   env: Readonly<Record<string, string | undefined>>,
 ): Settings {

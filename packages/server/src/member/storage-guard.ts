@@ -109,7 +109,8 @@ export class StorageGuard {
         this.#position = position
         this.#cannotWrite = false
       } catch (error) {
-        if (!this.#cannotWrite) this.#log('warn', `cannot write ${RECORD}`, { why: String(error) })
+        if (!this.#cannotWrite)
+          this.#log('warn', `cannot write ${RECORD}`, { reason: String(error) })
         this.#cannotWrite = true
       }
     })

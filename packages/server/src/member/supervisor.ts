@@ -133,7 +133,7 @@ export async function closeStorage(socket: string, storage: StorageGuard): Promi
 }
 
 async function bootstrapCluster({ socket, snapshot, password, log }: Supervision): Promise<void> {
-  const path = snapshot === '' ? '/make' : '/clusters/default/restore'
+  const path = snapshot === '' ? '/bootstrap' : '/clusters/default/restore'
   const { status, body } = await callWorker(socket, 'POST', path, {
     password,
     file: snapshot,
@@ -144,7 +144,7 @@ async function bootstrapCluster({ socket, snapshot, password, log }: Supervision
     log('fatal', `--initial-snapshot: ${body.trim()}`)
     process.exit(1)
   } else {
-    log('debug', 'could not bootstrap the cluster yet', { why: body.trim() })
+    log('debug', 'could not bootstrap the cluster yet', { reason: body.trim() })
     await sleep(FAST_POLL_MS)
   }
 }
@@ -154,7 +154,7 @@ async function enableAuth({ socket, log }: Supervision): Promise<void> {
     ({ message }: Error) => ({ status: 503, body: message }),
   )
   if (status < 300) log('info', 'auth is enabled, because QUORATE_ROOT_PASSWORD is set')
-  else log('debug', 'auth is not enabled yet', { why: body.trim() })
+  else log('debug', 'auth is not enabled yet', { reason: body.trim() })
 }
 
 /**
@@ -171,10 +171,10 @@ export async function forceNewCluster(
   start: () => Promise<void>,
 ): Promise<void> {
   const { socket, log } = supervision
-  const marker = join(path, 'began-anew')
+  const marker = join(path, 'force-new-cluster-applied')
   if (existsSync(marker))
     return log('warn', `--force-new-cluster was already applied and is ignored: remove it`, {
-      'to-use-it-again': `remove ${marker}`,
+      hint: `to apply it again, remove ${marker}`,
     })
   await start()
   let member = await poll(supervision)

@@ -171,12 +171,16 @@ export function readBootstrapFile(path: string): Readonly<Record<string, unknown
   }
   if (typeof record !== 'object' || record === null || !('format' in record))
     throw damagedRecordError(path)
+  if ('founders' in record)
+    throw new DataDirError(
+      `${path} was written by a prerelease version. To use it, rename "founders" to "initialMembers" in ${BOOTSTRAP_FILE}, and remove --force-new-cluster if it is set.`,
+    )
   return record as Readonly<Record<string, unknown>>
 }
 
 export function damagedRecordError(path: string): DataDirError {
   return new DataDirError(
-    `${join(path, BOOTSTRAP_FILE)} is damaged: it must be JSON with "format" and "founders".`,
+    `${join(path, BOOTSTRAP_FILE)} is damaged: it must be JSON with "format" and "initialMembers".`,
   )
 }
 

@@ -74,7 +74,7 @@ test.each([
     {},
     { ...defaults, separate: true, restarts: false },
   ],
-  ['--no-front', ['--no-front'], {}, { ...defaults, front: false }],
+  ['--no-grpc', ['--no-grpc'], {}, { ...defaults, front: false }],
   [
     'TLS',
     ['--cert-file=/c', '--key-file', '/k', '--trusted-ca-file', '/ca', '--client-cert-auth'],
@@ -127,7 +127,7 @@ test.each([
   [['--cert-file', 'x'], {}, '--cert-file and --key-file must be set together'],
   [['--client-cert-auth'], {}, 'TLS options require a certificate'],
   [['--auto-tls', '--client-crl-file', 'x'], {}, '--client-crl-file requires --client-cert-auth'],
-  [['--auto-tls', '--no-front'], {}, '--no-front cannot be combined with TLS'],
+  [['--auto-tls', '--no-grpc'], {}, '--no-grpc cannot be combined with TLS'],
   [['--auto-tls', '--self-signed-cert-validity', '0'], {}, '"0" is not a whole number from 1 to'],
   [['--prot', '1'], {}, '--prot'],
   [['word'], {}, 'word'],

@@ -12,7 +12,7 @@ function read(line: string, env: Record<string, string> = {}) {
   const notes: string[] = []
   const argv = line.split(' ').filter((arg) => arg !== '')
   const flags = readFlags(argv, env, (note) => notes.push(note)) as Flags
-  const { vars } = buildSettings(flags, { key: null, founders: [] }, [], env)
+  const { vars } = buildSettings(flags, { key: null, initialMembers: [] }, [], env)
   return { flags, notes: notes.join('\n'), machine: JSON.parse(vars.QUORATE_MACHINE ?? '') }
 }
 

@@ -273,7 +273,7 @@ describe('a member with a root password and no peer settings', () => {
   const LOCAL = 'm1=http://localhost:2380,m2=http://127.0.0.1:2382'
   const createContext = (home: string, cluster = LOCAL, password = PASSWORD): PeerContext => ({
     env: { XDG_STATE_HOME: home, QUORATE_ROOT_PASSWORD: password },
-    bootstrap: { key: 'm1', founders: parseInitialCluster(cluster) },
+    bootstrap: { key: 'm1', initialMembers: parseInitialCluster(cluster) },
   })
 
   test.each([[[]], [[...HTTPS, '--peer-auto-tls']], [PAIR]])(

@@ -291,7 +291,7 @@ test('the --auto-tls certificate covers the client hosts, and is reused until th
 })
 
 test('configures JWT signing from --auth-token, and rejects invalid options', () => {
-  const bootstrap = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
+  const bootstrap = { key: 'a', initialMembers: parseInitialCluster('a=http://a:1') }
   const secretsFor = (options: string) =>
     buildSettings(parseFlags(['--auth-token', `jwt,${options}`]), bootstrap, [], {}).secrets
   const secret = file('secret', 'a secret of thirty-two characters, or more')
@@ -319,7 +319,7 @@ test('configures JWT signing from --auth-token, and rejects invalid options', ()
 })
 
 test('accepts unauthenticated remote clients as etcd does, unless a root password is set', () => {
-  const bootstrap = { key: 'a', founders: parseInitialCluster('a=http://a:1') }
+  const bootstrap = { key: 'a', initialMembers: parseInitialCluster('a=http://a:1') }
   const openTo = (urls: string, env: Record<string, string> = {}) =>
     buildSettings(parseFlags([]), bootstrap, listenURLs(urls, 'listen-client-urls'), env).vars
       .QUORATE_OPEN

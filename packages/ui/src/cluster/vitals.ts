@@ -35,7 +35,10 @@ export function parseVitals(text: string, name: string): Vitals {
     boot: samplesOf(text, 'quorate_info')[0]?.labels.boot ?? '',
     isAwake: sum('quorate_awake') > 0,
     wakes: new Map(
-      samplesOf(text, 'quorate_wakes_total').map(({ labels, value }) => [labels.why ?? '', value]),
+      samplesOf(text, 'quorate_wakes_total').map(({ labels, value }) => [
+        labels.reason ?? '',
+        value,
+      ]),
     ),
     colo: colos.find(({ labels }) => labels.member === name)?.labels.colo ?? '',
     usage: {

@@ -34,11 +34,11 @@ export async function listBackups({ request }: Session): Promise<readonly Backup
 /** Creates a backup and returns a status message. */
 export async function backUp({ request }: Session): Promise<string> {
   const response = await request('/backup', { method: 'POST' })
-  const { made, removed } = (await response.json()) as {
-    readonly made: boolean
+  const { created, removed } = (await response.json()) as {
+    readonly created: boolean
     readonly removed: readonly string[]
   }
-  if (!made) return 'No backup needed: nothing has changed since the last one.'
+  if (!created) return 'No backup needed: nothing has changed since the last one.'
   const deleted = removed.length === 0 ? '' : ` Old backups deleted: ${removed.length}.`
   return `Backup created.${deleted}`
 }

@@ -6,7 +6,7 @@ interface MemberEvents {
   readonly leaders: readonly {
     readonly time: string
     readonly term: string
-    readonly why: 'silence' | 'handover' | 'placement' | 'no_majority'
+    readonly reason: 'timeout' | 'handover' | 'placement' | 'no_majority'
     /** The other member involved. */
     readonly member?: string
   }[]
@@ -47,10 +47,10 @@ export async function readLeaderChanges(
   const events = await fetchEvents(session, members)
   const all = events.flatMap(({ name, leaders }) => leaders.map((event) => ({ name, ...event })))
   return all
-    .flatMap(({ name, time, term, why, member = '' }): readonly LeaderChange[] => {
+    .flatMap(({ name, time, term, reason, member = '' }): readonly LeaderChange[] => {
       const at = new Date(time)
-      if (why === 'placement') return []
-      if (why === 'no_majority')
+      if (reason === 'placement') return []
+      if (reason === 'no_majority')
         return [
           {
             at,
@@ -59,11 +59,11 @@ export async function readLeaderChanges(
             reason: `${name} lost contact with a quorum and stepped down.`,
           },
         ]
-      if (why === 'silence')
+      if (reason === 'timeout')
         return [{ at, term, leader: name, reason: `${member} stopped responding.` }]
       const isAutomatic = all.some(
         (event) =>
-          event.why === 'placement' &&
+          event.reason === 'placement' &&
           event.name === member &&
           event.member === name &&
           Number(event.term) === Number(term) - 1,
