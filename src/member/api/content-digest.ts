@@ -1,6 +1,9 @@
 /** Canonical digests of decoded requests. They depend on the content, not on its encoding. */
 import { sha256 } from '@noble/hashes/sha2.js'
 
+/** A value to hash. Objects are excluded, so that no digest depends on property names. */
+export type Content = null | boolean | number | bigint | string | Uint8Array | readonly Content[]
+
 /** Longer byte arrays are hashed separately, to avoid copying them into the buffer. */
 const MAX_PLAIN_BYTES = 1024
 const INITIAL_BYTES = 16 * 1024
@@ -18,8 +21,7 @@ const Kind = {
   Bytes: 7,
   LongBytes: 8,
   List: 9,
-  Fields: 10,
-  End: 11,
+  End: 10,
 } as const
 
 /** Serializes values into a reusable buffer and hashes them. */
@@ -28,7 +30,7 @@ class ContentHasher {
   #view = new DataView(this.#bytes.buffer)
   #length = 0
 
-  digest(value: unknown): Uint8Array {
+  digest(value: Content): Uint8Array {
     this.#length = 0
     this.#add(value)
     const digest = sha256(this.#bytes.subarray(0, this.#length))
@@ -36,7 +38,7 @@ class ContentHasher {
     return digest
   }
 
-  #add(value: unknown): void {
+  #add(value: Content): void {
     switch (typeof value) {
       case 'string':
         this.#addText(value)
@@ -56,29 +58,13 @@ class ContentHasher {
       case 'object':
         if (value === null) this.#writeKind(Kind.Nothing)
         else if (value instanceof Uint8Array) this.#addBytes(value)
-        else if (Array.isArray(value)) this.#addList(value)
-        else this.#addFields(value as Readonly<Record<string, unknown>>)
-        return
-      default:
-        this.#writeKind(Kind.Nothing)
+        else this.#addList(value)
     }
   }
 
-  #addList(values: readonly unknown[]): void {
+  #addList(values: readonly Content[]): void {
     this.#writeKind(Kind.List)
     for (const value of values) this.#add(value)
-    this.#writeKind(Kind.End)
-  }
-
-  /** Undefined fields are treated as absent. */
-  #addFields(fields: Readonly<Record<string, unknown>>): void {
-    this.#writeKind(Kind.Fields)
-    for (const name of Object.keys(fields)) {
-      const value = fields[name]
-      if (value === undefined) continue
-      this.#addText(name)
-      this.#add(value)
-    }
     this.#writeKind(Kind.End)
   }
 
@@ -141,11 +127,7 @@ class ContentHasher {
 
 const hasher = new ContentHasher()
 
-/**
- * Returns the SHA-256 digest of a decoded request, which is the same on every member. `value` may
- * contain plain objects, arrays, bytes, strings, numbers and booleans. Undefined fields are treated
- * as absent.
- */
-export function contentDigest(value: unknown): Uint8Array {
+/** Returns the SHA-256 digest of `value`, which is the same on every member. */
+export function contentDigest(value: Content): Uint8Array {
   return hasher.digest(value)
 }

@@ -4,12 +4,11 @@
  * user or the content differs. The ID in the log is a digest of the key, the identity and the
  * request. This way, a client cannot produce the ID of another user's request.
  */
-import { decodeMemberAdd, decodeMemberChange } from '../../etcd/cluster.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { REQUEST_ID_BYTES } from '../../types.ts'
-import { decodeIfWrite } from '../storage/log-entry.ts'
 import { requireRequestId } from '../turn/ids.ts'
 import { contentDigest } from './content-digest.ts'
+import { requestContent } from './request-content.ts'
 
 const { Method } = quorate.member
 
@@ -21,7 +20,7 @@ const { Method } = quorate.member
  */
 export function scopedRequestId(call: quorate.member.ICall, user: string | null): Uint8Array {
   const method = call.method ?? Method.METHOD_UNSPECIFIED
-  const content = decodeContent(method, call.body ?? new Uint8Array(0))
+  const content = requestContent(method, call.body ?? new Uint8Array(0))
   const { onBehalfOf, extraParams } = call
   const identity = onBehalfOf ? [onBehalfOf.cluster ?? '', onBehalfOf.user ?? ''] : user
   const digest = contentDigest([
@@ -32,17 +31,4 @@ export function scopedRequestId(call: quorate.member.ICall, user: string | null)
     extraParams ?? '',
   ])
   return digest.subarray(0, REQUEST_ID_BYTES)
-}
-
-function decodeContent(method: quorate.member.Method, body: Uint8Array): unknown {
-  switch (method) {
-    case Method.MEMBER_ADD:
-      return decodeMemberAdd(body)
-    case Method.MEMBER_PROMOTE:
-    case Method.MEMBER_UPDATE:
-    case Method.MEMBER_REMOVE:
-      return decodeMemberChange(body)
-    default:
-      return decodeIfWrite(method, body)
-  }
 }

@@ -170,7 +170,7 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
       method: Method.RESTORE,
       admin,
       spec,
-      extraParams: JSON.stringify({ from, bump, skipHashCheck }),
+      extraParams: JSON.stringify([from, bump, skipHashCheck]),
       create: async (pending) => {
         const account = { memory: context.memory, owner: { cluster, principal: 'restore' } }
         const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
