@@ -49,7 +49,7 @@ export function decodeListChange(bytes: Uint8Array): ListChange {
 
 function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
   switch (change.kind) {
-    case 'make': {
+    case 'create': {
       const { name, id, restored, jurisdiction, initialMembers } = change
       return {
         create: {
@@ -81,7 +81,7 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
 export function listChangeFromWire(wire: quorate.member.IClusterChange): ListChange {
   if (wire.create) {
     const { name, id, restored, jurisdiction, initialMembers } = recordFromWire(wire.create)
-    return { kind: 'make', name, id, restored, jurisdiction, initialMembers }
+    return { kind: 'create', name, id, restored, jurisdiction, initialMembers }
   }
   if (wire.deletionRound) {
     const { generation, wiped, found, attempts, next } = wire.deletionRound

@@ -59,7 +59,7 @@ export interface ClusterList {
 /** A change to the cluster list, carried by one log entry. */
 export type ListChange =
   | {
-      readonly kind: 'make'
+      readonly kind: 'create'
       readonly name: string
       readonly id: ClusterId
       readonly restored: boolean
@@ -127,7 +127,7 @@ export function listErrorFromCode(reason: number, change: ListChange): EtcdError
 /** Validates a change. Returns an error code, or 0 if the change can be applied. */
 export function checkListChange(list: ClusterList, change: ListChange): number {
   switch (change.kind) {
-    case 'make': {
+    case 'create': {
       const { name, id, restored, jurisdiction, initialMembers } = change
       if (!isName(name) || name === DEFAULT_CLUSTER || initialMembers.length === 0) return 6
       const record = list.clusters.find((c) => c.name === name)
@@ -157,7 +157,7 @@ export function checkListChange(list: ClusterList, change: ListChange): number {
  */
 export function applyListChange(list: ClusterList, change: ListChange): ClusterList {
   switch (change.kind) {
-    case 'make': {
+    case 'create': {
       const { name, id, restored, jurisdiction, initialMembers } = change
       if (list.clusters.some((c) => c.name === name)) return list
       const record = {

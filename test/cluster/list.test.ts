@@ -26,7 +26,7 @@ const create = (
   members = initialMembers('m1', 'm2', 'm3'),
   id = ++ids,
 ): ListChange => ({
-  kind: 'make',
+  kind: 'create',
   restored: false,
   jurisdiction: '',
   name,

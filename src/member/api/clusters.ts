@@ -60,7 +60,7 @@ export class ClusterCalls {
         const change = decodeListChange(body)
         // Deriving the cluster ID from the request ID makes it unique, and stable across retries.
         const id = clusterId(deriveMemberId(requireRequestId(call)))
-        const logged = encodeListChange(change.kind === 'make' ? { ...change, id } : change)
+        const logged = encodeListChange(change.kind === 'create' ? { ...change, id } : change)
         this.#context.write(call, Method.CLUSTER_CHANGE, logged, reply)
       }
     }
@@ -95,7 +95,7 @@ export class ClusterCalls {
         deadline: this.#clock.now() + WIPE_WAIT_MS,
         done: () => respondWith(name),
       })
-    } else if (change.kind === 'make') respondWith(change.name)
+    } else if (change.kind === 'create') respondWith(change.name)
     else
       respondWith(
         this.#replica.clusters.list.clusters.find((c) => c.generation === change.generation)

@@ -126,7 +126,7 @@ async function registerCluster<E extends ClustersEnv>(
     throwIfError(await probeJurisdiction(context.ports.initialMember(unused, context)))
   }
   try {
-    const change: ListChange = { kind: 'make', ...fields }
+    const change: ListChange = { kind: 'create', ...fields }
     const [record] = (
       await changeList(context, change, {
         onBehalfOf: caller,

@@ -99,7 +99,7 @@ export function listChange(change: ListChange, metadata: ICall = {}): ICall {
 export function createChange(name: string, names: readonly string[] = NAMES): ListChange {
   const initialMembers = names.map((member) => ({ name: member, region: 'wnam', clientUrl: '' }))
   return {
-    kind: 'make',
+    kind: 'create',
     name,
     id: clusterId(0n),
     restored: false,
