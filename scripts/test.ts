@@ -50,6 +50,7 @@ const chaos = counted(
   /round \d+/,
   npm('chaos', '--', '--seed', seed, '--faults', long ? '1000' : '200'),
 )
+const upgrade = counted('upgrade', /^ok /, ['node', 'test/release/upgrade.ts', '--seed', seed])
 const etcd = counted('etcd', /^== |^building /, npm('test:etcd', '--', '--seed', seed))
 
 const SUITES: Readonly<Record<string, readonly Stage[]>> = {
@@ -72,10 +73,11 @@ const SUITES: Readonly<Record<string, readonly Stage[]>> = {
   // them at a low priority.
   extended: [
     [[etcdBuild], [script('check:site')]],
-    [[integration, chaos, etcd], [simSeeds(200), bugs, randomized].map(lowPriority)],
+    [[integration, chaos, upgrade, etcd], [simSeeds(200), bugs, randomized].map(lowPriority)],
   ],
   long: [
-    [[etcdBuild, unit, smoke, integration, simSeeds(10_000, '--jobs', cores), bugs, chaos, etcd]],
+    [[etcdBuild, unit, smoke, integration, simSeeds(10_000, '--jobs', cores), bugs]],
+    [[chaos, upgrade, etcd]],
   ],
 }
 

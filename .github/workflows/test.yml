@@ -20,6 +20,11 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The upgrade test builds the last release from its commit.
+          fetch-depth: 0
+      # In a container, the checkout belongs to another user, and git would refuse to read it.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Go builds the etcd that the tests compare Quorate with.
       - uses: actions/setup-go@v6
         with:

@@ -3,17 +3,15 @@
  * them under load, then checks the recorded history. The last line of output is "N passed, N
  * failed".
  */
-import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { checkHistory } from './checker.ts'
 import { Cluster, type ClusterUnderTest, type Program } from './cluster.ts'
 import { FAULT_KINDS, type FaultKind } from './faults.ts'
 import { PLANTED } from './planted.ts'
-import { buildQuorate, cliIn, findEtcd } from './programs.ts'
+import { buildChecker, buildQuorate, cliIn, findEtcd } from './programs.ts'
 import { type Result, run } from './run.ts'
 import { STRICT_FAULT_KINDS, startStrictCluster } from './strict.ts'
 import { formatTable } from './table.ts'
@@ -48,7 +46,6 @@ if (values.strict && values.etcd !== undefined) {
   process.exit(1)
 }
 
-const root = fileURLToPath(new URL('../..', import.meta.url))
 const dir = mkdtempSync(join(tmpdir(), 'quorate-chaos-'))
 const results = new Map<string, Result>()
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
@@ -57,7 +54,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.exit(1)
   })
 
-const checker = buildChecker()
+const checker = buildChecker(dir)
 let passed = 0
 let failed = 0
 for (const [description, observed, isValid = false] of PLANTED) {
@@ -118,18 +115,4 @@ function readKinds<C extends ClusterUnderTest>(
     process.exit(1)
   }
   return kinds.filter(({ name }) => requested.includes(name))
-}
-
-/** Builds the linearizability checker, a Go program that uses Porcupine. */
-function buildChecker(): string {
-  const file = join(dir, 'check')
-  try {
-    execFileSync('go', ['build', '-o', file, '.'], { cwd: join(root, 'test/chaos/check') })
-  } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
-    console.log(isMissing ? 'npm run chaos needs Go to build its checker' : String(error))
-    console.log('0 passed, 1 failed')
-    process.exit(1)
-  }
-  return file
 }

@@ -1,4 +1,4 @@
-/** The systems under test: a production build of Quorate, or etcd. */
+/** The programs that the chaos test runs: a production build of Quorate, etcd and the checker. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -39,6 +39,18 @@ export function findEtcd(binDir: string): Program {
     return []
   }
   return { name: 'etcd', command: [join(binDir, 'etcd')], hasShim: false, restore }
+}
+
+/** Builds the linearizability checker, a Go program that uses Porcupine, and returns its path. */
+export function buildChecker(dir: string): string {
+  const file = join(dir, 'check')
+  try {
+    execFileSync('go', ['build', '-o', file, '.'], { cwd: join(root, 'test/chaos/check') })
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
+    throw isMissing ? new Error('Go is needed to build the linearizability checker') : error
+  }
+  return file
 }
 
 /** Compiles shim.c and makes workerd preload it. */

@@ -164,8 +164,8 @@ async function runRound<C extends ClusterUnderTest>(
 }
 
 /** Reads the changes in a revision range from every member. Any difference is a violation. */
-async function fetchAllChanges(
-  { members }: ClusterUnderTest,
+export async function fetchAllChanges(
+  { members }: { readonly members: readonly { readonly name: string; readonly url: string }[] },
   from: number,
   to: number,
   violations: string[],

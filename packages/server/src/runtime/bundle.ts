@@ -26,6 +26,17 @@ export const WORKER_BUILD_OPTIONS = {
  * `separate` is set, each member runs in its own process (separate.worker.ts).
  */
 export function bundle(entry: string, members: readonly string[], separate = false): string {
+  const [file] = buildSync(bundleOptions(entry, members, separate)).outputFiles
+  if (!file) throw new Error('esbuild produced no output')
+  return file.text
+}
+
+/** Updates the dashboard's assets, and returns the esbuild options for {@link bundle}. */
+export function bundleOptions(
+  entry: string,
+  members: readonly string[],
+  separate: boolean,
+): BuildOptions & { write: false } {
   const name = JSON.stringify
   const siblingPath = (file: string): string => name(fileURLToPath(new URL(file, import.meta.url)))
   updateAssets()
@@ -46,15 +57,12 @@ export function bundle(entry: string, members: readonly string[], separate = fal
     ...members.map((member) => `export const ${member} = memberPort(app, ${name(member)})`),
     `export const watchPort = createWatchHandler(app, { ${members.join(', ')} })`,
   ].join('\n')
-  const { outputFiles } = buildSync({
+  return {
     ...WORKER_BUILD_OPTIONS,
     stdin: { contents, resolveDir: root, sourcefile: 'start.ts', loader: 'ts' },
     absWorkingDir: root,
     write: false,
-  })
-  const [file] = outputFiles
-  if (!file) throw new Error('esbuild produced no output')
-  return file.text
+  }
 }
 
 /** Reads the compatibility settings from wrangler.toml, so that local runs match deployments. */

@@ -1,0 +1,47 @@
+/** Runs the current code on the data directory of every recorded release. */
+import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
+import { expect, test } from 'vitest'
+import { post } from '../../chaos/api.ts'
+import { b64 } from '../../harness/encoding.ts'
+import { start, temporaryDir, waitForUrl } from '../../harness/processes.ts'
+import { call, eventually, RESPONSE_MS } from '../../release/api.ts'
+import { logIn, type Recording, readContents } from '../../release/contents.ts'
+import { filesOf, recordedReleases } from '../../release/releases.ts'
+
+test.for(recordedReleases())(
+  'the data of release $version can be served, exported and restored',
+  async ({ version }, { onTestFinished }) => {
+    const files = filesOf(version)
+    const dir = temporaryDir(onTestFinished)
+    execFileSync('tar', ['-xzf', files.data, '-C', dir])
+    const recording: Recording = JSON.parse(readFileSync(files.contents, 'utf8'))
+    expect(Object.keys(recording)).toEqual(expect.arrayContaining(['default', 'tenant']))
+    const base = await waitForUrl(start(['--port', '0', '--data-dir', dir], { direct: true }))
+
+    for (const [name, { members, contents }] of Object.entries(recording)) {
+      const url = `${base}/clusters/${name}`
+      for (const member of members) {
+        const served = await eventually(() => readContents(`${url}/members/${member}`))
+        expect(served, `${name}/${member}`).toEqual(contents)
+      }
+
+      const snapshot = await fetch(`${url}/snapshot`, { headers: await logIn(url, 'root') })
+      expect(snapshot.status).toBe(200)
+      const copy = `${base}/clusters/${name}-copy`
+      const body = await snapshot.arrayBuffer()
+      const restored = await fetch(`${copy}/restore`, { method: 'POST', body })
+      expect(restored.status, await restored.text()).toBe(200)
+      expect(await eventually(() => readContents(copy)), `${name}, restored`).toEqual(contents)
+
+      // Both clusters accept writes, and enforce the recorded passwords and permissions.
+      for (const cluster of [url, copy]) {
+        const ann = await logIn(cluster, 'ann')
+        await call(cluster, '/v3/kv/put', { key: b64('app/new') }, ann)
+        if (!contents.authEnabled) continue
+        const denied = post(cluster, '/v3/kv/put', { key: b64('empty') }, RESPONSE_MS, ann)
+        await expect(denied).rejects.toThrow('permission denied')
+      }
+    }
+  },
+)

@@ -1,0 +1,37 @@
+/** Builds the working tree as the release that the upgrade test upgrades to. */
+import { join } from 'node:path'
+import { type BuildOptions, build } from 'esbuild'
+import { MAX_MEMBERS } from '../../packages/server/src/cluster/options.ts'
+import { bundleOptions } from '../../packages/server/src/runtime/bundle.ts'
+import { CLUSTER_FORMAT } from '../../src/version.ts'
+import { root } from '../harness/processes.ts'
+import type { Release } from './releases.ts'
+
+export interface Build {
+  readonly code: string
+  /** The highest cluster format that the code supports. */
+  readonly format: number
+}
+
+/**
+ * Returns the esbuild options that imitate a release with a new format. They apply only if the
+ * working tree has no real format change to test.
+ */
+function imitateFormatChange(format: number): Pick<BuildOptions, 'define' | 'plugins'> {
+  return { define: { TEST_CLUSTER_FORMAT: String(format) } }
+}
+
+export async function buildWorkingTree(release: Release): Promise<Build> {
+  if (CLUSTER_FORMAT < release.format)
+    throw new Error(`CLUSTER_FORMAT is lower than in release ${release.version}`)
+  const isImitated = CLUSTER_FORMAT === release.format
+  const format = isImitated ? CLUSTER_FORMAT + 1 : CLUSTER_FORMAT
+  const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)
+  const { outputFiles } = await build({
+    ...bundleOptions(join(root, 'src/worker/main.ts'), members, true),
+    ...(isImitated ? imitateFormatChange(format) : {}),
+  })
+  const [file] = outputFiles
+  if (file === undefined) throw new Error('esbuild produced no output')
+  return { code: file.text, format }
+}
