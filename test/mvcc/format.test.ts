@@ -3,8 +3,8 @@ import { openStore } from '../../src/mvcc/index.ts'
 import { NodeSql } from '../harness/node-sql.ts'
 
 it.each([
-  [2, 'an older version (store format 2): take a snapshot with that version'],
-  [4, 'a newer version (store format 4): run that version'],
+  [2, 'before the first release (store format 2): save a snapshot with the code that wrote it'],
+  [4, '(store format 4, this version supports up to 3): deploy a newer version'],
 ])('rejects data in format %i with recovery advice, and leaves it unchanged', (format, message) => {
   const sql = new NodeSql()
   openStore(sql)

@@ -4,8 +4,10 @@ import { quorate, serve } from './run.ts'
 
 type State = 'finalized' | 'ready' | 'blocked' | 'down'
 
+const M1 = { name: 'm1', release: '0.2.0', max_format: 5 }
+
 /** Serves the admin API for clusters in these states, and records the calls that finalize. */
-async function deployment(states: Record<string, State>) {
+async function deployment(states: Record<string, State>, members: readonly object[] = [M1]) {
   const finalized: string[] = []
   const url = await serve(async (request, response) => {
     const [, , cluster = ''] = (request.url ?? '').split('/')
@@ -23,7 +25,7 @@ async function deployment(states: Record<string, State>) {
       rollback_possible: state !== 'finalized',
       oldest_release: state === 'finalized' ? '0.2.0' : '0.1.0',
       problems: state === 'blocked' ? ['member m2 is unreachable'] : [],
-      members: [{ name: 'm1', release: '0.2.0', max_format: 5 }],
+      members,
     }
     if (state === 'down') response.writeHead(503).end('{"message":"request timed out"}')
     else if (cluster !== '') response.end(JSON.stringify(upgrade))
@@ -47,6 +49,18 @@ b: format 5, finalized. No rollback to a release before 0.2.0
     rollback_possible: false,
     clusters: [{ state: 'ready' }, { state: 'unknown' }, { state: 'finalized' }],
   })
+})
+
+test('status shows the members that are migrating or have failed to', async () => {
+  const { run } = await deployment({ default: 'finalized' }, [
+    { ...M1, migrating: true },
+    { ...M1, name: 'm2', migrating: true, migration_error: 'TypeError: a bug' },
+  ])
+  expect((await run('status')).out).toContain(
+    `  m1        release 0.2.0, supports format 5, migrating its data
+  m2        release 0.2.0, supports format 5, migration failed: TypeError: a bug
+`,
+  )
 })
 
 test('finalize needs confirmation, and finalizes the default cluster last', async () => {

@@ -33,6 +33,7 @@ import { ClusterFormat } from '../background/cluster-format.ts'
 import { CorruptionCheck } from '../background/corruption-check.ts'
 import { HashRuns } from '../background/hash-run.ts'
 import type { PhysicalCompaction } from '../background/physical-compaction.ts'
+import { Migrator } from '../background/store-migration.ts'
 import { Events } from '../events/events.ts'
 import { CampaignTimer } from '../leadership/campaign-timer.ts'
 import { Colos } from '../leadership/colos.ts'
@@ -93,6 +94,7 @@ export class Replica implements ReplicaHost {
   readonly pagePins: PagePins
   readonly hashes: HashRuns
   readonly physical: PhysicalCompaction
+  readonly migrator: Migrator
   readonly counters = new Counters()
   readonly deadlines: Deadlines
   readonly leases: Leases
@@ -167,6 +169,7 @@ export class Replica implements ReplicaHost {
     this.pagePins = new PagePins(this.store, () => ports.clock.now())
     this.hashes = new HashRuns(this.store, ports.clock, (fn) => this.turn(fn))
     this.physical = openPhysical(this, ports)
+    this.migrator = new Migrator(this, ports.clock)
     this.deadlines = new Deadlines(ports.alarm)
     this.access = openAccess(this, ports, this.#options.machine?.tokenTtlMs)
     this.watches = openWatches(this, ports, this.#options.watchProgressMs)
@@ -221,6 +224,7 @@ export class Replica implements ReplicaHost {
       this.removalNotices,
       this.leases,
       this.physical,
+      this.migrator,
       this.hashes,
       this.transfers,
       this.leaderMover,
@@ -390,7 +394,7 @@ export class Replica implements ReplicaHost {
     if (this.identity.creator && this.#ticks % ELECTION_TICKS === 0) this.#pingUnseenMembers()
     const now = this.#ports.clock.now()
     if (this.#ticks % FLUSH_TICKS === 0) this.store.flush()
-    this.#expireWrites(now)
+    this.writes.expire(now, this.#ticks, this.applier.isRunning && !this.catchUp.isReceiving)
     this.#runningParts.tick(now, this.#ticks)
     this.raft.tick()
   }
@@ -429,10 +433,6 @@ export class Replica implements ReplicaHost {
   }
 
   // ---- time ----
-
-  #expireWrites(now: number): void {
-    this.writes.expire(now, this.#ticks, this.applier.isRunning && !this.catchUp.isReceiving)
-  }
 
   /**
    * Pings the initial members that have not been seen yet. Any that report being uninitialized are

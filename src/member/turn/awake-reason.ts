@@ -28,6 +28,7 @@ export type BusyReason =
   | 'longRead'
   | 'watches'
   | 'physicalCompaction'
+  | 'storeMigration'
   | 'snapshotSend'
   | 'formerState'
 

@@ -7,10 +7,8 @@ import { LEASE_TABLES } from '../../lease/index.ts'
 import { hasTable, type Sql } from '../../ports.ts'
 import { HISTORY_TABLE } from './history-table.ts'
 import { KEY_TABLE } from './key-table.ts'
-import { readFormat, writeFormat } from './meta.ts'
-
-/** The storage format that this version reads and writes. */
-const STORE_FORMAT = 3
+import { type FormatState, readFormat, writeFormat } from './meta.ts'
+import { FIRST_STORE_FORMAT, maxStoreFormat } from './migrations.ts'
 
 const TABLES = [
   KEY_TABLE,
@@ -35,27 +33,29 @@ export const STORE_TABLES = [
 /** Thrown if the database has an unsupported storage format. */
 export class StoreFormatError extends Error {
   constructor(format: number) {
-    const [origin, advice] =
-      format > STORE_FORMAT
-        ? ['a newer', 'run that version']
-        : ['an older', 'take a snapshot with that version and restore it into a new cluster']
-    super(`quorate: the data was written by ${origin} version (store format ${format}): ${advice}`)
+    super(
+      format < FIRST_STORE_FORMAT
+        ? `quorate: the data was written before the first release (store format ${format}): save a snapshot with the code that wrote it, and restore it into a new deployment`
+        : `quorate: the data was written by a newer version (store format ${format}, this version supports up to ${maxStoreFormat()}): deploy a newer version, because a finalized upgrade cannot be rolled back`,
+    )
     this.name = 'StoreFormatError'
   }
 }
 
 /**
- * Creates the tables if the database is empty, and otherwise checks its format.
+ * Creates the tables if the database is empty, and returns their format. New tables are in the
+ * first format, so that creating them never prevents a rollback.
  * @throws StoreFormatError
  */
-export function openTables(sql: Sql): void {
-  if (hasTable(sql, 'mvcc_meta')) {
-    const format = readFormat(sql)
-    if (format !== STORE_FORMAT) throw new StoreFormatError(format)
-    return
+export function openTables(sql: Sql): FormatState {
+  if (!hasTable(sql, 'mvcc_meta')) {
+    for (const table of TABLES) sql.run(table)
+    writeFormat(sql, { version: FIRST_STORE_FORMAT })
   }
-  for (const table of TABLES) sql.run(table)
-  writeFormat(sql, STORE_FORMAT)
+  const format = readFormat(sql)
+  if (format.version < FIRST_STORE_FORMAT || format.version > maxStoreFormat())
+    throw new StoreFormatError(format.version)
+  return format
 }
 
 /** Drops the tables, which must already be empty. This undoes `openTables`. */

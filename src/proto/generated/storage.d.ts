@@ -456,6 +456,15 @@ export namespace quorate {
             /** Format version. */
             version: number;
 
+            /** Format converted. */
+            converted: number;
+
+            /** Format cursor. */
+            cursor: Uint8Array;
+
+            /** Format error. */
+            error: string;
+
             /**
              * Encodes the specified Format message. Does not implicitly {@link quorate.storage.Format.verify|verify} messages.
              * @param message Format message or plain object to encode
@@ -482,6 +491,15 @@ export namespace quorate {
 
                 /** Format version */
                 version?: (number|null);
+
+                /** Format converted */
+                converted?: (number|null);
+
+                /** Format cursor */
+                cursor?: (Uint8Array|null);
+
+                /** Format error */
+                error?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -897,6 +915,9 @@ export namespace quorate {
             /** SnapshotChunk keys. */
             keys?: (quorate.storage.SnapshotKeys.$Properties|null);
 
+            /** SnapshotChunk storeFormat. */
+            storeFormat?: (quorate.storage.Format.$Properties|null);
+
             /**
              * Encodes the specified SnapshotChunk message. Does not implicitly {@link quorate.storage.SnapshotChunk.verify|verify} messages.
              * @param message SnapshotChunk message or plain object to encode
@@ -941,6 +962,9 @@ export namespace quorate {
 
                 /** SnapshotChunk keys */
                 keys?: (quorate.storage.SnapshotKeys.$Properties|null);
+
+                /** SnapshotChunk storeFormat */
+                storeFormat?: (quorate.storage.Format.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1144,6 +1144,9 @@ export const quorate = $root.quorate = (() => {
              * Properties of a Format.
              * @typedef {Object} quorate.storage.Format.$Properties
              * @property {number|null} [version] Format version
+             * @property {number|null} [converted] Format converted
+             * @property {Uint8Array|null} [cursor] Format cursor
+             * @property {string|null} [error] Format error
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1184,6 +1187,30 @@ export const quorate = $root.quorate = (() => {
             Format.prototype.version = 0;
 
             /**
+             * Format converted.
+             * @member {number} converted
+             * @memberof quorate.storage.Format
+             * @instance
+             */
+            Format.prototype.converted = 0;
+
+            /**
+             * Format cursor.
+             * @member {Uint8Array} cursor
+             * @memberof quorate.storage.Format
+             * @instance
+             */
+            Format.prototype.cursor = $util.newBuffer([]);
+
+            /**
+             * Format error.
+             * @member {string} error
+             * @memberof quorate.storage.Format
+             * @instance
+             */
+            Format.prototype.error = "";
+
+            /**
              * Encodes the specified Format message. Does not implicitly {@link quorate.storage.Format.verify|verify} messages.
              * @function encode
              * @memberof quorate.storage.Format
@@ -1201,6 +1228,12 @@ export const quorate = $root.quorate = (() => {
                     throw $Error("max depth exceeded");
                 if (message.version != null && $Object.hasOwnProperty.call(message, "version") && message.version !== 0)
                     writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.version);
+                if (message.converted != null && $Object.hasOwnProperty.call(message, "converted") && message.converted !== 0)
+                    writer.uint32(/* id 170, wireType 0 =*/1360).uint32(message.converted);
+                if (message.cursor != null && $Object.hasOwnProperty.call(message, "cursor") && message.cursor.length)
+                    writer.uint32(/* id 171, wireType 2 =*/1370).bytes(message.cursor);
+                if (message.error != null && $Object.hasOwnProperty.call(message, "error") && message.error !== "")
+                    writer.uint32(/* id 172, wireType 2 =*/1378).string(message.error);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1252,6 +1285,33 @@ export const quorate = $root.quorate = (() => {
                                 message.version = value;
                             else
                                 delete message.version;
+                            continue;
+                        }
+                    case 170: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.converted = value;
+                            else
+                                delete message.converted;
+                            continue;
+                        }
+                    case 171: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.cursor = value;
+                            else
+                                delete message.cursor;
+                            continue;
+                        }
+                    case 172: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
                             continue;
                         }
                     }
@@ -2293,6 +2353,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<quorate.storage.SnapshotLease.$Properties>|null} [leases] SnapshotChunk leases
              * @property {Array.<quorate.storage.AuthRow.$Properties>|null} [auth] SnapshotChunk auth
              * @property {quorate.storage.SnapshotKeys.$Properties|null} [keys] SnapshotChunk keys
+             * @property {quorate.storage.Format.$Properties|null} [storeFormat] SnapshotChunk storeFormat
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2384,6 +2445,14 @@ export const quorate = $root.quorate = (() => {
             SnapshotChunk.prototype.keys = null;
 
             /**
+             * SnapshotChunk storeFormat.
+             * @member {quorate.storage.Format.$Properties|null|undefined} storeFormat
+             * @memberof quorate.storage.SnapshotChunk
+             * @instance
+             */
+            SnapshotChunk.prototype.storeFormat = null;
+
+            /**
              * Encodes the specified SnapshotChunk message. Does not implicitly {@link quorate.storage.SnapshotChunk.verify|verify} messages.
              * @function encode
              * @memberof quorate.storage.SnapshotChunk
@@ -2416,6 +2485,8 @@ export const quorate = $root.quorate = (() => {
                         $root.quorate.storage.AuthRow.encode(message.auth[i], writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.keys != null && $Object.hasOwnProperty.call(message, "keys"))
                     $root.quorate.storage.SnapshotKeys.encode(message.keys, writer.uint32(/* id 21, wireType 2 =*/170).fork(), _depth + 1).ldelim();
+                if (message.storeFormat != null && $Object.hasOwnProperty.call(message, "storeFormat"))
+                    $root.quorate.storage.Format.encode(message.storeFormat, writer.uint32(/* id 170, wireType 2 =*/1362).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2515,6 +2586,12 @@ export const quorate = $root.quorate = (() => {
                             if (wireType !== 2)
                                 break;
                             message.keys = $root.quorate.storage.SnapshotKeys.decode(reader, reader.size(), $undefined, _depth + 1, message.keys);
+                            continue;
+                        }
+                    case 170: {
+                            if (wireType !== 2)
+                                break;
+                            message.storeFormat = $root.quorate.storage.Format.decode(reader, reader.size(), $undefined, _depth + 1, message.storeFormat);
                             continue;
                         }
                     }

@@ -135,11 +135,19 @@ function upgradeToJSON(cluster: string, { format, target, members }: Upgrade): o
     rollback_possible: isPending,
     oldest_release: FIRST_RELEASE_BY_FORMAT.get(format) ?? null,
     problems,
-    members: members.map(({ name, status }) =>
-      status instanceof EtcdError
-        ? { name, error: status.message }
-        : { name, release: status.release, max_format: status.maxFormat },
-    ),
+    members: members.map(memberToJSON),
+  }
+}
+
+function memberToJSON({ name, status }: MemberReport): object {
+  if (status instanceof EtcdError) return { name, error: status.message }
+  const { release, maxFormat, migrating, migrationError } = status
+  return {
+    name,
+    release,
+    max_format: maxFormat,
+    ...(migrating ? { migrating } : {}),
+    ...(migrationError ? { migration_error: migrationError } : {}),
   }
 }
 

@@ -23,6 +23,8 @@ interface MemberUpgrade {
   readonly name: string
   readonly release?: string
   readonly max_format?: number
+  readonly migrating?: boolean
+  readonly migration_error?: string
   readonly error?: string
 }
 
@@ -150,9 +152,14 @@ function formatUpgrade(upgrade: Upgrade): string {
     ready: `ready to finalize format ${target}. Rollback is possible`,
     blocked: `not ready to finalize format ${target}. Rollback is possible`,
   }[state]
-  const members = upgrade.members.map(
-    ({ name, release, max_format: max, error }) =>
-      `  ${name.padEnd(9)} ${error === undefined ? `release ${release}, supports format ${max}` : `unreachable: ${error}`}\n`,
-  )
+  const members = upgrade.members.map((m) => `  ${m.name.padEnd(9)} ${formatMember(m)}\n`)
   return `${cluster}: format ${format}, ${summary}\n${members.join('')}`
+}
+
+function formatMember(member: MemberUpgrade): string {
+  const { release, max_format: max, migrating, migration_error: migrationError, error } = member
+  if (error !== undefined) return `unreachable: ${error}`
+  const code = `release ${release}, supports format ${max}`
+  if (migrationError !== undefined) return `${code}, migration failed: ${migrationError}`
+  return migrating ? `${code}, migrating its data` : code
 }
