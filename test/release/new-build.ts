@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { type BuildOptions, build } from 'esbuild'
 import { MAX_MEMBERS } from '../../packages/server/src/cluster/options.ts'
 import { bundleOptions } from '../../packages/server/src/runtime/bundle.ts'
+import { maxStoreFormat } from '../../src/mvcc/tables/migrations.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { root } from '../harness/processes.ts'
 import type { Release } from './releases.ts'
@@ -11,14 +12,19 @@ export interface Build {
   readonly code: string
   /** The highest cluster format that the code supports. */
   readonly format: number
+  /** Whether the stores are migrated when that format is finalized. */
+  readonly hasMigration?: boolean
 }
 
 /**
- * Returns the esbuild options that imitate a release with a new format. They apply only if the
- * working tree has no real format change to test.
+ * Returns the esbuild options that imitate a release with a new format and a store migration. They
+ * apply only if the working tree has no real format change to test.
  */
-function imitateFormatChange(format: number): Pick<BuildOptions, 'define' | 'plugins'> {
-  return { define: { TEST_CLUSTER_FORMAT: String(format) } }
+function imitateFormatChange(format: number): Pick<BuildOptions, 'define' | 'inject'> {
+  return {
+    define: { TEST_CLUSTER_FORMAT: String(format) },
+    inject: [join(root, 'test/harness/store-migration.ts')],
+  }
 }
 
 export async function buildWorkingTree(release: Release): Promise<Build> {
@@ -33,5 +39,5 @@ export async function buildWorkingTree(release: Release): Promise<Build> {
   })
   const [file] = outputFiles
   if (file === undefined) throw new Error('esbuild produced no output')
-  return { code: file.text, format }
+  return { code: file.text, format, hasMigration: isImitated || maxStoreFormat() === format }
 }

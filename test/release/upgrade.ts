@@ -80,8 +80,12 @@ await step('new release again', async () => {
   await checkPhase('ready', 'old')
 })
 await step('finalize', async () => {
+  assert.equal(deployment.migrations, 0, 'a store was migrated before the upgrade was finalized')
   await eventually(() => deployment.cli('upgrade', 'finalize', '--yes'))
   await checkPhase('finalized', 'new')
+  const stores = MEMBERS.length * (1 + namedClusters.length)
+  if (deployment.builds.new.hasMigration)
+    await eventually(() => assert(deployment.migrations >= stores, 'a store was not migrated'))
 })
 await step('old code rejects the finalized data', async () => {
   await deployment.deploy(everywhere('old'))
