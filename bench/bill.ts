@@ -4,6 +4,7 @@
  * member after ten idle seconds.
  */
 
+import { GB, MESSAGES_PER_REQUEST, PRICES as PER_MILLION } from '../src/base/billing.ts'
 import { requireOk } from '../test/harness/call-errors.ts'
 import { Cluster } from '../test/harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
@@ -18,17 +19,13 @@ const IDLE_MS = 10_000
 const SETTLE_MS = 30_000
 /** How often to check for idle members. */
 const IDLE_CHECK_MS = 500
-/** Durable Objects are billed by the second at a flat 128 MB. */
-const GB = 0.128
-/** The number of WebSocket messages that are billed as one request. */
-const MESSAGES_PER_REQUEST = 20
 
 /** Paid plan prices in dollars per unit, and the amount included each month. */
 export const PRICES = {
-  request: { each: 0.15e-6, included: 1e6 },
-  gbSecond: { each: 12.5e-6, included: 400_000 },
-  rowRead: { each: 0.001e-6, included: 25e9 },
-  rowWritten: { each: 1e-6, included: 50e6 },
+  request: { each: PER_MILLION.requests / 1e6, included: 1e6 },
+  gbSecond: { each: PER_MILLION.gbSeconds / 1e6, included: 400_000 },
+  rowRead: { each: PER_MILLION.rowsRead / 1e6, included: 25e9 },
+  rowWritten: { each: PER_MILLION.rowsWritten / 1e6, included: 50e6 },
 } as const
 
 /** Billable usage over some period. */

@@ -148,6 +148,8 @@ const SHARED = [
   'src/errors.ts',
   'src/backup/hashkv.ts',
   'src/backup/status.ts',
+  'src/base/billing.ts',
+  'src/base/vitals.ts',
   'src/cluster/names.ts',
   'src/cluster/regions.ts',
 ]

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { costInDollars, Meter, PRICES } from '../src/cluster/bill.ts'
-import { parseVitals } from '../src/cluster/vitals.ts'
+import { costInDollars, PRICES } from '../../../src/base/billing.ts'
+import { parseVitals } from '../../../src/base/vitals.ts'
+import { Meter } from '../src/cluster/bill.ts'
 
 const metrics = (boot: string, rows: number) => `# TYPE quorate_info gauge
 quorate_info{version="0.1.0",cluster="default",member="m1",boot="${boot}"} 1

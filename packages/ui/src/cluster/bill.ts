@@ -1,32 +1,9 @@
 /** Estimates the members' billable usage while the dashboard is open. */
 
-import type { Usage, Vitals } from './vitals.ts'
+import { mapUsage, type Usage } from '../../../../src/base/billing.ts'
+import type { Vitals } from '../../../../src/base/vitals.ts'
 
 const ZERO_USAGE: Usage = { requests: 0, awakeSeconds: 0, rowsRead: 0, rowsWritten: 0 }
-/** Cloudflare bills every Durable Object for 128 MB of memory. */
-export const GB = 0.128
-/**
- * Prices in dollars per million units, for usage beyond what the paid plan includes. See
- * docs/reference/pricing.md.
- */
-export const PRICES = { requests: 0.15, gbSeconds: 12.5, rowsRead: 0.001, rowsWritten: 1 } as const
-
-export function costInDollars({ requests, awakeSeconds, rowsRead, rowsWritten }: Usage): number {
-  return (
-    (requests * PRICES.requests +
-      awakeSeconds * GB * PRICES.gbSeconds +
-      rowsRead * PRICES.rowsRead +
-      rowsWritten * PRICES.rowsWritten) /
-    1e6
-  )
-}
-
-const mapUsage = (of: (key: keyof Usage) => number): Usage => ({
-  requests: of('requests'),
-  awakeSeconds: of('awakeSeconds'),
-  rowsRead: of('rowsRead'),
-  rowsWritten: of('rowsWritten'),
-})
 
 export interface Bill {
   /** The period covered, in milliseconds. */

@@ -2,10 +2,10 @@
 import type { Client } from '@quorate/client'
 import { MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
+import { parseVitals, type Vitals } from '../../../../src/base/vitals.ts'
 import { startPolling } from '../parts/polling.ts'
 import type { Session } from '../session.ts'
 import { type Bill, Meter } from './bill.ts'
-import { parseVitals, type Vitals } from './vitals.ts'
 
 /** The poll interval. Neither MemberList nor Status wakes a sleeping member. */
 const POLL_MS = 3000

@@ -1,6 +1,8 @@
 /** Shows the cluster's usage and estimated cost since the page was opened. */
+
+import { costInDollars, GB } from '../../../../src/base/billing.ts'
 import { Facts } from '../parts/facts.tsx'
-import { type Bill, costInDollars, GB } from './bill.ts'
+import type { Bill } from './bill.ts'
 
 const MINUTE_MS = 60_000
 const MONTH_MS = 730 * 60 * MINUTE_MS

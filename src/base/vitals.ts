@@ -1,11 +1,5 @@
-/** Extracts the values that the dashboard shows from a member's `/metrics`. */
-
-export interface Usage {
-  readonly requests: number
-  readonly awakeSeconds: number
-  readonly rowsRead: number
-  readonly rowsWritten: number
-}
+/** Extracts the values that the dashboard and the CLI need from a member's `/metrics`. */
+import { MESSAGES_PER_REQUEST, type Usage } from './billing.ts'
 
 export interface Vitals {
   /** Identifies the incarnation. It changes when the member restarts and its counters reset. */
@@ -19,9 +13,6 @@ export interface Vitals {
   /** The average round-trip time to each peer, in milliseconds. */
   readonly roundTrips: ReadonlyMap<string, number>
 }
-
-/** The number of WebSocket messages that are billed as one request. */
-const MESSAGES_PER_REQUEST = 20
 
 export function parseVitals(text: string, name: string): Vitals {
   const sum = (family: string): number =>
@@ -64,7 +55,7 @@ function samplesOf(text: string, family: string) {
   const lines = text.matchAll(new RegExp(`^${family}(?:\\{(.*)\\})? (\\S+)$`, 'gm'))
   return Array.from(lines, ([, list = '', value]) => ({
     labels: Object.fromEntries(
-      Array.from(list.matchAll(/(\w+)="([^"]*)"/g), ([, label = '', text = '']) => [label, text]),
+      Array.from(list.matchAll(/\b(\w+)="([^"]*)"/g), ([, label = '', text = '']) => [label, text]),
     ) as Readonly<Record<string, string>>,
     value: Number(value),
   }))
