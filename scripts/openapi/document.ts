@@ -116,6 +116,37 @@ function operation(rpc: RpcDefinition, recorded: Recorded): object {
   }
 }
 
+/** `POST /members/{member}/restart`, which is part of the admin API and has no RPC. */
+const RESTART = {
+  post: {
+    operationId: 'memberRestart',
+    tags: ['Maintenance'],
+    summary: 'Restart a member',
+    description:
+      "Discards one member's memory and connections, as an eviction or a deploy does, and responds when the member is running again. Its stored data is kept. Requires the deployment's root password. If the deployment has none, requires the root user of the default cluster.",
+    security: [{ rootPassword: [] }, { token: [] }],
+    parameters: [
+      { name: 'member', in: 'path', required: true, schema: { type: 'string', default: 'm1' } },
+    ],
+    requestBody: { content: { 'application/json': { schema: { type: 'object' } } } },
+    responses: {
+      200: {
+        description: 'The member has restarted.',
+        content: { 'application/json': { schema: ref('RestartResponse') } },
+      },
+      default: {
+        description: 'The request failed.',
+        content: { 'application/json': { schema: ref('Error') } },
+      },
+    },
+  },
+}
+
+const RESTART_RESPONSE = {
+  type: 'object',
+  properties: { cluster: { type: 'string' }, member: { type: 'string' } },
+}
+
 export function buildDocument(recorded: Recorded): object {
   const rpcs = rpcsOf(parseProto('services.proto'))
   const paths = rpcs.map((rpc) => [rpc.paths[0], operation(rpc, recorded)])
@@ -132,7 +163,7 @@ export function buildDocument(recorded: Recorded): object {
     servers: [{ url: '/' }],
     tags: Object.entries(TAGS).map(([name, description]) => ({ name, description })),
     security: [{}, { token: [] }],
-    paths: Object.fromEntries(paths),
+    paths: { ...Object.fromEntries(paths), '/members/{member}/restart': RESTART },
     components: {
       securitySchemes: {
         token: {
@@ -141,9 +172,15 @@ export function buildDocument(recorded: Recorded): object {
           name: 'Authorization',
           description: 'The token returned by /v3/auth/authenticate.',
         },
+        rootPassword: {
+          type: 'http',
+          scheme: 'basic',
+          description: 'The user root with the value of QUORATE_ROOT_PASSWORD.',
+        },
       },
       schemas: {
         Error: ERROR,
+        RestartResponse: RESTART_RESPONSE,
         ...Object.fromEntries(messages.map((name) => [name, schemaOf(name)])),
       },
     },

@@ -22,6 +22,7 @@ import { quorate } from '../proto/generated/member.js'
 import { toU64 } from '../proto/int64.ts'
 import { type LogIndex, memberId, type Term } from '../types.ts'
 import { CallDispatcher } from './api/dispatch.ts'
+import { RESTART_REASON, requestsRestart } from './api/status.ts'
 import { recordAbort } from './apply/safe-mode.ts'
 import { Bootstrap } from './bootstrap/bootstrap.ts'
 import { forceNewCluster, prepareRecovery, recoveredToWire } from './bootstrap/force-new-cluster.ts'
@@ -245,11 +246,11 @@ export class Member {
   }
 
   /** Aborts this incarnation, discarding its in-memory state and uncommitted writes. */
-  end(reason: string): void {
+  end(reason: string, level: 'info' | 'error' = 'error'): void {
     if (this.#ended) return
     this.#ended = true
     this.replica?.stop('ended')
-    this.#ports.host.log('error', 'member aborted', { object: this.#config.object, reason })
+    this.#ports.host.log(level, 'member aborted', { object: this.#config.object, reason })
     this.#ports.host.abort(reason)
   }
 
@@ -280,7 +281,7 @@ export class Member {
     working?: (i: number) => void,
     queued?: (i: number) => void,
   ): void {
-    this.#run(() => {
+    const handleAll = (): void => {
       batch.forEach((call, i) => {
         const user = this.replica?.access.principalOf(call) ?? ''
         const open = this.#openCalls.add(call, user, (response, owner) => reply(i, response, owner))
@@ -288,7 +289,9 @@ export class Member {
         if (queued !== undefined) open.queued = () => queued(i)
         this.#call(call, open)
       })
-    })
+    }
+    if (requestsRestart(batch, this.boot)) this.end(RESTART_REASON, 'info')
+    else this.#run(handleAll)
   }
 
   #call(call: Call, reply: Reply): void {

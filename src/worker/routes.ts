@@ -23,6 +23,7 @@ import { events } from './admin/events.ts'
 import { CHECKS, checks, health } from './admin/health.ts'
 import { metrics } from './admin/metrics.ts'
 import { recover } from './admin/recover.ts'
+import { restart } from './admin/restart.ts'
 import { restore } from './admin/restore.ts'
 import { snapshotFile } from './admin/snapshot.ts'
 import { finalizeUpgrade, upgradeStatus } from './admin/upgrade.ts'
@@ -63,6 +64,7 @@ const SOCKET_ROUTES: Readonly<Record<string, Handler>> = {
 
 const POST_ROUTES: Readonly<Record<string, Handler>> = {
   '/recover': recover,
+  '/restart': restart,
   '/restore': restore,
   '/backup': backupNow,
   '/upgrade/finalize': finalizeUpgrade,

@@ -2,6 +2,7 @@
 
 import { MemoryBudget } from '../../src/base/memory-budget.ts'
 import { LEASE_CLOCK_STEP_MS, MEMORY_BUDGET_BYTES } from '../../src/limits.ts'
+import { RESTART_REASON } from '../../src/member/api/status.ts'
 import { MEMBER_PRINCIPAL } from '../../src/member/replica/working-memory.ts'
 import {
   type ClientSocket,
@@ -301,7 +302,8 @@ export class SimNode {
     const cause = this.pendingTermination
     if (cause === null) return
     if (this.disk.threw) this.env.faults.hit('exception during a turn')
-    else if (cause === 'abort') violated(`${this.object} aborted itself: ${this.abortReason}`)
+    else if (cause === 'abort' && this.abortReason !== RESTART_REASON)
+      violated(`${this.object} aborted itself: ${this.abortReason}`)
     this.pendingTermination = null
     this.terminate(cause)
   }

@@ -60,6 +60,7 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
   [Method.DOWNGRADE, { access: 'root', handler: 'maintenance' }],
   [Method.RAISE_FORMAT, { access: 'edge', handler: 'maintenance' }],
   [Method.FORMAT_STATUS, { access: 'edge', handler: 'status', withoutState: true }],
+  [Method.RESTART, { access: 'edge', handler: 'status' }],
   [Method.DEFRAGMENT, { access: 'root', handler: 'maintenance' }],
   [Method.HASH, { access: 'root', handler: 'maintenance' }],
   [Method.MOVE_LEADER, { access: 'root', handler: 'maintenance' }],

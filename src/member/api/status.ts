@@ -19,6 +19,16 @@ import { toEtcdMember } from './members.ts'
 const Method = quorate.member.Method
 type Method = quorate.member.Method
 
+/** The reason that a member aborts with when the owner restarts it. */
+export const RESTART_REASON = 'restarted through the admin API'
+
+/** Reports whether a call in the batch asks the incarnation with this boot ID to restart. */
+export function requestsRestart(batch: readonly quorate.member.ICall[], boot: bigint): boolean {
+  return batch.some(
+    ({ method, body }) => method === Method.RESTART && body && textOf(body) === String(boot),
+  )
+}
+
 export class StatusCalls {
   readonly #replica: Replica
   readonly #clock: Clock
@@ -48,6 +58,10 @@ export class StatusCalls {
         return
       case Method.FORMAT_STATUS:
         reply({ body: this.#formatStatus() })
+        return
+      case Method.RESTART:
+        // `Member.calls` has already handled a request to restart this incarnation.
+        reply({ body: new TextEncoder().encode(String(this.#replica.boot)) })
         return
       case Method.MEMBER_LIST:
         if (isLearner) throw Errors.learnerNotSupported()

@@ -149,6 +149,9 @@ export namespace quorate {
             /** FORMAT_STATUS value */
             FORMAT_STATUS = 120,
 
+            /** RESTART value */
+            RESTART = 180,
+
             /** AUTH_ADMIT value */
             AUTH_ADMIT = 80,
 

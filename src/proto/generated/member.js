@@ -77,6 +77,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} AUTH_BOOTSTRAP=78 AUTH_BOOTSTRAP value
          * @property {number} RAISE_FORMAT=95 RAISE_FORMAT value
          * @property {number} FORMAT_STATUS=120 FORMAT_STATUS value
+         * @property {number} RESTART=180 RESTART value
          * @property {number} AUTH_ADMIT=80 AUTH_ADMIT value
          * @property {number} AUTH_RIGHT=81 AUTH_RIGHT value
          * @property {number} AUTH_WRONG=82 AUTH_WRONG value
@@ -142,6 +143,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[78] = "AUTH_BOOTSTRAP"] = 78;
             values[valuesById[95] = "RAISE_FORMAT"] = 95;
             values[valuesById[120] = "FORMAT_STATUS"] = 120;
+            values[valuesById[180] = "RESTART"] = 180;
             values[valuesById[80] = "AUTH_ADMIT"] = 80;
             values[valuesById[81] = "AUTH_RIGHT"] = 81;
             values[valuesById[82] = "AUTH_WRONG"] = 82;

@@ -44,6 +44,8 @@ const ADMIN_CALLS = {
   'GET /upgrade': 'either',
   // Finalizing one cluster prevents a rollback of the whole deployment, so its root is not enough.
   'POST /upgrade/finalize': 'default',
+  // A restart is an operation on the deployment, which a cluster's root does not control.
+  'POST /restart': 'default',
   // The recovering member checks for root itself, because there is no quorum to consult.
   'POST /recover': 'anyone',
   'GET /health': 'anyone',

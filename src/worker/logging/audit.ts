@@ -63,6 +63,7 @@ const CHANGES: ReadonlyMap<Method, (message: Uint8Array) => AuditFields | null> 
   [Method.MEMBER_UPDATE, memberFields],
   [Method.MEMBER_REMOVE, memberFields],
   [Method.RECOVER, noFields],
+  [Method.RESTART, noFields],
   [Method.RESTORE, noFields],
   [Method.CLUSTER_CHANGE, listChangeFields],
 ])

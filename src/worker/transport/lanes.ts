@@ -43,6 +43,7 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
     case Method.CHECK:
     case Method.CREATE:
     case Method.RECOVER:
+    case Method.RESTART:
       return 'slow'
     default:
       return 'quorum'

@@ -24,6 +24,7 @@ export interface Operation {
   readonly tags: readonly string[]
   readonly summary: string
   readonly description?: string
+  readonly parameters?: readonly { readonly name: string; readonly schema: { default: string } }[]
   readonly requestBody: Body
   readonly responses: { readonly 200: Body }
 }
@@ -51,7 +52,11 @@ export function listCalls({ paths }: OpenAPI): readonly Call[] {
     const request = post.requestBody.content['application/json']
     return {
       id: post.operationId,
-      path,
+      // The page sends requests to this path, so each parameter gets its default value.
+      path: (post.parameters ?? []).reduce(
+        (text, { name, schema }) => text.replace(`{${name}}`, schema.default),
+        path,
+      ),
       tag: post.tags[0] ?? '',
       summary: post.summary,
       description: post.description,

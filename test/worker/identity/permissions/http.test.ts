@@ -50,6 +50,7 @@ describe.each([
     ['GET', '/events'],
     ['GET', '/upgrade'],
     ['POST', '/upgrade/finalize'],
+    ['POST', '/members/m1/restart'],
     ['POST', '/clusters/more'],
     ['POST', '/clusters/more/restore?from=default'],
     ['DELETE', '/clusters/other'],
