@@ -16,9 +16,13 @@ export interface StrictCluster extends StartedProcess {
 export async function startStrict(
   onFinished: (cleanUp: () => Promise<void>) => void,
   args: readonly string[] = [],
+  env: Record<string, string> = {},
 ): Promise<StrictCluster> {
   const dir = temporaryDir(onFinished)
-  const server = start(['--strict', '--port', '0', '--data-dir', dir, ...args], { direct: true })
+  const server = start(['--strict', '--port', '0', '--data-dir', dir, ...args], {
+    direct: true,
+    env,
+  })
   const url = await waitForUrl(server)
   return { ...server, url, dir, inject: (command) => injectFault(dir, command) }
 }

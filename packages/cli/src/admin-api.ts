@@ -29,6 +29,8 @@ export interface AdminRequestOptions {
   readonly onLine?: OnLine
   /** The request timeout in milliseconds. The default of 0 means no timeout. */
   readonly timeout?: number
+  /** Cancels the request. */
+  readonly signal?: AbortSignal
 }
 
 /** An error from the admin API, with its HTTP status and its reason. */
@@ -74,6 +76,7 @@ export async function adminRequestWith(
     isText = false,
     onLine,
     timeout = 0,
+    signal,
   }: AdminRequestOptions = {},
 ): Promise<unknown> {
   const [url = ''] = endpointUrls(globals)
@@ -86,8 +89,9 @@ export async function adminRequestWith(
       ...(upload !== undefined && { 'content-length': String(upload.length) }),
     },
     ...(body !== undefined && { body: (upload?.stream as never) ?? JSON.stringify(body) }),
-    ...(timeout > 0 && { signal: AbortSignal.timeout(timeout) }),
-  }).catch(({ code, message }: NodeJS.ErrnoException) => {
+    signal: withTimeout(signal, timeout),
+  }).catch(({ code, message, cause }: NodeJS.ErrnoException) => {
+    if (code === 'ABORT_ERR' && cause instanceof Error) throw new CommandError(cause.message)
     const advice = 'Check that the cluster is running and that --endpoints is correct.'
     throw new CommandError(message, EXIT.error, code === 'ECONNREFUSED' ? advice : undefined)
   })
@@ -99,6 +103,15 @@ export async function adminRequestWith(
     throw new CommandError(`${url} is not a Quorate deployment: it has no admin API`)
   const { status, headers } = response
   throw new AdminError(message ?? `HTTP ${status}`, status, headers.get('quorate-reason'))
+}
+
+/** Returns a signal that aborts with `signal`, or after `timeout` milliseconds unless that is 0. */
+function withTimeout(signal: AbortSignal | undefined, timeout: number): AbortSignal {
+  const controller = new AbortController()
+  // Node can garbage-collect an `AbortSignal.timeout` that only `AbortSignal.any` refers to.
+  const onTimeout = () => controller.abort(new Error(`no response within ${timeout / 1000} s`))
+  if (timeout > 0) setTimeout(onTimeout, timeout).unref()
+  return signal === undefined ? controller.signal : AbortSignal.any([signal, controller.signal])
 }
 
 function parseResponse(text: string, url: string): unknown {

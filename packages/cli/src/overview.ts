@@ -10,6 +10,7 @@ const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     init: 'Add Quorate to the Worker in this directory',
     deploy: 'Deploy Quorate to your Cloudflare account',
     doctor: 'Check your project and cluster for problems',
+    verify: 'Test a deployment with a temporary cluster',
   },
   'Common commands:': {
     put: 'Set the value of a key',

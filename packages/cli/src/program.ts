@@ -27,6 +27,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     init: () => import('./commands/init.ts'),
     deploy: () => import('./commands/deploy.ts'),
     doctor: () => import('./commands/doctor.ts'),
+    verify: () => import('./commands/verify.ts'),
   },
   'Keys and values:': {
     get: () => import('./commands/get.ts'),

@@ -22,6 +22,24 @@ export async function ignoringSignals<T>(running: Promise<T>): Promise<T> {
   }
 }
 
+/**
+ * Runs `work` with a signal that aborts on SIGINT, SIGTERM or SIGHUP. None of them ends the process
+ * until `work` has settled, even if it is repeated.
+ */
+export async function withDeferredSignals<T>(
+  work: (interrupt: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const controller = new AbortController()
+  const onSignal = (): void => controller.abort()
+  const names = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+  for (const name of names) process.on(name, onSignal)
+  try {
+    return await work(controller.signal)
+  } finally {
+    for (const name of names) process.off(name, onSignal)
+  }
+}
+
 /** Resolves when the signal is aborted. */
 export function whenAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

@@ -370,6 +370,9 @@ function formatResult(
     ),
     ...(password === undefined ? [] : ['Save the password below. It is not shown again.']),
     ...(url === undefined ? [] : ['To use it from a shell:', indented(shell.join('\n'))]),
+    ...(url === undefined
+      ? []
+      : ['To test the deployment:', indented(`quorate --user root verify ${shellWord(url)}`)]),
     `To use it from a Worker in the same account, add this to its ${file}:`,
     indented(text),
   ]

@@ -79,8 +79,8 @@ type OpenStream = (
 export function receiveSnapshot(
   openStream: OpenStream,
   write: (blob: Uint8Array) => void,
+  signal = interruptSignal(),
 ): Promise<{ readonly version: string; readonly bytes: number }> {
-  const signal = interruptSignal()
   const hash = createHash('sha256')
   /** The trailing bytes, which are not hashed yet because they may be the checksum. */
   let last = Buffer.alloc(0)

@@ -94,6 +94,7 @@ test('the first deploy creates the Worker, a password, and the user that init bi
   ])
   expect(out).toContain(`QUORATE_ENDPOINTS=${url}\n`)
   expect(out).toContain(`QUORATE_PASSWORD=${password}\n`)
+  expect(out).toContain(`quorate --user root verify ${url}\n`)
   expect(out).toContain('props = { user = "app" }')
   expect(JSON.parse((await asRoot('role get app -w json')).out).perm).toEqual([
     { permType: 2, key: 'AA==', range_end: 'AA==' },
