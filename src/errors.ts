@@ -195,12 +195,15 @@ const VARIABLE = [
   'clusterExists',
   'clusterLost',
   'clusterNotCreated',
+  'clusterReplacing',
   'jurisdictionChanged',
   'noJurisdictionSupport',
   'majorityAlive',
   'messageTooLarge',
   'noBackupBucket',
+  'replaceUnsafe',
   'responseTooLarge',
+  'restoreSuperseded',
   'safeMode',
   'uninitialized',
   'upgradeIncomplete',
@@ -381,6 +384,42 @@ export const Errors = {
     ),
   clusterDeleted: (cluster: string): EtcdError =>
     new EtcdError(Code.NotFound, `quorate: cluster "${cluster}" was deleted`, 'clusterDeleted'),
+  /** Ends the watches of a replaced default cluster. They must not resume at their old revision. */
+  clusterReplaced: (): EtcdError =>
+    new EtcdError(
+      Code.NotFound,
+      'quorate: the cluster was replaced by a restore: read the current state and watch again',
+      'clusterDeleted',
+    ),
+  clusterReplacing: (): EtcdError =>
+    new EtcdError(
+      Code.Unavailable,
+      'quorate: the default cluster is being replaced by a restore. If the restore was interrupted, run it again',
+      'clusterReplacing',
+    ),
+  alreadyCreated: (): EtcdError =>
+    new EtcdError(
+      Code.FailedPrecondition,
+      'quorate: the cluster already exists. A snapshot can only be restored into a new cluster',
+      'clusterExists',
+    ),
+  replaceUnsafe: (problem: string): EtcdError =>
+    new EtcdError(
+      Code.FailedPrecondition,
+      `quorate: cannot replace the default cluster: ${problem}`,
+      'replaceUnsafe',
+    ),
+  restoreSuperseded: (): EtcdError =>
+    new EtcdError(
+      Code.Aborted,
+      'quorate: another restore replaced the default cluster first',
+      'restoreSuperseded',
+    ),
+  selfHostedReplace: (): EtcdError =>
+    new EtcdError(
+      Code.Unimplemented,
+      'quorate: a self-hosted cluster cannot be replaced in place. Stop its members and restore the snapshot into new data directories',
+    ),
   safeMode: (index: number, cause: string | null): EtcdError =>
     new EtcdError(
       Code.Unavailable,

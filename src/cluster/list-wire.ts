@@ -63,6 +63,8 @@ function listChangeToWire(change: ListChange): quorate.member.IClusterChange {
     }
     case 'ready':
       return { ready: change.generation }
+    case 'inherit':
+      return { inherit: listToWire(change.list) }
     case 'remove':
       return { remove: change.name }
     case 'deletionRound': {
@@ -92,6 +94,7 @@ export function listChangeFromWire(wire: quorate.member.IClusterChange): ListCha
     }
     return { kind: 'deletionRound', ...numbers, wiped: wiped ?? [], found: found ?? [] }
   }
+  if (wire.inherit) return { kind: 'inherit', list: listFromWire(wire.inherit) }
   if (wire.ready) return { kind: 'ready', generation: toNumber(wire.ready) }
   return { kind: 'remove', name: wire.remove ?? '' }
 }

@@ -19,7 +19,7 @@ export interface InitialMember {
 
 export interface ClusterRecord {
   readonly name: string
-  /** Unique for each cluster. The default cluster has generation 0. */
+  /** Unique for each named cluster. The default cluster has its own counter, which starts at 0. */
   readonly generation: number
   readonly id: ClusterId
   /** True once the members have been created. Until then, creation is still in progress. */
@@ -50,7 +50,7 @@ export interface DeletedCluster {
 }
 
 export interface ClusterList {
-  /** The last generation assigned, which is also the number of clusters ever created. */
+  /** The last generation assigned. */
   readonly lastGeneration: number
   readonly clusters: readonly ClusterRecord[]
   readonly deleted: readonly DeletedCluster[]
@@ -68,6 +68,8 @@ export type ListChange =
     }
   | { readonly kind: 'ready'; readonly generation: number }
   | { readonly kind: 'remove'; readonly name: string }
+  /** Takes over the list of the default cluster's previous generation. A repeat has no effect. */
+  | { readonly kind: 'inherit'; readonly list: ClusterList }
   /**
    * The result of one round of deletion notices. `wiped` lists the members that acknowledged the
    * notice. `found` lists additional members that were named in their responses.
@@ -147,6 +149,7 @@ export function checkListChange(list: ClusterList, change: ListChange): number {
     case 'remove':
       return [...list.clusters, ...list.deleted].some((c) => c.name === change.name) ? 0 : 3
     case 'deletionRound':
+    case 'inherit':
       return 0
   }
 }
@@ -172,6 +175,8 @@ export function applyListChange(list: ClusterList, change: ListChange): ClusterL
       const clusters = [...list.clusters, record].sort((a, b) => (a.name < b.name ? -1 : 1))
       return { ...list, lastGeneration: record.generation, clusters }
     }
+    case 'inherit':
+      return list.lastGeneration === 0 ? change.list : list
     case 'ready': {
       const ready = (c: ClusterRecord): ClusterRecord =>
         c.generation === change.generation ? { ...c, ready: true } : c

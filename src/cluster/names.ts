@@ -9,11 +9,16 @@ export function isName(text: string): boolean {
 
 /**
  * Returns the prefix of a cluster's object names. Each new cluster gets a new generation, so object
- * names are never reused. The default cluster is created once and has generation 0. Cluster names
- * cannot contain a dot.
+ * names are never reused. The default cluster starts in generation 0, and gets a new one when a
+ * restore replaces it. Cluster names cannot contain a dot.
  */
 export function objectPrefix(cluster: string, generation: number): string {
   return generation === 0 ? cluster : `${cluster}.${generation}`
+}
+
+/** Reports whether a prefix from {@link objectPrefix} belongs to the default cluster. */
+export function isDefaultPrefix(prefix: string): boolean {
+  return prefix.split('.')[0] === DEFAULT_CLUSTER
 }
 
 /**

@@ -26,7 +26,14 @@ import { RESTART_REASON, requestsRestart } from './api/status.ts'
 import { recordAbort } from './apply/safe-mode.ts'
 import { Bootstrap } from './bootstrap/bootstrap.ts'
 import { forceNewCluster, prepareRecovery, recoveredToWire } from './bootstrap/force-new-cluster.ts'
-import { RemovedMember, writeDeletion, writePin, writeRemoval } from './bootstrap/removed-member.ts'
+import {
+  RemovedMember,
+  writeDeletion,
+  writeDeparture,
+  writePin,
+  writeTombstone,
+} from './bootstrap/removed-member.ts'
+import { replaceStep } from './bootstrap/replacement.ts'
 import { type Inspection, inspect } from './inspection.ts'
 import { OpenCalls } from './open-calls.ts'
 import { handlePeerRequest, type PeerRequestHost } from './peer-requests.ts'
@@ -38,6 +45,7 @@ import {
   type MemberConfig,
   type MemberState,
   membersVersionOf,
+  rejectionOf,
   unavailableError,
 } from './state.ts'
 import { isUninitialized, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
@@ -60,6 +68,13 @@ const INITIAL_STATE: MemberState = { kind: 'uninitialized' }
  * once newer code is deployed, the object wakes up and runs any overdue work.
  */
 const RETIRED_ALARM_MS = 60_000
+
+function onAlarm(state: MemberState, { alarm, clock }: Ports, bootstrap: Bootstrap): void {
+  if (state.kind === 'active') state.replica.alarm()
+  else if (state.kind === 'removed') state.removed.alarm()
+  else if (state.kind === 'retired') alarm.set(clock.now() + RETIRED_ALARM_MS)
+  else bootstrap.alarm()
+}
 
 /** One incarnation of a member. Tracks its lifecycle state and runs each event as a turn. */
 export class Member {
@@ -120,8 +135,7 @@ export class Member {
   }
 
   #logContext(): { readonly term: Term; readonly index: LogIndex } | null {
-    const { replica } = this
-    return replica === null ? null : { term: replica.term, index: replica.store.appliedIndex }
+    return this.replica && { term: this.replica.term, index: this.replica.store.appliedIndex }
   }
 
   /** Adds the edge's counters to `/metrics`. It changes no other state, so it needs no turn. */
@@ -184,11 +198,8 @@ export class Member {
     serveAndSchedule(replica, this.#ports.clock.now())
     // This must come last, because it overwrites the turn's other writes.
     const { ending } = active
-    if (ending?.kind === 'removed') {
-      const { formerClusters } = replica.removalNotices
-      const identity = { ...replica.identity, formerClusters }
-      writeRemoval(this.#ports, identity, replica.membership, ending.reason)
-    } else if (ending?.kind === 'recover')
+    if (ending?.kind === 'removed') writeDeparture(this.#ports, replica, ending.reason)
+    else if (ending?.kind === 'recover')
       ending.reply({
         body: recoveredToWire(forceNewCluster(replica, this.#ports, this.#config.object)),
       })
@@ -226,12 +237,24 @@ export class Member {
 
   #finishRemoval(): void {
     this.replica?.stop('removed')
-    const { error } = this.#becomeRemoved()
-    this.#openCalls.failAll(error)
+    this.#openCalls.failAll(this.#becomeRemoved().error)
     this.#turn.flush()
   }
 
-  /** Writes a tombstone in an uninitialized object, so that it can never join a cluster. */
+  /** Takes effect at once, so that the rest of the turn neither steps Raft nor applies entries. */
+  #replaceStep(body: Uint8Array, reply: Reply): void {
+    const { response, tombstone } = replaceStep(this.#ports.sql, this.replica, this.#config, body)
+    reply(response)
+    if (tombstone === null) return
+    if (this.#state.kind === 'removed') this.#state.removed.update(tombstone)
+    else {
+      this.replica?.stop('removed')
+      this.#becomeTombstone(() => writeTombstone(this.#ports, tombstone))
+      this.#openCalls.failAll(Errors.clusterReplacing())
+    }
+  }
+
+  /** Writes a tombstone, so that the object can never be a member again. */
   #becomeTombstone(write: () => void): void {
     this.#bootstrap.stop()
     write()
@@ -298,7 +321,8 @@ export class Member {
     const state = this.#state
     const { method } = call
     const body = call.body ?? EMPTY
-    if (state.kind === 'retired') reply(errorResponse(unavailableError(this.#state)))
+    if (method === Method.REPLACE) replyOnError(reply, () => this.#replaceStep(body, reply))
+    else if (state.kind === 'retired') reply(errorResponse(unavailableError(this.#state)))
     else if (state.kind === 'removed') reply(state.removed.call(call))
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)
     else if (method === Method.RESTORE) reply(this.#bootstrap.restore(body))
@@ -310,8 +334,7 @@ export class Member {
 
   /** The error that this object rejects all requests with, or null if it is an active member. */
   get rejection(): EtcdError | null {
-    if (this.#state.kind === 'removed') return this.#state.removed.error
-    return this.#state.kind === 'active' ? null : unavailableError(this.#state)
+    return rejectionOf(this.#state)
   }
 
   /** The error that this object rejects watches with, or null if it serves them. */
@@ -397,14 +420,8 @@ export class Member {
    */
   alarm(): void {
     if (this.#ended) return
-    const { alarm, clock } = this.#ports
     try {
-      this.#run(() => {
-        if (this.#state.kind === 'active') this.#state.replica.alarm()
-        else if (this.#state.kind === 'removed') this.#state.removed.alarm()
-        else if (this.#state.kind === 'retired') alarm.set(clock.now() + RETIRED_ALARM_MS)
-        else this.#bootstrap.alarm()
-      })
+      this.#run(() => onAlarm(this.#state, this.#ports, this.#bootstrap))
     } catch (e) {
       this.#ports.host.log('error', 'alarm handler failed', {
         object: this.#config.object,

@@ -51,6 +51,12 @@ export function unavailableError(state: MemberState): EtcdError {
     : Errors.uninitialized(hint)
 }
 
+/** Returns the error that the object rejects all requests with, or null if it is active. */
+export function rejectionOf(state: MemberState): EtcdError | null {
+  if (state.kind === 'removed') return state.removed.error
+  return state.kind === 'active' ? null : unavailableError(state)
+}
+
 /** Returns the version of the object's member address list. */
 export function membersVersionOf(state: MemberState): number {
   if (state.kind === 'active') return membersVersion(state.replica.membership)

@@ -26,7 +26,9 @@ export const edge: Edge = {
   async restore(file, initialMember, create, now) {
     const ports = {
       // The cluster does not exist yet, so it has no root user.
-      client: () => ({ call: async () => notCreatedError(DEFAULT_CLUSTER) }),
+      client: () => ({
+        call: async () => notCreatedError({ cluster: DEFAULT_CLUSTER, key: DEFAULT_CLUSTER }),
+      }),
       initialMember: () => ({ call: initialMember }),
       create: (_: string, __: unknown, restored: quorate.member.IRestored) => create(restored),
     } as unknown as EdgePorts<object>

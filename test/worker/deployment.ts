@@ -113,7 +113,7 @@ export class Deployment {
         const fetch = async (url: string, init: RequestInit) =>
           init.body instanceof Uint8Array
             ? post(url, { body: init.body })
-            : { webSocket: this.#openWatch(object, new URL(url), new Headers(init.headers)) }
+            : this.#openWatch(object, new URL(url), new Headers(init.headers))
         return { fetch }
       },
     })
@@ -152,9 +152,11 @@ export class Deployment {
     }
   }
 
-  #openWatch(object: string, { searchParams }: URL, headers: Headers): WatchSocket {
+  #openWatch(object: string, { searchParams }: URL, headers: Headers): object {
     if (this.unreachable.has(object)) throw new Error('injected fault: object unreachable')
     if (!searchParams.has('watch')) throw new Error('only watch streams are supported')
+    const rejection = this.cluster.object(object).incarnation?.member.watchRejection
+    if (rejection) return { webSocket: null, json: async () => rejection.fields }
     const options = {
       requireLeader: searchParams.has('leader'),
       encoding: searchParams.has('protobuf') ? ('protobuf' as const) : ('json' as const),
@@ -163,7 +165,7 @@ export class Deployment {
     }
     const socket = new WatchSocket(this.cluster.object(object), options, () => this.deliverEvents())
     this.sockets.push(socket)
-    return socket
+    return { webSocket: socket }
   }
 
   /**

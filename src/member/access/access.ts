@@ -10,7 +10,7 @@ import {
   parseTokenIndex,
   type ValidToken,
 } from '../../auth/index.ts'
-import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
+import { DEFAULT_CLUSTER, isDefaultPrefix } from '../../cluster/names.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { TOKEN_TTL_MS } from '../../limits.ts'
 import type { Store } from '../../mvcc/index.ts'
@@ -171,7 +171,7 @@ export class Access {
     const { store, cluster } = this.#host
     if (!store.auth.enabled) {
       // Do not reveal to an unauthenticated client which named clusters exist.
-      if (cluster !== DEFAULT_CLUSTER) throw Errors.invalidAuthToken()
+      if (!isDefaultPrefix(cluster)) throw Errors.invalidAuthToken()
       const hint = 'to enable it, POST /clusters/<name> with the root password'
       throw new EtcdError(
         Code.PermissionDenied,

@@ -4,7 +4,7 @@ import { ANONYMOUS_PRINCIPAL, AuthResult, authResultToError, ROOT } from '../../
 import { textOf } from '../../base/bytes.ts'
 import { invariant } from '../../base/invariant.ts'
 import { LoginRateLimiter } from '../../base/rate-limiter.ts'
-import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
+import { isDefaultPrefix } from '../../cluster/names.ts'
 import { Errors } from '../../errors.ts'
 import {
   decodeAuthName,
@@ -195,7 +195,7 @@ export class AuthCalls {
     const { auth } = this.#replica.store
     // If the deployment requires authentication, do not reveal which named clusters exist. A named
     // cluster with auth disabled responds as if the password were wrong.
-    if (!auth.enabled && (!authRequired || this.#replica.key === DEFAULT_CLUSTER))
+    if (!auth.enabled && (!authRequired || isDefaultPrefix(this.#replica.key)))
       throw Errors.authNotEnabled()
     const user = auth.enabled ? auth.user(name) : null
     return quorate.member.AuthRecord.encode({

@@ -88,6 +88,7 @@ export class ClusterCalls {
       for (const reply of replies) reply(response)
     }
     if (error !== null || change.kind === 'deletionRound') respondWith('')
+    else if (change.kind === 'inherit') respondWith(DEFAULT_CLUSTER)
     else if (change.kind === 'remove') {
       const { name } = change
       this.#replica.clusterDeletion.wait({

@@ -14,6 +14,7 @@ import type { EtcdError } from '../../errors.ts'
 import { Result } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
+import { toNumber } from '../../proto/int64.ts'
 import type { ListRequest } from '../storage/log-entry.ts'
 import { loadClusters, STORAGE_FORMAT, saveClusters } from '../storage/member-table.ts'
 
@@ -30,12 +31,17 @@ export class Clusters {
   readonly #sql: Ports['sql']
   readonly #logLine: Ports['host']['log']
   #list: ClusterList = NO_CLUSTERS
+  #changes = 0
 
   constructor({ sql, host }: Pick<Ports, 'sql' | 'host'>) {
     this.#sql = sql
     this.#logLine = (level, event, fields) => host.log(level, event, fields)
-    const wire = loadClusters(sql)
-    if (wire !== null) this.#list = listFromWire(wire)
+    this.#load(loadClusters(sql))
+  }
+
+  #load(wire: quorate.member.IClusters | null): void {
+    this.#list = wire === null ? NO_CLUSTERS : listFromWire(wire)
+    this.#changes = toNumber(wire?.changes)
   }
 
   get list(): ClusterList {
@@ -48,22 +54,24 @@ export class Clusters {
     const list = reason === 0 ? applyListChange(this.#list, change) : this.#list
     if (list !== this.#list) {
       this.#list = list
+      this.#changes++
       saveClusters(this.#sql, this.toWire())
-      const subject = 'name' in change ? { name: change.name } : { generation: change.generation }
+      const generation = 'generation' in change ? change.generation : list.lastGeneration
+      const subject = 'name' in change ? { name: change.name } : { generation }
       this.#logLine('debug', 'clusters', { change: change.kind, ...subject })
     }
     return FIRST_RESULT + reason
   }
 
   toWire(): quorate.member.IClusters {
-    return { version: STORAGE_FORMAT, ...listToWire(this.#list) }
+    return { version: STORAGE_FORMAT, changes: this.#changes, ...listToWire(this.#list) }
   }
 
   /**
    * Replaces the list with the list from a snapshot. Runs in the turn that receives the last chunk.
    */
   restore(wire: quorate.member.IClusters | null): void {
-    this.#list = wire === null ? NO_CLUSTERS : listFromWire(wire)
+    this.#load(wire)
     if (wire !== null) saveClusters(this.#sql, this.toWire())
   }
 }

@@ -238,11 +238,8 @@ export class Bootstrap {
       cluster !== identity.origin ||
       !identity.restored ||
       !identity.creator
-    ) {
-      const message =
-        'quorate: the cluster already exists. A snapshot can only be restored into a new cluster'
-      return errorResponse(new EtcdError(Code.FailedPrecondition, message, 'clusterExists'))
-    }
+    )
+      return errorResponse(Errors.alreadyCreated())
     const { revision, compactRevision } = store
     const sum = identity.sum ?? new Uint8Array(0)
     const progress = { created: true, revision, compacted: compactRevision, sum }

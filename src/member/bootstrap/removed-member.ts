@@ -12,15 +12,17 @@ import { memberAddresses, memberToWire } from '../../cluster/membership.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import { APPLY_SLICE_ROWS } from '../../limits.ts'
-import { openStore } from '../../mvcc/index.ts'
+import { openStore, StoreFormatError } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
+import type { Replica } from '../replica/replica.ts'
 import { type Identity, saveRemovedMember } from '../storage/member-table.ts'
 import { type PeerBatch, PeerResponse, WIRE_VERSION } from '../storage/peer-codec.ts'
 import type { RemovalReason } from '../storage/removal.ts'
 import { type CallResponse, errorResponse } from '../turn/reply.ts'
 import { closeAllWithError } from '../watch/closing.ts'
+import { retirementRow } from './replacement.ts'
 import { dropBlocks } from './restore-staging.ts'
 
 const { CreateRequest, MemberAddresses, Method } = quorate.member
@@ -36,14 +38,24 @@ const WIPE_ALARM_MS = 30_000
 type RowPorts = Pick<Ports, 'sql' | 'alarm' | 'clock'>
 
 /** Writes the tombstone row in the caller's transaction. */
-function writeTombstone({ sql, alarm, clock }: RowPorts, row: quorate.member.IRemovedMember): void {
+export function writeTombstone(
+  { sql, alarm, clock }: RowPorts,
+  row: quorate.member.IRemovedMember,
+): void {
   saveRemovedMember(sql, row)
   // A removed member gets no more calls, so only an alarm can resume an interrupted wipe.
   alarm.set(clock.now() + WIPE_ALARM_MS)
 }
 
 /** Marks this member as removed or its cluster as deleted, in the caller's transaction. */
-export function writeRemoval(
+export function writeDeparture(ports: RowPorts, replica: Replica, reason: RemovalReason): void {
+  const identity = { ...replica.identity, formerClusters: replica.removalNotices.formerClusters }
+  if (reason === 'deleted' && identity.clusterName === DEFAULT_CLUSTER)
+    writeTombstone(ports, retirementRow(ports.sql, replica))
+  else writeRemoval(ports, identity, replica.membership, reason)
+}
+
+function writeRemoval(
   ports: RowPorts,
   identity: Identity,
   membership: Membership,
@@ -109,7 +121,7 @@ export class RemovedMember {
     this.#ports = ports
     this.#row = row
     this.#turn = turn
-    closeAllWithError(ports.sockets, this.error)
+    closeAllWithError(ports.sockets, row.remains ? Errors.clusterReplaced() : this.error)
     this.#scheduleWipe()
   }
 
@@ -121,15 +133,28 @@ export class RemovedMember {
   /** The error returned to callers. */
   get error(): EtcdError {
     if (this.#row.pinnedTo) return Errors.jurisdictionChanged(this.#row.pinnedTo)
+    if (this.#isReplaced) return Errors.clusterReplacing()
     return this.#row.deleted ? Errors.clusterDeleted(this.#row.clusterName ?? '') : Errors.stopped()
+  }
+
+  /** Whether a restore has retired the cluster. Nothing else deletes the default cluster. */
+  get #isReplaced(): boolean {
+    return this.#row.deleted === true && this.#row.clusterName === DEFAULT_CLUSTER
   }
 
   call(call: quorate.member.ICall): CallResponse {
     const pinnedTo = this.#row.pinnedTo ?? ''
+    const successor = this.#row.remains?.successor ?? 0
     if (call.method === Method.CREATE) {
-      const requested = CreateRequest.decode(call.body ?? new Uint8Array(0)).pinnedTo
+      const { pinnedTo: requested, restored } = CreateRequest.decode(call.body ?? new Uint8Array(0))
       if (requested !== '')
         return requested === pinnedTo ? {} : errorResponse(Errors.jurisdictionChanged(pinnedTo))
+      // The default cluster exists in a later generation, and creating it is idempotent.
+      if (this.#isReplaced && !restored) return { successor }
+    }
+    if (this.#isReplaced) {
+      const error = call.method === Method.RESTORE ? Errors.alreadyCreated() : this.error
+      return { ...errorResponse(error), successor }
     }
     if (call.method === Method.MEMBER_ADDRESSES && !this.#row.deleted && pinnedTo === '')
       return { body: MemberAddresses.encode(this.#row.addresses ?? {}).finish() }
@@ -144,16 +169,16 @@ export class RemovedMember {
       toU64(batch.cluster) === cluster ||
       (this.#row.deleted === true && toU64(batch.cluster) === origin)
     if (batch.wipe && toU64(batch.wipe.cluster) === origin) {
-      if (!this.#row.deleted) this.#turn(() => this.#delete())
+      if (!this.#row.deleted) this.#turn(() => this.update({ ...this.#row, deleted: true }))
       return PeerResponse.encode({ version: WIRE_VERSION, removedMember: this.#row }).finish()
     }
     const wire = { version: WIRE_VERSION, rejection: 'has left the cluster' }
     return PeerResponse.encode(known ? { ...wire, removedMember: this.#row } : wire).finish()
   }
 
-  /** Records that the cluster was deleted after this member had already been removed. */
-  #delete(): void {
-    this.#row = { ...this.#row, deleted: true }
+  /** Rewrites the tombstone when the cluster is deleted or replaced. Must be called in a turn. */
+  update(row: quorate.member.IRemovedMember): void {
+    this.#row = row
     saveRemovedMember(this.#ports.sql, this.#row)
   }
 
@@ -184,8 +209,11 @@ export class RemovedMember {
     const { sql } = this.#ports
     const tables = [...sql.query(TABLES)].map((row) => String(row[0]))
     if (tables.includes('restore_block') && dropBlocks(sql)) return
-    if (tables.includes('history')) {
-      if (!openStore(sql).wipeSlice(APPLY_SLICE_ROWS)) return
+    try {
+      if (tables.includes('history') && !openStore(sql).wipeSlice(APPLY_SLICE_ROWS)) return
+    } catch (e) {
+      // A store in an unknown format cannot be cleared in slices, so its tables are dropped whole.
+      if (!(e instanceof StoreFormatError)) throw e
     }
     for (const table of tables) sql.run(`DROP TABLE "${table.replaceAll('"', '""')}"`)
     this.#ports.alarm.clear()

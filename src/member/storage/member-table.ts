@@ -38,7 +38,7 @@ export interface Identity {
   readonly cluster: ClusterId
   /** The cluster's original ID. It differs from `cluster` after a recovery. */
   readonly origin: ClusterId
-  /** Distinguishes clusters that reuse a name. 0 for the default cluster. */
+  /** Distinguishes clusters that reuse a name. 0 for the original default cluster. */
   readonly generation: number
   readonly id: MemberId
   /** Whether this member created the cluster. The creator initializes the other members. */
@@ -288,6 +288,23 @@ export function loadRemovedMember(sql: Sql): quorate.member.IRemovedMember | nul
   const wire = quorate.member.RemovedMember.decode(bytes)
   if (wire.version > STORAGE_FORMAT) throw new NewerDataError(wire.version)
   return wire
+}
+
+/**
+ * Returns the rows that retiring a member needs, even if a newer version wrote them. Fields are
+ * never renumbered, so the known ones keep their meaning.
+ */
+export function loadUncheckedRows(sql: Sql) {
+  const { RemovedMember, Identity, Membership, Flags, Clusters } = quorate.member
+  const [tombstone, clusters] = [read(sql, 'departed'), read(sql, 'clusters')]
+  const orEmpty = (name: string): Uint8Array => read(sql, name) ?? new Uint8Array(0)
+  return {
+    tombstone: tombstone && RemovedMember.decode(tombstone),
+    identity: Identity.decode(orEmpty('identity')),
+    membership: Membership.decode(orEmpty('membership')),
+    flags: Flags.decode(orEmpty('flags')),
+    clusters: clusters && Clusters.decode(clusters),
+  }
 }
 
 /** Replaces all of the member's metadata with a removal record. */

@@ -198,7 +198,10 @@ export namespace quorate {
             CLUSTER_LIST = 101,
 
             /** CLUSTER_CHANGE value */
-            CLUSTER_CHANGE = 102
+            CLUSTER_CHANGE = 102,
+
+            /** REPLACE value */
+            REPLACE = 160
         }
 
         /**
@@ -289,6 +292,9 @@ export namespace quorate {
             /** Clusters deleted. */
             deleted: quorate.member.DeletedCluster.$Properties[];
 
+            /** Clusters changes. */
+            changes: (number|Long);
+
             /**
              * Encodes the specified Clusters message. Does not implicitly {@link quorate.member.Clusters.verify|verify} messages.
              * @param message Clusters message or plain object to encode
@@ -324,6 +330,9 @@ export namespace quorate {
 
                 /** Clusters deleted */
                 deleted?: (quorate.member.DeletedCluster.$Properties[]|null);
+
+                /** Clusters changes */
+                changes?: (number|Long|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -613,8 +622,11 @@ export namespace quorate {
             /** ClusterChange deletionRound. */
             deletionRound?: (quorate.member.DeletionRound.$Properties|null);
 
+            /** ClusterChange inherit. */
+            inherit?: (quorate.member.Clusters.$Properties|null);
+
             /** ClusterChange change. */
-            change?: ("create"|"ready"|"remove"|"deletionRound");
+            change?: ("create"|"ready"|"remove"|"deletionRound"|"inherit");
 
             /**
              * Encodes the specified ClusterChange message. Does not implicitly {@link quorate.member.ClusterChange.verify|verify} messages.
@@ -652,8 +664,11 @@ export namespace quorate {
                 /** ClusterChange deletionRound */
                 deletionRound?: (quorate.member.DeletionRound.$Properties|null);
 
+                /** ClusterChange inherit */
+                inherit?: (quorate.member.Clusters.$Properties|null);
+
                 /** ClusterChange change */
-                change?: ("create"|"ready"|"remove"|"deletionRound");
+                change?: ("create"|"ready"|"remove"|"deletionRound"|"inherit");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -665,9 +680,10 @@ export namespace quorate {
               ready?: number|Long|null;
               remove?: string|null;
               deletionRound?: quorate.member.DeletionRound.$Shape|null;
+              inherit?: quorate.member.Clusters.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "create"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
+              ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null; inherit?: null }|{ change?: "create"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null; inherit?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null; inherit?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null; inherit?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape; inherit?: null }|{ change?: "inherit"; create?: null; ready?: null; remove?: null; deletionRound?: null; inherit: quorate.member.Clusters.$Shape })
             );
         }
 
@@ -1065,6 +1081,9 @@ export namespace quorate {
             /** RemovedMember pinnedTo. */
             pinnedTo: string;
 
+            /** RemovedMember remains. */
+            remains?: (quorate.member.Remains.$Properties|null);
+
             /**
              * Encodes the specified RemovedMember message. Does not implicitly {@link quorate.member.RemovedMember.verify|verify} messages.
              * @param message RemovedMember message or plain object to encode
@@ -1119,12 +1138,211 @@ export namespace quorate {
                 /** RemovedMember pinnedTo */
                 pinnedTo?: (string|null);
 
+                /** RemovedMember remains */
+                remains?: (quorate.member.Remains.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a RemovedMember. */
             type $Shape = quorate.member.RemovedMember.$Properties;
+        }
+
+        /**
+         * Properties of a ReplaceStep.
+         * @deprecated Use quorate.member.ReplaceStep.$Properties instead.
+         */
+        interface IReplaceStep extends quorate.member.ReplaceStep.$Properties {
+        }
+
+        /** Represents a ReplaceStep. */
+        class ReplaceStep {
+
+            /**
+             * Constructs a new ReplaceStep.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.ReplaceStep.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReplaceStep kind. */
+            kind: quorate.member.ReplaceStep.Kind;
+
+            /** ReplaceStep generation. */
+            generation: number;
+
+            /** ReplaceStep base. */
+            base: number;
+
+            /** ReplaceStep origin. */
+            origin: (number|Long);
+
+            /**
+             * Encodes the specified ReplaceStep message. Does not implicitly {@link quorate.member.ReplaceStep.verify|verify} messages.
+             * @param message ReplaceStep message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.ReplaceStep.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReplaceStep message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.ReplaceStep & quorate.member.ReplaceStep.$Shape} ReplaceStep
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.ReplaceStep & quorate.member.ReplaceStep.$Shape;
+        }
+
+        namespace ReplaceStep {
+
+            /** Properties of a ReplaceStep. */
+            interface $Properties {
+
+                /** ReplaceStep kind */
+                kind?: (quorate.member.ReplaceStep.Kind|null);
+
+                /** ReplaceStep generation */
+                generation?: (number|null);
+
+                /** ReplaceStep base */
+                base?: (number|null);
+
+                /** ReplaceStep origin */
+                origin?: (number|Long|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReplaceStep. */
+            type $Shape = quorate.member.ReplaceStep.$Properties;
+
+            /** Kind enum. */
+            enum Kind {
+
+                /** INSPECT value */
+                INSPECT = 0,
+
+                /** RETIRE value */
+                RETIRE = 1,
+
+                /** CLAIM value */
+                CLAIM = 2,
+
+                /** COMMIT value */
+                COMMIT = 3
+            }
+        }
+
+        /**
+         * Properties of a Remains.
+         * @deprecated Use quorate.member.Remains.$Properties instead.
+         */
+        interface IRemains extends quorate.member.Remains.$Properties {
+        }
+
+        /** Represents a Remains. */
+        class Remains {
+
+            /**
+             * Constructs a new Remains.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.Remains.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Remains addresses. */
+            addresses?: (quorate.member.MemberAddresses.$Properties|null);
+
+            /** Remains formerMembers. */
+            formerMembers: quorate.member.Member.$Properties[];
+
+            /** Remains origin. */
+            origin: (number|Long);
+
+            /** Remains clusters. */
+            clusters?: (quorate.member.Clusters.$Properties|null);
+
+            /** Remains format. */
+            format: number;
+
+            /** Remains authDisabled. */
+            authDisabled: boolean;
+
+            /** Remains successor. */
+            successor: number;
+
+            /** Remains lastClaimed. */
+            lastClaimed: number;
+
+            /** Remains lastDecided. */
+            lastDecided: number;
+
+            /**
+             * Encodes the specified Remains message. Does not implicitly {@link quorate.member.Remains.verify|verify} messages.
+             * @param message Remains message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.Remains.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Remains message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.Remains & quorate.member.Remains.$Shape} Remains
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.Remains & quorate.member.Remains.$Shape;
+        }
+
+        namespace Remains {
+
+            /** Properties of a Remains. */
+            interface $Properties {
+
+                /** Remains addresses */
+                addresses?: (quorate.member.MemberAddresses.$Properties|null);
+
+                /** Remains formerMembers */
+                formerMembers?: (quorate.member.Member.$Properties[]|null);
+
+                /** Remains origin */
+                origin?: (number|Long|null);
+
+                /** Remains clusters */
+                clusters?: (quorate.member.Clusters.$Properties|null);
+
+                /** Remains format */
+                format?: (number|null);
+
+                /** Remains authDisabled */
+                authDisabled?: (boolean|null);
+
+                /** Remains successor */
+                successor?: (number|null);
+
+                /** Remains lastClaimed */
+                lastClaimed?: (number|null);
+
+                /** Remains lastDecided */
+                lastDecided?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Remains. */
+            type $Shape = quorate.member.Remains.$Properties;
         }
 
         /**
@@ -2325,6 +2543,9 @@ export namespace quorate {
             /** CallResponse user. */
             user: string;
 
+            /** CallResponse successor. */
+            successor: number;
+
             /**
              * Encodes the specified CallResponse message. Does not implicitly {@link quorate.member.CallResponse.verify|verify} messages.
              * @param message CallResponse message or plain object to encode
@@ -2390,6 +2611,9 @@ export namespace quorate {
 
                 /** CallResponse user */
                 user?: (string|null);
+
+                /** CallResponse successor */
+                successor?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -94,6 +94,7 @@ export const quorate = $root.quorate = (() => {
          * @property {number} CLUSTER_FIND=100 CLUSTER_FIND value
          * @property {number} CLUSTER_LIST=101 CLUSTER_LIST value
          * @property {number} CLUSTER_CHANGE=102 CLUSTER_CHANGE value
+         * @property {number} REPLACE=160 REPLACE value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -160,6 +161,7 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[100] = "CLUSTER_FIND"] = 100;
             values[valuesById[101] = "CLUSTER_LIST"] = 101;
             values[valuesById[102] = "CLUSTER_CHANGE"] = 102;
+            values[valuesById[160] = "REPLACE"] = 160;
             return values;
         })();
 
@@ -309,6 +311,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [lastGeneration] Clusters lastGeneration
              * @property {Array.<quorate.member.ClusterRecord.$Properties>|null} [clusters] Clusters clusters
              * @property {Array.<quorate.member.DeletedCluster.$Properties>|null} [deleted] Clusters deleted
+             * @property {number|Long|null} [changes] Clusters changes
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -375,6 +378,14 @@ export const quorate = $root.quorate = (() => {
             Clusters.prototype.deleted = $util.emptyArray;
 
             /**
+             * Clusters changes.
+             * @member {number|Long} changes
+             * @memberof quorate.member.Clusters
+             * @instance
+             */
+            Clusters.prototype.changes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified Clusters message. Does not implicitly {@link quorate.member.Clusters.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.Clusters
@@ -400,6 +411,8 @@ export const quorate = $root.quorate = (() => {
                 if (message.deleted != null && message.deleted.length)
                     for (let i = 0; i < message.deleted.length; ++i)
                         $root.quorate.member.DeletedCluster.encode(message.deleted[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.changes != null && $Object.hasOwnProperty.call(message, "changes") && (typeof message.changes === "object" ? message.changes.low || message.changes.high : message.changes !== 0))
+                    writer.uint32(/* id 160, wireType 0 =*/1280).uint64(message.changes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -476,6 +489,15 @@ export const quorate = $root.quorate = (() => {
                             if (!(message.deleted && message.deleted.length))
                                 message.deleted = [];
                             message.deleted.push($root.quorate.member.DeletedCluster.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 160: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.changes = value;
+                            else
+                                delete message.changes;
                             continue;
                         }
                     }
@@ -1177,7 +1199,8 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [ready] ClusterChange ready
              * @property {string|null} [remove] ClusterChange remove
              * @property {quorate.member.DeletionRound.$Properties|null} [deletionRound] ClusterChange deletionRound
-             * @property {"create"|"ready"|"remove"|"deletionRound"} [change] ClusterChange change
+             * @property {quorate.member.Clusters.$Properties|null} [inherit] ClusterChange inherit
+             * @property {"create"|"ready"|"remove"|"deletionRound"|"inherit"} [change] ClusterChange change
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -1196,9 +1219,10 @@ export const quorate = $root.quorate = (() => {
              *   ready?: number|Long|null;
              *   remove?: string|null;
              *   deletionRound?: quorate.member.DeletionRound.$Shape|null;
+             *   inherit?: quorate.member.Clusters.$Shape|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null }|{ change?: "create"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape })
+             *   ({ change?: undefined; create?: null; ready?: null; remove?: null; deletionRound?: null; inherit?: null }|{ change?: "create"; create: quorate.member.ClusterRecord.$Shape; ready?: null; remove?: null; deletionRound?: null; inherit?: null }|{ change?: "ready"; create?: null; ready: number|Long; remove?: null; deletionRound?: null; inherit?: null }|{ change?: "remove"; create?: null; ready?: null; remove: string; deletionRound?: null; inherit?: null }|{ change?: "deletionRound"; create?: null; ready?: null; remove?: null; deletionRound: quorate.member.DeletionRound.$Shape; inherit?: null }|{ change?: "inherit"; create?: null; ready?: null; remove?: null; deletionRound?: null; inherit: quorate.member.Clusters.$Shape })
              * )} quorate.member.ClusterChange.$Shape
              */
 
@@ -1249,17 +1273,25 @@ export const quorate = $root.quorate = (() => {
              */
             ClusterChange.prototype.deletionRound = null;
 
+            /**
+             * ClusterChange inherit.
+             * @member {quorate.member.Clusters.$Properties|null|undefined} inherit
+             * @memberof quorate.member.ClusterChange
+             * @instance
+             */
+            ClusterChange.prototype.inherit = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * ClusterChange change.
-             * @member {"create"|"ready"|"remove"|"deletionRound"|undefined} change
+             * @member {"create"|"ready"|"remove"|"deletionRound"|"inherit"|undefined} change
              * @memberof quorate.member.ClusterChange
              * @instance
              */
             $Object.defineProperty(ClusterChange.prototype, "change", {
-                get: $util.oneOfGetter($oneOfFields = ["create", "ready", "remove", "deletionRound"]),
+                get: $util.oneOfGetter($oneOfFields = ["create", "ready", "remove", "deletionRound", "inherit"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1287,6 +1319,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.remove);
                 if (message.deletionRound != null && $Object.hasOwnProperty.call(message, "deletionRound"))
                     $root.quorate.member.DeletionRound.encode(message.deletionRound, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.inherit != null && $Object.hasOwnProperty.call(message, "inherit"))
+                    $root.quorate.member.Clusters.encode(message.inherit, writer.uint32(/* id 160, wireType 2 =*/1282).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1357,6 +1391,13 @@ export const quorate = $root.quorate = (() => {
                                 break;
                             message.deletionRound = $root.quorate.member.DeletionRound.decode(reader, reader.size(), $undefined, _depth + 1, message.deletionRound);
                             message.change = "deletionRound";
+                            continue;
+                        }
+                    case 160: {
+                            if (wireType !== 2)
+                                break;
+                            message.inherit = $root.quorate.member.Clusters.decode(reader, reader.size(), $undefined, _depth + 1, message.inherit);
+                            message.change = "inherit";
                             continue;
                         }
                     }
@@ -2278,6 +2319,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [deleted] RemovedMember deleted
              * @property {number|Long|null} [origin] RemovedMember origin
              * @property {string|null} [pinnedTo] RemovedMember pinnedTo
+             * @property {quorate.member.Remains.$Properties|null} [remains] RemovedMember remains
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -2390,6 +2432,14 @@ export const quorate = $root.quorate = (() => {
             RemovedMember.prototype.pinnedTo = "";
 
             /**
+             * RemovedMember remains.
+             * @member {quorate.member.Remains.$Properties|null|undefined} remains
+             * @memberof quorate.member.RemovedMember
+             * @instance
+             */
+            RemovedMember.prototype.remains = null;
+
+            /**
              * Encodes the specified RemovedMember message. Does not implicitly {@link quorate.member.RemovedMember.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.RemovedMember
@@ -2425,6 +2475,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 51, wireType 1 =*/409).fixed64(message.origin);
                 if (message.pinnedTo != null && $Object.hasOwnProperty.call(message, "pinnedTo") && message.pinnedTo !== "")
                     writer.uint32(/* id 150, wireType 2 =*/1202).string(message.pinnedTo);
+                if (message.remains != null && $Object.hasOwnProperty.call(message, "remains"))
+                    $root.quorate.member.Remains.encode(message.remains, writer.uint32(/* id 160, wireType 2 =*/1282).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2556,6 +2608,12 @@ export const quorate = $root.quorate = (() => {
                                 delete message.pinnedTo;
                             continue;
                         }
+                    case 160: {
+                            if (wireType !== 2)
+                                break;
+                            message.remains = $root.quorate.member.Remains.decode(reader, reader.size(), $undefined, _depth + 1, message.remains);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2574,6 +2632,511 @@ export const quorate = $root.quorate = (() => {
             };
 
             return RemovedMember;
+        })();
+
+        member.ReplaceStep = (function() {
+
+            /**
+             * Properties of a ReplaceStep.
+             * @typedef {Object} quorate.member.ReplaceStep.$Properties
+             * @property {quorate.member.ReplaceStep.Kind|null} [kind] ReplaceStep kind
+             * @property {number|null} [generation] ReplaceStep generation
+             * @property {number|null} [base] ReplaceStep base
+             * @property {number|Long|null} [origin] ReplaceStep origin
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ReplaceStep.
+             * @memberof quorate.member
+             * @interface IReplaceStep
+             * @augments quorate.member.ReplaceStep.$Properties
+             * @deprecated Use quorate.member.ReplaceStep.$Properties instead.
+             */
+
+            /**
+             * Shape of a ReplaceStep.
+             * @typedef {quorate.member.ReplaceStep.$Properties} quorate.member.ReplaceStep.$Shape
+             */
+
+            /**
+             * Constructs a new ReplaceStep.
+             * @memberof quorate.member
+             * @classdesc Represents a ReplaceStep.
+             * @constructor
+             * @param {quorate.member.ReplaceStep.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ReplaceStep = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ReplaceStep kind.
+             * @member {quorate.member.ReplaceStep.Kind} kind
+             * @memberof quorate.member.ReplaceStep
+             * @instance
+             */
+            ReplaceStep.prototype.kind = 0;
+
+            /**
+             * ReplaceStep generation.
+             * @member {number} generation
+             * @memberof quorate.member.ReplaceStep
+             * @instance
+             */
+            ReplaceStep.prototype.generation = 0;
+
+            /**
+             * ReplaceStep base.
+             * @member {number} base
+             * @memberof quorate.member.ReplaceStep
+             * @instance
+             */
+            ReplaceStep.prototype.base = 0;
+
+            /**
+             * ReplaceStep origin.
+             * @member {number|Long} origin
+             * @memberof quorate.member.ReplaceStep
+             * @instance
+             */
+            ReplaceStep.prototype.origin = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified ReplaceStep message. Does not implicitly {@link quorate.member.ReplaceStep.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.ReplaceStep
+             * @static
+             * @param {quorate.member.ReplaceStep.$Properties} message ReplaceStep message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReplaceStep.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).int32(message.kind);
+                if (message.generation != null && $Object.hasOwnProperty.call(message, "generation") && message.generation !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.generation);
+                if (message.base != null && $Object.hasOwnProperty.call(message, "base") && message.base !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.base);
+                if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && (typeof message.origin === "object" ? message.origin.low || message.origin.high : message.origin !== 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).fixed64(message.origin);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ReplaceStep message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.ReplaceStep
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.ReplaceStep & quorate.member.ReplaceStep.$Shape} ReplaceStep
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReplaceStep.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.ReplaceStep();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.generation = value;
+                            else
+                                delete message.generation;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.base = value;
+                            else
+                                delete message.base;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
+                                message.origin = value;
+                            else
+                                delete message.origin;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Kind enum.
+             * @name quorate.member.ReplaceStep.Kind
+             * @enum {number}
+             * @property {number} INSPECT=0 INSPECT value
+             * @property {number} RETIRE=1 RETIRE value
+             * @property {number} CLAIM=2 CLAIM value
+             * @property {number} COMMIT=3 COMMIT value
+             */
+            ReplaceStep.Kind = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "INSPECT"] = 0;
+                values[valuesById[1] = "RETIRE"] = 1;
+                values[valuesById[2] = "CLAIM"] = 2;
+                values[valuesById[3] = "COMMIT"] = 3;
+                return values;
+            })();
+
+            return ReplaceStep;
+        })();
+
+        member.Remains = (function() {
+
+            /**
+             * Properties of a Remains.
+             * @typedef {Object} quorate.member.Remains.$Properties
+             * @property {quorate.member.MemberAddresses.$Properties|null} [addresses] Remains addresses
+             * @property {Array.<quorate.member.Member.$Properties>|null} [formerMembers] Remains formerMembers
+             * @property {number|Long|null} [origin] Remains origin
+             * @property {quorate.member.Clusters.$Properties|null} [clusters] Remains clusters
+             * @property {number|null} [format] Remains format
+             * @property {boolean|null} [authDisabled] Remains authDisabled
+             * @property {number|null} [successor] Remains successor
+             * @property {number|null} [lastClaimed] Remains lastClaimed
+             * @property {number|null} [lastDecided] Remains lastDecided
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Remains.
+             * @memberof quorate.member
+             * @interface IRemains
+             * @augments quorate.member.Remains.$Properties
+             * @deprecated Use quorate.member.Remains.$Properties instead.
+             */
+
+            /**
+             * Shape of a Remains.
+             * @typedef {quorate.member.Remains.$Properties} quorate.member.Remains.$Shape
+             */
+
+            /**
+             * Constructs a new Remains.
+             * @memberof quorate.member
+             * @classdesc Represents a Remains.
+             * @constructor
+             * @param {quorate.member.Remains.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Remains = function (properties) {
+                this.formerMembers = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Remains addresses.
+             * @member {quorate.member.MemberAddresses.$Properties|null|undefined} addresses
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.addresses = null;
+
+            /**
+             * Remains formerMembers.
+             * @member {Array.<quorate.member.Member.$Properties>} formerMembers
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.formerMembers = $util.emptyArray;
+
+            /**
+             * Remains origin.
+             * @member {number|Long} origin
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.origin = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Remains clusters.
+             * @member {quorate.member.Clusters.$Properties|null|undefined} clusters
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.clusters = null;
+
+            /**
+             * Remains format.
+             * @member {number} format
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.format = 0;
+
+            /**
+             * Remains authDisabled.
+             * @member {boolean} authDisabled
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.authDisabled = false;
+
+            /**
+             * Remains successor.
+             * @member {number} successor
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.successor = 0;
+
+            /**
+             * Remains lastClaimed.
+             * @member {number} lastClaimed
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.lastClaimed = 0;
+
+            /**
+             * Remains lastDecided.
+             * @member {number} lastDecided
+             * @memberof quorate.member.Remains
+             * @instance
+             */
+            Remains.prototype.lastDecided = 0;
+
+            /**
+             * Encodes the specified Remains message. Does not implicitly {@link quorate.member.Remains.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.Remains
+             * @static
+             * @param {quorate.member.Remains.$Properties} message Remains message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Remains.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.addresses != null && $Object.hasOwnProperty.call(message, "addresses"))
+                    $root.quorate.member.MemberAddresses.encode(message.addresses, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.formerMembers != null && message.formerMembers.length)
+                    for (let i = 0; i < message.formerMembers.length; ++i)
+                        $root.quorate.member.Member.encode(message.formerMembers[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && (typeof message.origin === "object" ? message.origin.low || message.origin.high : message.origin !== 0))
+                    writer.uint32(/* id 3, wireType 1 =*/25).fixed64(message.origin);
+                if (message.clusters != null && $Object.hasOwnProperty.call(message, "clusters"))
+                    $root.quorate.member.Clusters.encode(message.clusters, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.format);
+                if (message.authDisabled != null && $Object.hasOwnProperty.call(message, "authDisabled") && message.authDisabled !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.authDisabled);
+                if (message.successor != null && $Object.hasOwnProperty.call(message, "successor") && message.successor !== 0)
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.successor);
+                if (message.lastClaimed != null && $Object.hasOwnProperty.call(message, "lastClaimed") && message.lastClaimed !== 0)
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint32(message.lastClaimed);
+                if (message.lastDecided != null && $Object.hasOwnProperty.call(message, "lastDecided") && message.lastDecided !== 0)
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint32(message.lastDecided);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Remains message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.Remains
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.Remains & quorate.member.Remains.$Shape} Remains
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Remains.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.Remains();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.addresses = $root.quorate.member.MemberAddresses.decode(reader, reader.size(), $undefined, _depth + 1, message.addresses);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.formerMembers && message.formerMembers.length))
+                                message.formerMembers = [];
+                            message.formerMembers.push($root.quorate.member.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
+                                message.origin = value;
+                            else
+                                delete message.origin;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.clusters = $root.quorate.member.Clusters.decode(reader, reader.size(), $undefined, _depth + 1, message.clusters);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.format = value;
+                            else
+                                delete message.format;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.authDisabled = value;
+                            else
+                                delete message.authDisabled;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.successor = value;
+                            else
+                                delete message.successor;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.lastClaimed = value;
+                            else
+                                delete message.lastClaimed;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.lastDecided = value;
+                            else
+                                delete message.lastDecided;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Remains;
         })();
 
         member.Call = (function() {
@@ -5681,6 +6244,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [applyMs] CallResponse applyMs
              * @property {number|null} [minRevisionMs] CallResponse minRevisionMs
              * @property {string|null} [user] CallResponse user
+             * @property {number|null} [successor] CallResponse successor
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -5825,6 +6389,14 @@ export const quorate = $root.quorate = (() => {
             CallResponse.prototype.user = "";
 
             /**
+             * CallResponse successor.
+             * @member {number} successor
+             * @memberof quorate.member.CallResponse
+             * @instance
+             */
+            CallResponse.prototype.successor = 0;
+
+            /**
              * Encodes the specified CallResponse message. Does not implicitly {@link quorate.member.CallResponse.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.CallResponse
@@ -5868,6 +6440,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 43, wireType 0 =*/344).uint32(message.minRevisionMs);
                 if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
                     writer.uint32(/* id 44, wireType 2 =*/354).string(message.user);
+                if (message.successor != null && $Object.hasOwnProperty.call(message, "successor") && message.successor !== 0)
+                    writer.uint32(/* id 160, wireType 0 =*/1280).uint32(message.successor);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -6036,6 +6610,15 @@ export const quorate = $root.quorate = (() => {
                                 message.user = value;
                             else
                                 delete message.user;
+                            continue;
+                        }
+                    case 160: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.successor = value;
+                            else
+                                delete message.successor;
                             continue;
                         }
                     }

@@ -75,7 +75,7 @@ export interface Admin {
  * cluster.
  */
 const PASSWORD_ADMIN: Admin = { proof: 'root password', caller: { cluster: '', user: 'root' } }
-const ANONYMOUS: Admin = { proof: 'open', caller: { cluster: '', user: '' } }
+export const ANONYMOUS: Admin = { proof: 'open', caller: { cluster: '', user: '' } }
 
 /** Returns the authorized caller, or the error response for an unauthorized one. */
 export async function authorizeAdmin<E extends GateEnv & IdentityEnv>(

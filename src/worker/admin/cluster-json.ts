@@ -164,11 +164,16 @@ export function clusterToJSON({
 
 /**
  * Returns the `warnings` field for the response that creates a cluster. Regions mean nothing in
- * local development, so a request to a loopback address gets no warnings.
+ * local development, so a request to a loopback address gets only the `others`.
  */
-export function warningsToJSON({ initialMembers }: ClusterRecord, isLoopback: boolean): object {
-  const warnings = placementWarnings(initialMembers.map(({ region }) => region || AUTO_REGION))
-  return isLoopback || warnings.length === 0 ? {} : { warnings }
+export function warningsToJSON(
+  { initialMembers }: ClusterRecord,
+  isLoopback: boolean,
+  others: readonly string[] = [],
+): object {
+  const regions = initialMembers.map(({ region }) => region || AUTO_REGION)
+  const warnings = [...others, ...(isLoopback ? [] : placementWarnings(regions))]
+  return warnings.length === 0 ? {} : { warnings }
 }
 
 /** Returns the JSON for a deleted cluster, listing the members that have not been wiped yet. */

@@ -14,7 +14,11 @@ import type { IdentityEnv } from '../identity/identity.ts'
 import type { PasswordEnv } from '../identity/password.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
 import { probeJurisdiction } from '../routing/cluster-creation.ts'
-import { defaultRecord, type InitialMembersEnv } from '../routing/cluster-locations.ts'
+import {
+  defaultLocation,
+  defaultRecord,
+  type InitialMembersEnv,
+} from '../routing/cluster-locations.ts'
 import { bootstrapAuth, isAuthEnabled, removeRootPasswordHash } from '../service/authenticate.ts'
 import type { Admin } from './authorize.ts'
 import {
@@ -83,17 +87,20 @@ export function provisionCluster<E extends ClustersEnv, T>(
         null,
         auditFields.change,
       )
-    return { record: { ...record, ready: true }, created }
+    // A restore may have replaced the default cluster with a later generation.
+    const { generation } = isDefault ? defaultLocation(context.env) : record
+    return { record: { ...record, generation, ready: true }, created }
   })
 }
 
 /** Creates the root user and enables auth, if the deployment requires authentication. */
-async function setUpAuth<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
+export async function setUpAuth<E extends ClustersEnv>(context: RequestContext<E>): Promise<void> {
   if (context.authRequired)
     throwIfError(await bootstrapAuth(context, context.env.QUORATE_ROOT_PASSWORD ?? ''))
 }
 
-function defaultClusterRecord<E extends ClustersEnv>(
+/** Returns generation 0 of the default cluster. Throws an EtcdError if `spec` contradicts it. */
+export function defaultClusterRecord<E extends ClustersEnv>(
   { env }: RequestContext<E>,
   spec: ClusterSpec,
 ): ClusterRecord {

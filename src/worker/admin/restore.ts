@@ -4,7 +4,8 @@
  * The edge first verifies the whole file. It then walks the file's tree and sends the contents to
  * the first initial member in chunks. That member stays uninitialized until the last chunk
  * bootstraps the cluster, so an interrupted restore leaves only data that the next attempt deletes.
- * The other steps are the same as for any new cluster (cluster-provisioning.ts).
+ * The other steps are the same as for any new cluster (cluster-provisioning.ts), unless the restore
+ * replaces the default cluster (replace-default.ts).
  */
 import {
   type RestoreOptions,
@@ -15,6 +16,7 @@ import {
 import { equalBytes } from '../../base/bytes.ts'
 import { FormatError, type ReadAt, Reader, SIGNATURE_BYTES } from '../../bbolt/index.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
+import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { Code, EtcdError } from '../../errors.ts'
 import {
   RESTORE_BLOCK_BYTES,
@@ -35,10 +37,11 @@ import { holdMemory } from '../service/hold-memory.ts'
 import { pause } from '../transport/pause.ts'
 import { authorizeAdmin } from './authorize.ts'
 import { type Bucket, type BucketEnv, backupBucket, checkBackupKey } from './bucket.ts'
-import { resolvePlacement, specFromQuery, warningsToJSON } from './cluster-json.ts'
+import { invalidSpec, resolvePlacement, specFromQuery, warningsToJSON } from './cluster-json.ts'
 import { throwIfError } from './cluster-list-calls.ts'
 import { type ClustersEnv, provisionCluster } from './cluster-provisioning.ts'
 import { type ProgressReporter, withProgress } from './progress.ts'
+import { authorizeReplacement, replaceDefault } from './replace-default.ts'
 import { cachedBlockReader, checkSnapshotHeader, checkUpload, peekBody } from './source.ts'
 
 type Step = quorate.member.IRestoreStep
@@ -150,9 +153,17 @@ class Restore<E> {
 export async function restore<E extends BucketEnv & ClustersEnv>(
   context: RequestContext<E>,
 ): Promise<Response> {
-  const admin = await authorizeAdmin('POST /restore', context)
-  if (admin instanceof Response) return admin
+  const { cluster } = context.target
   const query = parseQuery(context.request.url)
+  const replace = query.get('replace') === 'true'
+  const force = query.get('force') === 'true'
+  const admin = await (replace && cluster === DEFAULT_CLUSTER
+    ? authorizeReplacement(context)
+    : authorizeAdmin('POST /restore', context))
+  if (admin instanceof Response) return admin
+  if (replace && cluster !== DEFAULT_CLUSTER)
+    throw invalidSpec('only the default cluster can be replaced. Delete a named cluster first')
+  if (force && !replace) throw invalidSpec('force=true requires replace=true')
   const bump = parseBump(query)
   const skipHashCheck = query.get('skip-hash-check') === 'true'
   const from = query.get('from')
@@ -163,27 +174,31 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
     from === null
       ? { upload: await openUpload(context.request, skipHashCheck) }
       : await findBackup(backupBucket(context.env), checkBackupKey(from))
-  const { cluster } = context.target
   const work = async (report: ProgressReporter): Promise<Response> => {
     const request = { source, bump, skipHashCheck, report }
-    const { record, created } = await provisionCluster(context, {
-      method: Method.RESTORE,
-      admin,
-      spec,
-      extraParams: JSON.stringify([from, bump, skipHashCheck]),
-      create: async (pending) => {
-        const account = { memory: context.memory, owner: { cluster, principal: 'restore' } }
-        const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
-        return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
-      },
-    })
+    const create = async (pending: ClusterRecord): Promise<InitialState> => {
+      const account = { memory: context.memory, owner: { cluster, principal: 'restore' } }
+      const release = await holdMemory(account, RESTORE_MEMORY_BYTES)
+      return importSnapshot(new Restore(context, pending), cluster, request).finally(release)
+    }
+    const extraParams = JSON.stringify([from, bump, skipHashCheck])
+    const replaced = replace ? await replaceDefault(context, { admin, spec, force, create }) : null
+    const { record, created } =
+      replaced ??
+      (await provisionCluster(context, {
+        method: Method.RESTORE,
+        admin,
+        spec,
+        extraParams,
+        create,
+      }))
     const { revision, compacted } =
       created ?? (await earlierResult(new Restore(context, record), source, record))
     return jsonResponse({
       cluster,
       revision: String(revision),
       compact_revision: String(compacted),
-      ...warningsToJSON(record, context.isLoopback),
+      ...warningsToJSON(record, context.isLoopback, replaced?.warnings),
     })
   }
   return query.get('progress') === 'true' ? withProgress(work) : work(() => {})

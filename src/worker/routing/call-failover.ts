@@ -140,6 +140,9 @@ class CallAttempts {
   #onResponse(response: CallResponse, address: MemberAddress): FailoverResult | 'lost' | 'next' {
     const reason = reasonOf(response)
     if (reason === 'writeTooOld') return this.#onTooOld(response, address)
+    // No other member is tried, because one that has missed the restore would serve old data.
+    if (reason === 'clusterReplacing')
+      return this.#isWrite && (this.#maybeApplied || response.unknown) ? UNKNOWN : { response }
     // The limit applies to the whole cluster, so no other member is tried.
     if (reason === 'writeRateLimited')
       return { response: { ...response, unknown: response.unknown || this.#maybeApplied } }

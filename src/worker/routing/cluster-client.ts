@@ -30,6 +30,7 @@ import {
   knownLocation,
   rememberLocation,
 } from './cluster-locations.ts'
+import { findSuccessor, knownSuccessor } from './default-generation.ts'
 import {
   admissionError,
   clusterCreatingError,
@@ -164,9 +165,26 @@ class ClusterCall {
           ? this.#decoyResponse()
           : this.#lookupFailed(location)
       const step = await this.#callAt(location)
-      if ('response' in step) return step.response
-      location = step.next
+      if ('next' in step) location = step.next
+      else {
+        const { response } = step
+        location = response.code ? await this.#successorOf(location, response) : null
+        if (location === null) return response
+        // An earlier attempt may have been applied to the old generation.
+        if (this.#call.retry && this.#call.requestId) return { ...TIMEOUT, unknown: true }
+      }
     }
+  }
+
+  /** Returns the default cluster's new location if the call failed because it was replaced. */
+  async #successorOf(
+    location: ClusterLocation,
+    response: CallResponse,
+  ): Promise<ClusterLocation | null> {
+    if (this.#continues) return null
+    const reason = reasonOf(response)
+    if (reason === 'clusterReplacing') return findSuccessor(location, this.#caller)
+    return reason === 'memberNotFound' ? knownSuccessor(location, this.#caller) : null
   }
 
   /**
@@ -279,17 +297,16 @@ class ClusterCall {
     const next = await this.#find(location)
     if (next instanceof EtcdError || next.key !== location.key) return { next }
     if (this.#isHidden) return { response: await this.#decoyResponse() }
-    return { response: deleted ? result.response : notCreatedError(cluster).fields }
+    return { response: deleted ? result.response : notCreatedError(location).fields }
   }
 
   /**
    * Handles a cluster that has not been created. In local development, its first call creates it.
    */
   async #onNotCreated(location: ClusterLocation, response: CallResponse): Promise<Step> {
-    const { cluster } = this.#target
     if (this.#isHidden) return { response: await this.#decoyResponse() }
-    if (!(this.#caller.autoCreate && cluster === DEFAULT_CLUSTER))
-      return { response: notCreatedError(cluster).fields }
+    if (!(this.#caller.autoCreate && location.key === DEFAULT_CLUSTER))
+      return { response: notCreatedError(location).fields }
     if (Date.now() + CREATION_POLL_MS >= this.#deadline) return { response }
     const failure = await createDefaultCluster(this.#deadline, this.#caller)
     return failure === null ? { next: location } : { response: failure }
@@ -374,9 +391,14 @@ export async function recheckLocation(
   hidesClusters: boolean,
 ): Promise<void> {
   const now = Date.now()
-  if (cluster === DEFAULT_CLUSTER || (lastRecheck.get(cluster) ?? 0) > now - RECHECK_INTERVAL_MS)
-    return
+  // The members of the original default cluster are themselves the authority on its successor.
+  if (location.key === DEFAULT_CLUSTER) return
+  if ((lastRecheck.get(cluster) ?? 0) > now - RECHECK_INTERVAL_MS) return
   remember(lastRecheck, cluster, now)
+  if (cluster === DEFAULT_CLUSTER) {
+    await findSuccessor(location, caller)
+    return
+  }
   const until = now + MIN_ATTEMPT_MS
   const found = await (hidesClusters
     ? findWithoutQuorum(cluster, caller, until)

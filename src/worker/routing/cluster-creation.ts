@@ -50,7 +50,7 @@ export async function createCluster(
   caller: RoutingScope,
   restored?: quorate.member.IRestored,
 ): Promise<CallResponse> {
-  if (record.name === DEFAULT_CLUSTER && record.jurisdiction !== '') {
+  if (record.name === DEFAULT_CLUSTER && record.generation === 0 && record.jurisdiction !== '') {
     const pinned = await pinDefaultCluster(record, caller)
     if (pinned.code) return pinned
   }
@@ -90,7 +90,8 @@ export async function probeJurisdiction(object: MemberClient): Promise<CallRespo
     timeoutMs: PROPOSAL_TIMEOUT_MS,
     minRevision: 0,
   })
-  return reasonOf(response) === 'uninitialized' ? {} : response
+  const reason = reasonOf(response)
+  return reason === 'uninitialized' || reason === 'clusterReplacing' ? {} : response
 }
 
 async function sendCreate(
@@ -134,12 +135,12 @@ export function initialMemberClient(record: ClusterRecord, caller: RoutingScope)
   const location = locationOfRecord(record)
   const [first] = location.initialMembers
   return {
-    async call({ method, body, timeoutMs }) {
+    async call({ method, body, timeoutMs, requestId }) {
       if (!first) return NO_INITIAL_MEMBERS
       const time = { deadline: Date.now() + timeoutMs, caller, budgetKey: location.key }
       const response = await failOver([first], STEP_RETRIES, time, async ({ address }) => {
         const outcome = await sendToMember(
-          { method, body, timeoutMs },
+          { method, body, timeoutMs, ...(requestId && { requestId }) },
           address,
           location,
           time.deadline,
@@ -155,13 +156,20 @@ export function initialMemberClient(record: ClusterRecord, caller: RoutingScope)
 }
 
 /** Returns the error for a cluster whose members are all uninitialized. */
-export function notCreatedError(cluster: string): EtcdError {
-  const message =
+export function notCreatedError({
+  cluster,
+  key,
+}: Pick<ClusterLocation, 'cluster' | 'key'>): EtcdError {
+  if (key === DEFAULT_CLUSTER) {
+    const message = `quorate: cluster ${cluster} has not been created. Create it with POST /clusters/${cluster}`
+    return new EtcdError(Code.Unavailable, message, 'clusterNotCreated')
+  }
+  const hint =
     cluster === DEFAULT_CLUSTER
-      ? `quorate: cluster ${cluster} has not been created. Create it with POST /clusters/${cluster}`
-      : `quorate: all members of cluster ${cluster} have lost their data. Remove it with DELETE /clusters/${cluster}, then create it again`
-  const reason = cluster === DEFAULT_CLUSTER ? 'clusterNotCreated' : 'clusterLost'
-  return new EtcdError(Code.Unavailable, message, reason)
+      ? 'Restore a backup with replace=true and force=true'
+      : `Remove it with DELETE /clusters/${cluster}, then create it again`
+  const message = `quorate: all members of cluster ${cluster} have lost their data. ${hint}`
+  return new EtcdError(Code.Unavailable, message, 'clusterLost')
 }
 
 /**

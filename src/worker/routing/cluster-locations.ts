@@ -1,7 +1,8 @@
 /**
- * Caches cluster locations. The default cluster's initial members come from the configuration. All
- * other clusters are looked up in the default cluster's list. Object names are never reused, so a
- * cached location stays valid until its members report otherwise.
+ * Caches cluster locations. The default cluster's initial members come from the configuration, and
+ * its generation is 0 until a retired member names a later one. All other clusters are looked up in
+ * the default cluster's list. Object names are never reused, so a cached location stays valid until
+ * its members report otherwise.
  */
 
 import { parseClientURLs } from '../../cluster/address.ts'
@@ -33,6 +34,7 @@ export interface ClusterLocation {
   readonly cluster: string
   /** The cluster's name and generation. All other caches use it as the cluster's key. */
   readonly key: string
+  readonly generation: number
   /** The jurisdiction of its objects, or empty if there is none. */
   readonly jurisdiction: string
   /** The first member in this list bootstraps the cluster. */
@@ -74,11 +76,24 @@ export function isAbsent(cluster: string, now: number): boolean {
 
 /** Drops `location` from the cache, unless another request has already cached a newer one. */
 export function forgetLocation(cluster: string, location: ClusterLocation | null): void {
-  if (location === null || locations.get(cluster) === location) locations.delete(cluster)
+  if (cluster === DEFAULT_CLUSTER) defaultLocations.clear()
+  else if (location === null || locations.get(cluster) === location) locations.delete(cluster)
 }
 
-function defaultLocation(env: InitialMembersEnv): ClusterLocation {
-  const key = `${env.QUORATE_MEMBERS} ${env.QUORATE_REGIONS} ${env.QUORATE_JURISDICTION}`
+/** Caches the default cluster's generation, unless a later one is already known. */
+export function rememberDefaultGeneration(env: InitialMembersEnv, generation: number): void {
+  if (generation <= defaultLocation(env).generation) return
+  const location = locationOfRecord({ ...defaultRecord(env), generation })
+  remember(defaultLocations, configurationKey(env), location)
+}
+
+function configurationKey(env: InitialMembersEnv): string {
+  return `${env.QUORATE_MEMBERS} ${env.QUORATE_REGIONS} ${env.QUORATE_JURISDICTION}`
+}
+
+/** Returns the location of the newest generation of the default cluster that this isolate knows. */
+export function defaultLocation(env: InitialMembersEnv): ClusterLocation {
+  const key = configurationKey(env)
   const cached = defaultLocations.get(key)
   if (cached !== undefined) return cached
   const location = locationOfRecord(defaultRecord(env))
@@ -121,5 +136,5 @@ export function locationOfRecord({
     learner: false,
     joining: false,
   }))
-  return { cluster, key, jurisdiction, initialMembers: addresses }
+  return { cluster, key, generation, jurisdiction, initialMembers: addresses }
 }

@@ -20,6 +20,7 @@ import {
   rememberAbsent,
   rememberLocation,
 } from './cluster-locations.ts'
+import { findSuccessor } from './default-generation.ts'
 import { currentMembers, MIN_ATTEMPT_MS, rankMembers, sendToMember } from './member-call.ts'
 import { callerPoint } from './proximity.ts'
 
@@ -74,7 +75,11 @@ export async function findWithoutQuorum(
     const outcome = await sendToMember(call, address, defaultCluster, until, caller)
     if (outcome.kind === 'overloaded') return Errors.overloaded()
     if (outcome.kind !== 'responded') continue
-    const { code, message, body: found } = outcome.response
+    const { code, message, reason, body: found } = outcome.response
+    if (reason === 'clusterReplacing') {
+      if ((await findSuccessor(defaultCluster, caller)) === null) return Errors.clusterReplacing()
+      return findWithoutQuorum(cluster, caller, deadline, staleKey)
+    }
     if (code) {
       lastError = message ?? ''
       continue

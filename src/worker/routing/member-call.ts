@@ -21,7 +21,7 @@ import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-cou
 import { type Lane, laneOf } from '../transport/lanes.ts'
 import type { RoutingScope } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
-import type { ClusterLocation } from './cluster-locations.ts'
+import { type ClusterLocation, rememberDefaultGeneration } from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
 import { type callerPoint, distance } from './proximity.ts'
 import { remember } from './remember.ts'
@@ -118,6 +118,8 @@ export async function sendToMember(
       outcome.response,
     )
     refillRetries(key)
+    const { successor } = outcome.response
+    if (successor) rememberDefaultGeneration(caller.env, successor)
     if (outcome.leader !== '') remember(leaders, key, outcome.leader)
     if (outcome.membersVersion > knownVersion(key) && call.method !== Method.MEMBER_ADDRESSES)
       caller.waitUntil(refreshMembers(location, [address], caller))

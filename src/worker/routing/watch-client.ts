@@ -4,7 +4,7 @@
  */
 
 import { isOverloaded } from '../../base/platform-errors.ts'
-import { EDGE_ORIGIN } from '../../cluster/names.ts'
+import { DEFAULT_CLUSTER, EDGE_ORIGIN } from '../../cluster/names.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { WATCH_OPEN_MS } from '../../limits.ts'
@@ -26,6 +26,7 @@ import {
 } from './cluster-client.ts'
 import { CREATION_POLL_MS, createDefaultCluster, notCreatedError } from './cluster-creation.ts'
 import { type ClusterLocation, forgetLocation, knownLocation } from './cluster-locations.ts'
+import { findSuccessor, knownSuccessor } from './default-generation.ts'
 import { failOver, type RetryPolicy } from './failover.ts'
 import { findWithoutQuorum, maskError, verifiedAt } from './hidden-clusters.ts'
 import type { MemberAddress } from './member-addresses.ts'
@@ -58,6 +59,8 @@ export async function openMemberWatch(
     if (found instanceof EtcdError) throw maskError(found, hidesClusters)
     const location: ClusterLocation = found
     const addresses = await resolveMembers(location, member, caller, true)
+    found = knownSuccessor(location, caller) ?? location
+    if (found !== location) continue
     if (addresses.length === 0) throw Errors.memberNotFound()
     const result = await openWithFailover(
       location,
@@ -68,18 +71,22 @@ export async function openMemberWatch(
     )
     if (!(result instanceof EtcdError)) return result
     if (result.reason === 'overloaded') throw result
+    if (result.reason === 'clusterReplacing') {
+      found = (await findSuccessor(location, caller)) ?? result
+      continue
+    }
     const uninitialized = result.reason === 'uninitialized'
     if (hasMoved(cluster, result.reason === 'clusterDeleted', uninitialized)) {
       forgetLocation(cluster, location)
       found = await findLocation(cluster, caller, deadline, true)
       if (!(found instanceof EtcdError) && found.key === location.key)
-        throw uninitialized ? notCreatedError(cluster) : result
+        throw uninitialized ? notCreatedError(location) : result
       continue
     }
     if (result.code === Code.Unavailable)
       caller.waitUntil(recheckLocation(cluster, location, caller, hidesClusters))
     if (!uninitialized) throw result
-    if (!caller.autoCreate) throw notCreatedError(cluster)
+    if (!caller.autoCreate || location.key !== DEFAULT_CLUSTER) throw notCreatedError(location)
     if (Date.now() + CREATION_POLL_MS >= deadline) throw result
     const failure = await createDefaultCluster(deadline, caller)
     if (failure !== null) throw errorFromResponse(failure)
@@ -133,6 +140,7 @@ async function openWithFailover(
         return 'lost'
       }
       const { error } = opened
+      if (error.reason === 'clusterReplacing') return error
       if (error.reason === 'uninitialized') {
         uninitialized = error
         uninitializedCount++

@@ -30,6 +30,7 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
     case Method.FORMAT_STATUS:
     case Method.MEMBER_ADDRESSES:
     case Method.CLUSTER_FIND:
+    case Method.REPLACE:
       return 'local'
     case Method.LEASE_KEEP_ALIVE:
     case Method.LEASE_KEEP_ALIVES:

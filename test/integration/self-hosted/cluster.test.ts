@@ -128,6 +128,9 @@ test.concurrent('a snapshot moves keys to an `npm start` cluster and back', asyn
   await put(original.url, 'moved', 'there')
   const snapshot = await fetch(`${original.url}/clusters/default/snapshot`)
 
+  const replaced = await fetch(`${original.url}/restore?replace=true`, { method: 'POST' })
+  expect(await replaced.text()).toContain('a self-hosted cluster cannot be replaced in place')
+
   const local = start(['--port', '0', '--data-dir', join(dir, 'common')], { direct: true })
   const url = await waitForUrl(local)
   const body = await snapshot.arrayBuffer()

@@ -113,7 +113,9 @@ async function restoreFile(
   const ports = {
     initialMember: () => initialMember,
     // The default cluster does not exist yet, so it has no root user.
-    client: () => ({ call: async () => notCreatedError('default').fields }),
+    client: () => ({
+      call: async () => notCreatedError({ cluster: 'default', key: 'default' }).fields,
+    }),
     create: async (_: string, __: unknown, from: quorate.member.IRestored) => {
       before(++steps)
       return cluster.create(from) ?? { code: 14, message: 'no response' }

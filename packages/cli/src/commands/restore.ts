@@ -6,12 +6,16 @@ import { CommandError } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
 import { progress } from '../progress.ts'
+import { confirm } from '../prompt.ts'
 import { type InitialMembers, initialMembersOptions } from './clusters.ts'
 
 interface RestoreOptions extends InitialMembers {
   readonly bumpRevision?: string
   readonly markCompacted?: boolean
   readonly skipHashCheck?: boolean
+  readonly replace?: boolean
+  readonly force?: boolean
+  readonly yes?: boolean
 }
 
 export function register(program: Command): void {
@@ -19,6 +23,7 @@ export function register(program: Command): void {
     defineRestore(program.command('restore')),
     'quorate --cluster-name restored restore backup.db',
     'quorate --cluster-name restored restore default/20260101T030000Z-r5-i6-ac7d.db',
+    'quorate restore backup.db --replace',
   )
 }
 
@@ -28,8 +33,8 @@ export function defineRestore(command: Command): Command {
     .description(
       prose(`Restore a backup into a new cluster.
 
-The backup is a local file or a key from "quorate backup --list". An existing cluster is never
-overwritten, so name the new one with --cluster-name.`),
+The backup is a local file or a key from "quorate backup --list". Name the new cluster with
+--cluster-name, or use --replace to overwrite the default cluster.`),
     )
     .argument('<backup>')
     .option(
@@ -38,8 +43,18 @@ overwritten, so name the new one with --cluster-name.`),
     )
     .option('--mark-compacted', 'mark earlier revisions as compacted, so that watchers resync')
     .option('--skip-hash-check', 'skip the checksum, for a file copied from a data directory')
+    .option('--replace', 'replace the default cluster and discard its current data')
+    .option('--force', 'with --replace: proceed even if most of the old members are unreachable')
+    .option('-y, --yes', 'skip the confirmation prompt')
     .action(async (backup: string, options: RestoreOptions) => {
       const { members, regions, jurisdiction, bumpRevision, markCompacted, skipHashCheck } = options
+      const { replace, force, yes } = options
+      if (replace && !yes && !(await confirm(`Permanently replace all data with ${backup}?`)))
+        throw new CommandError(
+          'Canceled. Nothing was replaced.',
+          undefined,
+          'Use --yes to skip the confirmation prompt.',
+        )
       const upload = openUpload(backup)
       const query = new URLSearchParams({
         ...(upload === undefined && { from: backup }),
@@ -49,6 +64,8 @@ overwritten, so name the new one with --cluster-name.`),
         ...(bumpRevision && { 'bump-revision': bumpRevision }),
         ...(markCompacted && { 'mark-compacted': 'true' }),
         ...(skipHashCheck && { 'skip-hash-check': 'true' }),
+        ...(replace && { replace: 'true' }),
+        ...(force && { force: 'true' }),
       })
       const response = await requestRestore(command, query, upload)
       const { cluster, revision } = response as Readonly<Record<string, string>>

@@ -9,7 +9,7 @@ import { parseMachine } from '../../../../src/cluster/machine.ts'
 import { DEFAULT_CLUSTER, EDGE_ORIGIN } from '../../../../src/cluster/names.ts'
 import { durableSql } from '../../../../src/durable/ports.ts'
 import { PEER_ORIGIN } from '../../../../src/durable/transport.ts'
-import { Code, EtcdError } from '../../../../src/errors.ts'
+import { Code, Errors, EtcdError } from '../../../../src/errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../../../src/limits.ts'
 import { bounds } from '../../../../src/mvcc/index.ts'
 import type { Ports } from '../../../../src/ports.ts'
@@ -391,9 +391,12 @@ function stripClientAddress(request: Request): Request {
 /** Handles client requests. They are rejected until this member has joined its cluster. */
 export default {
   fetch(request, env, ctx) {
-    const [, named] = /^\/clusters\/([^/]+)/.exec(new URL(request.url).pathname) ?? []
+    const { pathname, searchParams } = new URL(request.url)
+    const [, named] = /^\/clusters\/([^/]+)/.exec(pathname) ?? []
     const cluster = named ?? request.headers.get('quorate-cluster') ?? DEFAULT_CLUSTER
     if (cluster !== DEFAULT_CLUSTER) return errorResponse(501, Code.Unimplemented, OTHER_CLUSTER)
+    if (pathname.endsWith('/restore') && searchParams.has('replace'))
+      return errorResponse(501, Code.Unimplemented, Errors.selfHostedReplace().message)
     // Reject calls until the member has joined, for two reasons. A local call could otherwise
     // bootstrap a new cluster on a member that is meant to join an existing cluster. Also, an
     // operator may stop another member as soon as this member responds, so it must be a voter by
