@@ -43,6 +43,7 @@ const UNINITIALIZED: Inspection = {
   checkingCorruption: false,
   shortLeases: 0,
   alarms: [],
+  safeModeIndex: null,
   watchesSynced: false,
   holdsMessages: false,
 }
@@ -128,10 +129,12 @@ function authHash(revision: number, sql: Sql): number {
  */
 function withoutFaults<T>(sql: Sql, fn: () => T): T {
   if (!(sql instanceof Disk)) return sql.transaction(fn)
-  const { throwIn } = sql
+  const { throwIn, maxBytes } = sql
   sql.throwIn = 0
+  if (maxBytes !== null) sql.maxBytes = Number.POSITIVE_INFINITY
   const result = sql.transaction(fn)
   sql.throwIn = throwIn
+  sql.maxBytes = maxBytes
   return result
 }
 
@@ -235,6 +238,9 @@ class LiveInspection implements Inspection {
 
   get alarms() {
     return this.replica.flags.alarms.map((a) => `${a.member}:${a.type}`)
+  }
+  get safeModeIndex() {
+    return this.replica.safeMode.failure?.index ?? null
   }
   get checkingCorruption() {
     return this.replica.corruption.wakeReason() !== null

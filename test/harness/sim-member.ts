@@ -67,6 +67,8 @@ export interface Inspection {
   readonly shortLeases: number
   /** The active alarms, as `member:type`. */
   readonly alarms: readonly string[]
+  /** The index of the entry that the member has stopped at, or null if it is not in safe mode. */
+  readonly safeModeIndex: number | null
   /** Whether all watches have caught up with the store. */
   readonly watchesSynced: boolean
   /** Whether the member holds client messages that exist only in memory. */

@@ -8,7 +8,7 @@ import { fromU64 } from '../../src/proto/int64.ts'
 import { violated } from '../harness/faults.ts'
 import type { Prng } from '../harness/prng.ts'
 import { etcd } from '../proto/generated/etcd.js'
-import { type ClientWorld, send } from './client.ts'
+import { Client, type ClientWorld, type Invocation, send } from './client.ts'
 
 /** The fraction of seeds that raise alarms. */
 const SHARE = 0.15
@@ -18,6 +18,13 @@ const DRAIN_MS = 12_000
 /** How long the clients keep running after the faults end, in milliseconds. */
 const LOAD_MS = 2000
 const DISARM_TIMEOUT_MS = 60_000
+/** A client ID that no other part of a run uses. */
+const CLIENT = 89
+const PUT: Invocation = {
+  request: { kind: 'put', key: 'full', value: '', lease: '0', prevKv: false },
+  serializable: false,
+  minRevision: 0,
+}
 
 type Alarm = etcd.AlarmMember.$Properties
 
@@ -25,12 +32,14 @@ type Alarm = etcd.AlarmMember.$Properties
 export class Alarms {
   private readonly world: ClientWorld
   private readonly prng: Prng
+  private readonly client: Client
   private readonly enabled: boolean
   private stopped = false
 
   constructor(world: ClientWorld, prng: Prng) {
     this.world = world
     this.prng = prng
+    this.client = new Client(CLIENT, world)
     this.enabled = prng.chance(SHARE)
   }
 
@@ -71,11 +80,14 @@ export class Alarms {
     })
   }
 
-  /** Disarms all alarms after the cluster has healed. `pauseClients` is called first. */
-  disarm(pauseClients: () => void): void {
+  /**
+   * Disarms all alarms after the cluster has healed. `pauseClients` is called first. Pass `wasFull`
+   * if the members may have raised NOSPACE themselves.
+   */
+  disarm(pauseClients: () => void, wasFull: boolean): void {
     this.stopped = true
-    if (!this.enabled) return
-    const { loop } = this.world
+    if (!this.enabled && !wasFull) return
+    const { loop, nodes } = this.world
     loop.run(loop.now + LOAD_MS)
     pauseClients()
     loop.run(loop.now + DRAIN_MS)
@@ -83,8 +95,11 @@ export class Alarms {
     let disarmed = false
     while (!disarmed) {
       if (loop.now > until) violated('an alarm could not be disarmed after the cluster healed')
+      // A member that has aborted too often raises NOSPACE only when it receives a write.
+      const full = nodes.filter((node) => node.usable && (node.crashes?.full ?? 0) > 0)
+      for (const node of full) this.client.invoke(PUT, node, 1, TIMEOUT_MS, () => {})
       this.request(AlarmAction.Get, {}, (alarms) => {
-        disarmed = alarms.length === 0
+        disarmed = alarms.length === 0 && full.length === 0
         for (const alarm of alarms) this.request(AlarmAction.Deactivate, alarm)
       })
       loop.run(loop.now + 1000)

@@ -16,6 +16,7 @@ import type { ICall, ICallResponse } from '../harness/sim-member.ts'
 import { etcd } from '../proto/generated/etcd.js'
 import { Client, type ClientWorld, send } from './client.ts'
 import { num } from './codec.ts'
+import type { VirtualTime } from './deployment/virtual-time.ts'
 import { COMPACTED, type ModelOp } from './model.ts'
 
 const { Method } = quorate.member
@@ -113,11 +114,23 @@ export class Backups {
     return snapshot
   }
 
+  /** Takes a snapshot from a member in safe mode, which must succeed. */
+  async takeInSafeMode(node: SimNode, time: VirtualTime): Promise<RecordedSnapshot> {
+    let snapshot: RecordedSnapshot | null | undefined
+    const done = (taken: RecordedSnapshot | null): void => {
+      snapshot = taken
+    }
+    this.take(node, 0, false, done, true)
+    while (snapshot === undefined) await time.run(100)
+    return snapshot ?? violated(`${node.object} failed to provide a snapshot in safe mode`)
+  }
+
   private take(
     node: SimNode,
     paceMs: number,
     disruptive: boolean,
     done: (snapshot: RecordedSnapshot | null) => void,
+    allowSafeMode = false,
   ): void {
     const progress: SnapshotInProgress = {
       node,
@@ -130,8 +143,11 @@ export class Backups {
       done,
       survivedRestart: false,
     }
-    const startRequest = quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT }).finish()
-    this.request(progress, startRequest, (response) => {
+    const start = (request: quorate.member.IBackupRequest) =>
+      quorate.member.BackupRequest.encode({ format: BACKUP_FORMAT, ...request }).finish()
+    this.request(progress, start(allowSafeMode ? { allowSafeMode } : {}), (response) => {
+      // The edge that replays the exchanges sets `allowSafeMode` only after a rejection.
+      progress.exchanges[0] = { body: start({}), response }
       const state = quorate.member.BackupState.decode(response.body ?? EMPTY)
       const { index, revision, compacted } = state
       const snapshot: RecordedSnapshot = {

@@ -845,6 +845,20 @@ export const BUGS: readonly Bug[] = [
     "    if (this.#alarms.length === 0) saveFlags(this.#sql, this.toWire())\n    this.#logLine('warn', event, fields)",
   ),
   bug(
+    'stay full after raising NOSPACE',
+    400,
+    'member/proposal/quota.ts',
+    'if (!code && !unknown) this.#ports.crashes.full = 0',
+    '',
+  ),
+  bug(
+    'never reach safe mode',
+    400,
+    'member/apply/safe-mode.ts',
+    'apply.count + 1 : 1',
+    'apply.count : 1',
+  ),
+  bug(
     'introduce a new member only once, even if it loses its storage',
     150,
     'member/membership/joining.ts',

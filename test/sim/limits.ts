@@ -9,6 +9,8 @@ import { Prng } from '../harness/prng.ts'
  * snapshot.
  */
 const SINGLE_STATE_EVERY = 11n
+/** Once in this many seeds, a run has a fault that a restart does not clear. */
+const REPEATING_FAULT_EVERY = 13n
 
 export interface Limits {
   readonly sliceRows: number
@@ -59,6 +61,8 @@ export interface Limits {
    * drops its state when the snapshot starts.
    */
   readonly twoStatesBytes: number
+  /** See repeating-faults.ts. */
+  readonly repeatingFault: 'full database' | 'bug in apply' | null
 }
 
 export function drawLimits(prng: Prng, seed: bigint): Limits {
@@ -99,5 +103,9 @@ export function drawLimits(prng: Prng, seed: bigint): Limits {
     oneRound: seed % 2n === 1n ? 'none' : new Prng(seed, 'one round').pick(['all', 'all', 'm1']),
     oldCodeIncarnations: requestWindow < 10_000 ? 0 : new Prng(seed, 'old code').pick([0, 1, 2, 4]),
     twoStatesBytes: seed % SINGLE_STATE_EVERY === 0n ? 0 : 1e9,
+    repeatingFault:
+      seed % REPEATING_FAULT_EVERY === 0n
+        ? new Prng(seed, 'repeating fault').pick(['full database', 'bug in apply'])
+        : null,
   }
 }

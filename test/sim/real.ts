@@ -54,6 +54,7 @@ export function limitsOf(l: Limits): Readonly<Record<string, number>> {
     PLACEMENT_WRITES: 3,
     PLACEMENT_LIST_TICKS: 2 * l.placementTicks,
     PLACEMENT_WAIT_FACTOR: 4,
+    RESERVE_ROW_BYTES: l.repeatingFault === 'full database' ? 16_384 : 262_144,
   }
 }
 
@@ -92,8 +93,6 @@ export function createRealMember(
       object.endsWith('/m2') && incarnation <= l.oldCodeIncarnations
         ? CLUSTER_FORMAT - 1
         : CLUSTER_FORMAT,
-    // Simulated disks never fill up.
-    reservesSpace: false,
     leaders: l.leaders,
     corruptCheckMs: l.corruptCheckMs,
     oneRound: l.oneRound === 'all' || (l.oneRound === 'm1' && object.endsWith('/m1')),

@@ -32,6 +32,7 @@ import { drawLimits, type Limits } from './limits.ts'
 import { MemberChanges } from './membership.ts'
 import type { Model } from './model.ts'
 import { loseSender } from './quorum-loss.ts'
+import { RepeatingFaults } from './repeating-faults.ts'
 import { buildSnapshotFile, RestoreScenario } from './restore.ts'
 import { describeFailure, type RunOptions, type RunResult } from './result.ts'
 import { hasSessions, Sessions } from './sessions/sessions.ts'
@@ -138,6 +139,7 @@ class World {
   private readonly memberChanges: MemberChanges | null
   private readonly idempotent: IdempotentCalls
   private readonly backups: Backups
+  private readonly repeatingFaults: RepeatingFaults
   private readonly trace: Trace
   /** The final members, excluding wiped ones. */
   private healthy: readonly SimNode[] = []
@@ -160,7 +162,7 @@ class World {
     this.checker.keepsStateDuringSnapshot = limits.twoStatesBytes > 0
     const { checker, net } = this
     const shape = new Prng(seed, 'members')
-    const changes = shape.chance(0.5)
+    const changes = shape.chance(0.5) && limits.repeatingFault === null
     const addNode = (object: string): SimNode => {
       const node = new SimNode(object, {
         loop,
@@ -227,6 +229,8 @@ class World {
     this.alarms = new Alarms(this.clientWorld, new Prng(seed, 'raising'))
     this.idempotent = new IdempotentCalls(this.clientWorld, checker, new Prng(seed, 'named'))
     this.backups = new Backups(this.clientWorld, new Prng(seed, 'backups'))
+    const repeating = new Prng(seed, 'repeating faults')
+    this.repeatingFaults = new RepeatingFaults(this.clientWorld, checker, limits, repeating)
     this.memberChanges = changes
       ? new MemberChanges(this.clientWorld, checker, shape, replaces)
       : null
@@ -281,6 +285,7 @@ class World {
         this.workload.quietUntil = loop.now + prng.between(1500, 8000)
       })
     }
+    this.repeatingFaults.start(seconds)
     await this.time.run(seconds * 1000)
     this.authChanges.stop()
     this.idempotent.stop()
@@ -288,13 +293,14 @@ class World {
     this.clientWorld.delayed?.stop()
     this.memberChanges?.stop()
     this.chaos.heal()
+    await this.repeatingFaults.recover(this.time, this.backups)
     // Finish the sessions first. The edge runs on promises, and the rest of the run does not wait
     // for promises.
     await this.clientWorld.sessions?.finish(this.watchers.probeSessions())
     const pauseClients = () => {
       this.workload.quietUntil = loop.now + 15_000
     }
-    this.alarms.disarm(pauseClients)
+    this.alarms.disarm(pauseClients, this.limits.repeatingFault === 'full database')
     this.healthy = this.memberChanges?.settle(pauseClients) ?? this.nodes.filter((n) => !n.wiped)
     if (this.memberChanges !== null && this.memberChanges.changes > 0)
       this.faults.hit('membership changed')

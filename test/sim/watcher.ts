@@ -91,6 +91,7 @@ const ERRORS: readonly (readonly [message: string, fault: Fault | null])[] = [
   ['being restored from a snapshot', 'watch rejected: restoring'],
   ['it does not belong to a cluster yet', null],
   ['this member is still catching up with the leader', null],
+  ['this member is in safe mode', 'watch rejected: safe mode'],
   ['server stopped', 'watch rejected: removed'],
 ]
 const ALL_WATCHES = '-1'

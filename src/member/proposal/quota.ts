@@ -25,8 +25,8 @@ import { errorResponse, type Reply } from '../turn/reply.ts'
 import type { PendingWrites } from './pending-writes.ts'
 import { raiseAlarm } from './raise-alarm.ts'
 
-/** The reserve is resized after this many bytes of entries have been committed. */
-const RESIZE_AFTER_BYTES = RESERVE_ROW_BYTES / 4
+/** The reserve is resized after this fraction of a row's size has been committed. */
+const RESIZE_AFTER_ROWS = 1 / 4
 /**
  * After more aborts than this, the alarm itself may not fit. The member then stops raising it
  * unasked, so that it can at least start and serve snapshots.
@@ -67,15 +67,11 @@ export class Quota {
   #admitted = 0
   #pendingAlarm: RequestId | null = null
 
-  constructor(
-    host: QuotaHost,
-    ports: QuotaPorts,
-    options: { readonly quotaBytes: number; readonly reservesSpace: boolean },
-  ) {
+  constructor(host: QuotaHost, ports: QuotaPorts, bytes: number) {
     this.#host = host
     this.#ports = ports
-    this.bytes = options.quotaBytes
-    this.#reserve = new Reserve(ports.sql, options.reservesSpace)
+    this.bytes = bytes
+    this.#reserve = new Reserve(ports.sql)
   }
 
   /** The size of the database without the reserve, in bytes. */
@@ -154,7 +150,7 @@ export class Quota {
     if (this.#host.store.hasTwoStates) return
     const isGrowing = this.#reserve.resize()
     this.#committed = 0
-    this.#resizeAfter = isGrowing ? 0 : RESIZE_AFTER_BYTES
+    this.#resizeAfter = isGrowing ? 0 : RESIZE_AFTER_ROWS * RESERVE_ROW_BYTES
     if (isGrowing) this.#host.runTurnSoon()
   }
 

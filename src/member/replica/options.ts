@@ -29,8 +29,6 @@ export interface ReplicaOptions {
   readonly quotaBytes: number
   /** The cluster's limit on writes per second. 0 disables it. */
   readonly maxWritesPerSecond: number
-  /** Whether the member reserves space for recovering from a full database. */
-  readonly reservesSpace: boolean
   /** The preferred leaders, by member or region. */
   readonly leaders: LeaderPreference
   /** How long after a write the members compare their data. 0 disables the check. */
@@ -68,7 +66,6 @@ export function withDefaults(options: Partial<ReplicaOptions>): ReplicaOptions {
     retention: null,
     quotaBytes: DEFAULT_QUOTA_BYTES,
     maxWritesPerSecond: 0,
-    reservesSpace: true,
     leaders: [],
     corruptCheckMs: 0,
     oneRound: true,

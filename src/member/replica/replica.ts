@@ -179,7 +179,7 @@ export class Replica implements ReplicaHost {
     this.format = new ClusterFormat(this, ports)
     this.clusters = new Clusters(ports)
     this.clusterDeletion = new ClusterDeletion(this, ports)
-    this.quota = new Quota(this, ports, this.#options)
+    this.quota = new Quota(this, ports, this.#options.quotaBytes)
     this.writeRate = new WriteRateLimit(this, ports.clock, this.#options.maxWritesPerSecond)
     this.transfers = new Transfers(this)
     this.leaderMover = new LeaderMover(this, this.#options.leaders)

@@ -14,14 +14,11 @@ const ROWS_PER_TURN = 8
 /** The only writer of the `reserve` table. Its rows are numbered from 1. */
 export class Reserve {
   readonly #sql: Sql
-  readonly #isEnabled: boolean
   /** Null if there is no table, and undefined until it has been looked up. */
   #count: number | null | undefined
 
-  constructor(sql: Sql, isEnabled: boolean) {
+  constructor(sql: Sql) {
     this.#sql = sql
-    this.#isEnabled = isEnabled
-    if (!isEnabled) this.#count = null
   }
 
   get #rows(): number | null {
@@ -47,7 +44,6 @@ export class Reserve {
    * true if it has to grow further. A small database gets no reserve.
    */
   resize(): boolean {
-    if (!this.#isEnabled) return false
     const data = this.dataBytes
     const bytes = Math.min(data, RESERVE_BASE_BYTES + data / DATA_PER_BYTE, MAX_RESERVE_BYTES)
     const target = Math.floor(bytes / RESERVE_ROW_BYTES)

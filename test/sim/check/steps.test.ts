@@ -57,6 +57,7 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
       checkingCorruption: false,
       shortLeases: 0,
       alarms: [],
+      safeModeIndex: null,
       watchesSynced: true,
       holdsMessages: false,
     }
