@@ -8,7 +8,8 @@ const members = [
 const RESPONSES: Readonly<Record<string, object>> = {
   '/backups/clusters?from=default/1.db': {
     clusters: [
-      ...['default', 'pinned'].map((name) => ({ name, id: '255', members, jurisdiction: 'eu' })),
+      { name: 'default', members, jurisdiction: 'eu' },
+      { name: 'pinned', id: '255', members, jurisdiction: 'eu' },
       ...['renewed', 'prod', 'there'].map((name) => ({ name, id: '255', members })),
     ],
   },
@@ -36,4 +37,23 @@ test('restores each listed cluster from its newest backup, if the cluster ID mat
   expect(out).toContain('renewed: failed: its newest backup, renewed/2-aff.db, has a different')
   expect(out).toContain('there: skipped')
   expect([code, err]).toEqual([1, expect.stringContaining('Failed to restore renewed.')])
+})
+
+const valid = { name: 'prod', id: '255', members }
+
+test.each([
+  [{}, '"clusters" is not an array'],
+  [{ clusters: [valid, null] }, 'entry 2 has an invalid "name"'],
+  [{ clusters: [{ ...valid, name: '..' }] }, 'entry 1 has an invalid "name"'],
+  [{ clusters: [{ ...valid, id: 'ff' }] }, 'entry 1 has an invalid "id"'],
+  [{ clusters: [{ ...valid, jurisdiction: null }] }, 'entry 1 has an invalid "jurisdiction"'],
+  [{ clusters: [{ ...valid, members: [null] }] }, 'entry 1 has an invalid "members"'],
+])('restores nothing if the list is damaged: %j', async (list, problem) => {
+  const methods: unknown[] = []
+  const url = await serve((request, response) => {
+    methods.push(request.method)
+    response.end(JSON.stringify(list))
+  })
+  const { err, code } = await quorate(['--endpoints', url, 'rebuild', 'default/1.db'])
+  expect([code, err, methods]).toEqual([1, expect.stringContaining(problem), ['GET']])
 })

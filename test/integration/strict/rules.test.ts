@@ -253,6 +253,13 @@ test('an isolate that holds more than 128 MB is replaced, and the cluster recove
   expect((await probe('m1')).isolate).toBe(m1?.isolate)
 })
 
+test('a cluster can be created in a jurisdiction', async () => {
+  const url = `${cluster.url}/clusters/pinned`
+  const created = await post(url, { jurisdiction: 'eu' }, TIMEOUT_MS)
+  expect(created).toMatchObject({ status: 200, body: { jurisdiction: 'eu' } })
+  expect((await post(`${url}/v3/kv/put`, { key: b64('a') }, TIMEOUT_MS))?.status).toBe(200)
+})
+
 describe('fault commands', () => {
   test.each([
     ['x m1', 'unknown command'],

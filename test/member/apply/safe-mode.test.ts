@@ -3,6 +3,7 @@ import { SAFE_MODE_CRASHES } from '../../../src/limits.ts'
 import { StoreState } from '../../../src/mvcc/state/store-state.ts'
 import { SlicedWrite } from '../../../src/mvcc/write/batch.ts'
 import { noCrashes } from '../../../src/ports.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
 import { createBug, plantPutBug } from '../../harness/apply-bug.ts'
 import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'
 import type { ClusterMember } from '../../harness/member.ts'
@@ -174,6 +175,25 @@ describe('a bug that one member has', () => {
     m3.evict()
     m1.put('last')
     expect(m3.get('k299')).toBe('v')
+  })
+
+  test('withdraws after a snapshot offer only if it comes from the current leader', () => {
+    const cluster = createCluster({ alwaysAwake: true })
+    const { m1, m2, m3 } = cluster
+    plantPutBug(cluster, [m3])
+    m1.put('poison')
+    untilSafe(cluster, [m3])
+    cluster.until(() => m3.liveReplica.leader === m1.liveReplica.identity.id)
+    const withdrawsAfterOffer = (from: ClusterMember): boolean => {
+      const envelope = from.liveReplica.peers.envelope(m3.liveReplica.identity.id)
+      const snapshot = { transfer: new Uint8Array(16) }
+      const batch = quorate.member.PeerBatch.encode({ ...envelope, snapshot }).finish()
+      m3.node.event('offer', (member) => member.peer(batch))
+      cluster.run(10)
+      return m3.liveReplica.safeMode.hasWithdrawn
+    }
+    expect(withdrawsAfterOffer(m2)).toBe(false)
+    expect(withdrawsAfterOffer(m1)).toBe(true)
   })
 
   test('does not block an election if that member has the only complete log', () => {

@@ -1,15 +1,24 @@
 import { describe, expect, test } from 'vitest'
 import { REGIONS } from '../../../src/cluster/regions.ts'
-import { Errors } from '../../../src/errors.ts'
+import { Code, Errors } from '../../../src/errors.ts'
 import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
-import { Method } from '../../../src/worker/context/contract.ts'
+import { type CallResponse, Method } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
 import { callerPoint, distance } from '../../../src/worker/routing/proximity.ts'
 import { MAX_BATCHES_IN_FLIGHT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
-import { broken, clusterRecord, fakeMembers, read, respondWith, silent, write } from '../fake.ts'
+import {
+  broken,
+  clusterRecord,
+  fakeMembers,
+  lookupResponse,
+  read,
+  respondWith,
+  silent,
+  write,
+} from '../fake.ts'
 
 useJumpingClock()
 
@@ -23,6 +32,29 @@ const newCluster = () => {
 const uninitialized = Errors.uninitialized('it does not belong to a cluster yet').fields
 const noLeader = Errors.noLeader().fields
 const unknown = { ...Errors.timeout().fields, unknown: true }
+
+describe('a write whose cluster cannot be looked up', () => {
+  async function send(lookup: CallResponse, retry: boolean): Promise<CallResponse> {
+    const fake = fakeMembers()
+    for (const name of ['m1', 'm2', 'm3']) fake.members.set(`default/${name}`, respondWith(lookup))
+    const client = clusterClient({ cluster: `c${++clusters}`, member: null }, fake.caller)
+    return client.call({ ...write(Method.PUT, 1), clientAssignedId: true, retry })
+  }
+
+  test('has an unknown outcome only if it is a retry', async () => {
+    const failed = { code: Code.Unavailable, message: expect.stringContaining('failed to look up') }
+    expect(await send(noLeader, true)).toMatchObject({ ...failed, unknown: true })
+    const first = await send(noLeader, false)
+    expect(first).toMatchObject(failed)
+    expect(first.unknown).toBeFalsy()
+  })
+
+  test('fails definitely if the cluster does not exist', async () => {
+    const response = await send(lookupResponse(), true)
+    expect(response.code).toBe(Code.NotFound)
+    expect(response.unknown).toBeFalsy()
+  })
+})
 
 describe('batching', () => {
   test('calls that arrive while a batch is in flight share the next batch', async () => {

@@ -1,5 +1,6 @@
 /** Restores a whole deployment from its backup bucket. See docs/guides/backup.md. */
 import type { Command } from 'commander'
+import { isName } from '../../../../src/cluster/names.ts'
 import { NO_JURISDICTION } from '../../../../src/cluster/regions.ts'
 import { AdminError, adminRequestWith, globalsWithPassword } from '../admin-api.ts'
 import { CommandError } from '../errors.ts'
@@ -35,9 +36,7 @@ already exist are skipped, so you can run the command again after a failure.`),
     .action(async (backup: string) => {
       const globals = await globalsWithPassword(command)
       const path = `/backups/clusters?${new URLSearchParams({ from: backup })}`
-      const { clusters } = (await adminRequestWith(globals, path, { method: 'GET' })) as {
-        readonly clusters: readonly ListedCluster[]
-      }
+      const clusters = parseList(await adminRequestWith(globals, path, { method: 'GET' }), backup)
       // Name the jurisdiction, so that a deployment without that setting rejects the restore.
       const jurisdiction = clusters.find(({ name }) => name === 'default')?.jurisdiction
       const query = { from: backup, ...(jurisdiction && { jurisdiction }) }
@@ -56,6 +55,38 @@ already exist are skipped, so you can run the command again after a failure.`),
     })
   example(command, 'quorate --user root rebuild default/20260101T030000Z-r5-i6-ac7d.db')
 }
+
+/** Validates the stored list before any restore. The deployment does not check it. */
+function parseList(list: unknown, backup: string): readonly ListedCluster[] {
+  const damaged = (problem: string) =>
+    new CommandError(
+      `The list of clusters of ${backup} is damaged: ${problem}. Choose another backup, or run "quorate restore" for each cluster.`,
+    )
+  const { clusters } = fieldsOf(list)
+  if (!Array.isArray(clusters)) throw damaged('"clusters" is not an array')
+  for (const [i, cluster] of clusters.entries()) {
+    const field = invalidField(cluster)
+    if (field !== null) throw damaged(`entry ${i + 1} has an invalid "${field}"`)
+  }
+  return clusters
+}
+
+function invalidField(cluster: unknown): keyof ListedCluster | null {
+  const { name, id, jurisdiction = '', members } = fieldsOf(cluster)
+  if (typeof name !== 'string' || !isName(name)) return 'name'
+  // The default cluster's ID is not used, and may be missing.
+  if (name !== 'default' && !(typeof id === 'string' && /^\d{1,20}$/.test(id))) return 'id'
+  if (typeof jurisdiction !== 'string') return 'jurisdiction'
+  return Array.isArray(members) && members.length > 0 && members.every(isMember) ? null : 'members'
+}
+
+/** The deployment validates the values when it restores the cluster. */
+function isMember(member: unknown): boolean {
+  const { name, region } = fieldsOf(member)
+  return typeof name === 'string' && typeof region === 'string'
+}
+
+const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => Object(value)
 
 async function restoreNewest(
   globals: Globals,

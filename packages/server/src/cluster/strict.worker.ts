@@ -75,7 +75,10 @@ function withPlatformErrors<E extends MemberEnv>(env: E, onCall?: () => void): E
     return { fetch } as unknown as DurableObjectStub
   }
   // The namespace is the plain object from separate.worker.ts, so its methods can be copied.
-  return { ...env, MEMBERS: { ...env.MEMBERS, get } }
+  // workerd has no jurisdictions. One namespace can serve them all, because an object's name
+  // includes its jurisdiction.
+  const MEMBERS: object = { ...env.MEMBERS, get, jurisdiction: () => MEMBERS }
+  return { ...env, MEMBERS }
 }
 
 /** Wraps the member class so that its objects follow the rules. */
