@@ -48,7 +48,12 @@ const etcdBuild: Part = {
 const chaos = counted(
   'chaos',
   /round \d+/,
-  npm('chaos', '--', '--seed', seed, '--faults', long ? '1000' : '200'),
+  npm('chaos', '--', '--seed', seed, '--faults', long ? '1000' : '160'),
+)
+const strictChaos = counted(
+  'chaos:strict',
+  /round \d+/,
+  npm('chaos', '--', '--strict', '--seed', seed, '--faults', long ? '200' : '20'),
 )
 const upgrade = counted('upgrade', /^ok /, ['node', 'test/release/upgrade.ts', '--seed', seed])
 const etcd = counted('etcd', /^== |^building /, npm('test:etcd', '--', '--seed', seed))
@@ -73,11 +78,14 @@ const SUITES: Readonly<Record<string, readonly Stage[]>> = {
   // them at a low priority.
   extended: [
     [[etcdBuild], [script('check:site')]],
-    [[integration, chaos, upgrade, etcd], [simSeeds(200), bugs, randomized].map(lowPriority)],
+    [
+      [integration, chaos, strictChaos, upgrade, etcd],
+      [simSeeds(200), bugs, randomized].map(lowPriority),
+    ],
   ],
   long: [
     [[etcdBuild, unit, smoke, integration, simSeeds(10_000, '--jobs', cores), bugs]],
-    [[chaos, upgrade, etcd]],
+    [[chaos, strictChaos, upgrade, etcd]],
   ],
 }
 
