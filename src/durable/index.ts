@@ -23,7 +23,7 @@ import {
   RetentionError,
   type WatchOptions,
 } from '../member/index.ts'
-import type { Ports } from '../ports.ts'
+import type { Host, Ports } from '../ports.ts'
 import { CallServer } from './call-server.ts'
 import { ConnectionLimiter } from './connection-limiter.ts'
 import { durableLocator, TRACE_URL } from './locator.ts'
@@ -63,6 +63,39 @@ export interface MemberEnv extends MemoryEnv {
   readonly QUORATE_CLIENT_URLS?: string
   /** The JSON configuration of a member that runs on its own machine. See cluster/machine.ts. */
   readonly QUORATE_MACHINE?: string
+}
+
+/**
+ * Parses the settings that can be invalid. An invalid one is logged and replaced by its default,
+ * instead of taking the member down. A quota above `maxQuota` is lowered to it.
+ */
+function parseSettings(env: MemberEnv, maxQuota: number, host: Host): Partial<MemberConfig> {
+  const invalid = <T>(name: keyof MemberEnv, using: T, reason?: string): T => {
+    host.log('error', 'invalid setting', { name, text: env[name], using, reason })
+    return using
+  }
+  let retention: Retention | null
+  try {
+    retention = parseRetention(
+      env.QUORATE_AUTO_COMPACTION_MODE,
+      env.QUORATE_AUTO_COMPACTION_RETENTION,
+    )
+  } catch (e) {
+    if (!(e instanceof RetentionError)) throw e
+    retention = invalid('QUORATE_AUTO_COMPACTION_RETENTION', null, e.message)
+  }
+  const quota =
+    parseQuota(env.QUORATE_QUOTA_BACKEND_BYTES) ??
+    invalid('QUORATE_QUOTA_BACKEND_BYTES', DEFAULT_QUOTA_BYTES)
+  return {
+    retention,
+    quotaBytes: quota <= maxQuota ? quota : invalid('QUORATE_QUOTA_BACKEND_BYTES', maxQuota),
+    maxWritesPerSecond:
+      parseWriteRate(env.QUORATE_MAX_WRITES_PER_SECOND) ??
+      invalid('QUORATE_MAX_WRITES_PER_SECOND', 0),
+    corruptCheckMs:
+      parseDuration(env.QUORATE_CORRUPT_CHECK_TIME) ?? invalid('QUORATE_CORRUPT_CHECK_TIME', 0),
+  }
 }
 
 /** Routes the platform's events to a `Member`, which is created on first use. */
@@ -108,61 +141,16 @@ export class QuorateMember extends DurableObject<MemberEnv> {
 
   protected config(object: string): MemberConfig {
     const machine = parseMachine(this.env.QUORATE_MACHINE)
+    const { env } = this
+    const host = durableHost(this.ctx, () => object)
     return {
       object,
       machine,
       ...(machine !== null && { tickMs: machine.tickMs, watchProgressMs: machine.watchProgressMs }),
-      retention: this.#retention(object),
-      quotaBytes: this.#quota(object, machine === null ? MAX_QUOTA_BYTES : Infinity),
-      maxWritesPerSecond: this.#writeRate(object),
-      corruptCheckMs: this.#corruptCheck(object),
-      leaders: parseLeaderPreference(this.env.QUORATE_LEADERS),
-      clientURLs: parseClientURLs(this.env.QUORATE_CLIENT_URLS ?? ''),
+      ...parseSettings(env, machine === null ? MAX_QUOTA_BYTES : Infinity, host),
+      leaders: parseLeaderPreference(env.QUORATE_LEADERS),
+      clientURLs: parseClientURLs(env.QUORATE_CLIENT_URLS ?? ''),
     }
-  }
-
-  /** An invalid setting disables auto compaction instead of taking the member down. */
-  #retention(object: string): Retention | null {
-    try {
-      return parseRetention(
-        this.env.QUORATE_AUTO_COMPACTION_MODE,
-        this.env.QUORATE_AUTO_COMPACTION_RETENTION,
-      )
-    } catch (e) {
-      if (!(e instanceof RetentionError)) throw e
-      durableHost(this.ctx, () => object).log('error', 'invalid auto compaction setting', {
-        reason: e.message,
-      })
-      return null
-    }
-  }
-
-  /** An invalid quota falls back to the default, and one above `max` is lowered to it. */
-  #quota(object: string, max: number): number {
-    const text = this.env.QUORATE_QUOTA_BACKEND_BYTES
-    const bytes = parseQuota(text)
-    const quota = Math.min(bytes ?? DEFAULT_QUOTA_BYTES, max)
-    if (quota !== bytes)
-      durableHost(this.ctx, () => object).log('error', 'invalid quota', { text, quota })
-    return quota
-  }
-
-  /** An invalid rate disables the limit. */
-  #writeRate(object: string): number {
-    const text = this.env.QUORATE_MAX_WRITES_PER_SECOND
-    const rate = parseWriteRate(text)
-    if (rate === null)
-      durableHost(this.ctx, () => object).log('error', 'invalid write rate limit', { text })
-    return rate ?? 0
-  }
-
-  /** An invalid interval disables the check. */
-  #corruptCheck(object: string): number {
-    const text = this.env.QUORATE_CORRUPT_CHECK_TIME
-    const ms = parseDuration(text)
-    if (ms === null)
-      durableHost(this.ctx, () => object).log('error', 'invalid corrupt check time', { text })
-    return ms ?? 0
   }
 
   #getIncarnation(object: string): { readonly member: Member; readonly server: CallServer } {

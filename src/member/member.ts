@@ -87,8 +87,6 @@ export class Member {
   #state: MemberState = INITIAL_STATE
   /** Set after a turn has thrown. The in-memory state is then invalid. */
   #ended = false
-  /** Set once the calls and watches from before safe mode have been failed. */
-  #isInSafeMode = false
   readonly #openCalls: OpenCalls
 
   constructor(ports: Ports, config: MemberConfig) {
@@ -130,8 +128,8 @@ export class Member {
     }
     const { replica } = this
     if (replica !== null) this.#run(() => resume(replica))
-    else if (this.#state.kind !== 'removed')
-      closeAllWithError(this.#ports.sockets, unavailableError(this.#state))
+    const rejection = this.#state.kind === 'removed' ? null : this.watchRejection
+    if (rejection !== null) closeAllWithError(this.#ports.sockets, rejection)
   }
 
   #logContext(): { readonly term: Term; readonly index: LogIndex } | null {
@@ -194,8 +192,13 @@ export class Member {
     const active = this.#active
     if (active === null) return
     const { replica, calls } = active
+    const wasInSafeMode = replica.safeMode.isActive
     calls.respond(proposeAndApply(replica))
     serveAndSchedule(replica, this.#ports.clock.now())
+    if (replica.safeMode.isActive && !wasInSafeMode) {
+      closeAllWithError(this.#ports.sockets, replica.safeMode.error(false))
+      this.#openCalls.failAll(replica.safeMode.error(false))
+    }
     // This must come last, because it overwrites the turn's other writes.
     const { ending } = active
     if (ending?.kind === 'removed') writeDeparture(this.#ports, replica, ending.reason)
@@ -206,13 +209,7 @@ export class Member {
   }
 
   #onTransactionDone(): void {
-    const { replica } = this
-    if (replica?.safeMode.isActive && !this.#isInSafeMode) {
-      this.#isInSafeMode = true
-      closeAllWithError(this.#ports.sockets, replica.safeMode.error(false))
-      this.#openCalls.failAll(replica.safeMode.error(false))
-    }
-    const newer = replica?.unknownFormat ?? null
+    const newer = this.replica?.unknownFormat ?? null
     if (newer !== null) this.#retire(new NewerDataError(newer, this.#maxFormat).message)
   }
 
@@ -327,7 +324,7 @@ export class Member {
     else if (method === Method.CREATE) this.#bootstrap.create(body, reply)
     else if (method === Method.RESTORE) reply(this.#bootstrap.restore(body))
     else if (state.kind === 'uninitialized') reply(errorResponse(unavailableError(this.#state)))
-    else if (method === Method.RECOVER && !this.#isInSafeMode)
+    else if (method === Method.RECOVER && !state.replica.safeMode.isActive)
       replyOnError(reply, () => this.#requestRecovery(state, call, reply))
     else state.calls.handle(call, reply)
   }
@@ -352,7 +349,7 @@ export class Member {
   /** Handles one message on a watch socket: watch requests or an acknowledgment. */
   onSocketMessage(socket: ClientSocket, data: string | Uint8Array): void {
     const watches = this.replica?.watches
-    if (watches === undefined || this.#ended || this.#isInSafeMode) return
+    if (watches === undefined || this.#ended || this.replica?.safeMode.isActive) return
     if (!watches.onAcknowledgement(socket, data, () => this.#run(() => {})))
       this.#run(() => watches.onMessage(socket, data))
   }

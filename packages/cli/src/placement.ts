@@ -1,4 +1,5 @@
 /** Warnings and options for where a cluster's members are placed. */
+
 import type { Member } from '@quorate/client/rpc'
 import { Option } from 'commander'
 import {
@@ -9,6 +10,7 @@ import {
   type PlacementEnv,
   placementWarnings,
 } from '../../../src/cluster/regions.ts'
+import { isLoopback } from '../../../src/worker/http/loopback.ts'
 import { warn } from './output/terminal.ts'
 
 export function jurisdictionOption(): Option {
@@ -42,11 +44,7 @@ export function placementEnv(vars: unknown): PlacementEnv {
  */
 export function voterRegions(url: string, members: readonly Member[]): string[] {
   const voters = members.filter(({ isLearner }) => !isLearner)
-  return voters.map((member) => (isLoopback(url) ? '' : regionOf(member)))
-}
-
-export function isLoopback(url: string): boolean {
-  return /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(url).hostname)
+  return voters.map((member) => (isLoopback(new URL(url).host) ? '' : regionOf(member)))
 }
 
 /** Returns the region in a peer URL of the form `http://<name>.<region>:2380`, if there is one. */

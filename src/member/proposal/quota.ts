@@ -58,9 +58,8 @@ export class Quota {
   #committed = 0
   /** The first commit of an incarnation resizes it, because the earlier count is lost. */
   #resizeAfter = 1
-  /** Whether NOSPACE was active at the end of the last turn. */
-  #isArmed = false
-  #hadAlarm = false
+  /** The state at the end of the last turn. `alarm` takes precedence over `full`. */
+  #state: 'ok' | 'full' | 'alarm' = 'ok'
   #awaitsCompaction = false
   #size = 0
   #measuredAt = Number.NEGATIVE_INFINITY
@@ -116,18 +115,15 @@ export class Quota {
   settle(): void {
     const { flags, leader } = this.#host
     const { crashes } = this.#ports
-    const wasArmed = this.#isArmed
-    this.#isArmed = flags.has(AlarmType.NoSpace)
+    const previous = this.#state
+    const hasAlarm = flags.has(AlarmType.NoSpace)
     // A member that has stopped raising the alarm has no other way to leave the full state.
-    if (wasArmed && !this.#isArmed && crashes.full > MAX_ALARM_ABORTS) crashes.full = 0
+    if (previous === 'alarm' && !hasAlarm && crashes.full > MAX_ALARM_ABORTS) crashes.full = 0
     if (this.isFull && leader !== NO_MEMBER) this.#reportFull()
-    if (this.isFull || this.#isArmed) {
-      this.#hadAlarm = true
-      return
-    }
-    if (this.#hadAlarm && this.#reserve.exists) this.#rebuildAfterCompaction()
+    this.#state = hasAlarm ? 'alarm' : this.isFull ? 'full' : 'ok'
+    if (this.#state !== 'ok') return
+    if (previous !== 'ok' && this.#reserve.exists) this.#rebuildAfterCompaction()
     else if (this.#committed >= this.#resizeAfter && !this.#awaitsCompaction) this.#resize()
-    this.#hadAlarm = false
   }
 
   /**

@@ -4,12 +4,13 @@ import type { Client } from '@quorate/client'
 import { Alarm, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { SAFE_MODE } from '../../../../src/errors.ts'
+import { isLoopback } from '../../../../src/worker/http/loopback.ts'
 import { clusterPath } from '../admin-api.ts'
 import { clientTo, connect, endpointUrls, tlsOptions } from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { type Globals, globalsOf } from '../globals.ts'
 import { formatDuration } from '../output/units.ts'
-import { isLoopback, voterRegions } from '../placement.ts'
+import { voterRegions } from '../placement.ts'
 import { hasReason } from '../reason.ts'
 import type { Deployment } from './bindings.ts'
 import { type Finding, failure, faultToleranceFindings, passed, warning } from './finding.ts'
@@ -100,7 +101,7 @@ function authFindings(
   { user, password }: Globals,
 ): Finding[] {
   const { protocol } = new URL(url)
-  const isLocal = isLoopback(url)
+  const isLocal = isLoopback(new URL(url).host)
   const isUnencrypted = protocol === 'http:' && !isLocal && (user ?? password) !== undefined
   const advice = isQuorate
     ? 'Run "npx wrangler secret put QUORATE_ROOT_PASSWORD", then "quorate --user root clusters create default".'

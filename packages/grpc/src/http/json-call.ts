@@ -2,6 +2,7 @@
  * Sends frequent JSON calls, such as puts, over a session, which costs the cluster much less than
  * an HTTP request. The body is forwarded unparsed, and the response matches the JSON API's.
  */
+
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Caller } from '../client.ts'
@@ -16,6 +17,7 @@ import {
 } from '../status.ts'
 import { Attempts } from '../upstream/attempts.ts'
 import type { Clusters } from '../upstream/cluster.ts'
+import { isLoopback } from '../upstream/loopback.ts'
 import { type SessionCall, SessionLost } from '../upstream/session.ts'
 import { readBody } from './body.ts'
 import type { Header } from './exchange.ts'
@@ -46,7 +48,6 @@ const SUPPORTED_HEADERS: ReadonlyMap<string, RegExp> = new Map([
   ['quorate-request-id', /^[\da-f]{32}$/i],
   ['quorate-min-revision', /^\d{1,15}$/],
 ])
-const LOOPBACK = /^(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d+)?$/i
 /** The body of a keepalive stream with a single request. */
 const ONE_KEEPALIVE = /^\s*\{\s*"ID"\s*:\s*("?)\d{1,19}\1\s*\}\s*$/
 /**
@@ -108,7 +109,7 @@ export async function serveJsonCall(
   // A write is retried only if the client gave it a request ID. The proxy could generate an ID for
   // every write, but that would make a put about one seventh more expensive.
   const isIdempotent = !rpc.write || requestId !== null
-  const { sessions } = LOOPBACK.test(host) ? clusters.direct : clusters.forwarded
+  const { sessions } = isLoopback(host) ? clusters.direct : clusters.forwarded
   if (sessions.isCongested) await sessions.drained()
 
   let mayBeApplied = false

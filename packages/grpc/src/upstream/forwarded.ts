@@ -3,6 +3,7 @@
  * headers (src/worker/http/gate.ts), and a test verifies that the two lists match.
  */
 import type { IncomingHttpHeaders } from 'node:http2'
+import { isLoopback } from './loopback.ts'
 
 const NAMES = [
   'x-forwarded-for',
@@ -12,12 +13,11 @@ const NAMES = [
   'x-forwarded-host',
   'forwarded',
 ] as const
-const LOOPBACK = /^(for=)?"?\[?(127\.[\d.]+|::1|localhost)\]?(:\d+)?"?$/i
 
 /** Reports whether a reverse proxy forwarded the call for a client on another machine. */
 export function isForwarded(headers: IncomingHttpHeaders): boolean {
   return NAMES.some((name) => {
     const hops = headers[name]?.toString().split(',') ?? []
-    return hops.some((hop) => !LOOPBACK.test(hop.trim()))
+    return hops.some((hop) => !isLoopback(hop.trim().replace(/^(?:for=)?("?)(.*)\1$/i, '$2')))
   })
 }

@@ -1,4 +1,5 @@
 /** Opens HTTP requests and WebSockets to the cluster. */
+
 import { Agent, type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
 import { connect, isIP, type NetConnectOpts, Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
@@ -6,6 +7,7 @@ import { WebSocket } from 'ws'
 import type { Caller, Client } from '../client.ts'
 import { parseError, StatusError, unreachable } from '../status.ts'
 import { type Assertions, CLIENT_HEADER } from './assertions.ts'
+import { isLoopback } from './loopback.ts'
 
 /** A TCP port on 127.0.0.1, and the headers that it requires. */
 export interface TcpRoute {
@@ -63,7 +65,7 @@ export class Link {
   constructor(upstream: Upstream, assertions: Assertions | null = null) {
     const { socketPath, url } = upstream
     this.upstream = upstream
-    this.isLocal = socketPath !== undefined || /^(localhost|127\..*|\[::1\])$/.test(url.hostname)
+    this.isLocal = socketPath !== undefined || isLoopback(url.host)
     this.#assertions = assertions
     this.#agent.createConnection = (_, done) => {
       connectWithRetries(upstream).then(
