@@ -2,23 +2,27 @@
  * Plays the deployment's owner, who finalizes an upgrade once every member runs the new code. This
  * changes the format in the middle of a run, under load and faults.
  */
-import { ELECTION_TICKS, PROPOSAL_TIMEOUT_MS } from '../../src/limits.ts'
-import { ClusterFormat } from '../../src/member/background/cluster-format.ts'
-import type { Part } from '../../src/member/turn/part.ts'
+import type { Member } from '../../src/member/member.ts'
+import { quorate } from '../../src/proto/generated/member.js'
+import type { SimMember } from '../harness/sim-member.ts'
 
 /**
- * Checks once per election timeout whether a leader is ready to finalize, and if so makes the same
- * request as the admin API. Running in the leader's tick adds no events to the simulation.
+ * Wraps a member so that it raises the format once `isUpgraded` returns true. The admin API's call
+ * joins a batch from a client, which adds no events to the simulation.
  */
-export function finalizeUpgrades(): void {
-  const part: Part = ClusterFormat.prototype
-  const { tick } = ClusterFormat.prototype
-  const pending = new WeakSet<ClusterFormat>()
-  part.tick = function (this: ClusterFormat, now, ticks) {
-    tick.call(this)
-    const format = ticks % ELECTION_TICKS === 0 && !pending.has(this) ? this.readyFormat : null
-    if (format === null) return
-    pending.add(this)
-    this.raise(format, now + PROPOSAL_TIMEOUT_MS, () => void pending.delete(this))
+export function withFinalize(sim: SimMember, member: Member, isUpgraded: () => boolean): SimMember {
+  let isPending = false
+  const calls: SimMember['calls'] = (batch, reply) => {
+    const flags = member.replica?.flags
+    if (flags === undefined || flags.format >= flags.maxFormat || isPending || !isUpgraded())
+      return sim.calls(batch, reply)
+    isPending = true
+    const body = quorate.member.FormatChange.encode({ format: flags.maxFormat }).finish()
+    const raise = { method: quorate.member.Method.RAISE_FORMAT, body, timeoutMs: 3000 }
+    sim.calls([...batch, raise], (i, response) => {
+      if (i < batch.length) reply(i, response)
+      else isPending = false
+    })
   }
+  return { ...sim, calls }
 }

@@ -6,11 +6,10 @@ import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { recordAppendedEntries, toSimMember } from '../harness/real-member.ts'
 import type { SimMember } from '../harness/sim-member.ts'
-import { finalizeUpgrades } from './finalize.ts'
+import { withFinalize } from './finalize.ts'
 import type { Limits } from './limits.ts'
 
 recordAppendedEntries()
-finalizeUpgrades()
 
 export type CreateMember = (
   ports: Ports,
@@ -81,22 +80,27 @@ function set(module: object, to: Readonly<Record<string, number>>): void {
   setLimits(to)
 }
 
+/** For each run, the objects that have started with the new code. */
+const upgradedObjects = new WeakMap<Limits, Set<string>>()
+
 export function createRealMember(
   ports: Ports,
   object: string,
   l: Limits,
   incarnation: number,
 ): SimMember {
+  const isOld = object.endsWith('/m2') && incarnation <= l.oldCodeIncarnations
+  const upgraded = upgradedObjects.get(l) ?? new Set()
+  upgradedObjects.set(l, upgraded)
+  if (!isOld) upgraded.add(object)
   const member = new Member(ports, {
     object,
-    maxFormat:
-      object.endsWith('/m2') && incarnation <= l.oldCodeIncarnations
-        ? CLUSTER_FORMAT - 1
-        : CLUSTER_FORMAT,
+    maxFormat: isOld ? CLUSTER_FORMAT - 1 : CLUSTER_FORMAT,
     leaders: l.leaders,
     corruptCheckMs: l.corruptCheckMs,
     oneRound: l.oneRound === 'all' || (l.oneRound === 'm1' && object.endsWith('/m1')),
     log: { tailRows: l.logTailRows, tailBytes: l.logTailBytes, rowBytes: l.logRowBytes },
   })
-  return toSimMember(member, ports)
+  const m2 = object.replace(/\/.*/, '/m2')
+  return withFinalize(toSimMember(member, ports), member, () => upgraded.has(m2))
 }

@@ -13,7 +13,6 @@ import type { Membership } from '../../cluster/membership.ts'
 import { Errors } from '../../errors.ts'
 import type { Ports } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
-import { Role } from '../../raft/index.ts'
 import type { MemberId } from '../../types.ts'
 import type { Flags } from '../apply/flags.ts'
 import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
@@ -24,21 +23,17 @@ export interface FormatHost {
   readonly identity: { readonly id: MemberId }
   readonly flags: Pick<Flags, 'format' | 'maxFormat'>
   readonly membership: Membership
-  readonly role: Role
   readonly writes: Pick<PendingWrites, 'addInternal'>
 }
 
-/** Tracks the maximum format that each peer has reported during this incarnation. */
+/** Detects formats that this code does not support, and raises the cluster's format. */
 export class ClusterFormat {
   readonly #host: FormatHost
-  readonly #ports: Pick<Ports, 'random' | 'host'>
-  readonly #peerFormats = new Map<MemberId, number>()
-  /** Whether this incarnation has logged that the upgrade can be finalized. */
-  #reminded = false
+  readonly #ports: Pick<Ports, 'random'>
   /** The highest format seen in a peer's message. */
   #highest = 0
 
-  constructor(host: FormatHost, ports: Pick<Ports, 'random' | 'host'>) {
+  constructor(host: FormatHost, ports: Pick<Ports, 'random'>) {
     this.#host = host
     this.#ports = ports
   }
@@ -63,30 +58,6 @@ export class ClusterFormat {
     const { format, maxFormat } = this.#host.flags
     const highest = Math.max(format, this.#highest)
     return highest > maxFormat ? highest : null
-  }
-
-  recordPeerFormat(from: MemberId, maxFormat: number | null | undefined): void {
-    this.#peerFormats.set(from, maxFormat || 1)
-  }
-
-  /**
-   * The newer format that all members support, or null if there is none or this member is not the
-   * leader. A member that has not reported during this incarnation could be running any version.
-   */
-  get readyFormat(): number | null {
-    const { identity, membership, flags, role } = this.#host
-    if (role !== Role.Leader || flags.maxFormat === flags.format) return null
-    const others = membership.members.filter((m) => m.id !== identity.id)
-    const format = Math.min(flags.maxFormat, ...others.map((m) => this.#peerFormats.get(m.id) ?? 1))
-    return format > flags.format ? format : null
-  }
-
-  /** Reminds the owner of an upgrade that is ready to be finalized. */
-  tick(): void {
-    const format = this.#reminded ? null : this.readyFormat
-    if (format === null) return
-    this.#reminded = true
-    this.#ports.host.log('info', 'upgrade ready to finalize', { format })
   }
 
   /**

@@ -87,7 +87,6 @@ export class PeerInbox {
     const { colos, sleeper, leases, catchUp } = this.#host
     this.#onContact(from)
     colos.onColo(from, payload.colo)
-    this.#format.recordPeerFormat(from, payload.maxFormat)
     const messages = (payload.messages ?? []).map(messageFromWire)
     if (wakes || messages.length > 0 || payload.wantsSnapshot) sleeper.onBatch(from, messages)
     for (const m of messages) if (m.from === from) this.#step(m)

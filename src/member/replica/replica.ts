@@ -231,7 +231,6 @@ export class Replica implements ReplicaHost {
       this.colos,
       this.corruption,
       this.absent,
-      this.format,
       this.clusterDeletion,
       this.peers,
       this.watches,

@@ -147,7 +147,6 @@ describe('the cluster format', () => {
     m2.put('b')
     cluster.run(20_000)
     expect(formats(cluster)).toEqual([1, 1, 1])
-    expect(cluster.log.filter((line) => line.includes('upgrade ready to finalize'))).toHaveLength(1)
     cluster.follower.call(raiseFormat(2))
     waitForFormat(cluster, 2)
     m2.put('c')
