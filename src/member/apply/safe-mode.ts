@@ -111,10 +111,12 @@ export class SafeMode {
     const entry = this.#applying
     crashes.hasAborted = true
     if (isPlatformError(error)) return
-    // Flushing early would make a full database fail on entries that still fit into memory.
+    // Flushing early makes a full database fail on entries that still fit into memory. Such a
+    // failure must not replace the one that is being traced.
+    const isSideEffect = isDatabaseFull(error) && this.isStepping
     const index: LogIndex = entry?.index ?? this.#host.store.appliedIndex
     crashes.stepUntil = isDatabaseFull(error) ? 0 : Math.max(crashes.stepUntil, index)
-    if (entry === null) return
+    if (entry === null || isSideEffect) return
     const { apply } = crashes
     crashes.apply = {
       index,

@@ -1,11 +1,13 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { SAFE_MODE_CRASHES } from '../../../src/limits.ts'
 import { StoreState } from '../../../src/mvcc/state/store-state.ts'
+import { Store } from '../../../src/mvcc/store/store.ts'
 import { SlicedWrite } from '../../../src/mvcc/write/batch.ts'
 import { noCrashes } from '../../../src/ports.ts'
 import { quorate } from '../../../src/proto/generated/member.js'
 import { createBug, plantPutBug } from '../../harness/apply-bug.ts'
 import { Cluster, type ClusterOptions } from '../../harness/cluster.ts'
+import { InjectedThrow } from '../../harness/disk.ts'
 import type { ClusterMember } from '../../harness/member.ts'
 import * as requests from '../../harness/requests.ts'
 
@@ -138,6 +140,27 @@ describe('a bug that all members have', () => {
 })
 
 describe('a bug that one member has', () => {
+  test('is found even if flushing the entries before it fills the database', () => {
+    const cluster = createCluster()
+    const { m1, m3 } = cluster
+    m1.put('a')
+    cluster.run(100)
+    plantPutBug(cluster, [m3])
+    const { flush } = Store.prototype
+    const spy = vi.spyOn(Store.prototype, 'flush').mockImplementation(function (this: Store) {
+      if (m3.node.running && m3.replica?.safeMode.isStepping !== false) {
+        m3.disk.threw = true
+        throw new InjectedThrow('database or disk is full: SQLITE_FULL')
+      }
+      flush.call(this)
+    })
+    onTestFinished(() => spy.mockRestore())
+    m1.batch(['b', 'poison'].map((key) => put(key)))
+    untilSafe(cluster, [m3])
+    expect(m3.aborts.join()).toContain('SQLITE_FULL')
+    expect(m3.liveReplica.safeMode.failure?.error).toBe('TypeError: planted bug')
+  })
+
   test('moves leadership away for good, even from the preferred leader', () => {
     const cluster = createCluster({ config: { leaders: ['m1'] } })
     const { m1, m2 } = cluster
