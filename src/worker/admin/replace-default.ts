@@ -12,7 +12,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { Method } from '../context/contract.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { auditOperation, describeChange } from '../logging/audit.ts'
-import { defaultRecord } from '../routing/cluster-locations.ts'
+import { defaultRecord, rememberDefaultGeneration } from '../routing/cluster-locations.ts'
 import { pause } from '../transport/pause.ts'
 import { type Admin, ANONYMOUS, authorizeAdmin } from './authorize.ts'
 import type { ClusterSpec } from './cluster-json.ts'
@@ -60,6 +60,16 @@ export async function authorizeReplacement<E extends ClustersEnv>(
   throw Errors.ownerRequired()
 }
 
+/**
+ * Throws an EtcdError unless `generation` still allows an anonymous caller to replace it. Auth may
+ * have been enabled during the upload. The first check may also have reached an earlier generation
+ * that a forced restore left running.
+ */
+async function requireOpenAccess(context: Context, generation: number): Promise<void> {
+  rememberDefaultGeneration(context.env, generation)
+  if ((await authorizeReplacement(context)) instanceof Response) throw Errors.ownerRequired()
+}
+
 /** Finds the current generation without relying on any cache, and inspects its members. */
 async function inspectCurrent(context: Context, first: ClusterRecord): Promise<Survey> {
   const [arbiter, pointers] = await Promise.all([
@@ -102,7 +112,7 @@ async function replace<T>(
   context: Context,
   first: ClusterRecord,
   old: Survey,
-  { force, create }: Replacement<T>,
+  { admin, force, create }: Replacement<T>,
 ): Promise<Replaced<T>> {
   const base = old.generation
   const oldRecord = { ...first, generation: base }
@@ -121,6 +131,7 @@ async function replace<T>(
     await waitForQuorum(successor)
     await setUpAuth(successor)
     // The upload may have taken minutes. Check again, because the next step cannot be undone.
+    if (admin === ANONYMOUS) await requireOpenAccess(context, base)
     const latest = await Survey.take(context, oldRecord, { kind: INSPECT }, old.objects)
     check(latest)
     // A linearizable read makes a reachable member apply every change to the list.

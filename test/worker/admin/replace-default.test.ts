@@ -61,6 +61,13 @@ async function createNamed(d: Deployment): Promise<{ path: string; generation: n
   return { path, generation: Number(generation) }
 }
 
+async function enableAuth(d: Deployment): Promise<void> {
+  await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
+  await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
+  await d.ok('/v3/auth/enable')
+  d.cluster.run(100)
+}
+
 /** Returns the objects that are running members of any generation of the default cluster. */
 function runningObjects({ cluster }: Deployment): string[] {
   const members = cluster.members.filter(({ object }) => object.startsWith('default'))
@@ -416,11 +423,42 @@ describe('authentication', () => {
   test('is not skipped if the old generation has lost its quorum', async () => {
     const d = deploy()
     const file = await backUp(d)
-    await d.ok('/v3/auth/user/add', { name: 'root', password: 'rootpw' })
-    await d.ok('/v3/auth/user/grant', { user: 'root', role: 'root' })
-    await d.ok('/v3/auth/enable')
-    d.cluster.run(100)
+    await enableAuth(d)
     isolate(d, OLD.slice(1))
     expect(await replace(d, file, '&force=true')).toMatchObject({ reason: 'ownerRequired' })
+  })
+
+  test('stops an anonymous restore if it is enabled during the upload', async () => {
+    const d = deploy()
+    const file = await backUp(d)
+    let enabled: Promise<void> | undefined
+    d.deliver = async (member, calls) => {
+      if (enabled === undefined && calls[0]?.method === Method.RESTORE) {
+        enabled = enableAuth(d)
+        await enabled
+      }
+      return calls.map((call) => member.relay(call))
+    }
+    expect(await replace(d, file)).toMatchObject({ reason: 'ownerRequired' })
+    expect(runningObjects(d)).toEqual(OLD)
+  })
+
+  test('is not skipped because an earlier generation without it is still running', async () => {
+    const d = deploy()
+    const file = await backUp(d)
+    const survivors = OLD.slice(1)
+    for (const object of survivors) d.unreachable.add(object)
+    const others = ['default/m1', 'default.1/m1', 'default.1/m2', 'default.1/m3']
+    for (const object of survivors)
+      d.cluster.object(object).partition(others.map((other) => d.cluster.object(other)))
+    d.cluster.run(10_000)
+    expect(await replace(d, file, '&force=true')).toMatchObject({ status: 200 })
+    await enableAuth(d)
+    d.unreachable.clear()
+    d.unreachable.add('default/m1')
+    coldStart()
+    expect(await d.keys('')).toEqual(['k1', 'k2'])
+    expect(await replace(d, file)).toMatchObject({ reason: 'ownerRequired' })
+    expect(runningObjects(d)).toContain('default.1/m1')
   })
 })
