@@ -30,6 +30,7 @@ import { fromU64, toNumber } from '../../proto/int64.ts'
 import { ETCD_STORAGE_VERSION } from '../../version.ts'
 import { Method } from '../context/contract.ts'
 import { withBodyTimeout } from '../http/body.ts'
+import { callOptions } from '../http/headers.ts'
 import type { RequestContext } from '../http/request-context.ts'
 import { jsonResponse } from '../http/response.ts'
 import { parseQuery } from '../http/target.ts'
@@ -164,6 +165,10 @@ export async function restore<E extends BucketEnv & ClustersEnv>(
   if (replace && cluster !== DEFAULT_CLUSTER)
     throw invalidSpec('only the default cluster can be replaced. Delete a named cluster first')
   if (force && !replace) throw invalidSpec('force=true requires replace=true')
+  if (replace && callOptions(context.headers).requestId !== null)
+    throw invalidSpec(
+      'replace=true does not support Quorate-Request-Id, because every attempt erases the data again',
+    )
   const bump = parseBump(query)
   const skipHashCheck = query.get('skip-hash-check') === 'true'
   const from = query.get('from')

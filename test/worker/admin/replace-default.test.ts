@@ -148,6 +148,16 @@ describe('a restore with replace=true', () => {
     )
   })
 
+  test('is rejected with an idempotency key, because a retry would erase new writes', async () => {
+    const d = deploy()
+    const file = await backUp(d)
+    expect(await replace(d, file, '', { 'quorate-request-id': 'a'.repeat(32) })).toMatchObject({
+      status: 400,
+      message: expect.stringContaining('Quorate-Request-Id'),
+    })
+    expect(await d.keys('')).toEqual(['k1', 'k2'])
+  })
+
   test('never serves both generations when it is interrupted, and can be run again', async () => {
     const file = await backUp(deploy())
     const seen = new Set<string>()
