@@ -112,6 +112,12 @@ export class Survey {
     return [...this.#responses].filter(([, remains]) => remains === null).map(([name]) => name)
   }
 
+  /** The names of the current members that responded, but no longer have their data. */
+  get lost(): readonly string[] {
+    const names = this.#members.map((member) => objectOf(member).name).sort()
+    return names.filter((name) => this.#responses.get(name)?.format === 0)
+  }
+
   /** Whether every object responded, and none of them has ever been a member or has any data. */
   get isEmpty(): boolean {
     return this.#members.length === 0 && this.unreachable.length === 0
@@ -176,7 +182,7 @@ export class Survey {
       )
     // Object names must never be reused. Without a list, the clock is ahead of any counter.
     const list = storedList ?? { ...NO_CLUSTERS, lastGeneration: Date.now() }
-    const isComplete = unreachable.length === 0 && this.#current.length === this.#members.length
+    const isComplete = unreachable.length === 0 && this.lost.length === 0
     // A member that is missing may have assigned generations that the others have not applied.
     const lastGeneration = list.lastGeneration + (isComplete ? 1 : MAX_CLUSTERS)
     if (unreachable.length === 0) return { ...list, lastGeneration }

@@ -204,11 +204,17 @@ function ignoreEtcdError(e: unknown): void {
   if (!(e instanceof EtcdError)) throw e
 }
 
-function warningsOf({ storedList, unreachable }: Survey): readonly string[] {
+function warningsOf({ storedList, unreachable, lost }: Survey): readonly string[] {
   if (storedList === null)
     return ['The list of clusters was lost. Run "quorate rebuild" to restore the named clusters.']
-  if (unreachable.length === 0) return []
+  const warn = (names: readonly string[], problem: string): readonly string[] =>
+    names.length === 0
+      ? []
+      : [
+          `The old members ${names.join(', ')} ${problem}. Check the list of clusters, which may lack changes that only they had applied.`,
+        ]
   return [
-    `The old members ${unreachable.join(', ')} were unreachable, and will erase their data when they return. Check the list of clusters, which may lack changes that only they had applied.`,
+    ...warn(unreachable, 'were unreachable, and will erase their data when they return'),
+    ...warn(lost, 'had lost their data'),
   ]
 }

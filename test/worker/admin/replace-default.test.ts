@@ -330,6 +330,14 @@ describe('the old generation', () => {
     expect(await d.ok(named.path, {}, {}, 'GET')).toMatchObject({ state: 'ready' })
   })
 
+  test('causes a warning if members have lost their copy of the list', async () => {
+    const d = deploy()
+    const file = await backUp(d)
+    for (const object of OLD.slice(1)) d.cluster.object(object).wipe()
+    const warnings = [expect.stringContaining('m2, m3 had lost their data')]
+    expect(await replace(d, file)).toMatchObject({ status: 200, warnings })
+  })
+
   test('includes members that were added later', async () => {
     const d = deploy()
     const file = await backUp(d)
