@@ -48,6 +48,12 @@ export const STREAM_BUFFER_BYTES = 4 * MiB
  */
 export const REPROPOSE_TICKS = 10
 
+/**
+ * The maximum number of a member's ReadIndex rounds in flight. They are spaced evenly over the round
+ * trip. If exceeded: new reads share the next round.
+ */
+export const MAX_READ_ROUNDS = 16
+
 /** How long a ReadIndex round waits for confirmation before it is retried. */
 export const READ_INDEX_RETRY_TICKS = 5
 

@@ -127,8 +127,23 @@ export const BUGS: readonly Bug[] = [
     'reuse a ReadIndex nonce at the requesting member',
     200,
     'member/proposal/pending-reads.ts',
-    '    this.#waiting = round.reads.concat(this.#waiting)\n',
-    '    this.#waiting = round.reads.concat(this.#waiting)\n    this.#sequence--\n',
+    '    this.#inFlight = []\n',
+    '    this.#sequence -= BigInt(this.#inFlight.length)\n    this.#inFlight = []\n' +
+      '    this.#unconfirmed = this.#unconfirmed.map((g) => ({ ...g, sequence: this.#sequence + 1n }))\n',
+  ),
+  bug(
+    'serve a read from a round that started before it',
+    200,
+    'member/proposal/pending-reads.ts',
+    'const sequence = this.#sequence + 1n',
+    'const sequence = this.#inFlight.at(-1)?.sequence ?? this.#sequence + 1n',
+  ),
+  bug(
+    'confirm the reads of all rounds with the oldest round',
+    200,
+    'member/proposal/pending-reads.ts',
+    'const sequence = view.getBigUint64(8)',
+    'const sequence = this.#sequence',
   ),
   bug(
     'serve reads before an entry of the current term is committed',

@@ -1,10 +1,12 @@
 /**
  * Reads that are waiting on this member. A linearizable read waits for a ReadIndex round that
- * started after it arrived, and then for that round's index to be applied. All waiting reads share
- * one round. A read with a minimum revision waits only for that revision.
+ * started after it arrived, and then for that round's index to be applied. A read with a minimum
+ * revision waits only for that revision.
  */
+import { Pacer } from '../../base/pacer.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
-import { READ_INDEX_RETRY_TICKS } from '../../limits.ts'
+import { MAX_READ_ROUNDS, READ_INDEX_RETRY_TICKS } from '../../limits.ts'
+import type { Clock } from '../../ports.ts'
 import type { ReadState } from '../../raft/index.ts'
 import type { BootId, LogIndex, Revision } from '../../types.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
@@ -20,13 +22,22 @@ export interface PendingRead {
   readonly waits?: Pick<Waits, 'onConfirmed'>
 }
 
-/**
- * The maximum number of timed-out rounds that can still be confirmed. This is more than the number
- * of rounds that can be in flight, even if the leader is very far away.
- */
-const MAX_LATE_ROUNDS = 16
+interface ReadGroup {
+  readonly reads: PendingRead[]
+}
 
-/** Batches linearizable reads into ReadIndex rounds, with one active round at a time. */
+/** A round that has not been confirmed and has not timed out. */
+interface Round {
+  readonly sequence: bigint
+  /** When the round started, in ticks and in milliseconds since the epoch. */
+  readonly tick: number
+  readonly startedAt: number
+}
+
+/**
+ * Batches linearizable reads into numbered ReadIndex rounds, which are pipelined and paced. A read
+ * is confirmed by the first round that starts after it arrives, or by any later round.
+ */
 export class PendingReads {
   /**
    * `slow` counts rounds that timed out and were retried. `failed` counts linearizable reads that
@@ -35,22 +46,26 @@ export class PendingReads {
   slow = 0
   failed = 0
   readonly #boot: BootId
-  readonly #now: () => number
+  readonly #clock: Clock
+  readonly #runTurn: () => void
+  readonly #pacer = new Pacer(MAX_READ_ROUNDS)
+  #isTimerSet = false
+  /** The sequence number of the last round that was started. */
   #sequence = 0n
-  #waiting: PendingRead[] = []
-  #round: { readonly sequence: bigint; readonly reads: PendingRead[]; startedAt: number } | null =
-    null
-  /** Timed-out rounds and their reads. A late confirmation is still valid for those reads. */
-  readonly #late = new Map<bigint, ReadonlySet<PendingRead>>()
+  /** In order of sequence number. */
+  #inFlight: Round[] = []
+  /** Reads by the first round that can confirm them, in order of sequence number. */
+  #unconfirmed: (ReadGroup & { readonly sequence: bigint })[] = []
   /** Confirmed reads whose index is not applied yet, sorted by index. */
-  #confirmed: { readonly index: LogIndex; readonly reads: PendingRead[] }[] = []
+  #confirmed: (ReadGroup & { readonly index: LogIndex })[] = []
   #atRevision: { readonly revision: Revision; readonly read: PendingRead }[] = []
   #count = 0
 
-  /** `now` returns the time in milliseconds, for latency metrics. */
-  constructor(boot: BootId, now: () => number) {
+  /** `runTurn` is called from a timer when a round is due. */
+  constructor(boot: BootId, clock: Clock, runTurn: () => void) {
     this.#boot = boot
-    this.#now = now
+    this.#clock = clock
+    this.#runTurn = runTurn
   }
 
   get size(): number {
@@ -64,7 +79,10 @@ export class PendingReads {
   /** Queues a linearizable read. Memory reservations bound the queue (see api/admission.ts). */
   add(read: PendingRead): void {
     this.#count++
-    this.#waiting.push(read)
+    const sequence = this.#sequence + 1n
+    const last = this.#unconfirmed.at(-1)
+    if (last?.sequence === sequence) last.reads.push(read)
+    else this.#unconfirmed.push({ sequence, reads: [read] })
   }
 
   addAtRevision(revision: Revision, read: PendingRead): void {
@@ -72,16 +90,29 @@ export class PendingReads {
     this.#atRevision.push({ revision, read })
   }
 
-  /**
-   * Starts a round and returns its context, or returns null if one is active or no reads are
-   * waiting.
-   */
+  /** Starts a round and returns its context. Returns null if none is needed or due. */
   nextRound(tick: number): Uint8Array | null {
-    if (this.#round !== null || this.#waiting.length === 0) return null
-    this.#sequence++
-    this.#round = { sequence: this.#sequence, reads: this.#waiting, startedAt: tick }
-    this.#waiting = []
+    const newest = this.#unconfirmed.at(-1)
+    if (newest === undefined) return null
+    if (newest.sequence <= this.#sequence && this.#inFlight.length > 0) return null
+    const now = this.#clock.now()
+    const delayMs = this.#pacer.delayMs(now, this.#inFlight.length)
+    if (delayMs > 0) {
+      if (Number.isFinite(delayMs)) this.#runTurnAfter(delayMs)
+      return null
+    }
+    this.#pacer.onSent(now)
+    this.#inFlight.push({ sequence: ++this.#sequence, tick, startedAt: now })
     return this.#context(this.#sequence)
+  }
+
+  #runTurnAfter(ms: number): void {
+    if (this.#isTimerSet) return
+    this.#isTimerSet = true
+    this.#clock.setTimer(ms, () => {
+      this.#isTimerSet = false
+      this.#runTurn()
+    })
   }
 
   #context(sequence: bigint): Uint8Array {
@@ -98,49 +129,26 @@ export class PendingReads {
     const view = new DataView(state.context.buffer, state.context.byteOffset, 16)
     if (view.getBigUint64(0) !== this.#boot) return
     const sequence = view.getBigUint64(8)
-    const round = this.#round
-    if (round?.sequence === sequence) {
-      this.#round = null
-      this.#confirm(state.index, round.reads)
-      return
-    }
-    const late = this.#late.get(sequence)
-    if (late === undefined) return
-    this.#late.delete(sequence)
-    const [done, waiting] = partition(this.#waiting, late)
-    this.#waiting = waiting
-    if (round === null) this.#confirm(state.index, done)
-    else {
-      const [more, remaining] = partition(round.reads, late)
-      this.#round = remaining.length > 0 ? { ...round, reads: remaining } : null
-      this.#confirm(state.index, done.concat(more))
-    }
-  }
-
-  /** Rounds can be confirmed out of order, so each read waits for the index of its own round. */
-  #confirm(index: LogIndex, reads: PendingRead[]): void {
+    if (sequence > this.#sequence) return
+    const now = this.#clock.now()
+    const round = this.#inFlight.find((r) => r.sequence === sequence)
+    if (round !== undefined) this.#pacer.onRoundTrip(now - round.startedAt)
+    this.#inFlight = this.#inFlight.filter((r) => r.sequence > sequence)
+    const reads = this.#unconfirmed.flatMap((g) => (g.sequence <= sequence ? g.reads : []))
     if (reads.length === 0) return
-    const now = this.#now()
+    this.#unconfirmed = this.#unconfirmed.filter((g) => g.sequence > sequence)
     for (const read of reads) read.waits?.onConfirmed(now)
-    const at = this.#confirmed.findIndex((c) => c.index > index)
-    if (at < 0) this.#confirmed.push({ index, reads })
-    else this.#confirmed.splice(at, 0, { index, reads })
+    // A later round can have a lower index, if a new leader has a shorter log.
+    const at = this.#confirmed.findLastIndex((c) => c.index <= state.index) + 1
+    this.#confirmed.splice(at, 0, { index: state.index, reads })
   }
 
   /**
-   * Requeues the reads of the active round, because its request may have been lost. Either the old
-   * round or the next round can then confirm them.
+   * Makes the next round due immediately, because the rounds in flight may have been lost. If one of
+   * them is confirmed after all, it still counts.
    */
-  restartRound(): void {
-    const round = this.#round
-    if (round === null) return
-    this.#late.set(round.sequence, new Set(round.reads))
-    for (const oldest of this.#late.keys()) {
-      if (this.#late.size <= MAX_LATE_ROUNDS) break
-      this.#late.delete(oldest)
-    }
-    this.#waiting = round.reads.concat(this.#waiting)
-    this.#round = null
+  restartRounds(): void {
+    this.#inFlight = []
   }
 
   /** Serves all reads that are satisfied at this applied index and revision. */
@@ -165,9 +173,10 @@ export class PendingReads {
   }
 
   tick(now: number, tick: number): void {
-    if (this.#round !== null && tick - this.#round.startedAt >= READ_INDEX_RETRY_TICKS) {
+    const oldest = this.#inFlight[0]
+    if (oldest !== undefined && tick - oldest.tick >= READ_INDEX_RETRY_TICKS) {
       this.slow++
-      this.restartRound()
+      this.restartRounds()
     }
     if (this.#count === 0) return
     const expire = (reads: PendingRead[]): PendingRead[] => {
@@ -180,9 +189,10 @@ export class PendingReads {
       }
       return reads.filter((r) => !isPastDeadline(r.deadline, now))
     }
-    this.#waiting = expire(this.#waiting)
-    if (this.#round !== null) this.#round = { ...this.#round, reads: expire(this.#round.reads) }
-    this.#confirmed = this.#confirmed.map((c) => ({ ...c, reads: expire(c.reads) }))
+    const expireGroups = <G extends ReadGroup>(groups: readonly G[]): G[] =>
+      groups.map((g) => ({ ...g, reads: expire(g.reads) })).filter((g) => g.reads.length > 0)
+    this.#unconfirmed = expireGroups(this.#unconfirmed)
+    this.#confirmed = expireGroups(this.#confirmed)
     const late = this.#atRevision.filter((r) => isPastDeadline(r.read.deadline, now))
     if (late.length === 0) return
     this.#atRevision = this.#atRevision.filter((r) => !isPastDeadline(r.read.deadline, now))
@@ -191,15 +201,4 @@ export class PendingReads {
       read.fail(Errors.timeoutWaitApplied())
     }
   }
-}
-
-/** Splits `reads` into those that are in `set` and those that are not. */
-function partition(
-  reads: readonly PendingRead[],
-  set: ReadonlySet<PendingRead>,
-): [PendingRead[], PendingRead[]] {
-  const inside: PendingRead[] = []
-  const outside: PendingRead[] = []
-  for (const read of reads) (set.has(read) ? inside : outside).push(read)
-  return [inside, outside]
 }

@@ -162,7 +162,7 @@ export class Replica implements ReplicaHost {
     this.#logAtStart = { index: last, term: lastTerm }
     this.forwards = new Forwards(this.boot)
     this.pastCommits = new PastCommits(sql, ports.clock)
-    this.reads = new PendingReads(this.boot, () => ports.clock.now())
+    this.reads = new PendingReads(this.boot, ports.clock, () => this.turn(() => {}))
     this.#logger = new Logger(ports.host, ports.clock)
     this.applyMeter = new ApplyMeter(this.counters, ports.clock, this.#logger)
     this.jobs = new Jobs(this.store, ports, (fn) => this.turn(fn))

@@ -19,7 +19,7 @@ export function onRoleChange(
   sleeper.resetIdle()
   replica.liveness.restartObservation()
   changes.proposeAgain()
-  reads.restartRound()
+  reads.restartRounds()
   leases.followLeader()
   leaderMover.reset()
   if (leader !== NO_MEMBER) {

@@ -103,7 +103,7 @@ function drain({ proposer: proposals, reads, raft, consensus, ticks }: Replica):
   for (;;) {
     proposals.propose()
     const context = consensus.forwardTarget === NO_MEMBER ? null : reads.nextRound(ticks)
-    if (context !== null && raft.readIndex(context) !== null) reads.restartRound()
+    if (context !== null && raft.readIndex(context) !== null) reads.restartRounds()
     if (!consensus.step()) return
   }
 }

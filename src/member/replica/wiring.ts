@@ -36,7 +36,7 @@ export function openConsensus(
       return replica.sleeper.lastLeader
     },
     onCampaign() {
-      replica.reads.restartRound()
+      replica.reads.restartRounds()
       return replica.reads.nextRound(replica.ticks)
     },
     onElected: () => replica.proposer.onElected(),

@@ -1,6 +1,6 @@
 /**
- * Batches calls to one Durable Object. Calls that arrive while a batch is in flight go in the next
- * one, so a single object request serves many callers.
+ * Batches calls to one Durable Object, so that a single object request serves many callers. Batches
+ * are pipelined and paced (base/pacer.ts), so a call waits for only a fraction of a round trip.
  *
  * The queues are shared by all requests in an isolate, which raises four problems in Workers:
  *
@@ -16,6 +16,7 @@
  *    response is reported as `lost`. The caller decides whether to retry it with the same request
  *    ID.
  */
+import { Pacer } from '../../base/pacer.ts'
 import { isOverloaded } from '../../base/platform-errors.ts'
 import {
   BATCH_REQUEST_BYTES,
@@ -40,12 +41,8 @@ export type CallResponse = quorate.member.ICallResponse
 const MAX_BATCH_CALLS = 512
 /** How many batches one request sends before it hands over to another. */
 const BATCHES_PER_SENDER = 32
-/**
- * How long an in-flight batch can block the next batch, in milliseconds. If it takes longer, one of
- * its calls is probably waiting for something.
- */
-export const SLOW_MS = 100
-/** A waiter first polls after {@link SLOW_MS}, and then backs off up to this interval. */
+/** A waiter first polls after this many milliseconds, and then backs off to `MAX_POLL_MS`. */
+const POLL_MS = 100
 const MAX_POLL_MS = 500
 /**
  * The minimum number of expected calls that makes a batch wait for more. Callers that get their
@@ -59,8 +56,17 @@ const GATHER_IDLE_POLLS = 3
 const GATHER_POLL_MS = 1
 /** The longest time that a batch waits for more calls, in milliseconds. */
 const GATHER_MS = 20
-/** The maximum number of batches in flight per queue. */
-export const MAX_BATCHES_IN_FLIGHT = 4
+/**
+ * The maximum number of batches in flight per queue. A session sends all of its batches from one
+ * request, and the platform allows a request six connections.
+ */
+export const MAX_BATCHES_IN_FLIGHT = 6
+/**
+ * Each call in flight lengthens the interval between batches by this many milliseconds. Thousands
+ * of calls per second are limited by the member's CPU rather than by distance, and smaller batches
+ * would only add to its work.
+ */
+const INTERVAL_PER_CALL_MS = 0.5
 /** How long to wait past a call's timeout for the member's own timeout error, in milliseconds. */
 export const GRACE_MS = 500
 export type SendOutcome =
@@ -134,6 +140,7 @@ export const OVERLOADED: SendOutcome = { kind: 'overloaded' }
 export class CallBatcher {
   #queue: Waiter[] = []
   readonly #inFlight = new Set<InFlightBatch>()
+  readonly #pacer = new Pacer(MAX_BATCHES_IN_FLIGHT)
   /** The number of calls expected in the next batch, and the deadline for gathering them. */
   #expected = 1
   #gatherUntil = 0
@@ -164,11 +171,11 @@ export class CallBatcher {
     const abandon = (): void => this.#drop(waiter)
     let signal: AbortSignal | undefined
     try {
-      for (let timeoutMs = SLOW_MS; ; timeoutMs = Math.min(timeoutMs * 2, MAX_POLL_MS)) {
+      for (let timeoutMs = POLL_MS; ; timeoutMs = Math.min(timeoutMs * 2, MAX_POLL_MS)) {
         // An abort listener costs as much as a timer, and most calls finish before the first poll.
         // Only add the listener if the call is slow, or if the queue is long and must not fill up
         // with calls from disconnected clients.
-        if (signal === undefined && (timeoutMs > SLOW_MS || this.#queue.length > MAX_BATCH_CALLS)) {
+        if (signal === undefined && (timeoutMs > POLL_MS || this.#queue.length > MAX_BATCH_CALLS)) {
           signal = sender.signal
           signal?.addEventListener('abort', abandon, { once: true })
           if (signal?.aborted) abandon()
@@ -192,12 +199,15 @@ export class CallBatcher {
     deadline: number,
     sender: BatchSender,
   ): Promise<SendOutcome | null> {
-    if (this.#maySend()) sender.waitUntil(this.#sendBatches(sender))
     const { promise, resolve } = Promise.withResolvers<void>()
     const { timers } = sender
     waiter.wake = resolve
-    if (timers === undefined) {
-      const timer = setTimeout(resolve, timeoutMs)
+    const delayMs = this.#delayMs()
+    if (delayMs === 0) sender.waitUntil(this.#sendBatches(sender))
+    // The first waiter sends the next batch when it is due. Shared timers are too coarse for that.
+    const isNextSender = this.#queue[0] === waiter && delayMs > 0 && delayMs < timeoutMs
+    if (timers === undefined || isNextSender) {
+      const timer = setTimeout(resolve, isNextSender ? delayMs : timeoutMs)
       await promise
       clearTimeout(timer)
     } else {
@@ -212,20 +222,23 @@ export class CallBatcher {
     return now >= waiter.expires ? LOST : null
   }
 
-  #maySend(): boolean {
-    if (this.#queue.length === 0 || this.#isSendScheduled) return false
+  /** Returns the milliseconds until the next batch is due, or infinity if that is not known yet. */
+  #delayMs(): number {
+    if (this.#queue.length === 0 || this.#isSendScheduled) return Number.POSITIVE_INFINITY
     const now = Date.now()
-    if (this.#inFlight.size === 0)
-      return this.#queue.length >= this.#expected || now >= this.#gatherUntil
-    let newest = 0
+    if (this.#inFlight.size === 0 && this.#queue.length < this.#expected && now < this.#gatherUntil)
+      return Number.POSITIVE_INFINITY
+    let calls = 0
     for (const batch of this.#inFlight) {
-      if (now < batch.expires) newest = Math.max(newest, batch.sentAt)
+      if (now < batch.expires) calls += batch.waiters.length
       else this.#end(batch, () => LOST) // all of its callers have timed out
     }
-    return (
-      this.#inFlight.size === 0 ||
-      (this.#inFlight.size < MAX_BATCHES_IN_FLIGHT && now - newest >= SLOW_MS)
-    )
+    return this.#pacer.delayMs(now, this.#inFlight.size, calls * INTERVAL_PER_CALL_MS)
+  }
+
+  /** Hands over to the first waiter. If it is gone, another takes over when its timer fires. */
+  #wakeNextSender(): void {
+    this.#queue[0]?.wake()
   }
 
   async #sendBatches(sender: BatchSender): Promise<void> {
@@ -235,13 +248,11 @@ export class CallBatcher {
       await null
       this.#isSendScheduled = false
     }
-    for (let i = 0; i < BATCHES_PER_SENDER && this.#queue.length > 0; i++) {
+    for (let i = 0; i < BATCHES_PER_SENDER && this.#delayMs() === 0; i++) {
       await this.#sendBatch(sender)
-      await this.#gather()
-      if (this.#inFlight.size > 0) return // another request has taken over
+      if (this.#inFlight.size === 0) await this.#gather()
     }
-    // Hand over to the first waiter. If it is gone, another takes over when its timer fires.
-    if (this.#maySend()) this.#queue[0]?.wake()
+    this.#wakeNextSender()
   }
 
   /**
@@ -269,12 +280,19 @@ export class CallBatcher {
       reservation: sender.memory.open(sender.owner),
     }
     this.#inFlight.add(batch)
+    this.#pacer.onSent(batch.sentAt)
     for (const waiter of waiters) waiter.state = 'inFlight'
+    this.#wakeNextSender()
     try {
       const counts = sender.counts?.(batch.sentAt)
       const { clockOffset } = sender
       const calls = waiters.map(({ call }) => withSendTime(call, batch.sentAt, clockOffset))
-      const acceptBytes = reserveResponses(calls, batch.reservation, sender.memory)
+      const acceptBytes = reserveResponses(
+        calls,
+        batch.reservation,
+        sender.memory,
+        this.#inFlight.size,
+      )
       const body = CallBatch.encode({ calls, acceptBytes, ...counts }).finish()
       const { responses, leader, boot, membersVersion, now } = ResponseBatch.decode(
         await sender.post(body as Uint8Array<ArrayBuffer>),
@@ -282,6 +300,7 @@ export class CallBatcher {
       // Network latency makes this an underestimate. That is safe, because it only makes writes
       // look older.
       if (toNumber(now) > 0) sender.clockOffset = toNumber(now) - Date.now()
+      this.#pacer.onRoundTrip(Date.now() - batch.sentAt)
       const incarnation = toU64(boot)
       this.#end(batch, (i) => {
         const response = responses[i]
@@ -335,6 +354,7 @@ export class CallBatcher {
     waiter.wake = ignore
     if (waiter.state !== 'queued') return
     this.#queue.splice(this.#queue.indexOf(waiter), 1)
+    this.#wakeNextSender()
     release(waiter)
     waiter.outcome = { kind: 'unsent' }
     wake()
@@ -362,16 +382,18 @@ function release(waiter: Waiter): void {
 /**
  * Reserves memory for a batch's responses, and returns how many bytes the member may send without
  * deferring. The response sizes are not known yet, so only a fraction of the spare memory is
- * reserved. Spare memory drops to zero before any caller uses up its share.
+ * reserved, and less for each further batch in flight. Spare memory drops to zero before any caller
+ * uses up its share.
  */
 function reserveResponses(
   calls: readonly Call[],
   reservation: Reservation,
   memory: Memory,
+  batchesInFlight: number,
 ): number {
   // The reader of a paged response has already reserved the next page (service/long-response.ts).
   if (calls[0]?.method === Method.NEXT) return MAX_PAGE_BYTES
-  const bytes = Math.min(BATCH_RESPONSE_BYTES, Math.floor(memory.spare / 16))
+  const bytes = Math.floor(Math.min(BATCH_RESPONSE_BYTES, memory.spare / 16) / batchesInFlight)
   reservation.resize((RESPONSE_COPIES - 1) * bytes)
   return bytes
 }

@@ -1,7 +1,7 @@
 /** The deployment that the tests of one file share, with a fake clock at the edge. */
 import '../../harness/digest.ts'
 import { afterAll, expect, vi } from 'vitest'
-import { SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
+import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { Api } from '../../harness/api.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { useCheapHashing } from '../../harness/hashing.ts'
@@ -36,7 +36,7 @@ export function useDeployment() {
         pending--
         inFlight--
       })
-      await new Promise((resolve) => setTimeout(resolve, 1.5 * SLOW_MS))
+      await new Promise((resolve) => setTimeout(resolve, 1.5 * MAX_PACING_MS))
       cluster.until(() => pending === 0)
       return responses
     }

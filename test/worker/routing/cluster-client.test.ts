@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { REGIONS } from '../../../src/cluster/regions.ts'
 import { Code, Errors } from '../../../src/errors.ts'
 import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
@@ -6,7 +7,7 @@ import { type CallResponse, Method } from '../../../src/worker/context/contract.
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
 import { callerPoint, distance } from '../../../src/worker/routing/proximity.ts'
-import { MAX_BATCHES_IN_FLIGHT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
+import { MAX_BATCHES_IN_FLIGHT } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import {
@@ -84,8 +85,8 @@ describe('batching', () => {
     fake.members.set(`${target.cluster}/m1`, silent)
     const calls: Promise<unknown>[] = []
     for (let i = 0; i < 10; i++) {
-      calls.push(clusterClient(target, fake.caller).call(write(Method.PUT, i, 15 * SLOW_MS)))
-      await new Promise((resolve) => setTimeout(resolve, 1.2 * SLOW_MS))
+      calls.push(clusterClient(target, fake.caller).call(write(Method.PUT, i, 15 * MAX_PACING_MS)))
+      await new Promise((resolve) => setTimeout(resolve, 1.2 * MAX_PACING_MS))
     }
     expect(fake.sent.length).toBe(MAX_BATCHES_IN_FLIGHT)
     // Pending calls are counted across all clusters, so leave none for later tests.
@@ -113,7 +114,7 @@ describe('batching', () => {
       await released
       return calls.map(() => ({}))
     })
-    const pause = () => new Promise((resolve) => setTimeout(resolve, SLOW_MS + 20))
+    const pause = () => new Promise((resolve) => setTimeout(resolve, MAX_PACING_MS + 20))
     const sent: Promise<unknown>[] = []
     // Slow batches do not block others until the in-flight limit is reached.
     for (let i = 1; i <= MAX_BATCHES_IN_FLIGHT; i++) {

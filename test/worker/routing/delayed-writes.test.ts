@@ -161,9 +161,9 @@ test("time in the edge's queue counts toward the age of a retry, but not of a fi
       },
     } as ClientCall)
   const ahead = send({})
-  await vi.advanceTimersByTimeAsync(1)
+  await vi.advanceTimersByTimeAsync(0)
   const queued = [send({}), send({ retry: true })]
-  await vi.advanceTimersByTimeAsync(1)
+  await vi.advanceTimersByTimeAsync(0)
   fillWindow()
   vi.setSystemTime(Date.now() + 10)
   slow.resolve()

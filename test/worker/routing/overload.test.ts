@@ -1,5 +1,6 @@
 /** The edge does not add to the load of members that the platform reports as overloaded. */
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { Errors } from '../../../src/errors.ts'
 import { RETRY_BUDGET, RETRY_GRACE_MS, RETRY_REFILL } from '../../../src/limits.ts'
 import { type CallResponse, Method } from '../../../src/worker/context/contract.ts'
@@ -9,7 +10,7 @@ import { createCluster, initialMemberClient } from '../../../src/worker/routing/
 import { findWithoutQuorum } from '../../../src/worker/routing/hidden-clusters.ts'
 import { openMemberWatch } from '../../../src/worker/routing/watch-client.ts'
 import { fetchNextPart } from '../../../src/worker/service/paging.ts'
-import { MAX_BATCHES_IN_FLIGHT, SLOW_MS } from '../../../src/worker/transport/call-batcher.ts'
+import { MAX_BATCHES_IN_FLIGHT } from '../../../src/worker/transport/call-batcher.ts'
 import { b64 } from '../../harness/encoding.ts'
 import { Deployment, uniqueName } from '../deployment.ts'
 import {
@@ -138,7 +139,7 @@ describe('with scripted members', () => {
     const stuck = []
     for (let i = 0; i < MAX_BATCHES_IN_FLIGHT; i++) {
       stuck.push(puts(1))
-      await vi.advanceTimersByTimeAsync(SLOW_MS)
+      await vi.advanceTimersByTimeAsync(MAX_PACING_MS)
     }
     const renewed = vi.fn()
     void client().call(read(Method.LEASE_KEEP_ALIVE)).then(renewed)
