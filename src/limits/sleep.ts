@@ -4,6 +4,12 @@ import { KiB } from './units.ts'
 /** How long a cluster must be idle before the leader asks the members to sleep. */
 export const SLEEP_AFTER_TICKS = 10
 
+/**
+ * How long an edge isolate must have sent no call that needs a quorum before it assumes that the
+ * members may have been evicted. The platform evicts an object after ten idle seconds.
+ */
+export const PRELOAD_AFTER_MS = 10_000
+
 /** The maximum backoff after failed attempts to sleep, as a multiple of SLEEP_AFTER_TICKS. */
 export const SLEEP_BACKOFF_MAX = 64
 

@@ -184,6 +184,8 @@ export class Deployment {
   #fetcher(object: string) {
     const deliver = async (body: Uint8Array): Promise<Response> => {
       const { calls } = CallBatch.decode(body)
+      // An empty batch only shortens a cold start, and members start instantly here.
+      if (calls.length === 0) return new Response()
       const batch = { object, methods: calls.map((c) => c.method ?? 0) }
       this.sent.push(batch)
       const fault = this.unreachable.has(object) ? 'before' : this.fault(batch)

@@ -227,6 +227,8 @@ export class Fake {
 
   /** Batches, metrics and WebSocket upgrades that arrived through the binding. */
   readonly sent: SentBatch[] = []
+  /** The objects that received an empty batch, which is not recorded in `sent`. */
+  readonly preloaded: string[] = []
   readonly reportedCounts: { readonly counts: object[]; readonly limited: number }[] = []
   readonly upgrades: Request[] = []
   /** Calls and watch streams that arrived through the ports. */
@@ -276,6 +278,10 @@ export class Fake {
 
   async #batch(object: string, body: Uint8Array): Promise<Response> {
     const { calls, counts, limited } = CallBatch.decode(body)
+    if (calls.length === 0) {
+      this.preloaded.push(object)
+      return new Response()
+    }
     const override = this.members.get(object)
     // Every cluster exists, unless the test overrides the lookup.
     const isLookup = calls[0]?.method === Method.CLUSTER_FIND && override === undefined

@@ -44,6 +44,7 @@ import { eligibleMembers, knownVersion, type MemberAddress } from './member-addr
 import {
   currentMembers,
   MIN_ATTEMPT_MS,
+  preloadPeers,
   rankMembers,
   refreshMembers,
   sendToMember,
@@ -252,7 +253,9 @@ class ClusterCall {
           point,
         )
       : rankMembers(addresses, location.key, point, laneOf(call))
-    const result = await callWithFailover(call, order, deadline, location, caller, firstSentAt)
+    const pending = callWithFailover(call, order, deadline, location, caller, firstSentAt)
+    preloadPeers(call, order.slice(1), location, caller)
+    const result = await pending
     if (result.address) affinity.last = result.address
     return this.#onResult(location, version, result)
   }

@@ -7,7 +7,7 @@ import { isolateMemory } from '../../durable/memory.ts'
 import { memberStub, unusableJurisdiction } from '../../durable/stub.ts'
 import { Code } from '../../errors.ts'
 import { callOwner } from '../../etcd/call-owner.ts'
-import { MAX_ROUTING_CACHE_ENTRIES } from '../../limits.ts'
+import { MAX_ROUTING_CACHE_ENTRIES, PRELOAD_AFTER_MS } from '../../limits.ts'
 import type { Memory, Owner } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import {
@@ -18,7 +18,7 @@ import {
 } from '../transport/call-batcher.ts'
 import { fetchDeferred } from '../transport/continuation.ts'
 import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-counts.ts'
-import { type Lane, laneOf } from '../transport/lanes.ts'
+import { type Lane, laneOf, needsQuorum } from '../transport/lanes.ts'
 import type { RoutingScope } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
 import { type ClusterLocation, rememberDefaultGeneration } from './cluster-locations.ts'
@@ -41,6 +41,8 @@ const leaders = new Map<string, string>()
  * member responds.
  */
 const clockOffsets = new Map<string, number>()
+/** When this isolate last sent each cluster a call that needs a quorum. */
+const lastQuorumCall = new Map<string, number>()
 /** Tracks failures both per object and per lane of an object. */
 const breaker = new CircuitBreaker()
 
@@ -126,6 +128,27 @@ export async function sendToMember(
   } else if (outcome.kind === 'rejected' || outcome.kind === 'overloaded') countLimited(cluster)
   recordHealth(outcome, address, lane, startedAt, deadline)
   return outcome
+}
+
+/**
+ * Starts the objects of `peers` in the background, if `call` needs a quorum and they may have been
+ * evicted. Otherwise the member that receives the call would start them only after its own cold
+ * start. An empty batch loads a member without waking it.
+ */
+export function preloadPeers(
+  call: Call,
+  peers: readonly MemberAddress[],
+  { cluster, key }: ClusterLocation,
+  caller: RoutingScope,
+): void {
+  if (peers.length === 0 || !needsQuorum(laneOf(call))) return
+  const now = Date.now()
+  const last = lastQuorumCall.get(key)
+  remember(lastQuorumCall, key, now)
+  if (last !== undefined && now - last < PRELOAD_AFTER_MS) return
+  const preload = (peer: MemberAddress) =>
+    new RequestSender(peer, cluster, caller, call).post(new Uint8Array(0))
+  caller.waitUntil(Promise.allSettled(peers.map(preload)))
 }
 
 /**

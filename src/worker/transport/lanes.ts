@@ -65,6 +65,11 @@ function laneOfRange(body: Uint8Array): Lane {
   return isRange ? 'ranges' : 'quorum'
 }
 
+/** Reports whether the calls in `lane` normally wait for other members. */
+export function needsQuorum(lane: Lane): boolean {
+  return lane === 'quorum' || lane === 'ranges' || lane === 'keepalives'
+}
+
 /** Reports whether any member, including a learner, can serve the call locally. */
 export function isServedLocally(call: Call): boolean {
   if (

@@ -304,6 +304,7 @@ export class Isolate {
         const node = this.world.object(name, region)
         if (node === undefined) cut()
         else node.call(calls, onResponse)
+        if (calls.length === 0) later(() => resolve(new Response()))
       })
     })
   }

@@ -2,13 +2,14 @@ import { describe, expect, test } from 'vitest'
 import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { REGIONS } from '../../../src/cluster/regions.ts'
 import { Code, Errors } from '../../../src/errors.ts'
-import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES } from '../../../src/limits.ts'
-import { type CallResponse, Method } from '../../../src/worker/context/contract.ts'
+import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES, PRELOAD_AFTER_MS } from '../../../src/limits.ts'
+import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
 import { callerPoint, distance } from '../../../src/worker/routing/proximity.ts'
 import { MAX_BATCHES_IN_FLIGHT } from '../../../src/worker/transport/call-batcher.ts'
 import { laneOf } from '../../../src/worker/transport/lanes.ts'
+import * as requests from '../../harness/requests.ts'
 import { useJumpingClock } from '../../harness/timers.ts'
 import {
   broken,
@@ -459,5 +460,29 @@ describe('proximity', () => {
     { continent: 5 },
   ])('finds no location in %j', (cf) => {
     expect(callerPoint(cf)).toBeNull()
+  })
+})
+
+describe('cold starts', () => {
+  test('a call that needs a quorum starts the other voters, unless the cluster is in use', async () => {
+    const fake = fakeMembers()
+    const target = newCluster()
+    const putAfter = async (ms: number): Promise<string[]> => {
+      await new Promise((resolve) => setTimeout(resolve, ms))
+      await clusterClient(target, fake.caller).call(write(Method.PUT, 1))
+      return fake.preloaded.splice(0)
+    }
+    const peers = [`${target.cluster}/m2`, `${target.cluster}/m3`]
+    expect(await putAfter(0)).toEqual(peers)
+    expect(await putAfter(0.9 * PRELOAD_AFTER_MS)).toEqual([])
+    expect(await putAfter(0.9 * PRELOAD_AFTER_MS)).toEqual([])
+    expect(await putAfter(PRELOAD_AFTER_MS)).toEqual(peers)
+  })
+
+  test('a serializable read starts no other member', async () => {
+    const fake = fakeMembers()
+    const get = { ...read(Method.RANGE), body: requests.get('k', { serializable: true }).body }
+    await clusterClient(newCluster(), fake.caller).call(get as ClientCall)
+    expect([fake.sent.length, fake.preloaded]).toEqual([1, []])
   })
 })
