@@ -33,8 +33,8 @@ export interface Options {
   readonly connections: readonly number[]
   readonly long: boolean
   readonly json: boolean
-  /** Whether `distance` runs Quorate in strict mode. */
-  readonly strict: boolean
+  /** The SVG file that `distance` draws its chart in, or null. */
+  readonly chart: string | null
   /** The number of keys in the small and the large cluster. */
   readonly sizes: readonly [number, number]
   /** The number of keys for the `scale` benchmark. */
@@ -65,7 +65,7 @@ Benchmarks (default: all except scale):
   growth     operations whose cost grows with the data, and how they delay other calls
   deletion   how long a large delete blocks writes, with one process per member
   history    puts after many revisions, and reads at old revisions
-  distance   latency from each region of a multi-region cluster
+  distance   latency from each region of a multi-region cluster, alone and under load
   scale      time, memory and rows for one member with a very large number of keys
   soak       64 connections that abort requests, checked for lost or duplicate writes
 
@@ -77,9 +77,9 @@ Options:
   --keys N           number of keys for scale       1000000
   --puts N           number of puts for rows        10000 (--long: 100000)
   --soak N           duration of soak in seconds    15 (--long: 120)
-  --before DIR       compare routes, watch, growth and deletion with another checkout
+  --before DIR       compare distance, routes, watch, growth and deletion with another checkout
                      (create it with git worktree add, then run npm ci in it)
-  --strict           run distance in strict mode, which adds commit latency and cold starts
+  --chart FILE       draw the results of distance as an SVG file
   --long             use the full counts, which takes more than half an hour
   --json             write JSON to stdout and the tables to stderr
 
@@ -95,11 +95,6 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
   if (values.help) return 'help'
   const long = values.long ?? false
   const parts = new Set(positionals.length > 0 ? positionals.map(parsePart) : DEFAULT_PARTS)
-  const strict = values.strict ?? false
-  if (strict && [...parts].some((part) => part !== 'distance'))
-    throw new OptionError(
-      '--strict applies only to distance. Run: npm run bench -- distance --strict',
-    )
   const sizes = parseNumbers('--sizes', values.sizes ?? (long ? '1000,1000000' : '1000,100000'))
   const [small, large] = sizes
   if (
@@ -118,7 +113,7 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
     connections: parseNumbers('--connections', values.connections ?? '1,64,256'),
     long,
     json: values.json ?? false,
-    strict,
+    chart: values.chart ?? null,
     sizes: [small, large],
     keys: Math.ceil(parsePositive('--keys', values.keys ?? '1000000')),
     puts: Math.ceil(parsePositive('--puts', values.puts ?? (long ? '100000' : '10000'))),
@@ -145,7 +140,7 @@ function readArgs(argv: readonly string[]) {
         before: string,
         long: boolean,
         json: boolean,
-        strict: boolean,
+        chart: string,
         help: { ...boolean, short: 'h' },
       },
     })

@@ -1,3 +1,6 @@
+/** A request header that places one request's client in another region than `Distances.caller`. */
+export const REGION_HEADER = 'Quorate-Emulated-Region'
+
 /** The network latencies that `npm start --rtt` emulates. */
 export interface Distances {
   /** The region of the clients. */

@@ -6,7 +6,7 @@ import { QuorateMember as Member } from '../../../../src/durable/index.ts'
 import type { PeerStream, Ports, StreamEvents, Transport } from '../../../../src/ports.ts'
 import worker, { type Env as WorkerEnv } from '../../../../src/worker/main.ts'
 import { regionPoint } from '../../../../src/worker/routing/proximity.ts'
-import { type Distances, oneWayMs } from './distances.ts'
+import { type Distances, oneWayMs, REGION_HEADER } from './distances.ts'
 
 type Env = WorkerEnv & { readonly QUORATE_RTT: string }
 
@@ -16,7 +16,9 @@ function sleep(ms: number): Promise<void> {
 
 export default {
   fetch(request, env, ctx) {
-    const distances = JSON.parse(env.QUORATE_RTT) as Distances
+    const configured = JSON.parse(env.QUORATE_RTT) as Distances
+    const caller = request.headers.get(REGION_HEADER) ?? configured.caller
+    const distances = { ...configured, caller }
     const point = regionPoint(distances.caller)
     const cf = point === null ? {} : { latitude: String(point[0]), longitude: String(point[1]) }
     const locatedRequest = new Request(request, { cf } as RequestInit)

@@ -1,0 +1,126 @@
+/** Quorate and etcd with the same delays between their members, and a client in every region. */
+import { Agent, request } from 'node:http'
+import { json } from 'node:stream/consumers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { oneWayMs, REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'
+import { readDistances } from '../../../packages/server/src/cluster/rtt.ts'
+import { call, get, sendOnce } from '../../http.ts'
+import { awaitLeader, startCluster } from '../../targets/cluster.ts'
+import { startEtcd } from '../../targets/etcd.ts'
+import type { Target } from '../../targets/target.ts'
+
+const TIMEOUT_MS = 30_000
+const PEER_MESSAGES = /^quorate_peer_(?:stream_messages|requests)_total (\d+)$/gm
+
+/** How a client in one region reaches a cluster. */
+export interface Endpoint {
+  readonly port: number
+  readonly headers: Readonly<Record<string, string>>
+}
+
+/** A cluster under test. Its leader is in the first region. */
+export interface Subject extends Target {
+  /** One endpoint per region. */
+  readonly endpoints: readonly Endpoint[]
+  /** Returns the number of messages that the members have sent each other, or NaN if unknown. */
+  peerMessages(): Promise<number>
+}
+
+/** Returns the round trip in milliseconds between the regions at indexes `a` and `b`. */
+export function roundTripMs(regions: readonly string[], a: number, b: number): number {
+  const distances = readDistances(`world:${regions[0]}`, regions)
+  return 2 * oneWayMs(distances, regions[a] ?? '', regions[b] ?? '')
+}
+
+/**
+ * Starts Quorate in strict mode. Clients send HTTP straight to the Worker, whose isolates take turns
+ * and route each call to the nearest member.
+ */
+export async function startQuorate(
+  name: string,
+  regions: readonly string[],
+  root?: string,
+): Promise<Subject> {
+  const placement = ['--regions', regions.join(), '--rtt', `world:${regions[0]}`, '--leaders', 'm1']
+  const cluster = await startCluster({
+    name,
+    members: regions.length,
+    args: ['--strict', '--no-grpc', ...placement],
+    ...(root === undefined ? {} : { root }),
+  })
+  await awaitLeader(cluster)
+  const memberPorts = regions.map((_, i) => cluster.port + 2 + i)
+  await moveLeaderToFirst(memberPorts)
+  return {
+    ...cluster,
+    endpoints: regions.map((region) => ({
+      port: cluster.port,
+      headers: { [REGION_HEADER]: region },
+    })),
+    async peerMessages() {
+      const pages = await Promise.all(memberPorts.map((p) => sendOnce(p, get(p, '/metrics'))))
+      const counters = pages.flatMap(({ body }) => [...body.toString().matchAll(PEER_MESSAGES)])
+      return counters.reduce((sum, [, value]) => sum + Number(value), 0)
+    },
+  }
+}
+
+/** Starts etcd behind proxies that delay its peer traffic. Each client calls its region's member. */
+export async function startDistantEtcd(
+  binary: string,
+  regions: readonly string[],
+): Promise<Subject> {
+  const etcd = await startEtcd(binary, { members: regions.length, withLatency: true })
+  const ids = await Promise.all(etcd.clients.map(idOf))
+  await moveLeaderToFirst(etcd.clients)
+  const indexes = new Map(ids.map((id, i) => [BigInt(id).toString(16), i]))
+  const oneWay = regions.map((_, a) => regions.map((_, b) => roundTripMs(regions, a, b) / 2))
+  etcd.proxies?.setLatency((from, to) => oneWay[indexes.get(from) ?? to]?.[to] ?? 0)
+  return {
+    ...etcd,
+    endpoints: etcd.clients.map((port) => ({ port, headers: {} })),
+    peerMessages: async () => Number.NaN,
+  }
+}
+
+interface Status {
+  readonly header: { readonly member_id: string }
+  readonly leader?: string
+}
+
+async function idOf(port: number): Promise<string> {
+  return (await call<Status>(port, '/v3/maintenance/status', {})).header.member_id
+}
+
+async function moveLeaderToFirst(ports: readonly number[]): Promise<void> {
+  const deadline = Date.now() + TIMEOUT_MS
+  const first = ports[0] ?? 0
+  const own = await idOf(first)
+  for (;;) {
+    const { leader } = await call<Status>(first, '/v3/maintenance/status', {})
+    if (leader === own) return
+    if (Date.now() > deadline) throw new Error('timed out moving the leader to the first region')
+    for (const port of ports)
+      if ((await idOf(port)) === leader)
+        await call(port, '/v3/maintenance/transfer-leadership', { targetID: own }).catch(() => {})
+    await sleep(200)
+  }
+}
+
+/** Opens another connection whenever all are busy, so that no call waits for an earlier one. */
+const agent = new Agent({ keepAlive: true, timeout: 2000 })
+
+/** Makes a JSON call. Rejects unless the status is 200. */
+export function send<T>({ port, headers }: Endpoint, path: string, body: object): Promise<T> {
+  return new Promise((resolve, reject) => {
+    request({ host: '127.0.0.1', port, path, method: 'POST', headers, agent }, (response) => {
+      const settle = (result: unknown) =>
+        response.statusCode === 200
+          ? resolve(result as T)
+          : reject(new Error(`${path}: ${response.statusCode} ${JSON.stringify(result)}`))
+      json(response).then(settle, reject)
+    })
+      .on('error', reject)
+      .end(JSON.stringify(body))
+  })
+}
