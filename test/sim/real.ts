@@ -6,10 +6,12 @@ import type { Ports } from '../../src/ports.ts'
 import { CLUSTER_FORMAT } from '../../src/version.ts'
 import { recordAppendedEntries, toSimMember } from '../harness/real-member.ts'
 import type { SimMember } from '../harness/sim-member.ts'
+import { checkReadRounds } from './check/read-rounds.ts'
 import { withFinalize } from './finalize.ts'
 import type { Limits } from './limits.ts'
 
 recordAppendedEntries()
+checkReadRounds()
 
 export type CreateMember = (
   ports: Ports,

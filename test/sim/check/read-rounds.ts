@@ -1,0 +1,48 @@
+/**
+ * Checks that every linearizable read waits for a ReadIndex round that started after it arrived. A
+ * read that does not is rarely stale, so the linearizability check alone would need many seeds.
+ */
+import { PendingReads } from '../../../src/member/proposal/pending-reads.ts'
+import { violated } from '../../harness/faults.ts'
+
+interface Rounds {
+  /** Numbers the contexts from 1, in the order of their first use. */
+  readonly started: Map<string, number>
+  newestConfirmed: number
+}
+
+const rounds = new WeakMap<PendingReads, Rounds>()
+
+function roundsOf(reads: PendingReads): Rounds {
+  const known = rounds.get(reads) ?? { started: new Map(), newestConfirmed: 0 }
+  rounds.set(reads, known)
+  return known
+}
+
+/** Adds the check to all members in this process. */
+export function checkReadRounds(): void {
+  const { prototype } = PendingReads
+  const { add, nextRound, onConfirmed } = prototype
+  prototype.add = function (this: PendingReads, read) {
+    const startedBefore = roundsOf(this).started.size
+    const serve = (): void => {
+      if (roundsOf(this).newestConfirmed <= startedBefore)
+        violated('a read was served without a confirmed round that started after it arrived')
+      read.serve()
+    }
+    add.call(this, { ...read, serve })
+  }
+  prototype.nextRound = function (this: PendingReads, tick) {
+    const context = nextRound.call(this, tick)
+    const { started } = roundsOf(this)
+    if (context !== null && !started.has(context.join()))
+      started.set(context.join(), started.size + 1)
+    return context
+  }
+  prototype.onConfirmed = function (this: PendingReads, state) {
+    const known = roundsOf(this)
+    const number = known.started.get(state.context.join()) ?? 0
+    known.newestConfirmed = Math.max(known.newestConfirmed, number)
+    onConfirmed.call(this, state)
+  }
+}
