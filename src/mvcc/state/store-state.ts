@@ -310,7 +310,7 @@ export class StoreState implements ScanSource {
   }
 
   cachedCount(span: Span, at: ReadPoint): number | null {
-    if (at.sub !== Number.MAX_SAFE_INTEGER) return null
+    if (span.single || at.sub !== Number.MAX_SAFE_INTEGER) return null
     if (this.keys !== null && this.#isCurrent(at) && coversAllKeys(span)) return this.keys
     return (
       (at.main === this.revision ? this.counts.current(span) : null) ??
