@@ -6,7 +6,6 @@ import { client } from './parts/client.ts'
 import { deletion } from './parts/deletion.ts'
 import { distance } from './parts/distance/index.ts'
 import { growth } from './parts/growth.ts'
-import { grpc } from './parts/grpc.ts'
 import { history } from './parts/history.ts'
 import { keepalive } from './parts/keepalive.ts'
 import { reconnect } from './parts/reconnect.ts'
@@ -28,7 +27,6 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('puts') || parts.has('gets') ? [throughput] : []),
     ...(parts.has('session') ? [session] : []),
     ...(parts.has('client') ? [client] : []),
-    ...(parts.has('grpc') ? [grpc] : []),
     ...(parts.has('routes') ? [routes] : []),
     ...(parts.has('rows') ? [rows] : []),
     ...(parts.has('memory') || parts.has('size') ? [size] : []),

@@ -6,7 +6,6 @@ export const PARTS = [
   'gets',
   'session',
   'client',
-  'grpc',
   'routes',
   'rows',
   'memory',
@@ -52,8 +51,7 @@ Benchmarks (default: all except scale):
   puts       put throughput, compared with a bare Durable Object and etcd
   gets       linearizable and serializable gets, compared with the same baselines
   session    gets and puts over one session, compared with HTTP connections and etcd
-  grpc       gets and puts over gRPC, using etcd's benchmark tool (built once with Go)
-  routes     CPU time per call: workerd alone, JSON through the proxy, and gRPC
+  routes     HTTP to the Worker, JSON through the port and gRPC, compared with etcd (needs Go)
   client     calls from a Worker by URL, by binding and embedded, compared with fetch
   rows       rows written and read per put, on each member
   memory     resident memory and restart time, for a small and a large cluster

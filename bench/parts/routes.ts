@@ -1,97 +1,237 @@
 /**
- * Measures CPU time per put and per linearizable get on each route: workerd alone (what Cloudflare
- * runs), JSON through the proxy, and gRPC. With `--before`, it also reports the ratio to another
- * checkout.
+ * Measures the rate, latency and CPU time of puts and linearizable gets on each route to a cluster.
+ * The same run measures etcd, and the route's floor: a server on the same runtime that does no work.
+ * With `--long`, it also runs `etcdctl check perf`.
  */
 import { resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { build } from '../../test/etcd/build.ts'
-import { runLoad } from '../load.ts'
+import { type LoadResult, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type BenchmarkResult, number, spreadText } from '../report.ts'
+import { type BenchmarkResult, number, spreadText, type Table, type Verdict } from '../report.ts'
 import { gets, putsOfEach } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
 import { awaitLeader, startCluster } from '../targets/cluster.ts'
-import { run } from '../targets/etcd.ts'
+import { etcdToolPath, findEtcd, run, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
+import { startTrivial } from '../targets/trivial.ts'
 
 const CLIENTS = 64
+/** The number of HTTP/2 connections that the gRPC clients share. */
+const GRPC_CONNECTIONS = 8
 const KEYS = 10_000
-const CALLS = 10_000
-const ROUTES = ['workerd alone', 'JSON through the proxy', 'gRPC'] as const
+const CALLS = 5000
+const LONG_CALLS = 50_000
+/**
+ * Quorate's warm-up. After 10,000 calls, V8 still spends up to a fifth of the CPU time on compiling.
+ * The other targets make one call per key.
+ */
+const WARMUP_CALLS = 30_000
+/** Puts come first, because a get needs a key that exists. */
+const OPERATIONS = ['put', 'get'] as const
+const EMPTY_WORKER = fileURLToPath(new URL('../targets/empty.worker.ts', import.meta.url))
 
-type Route = (typeof ROUTES)[number]
-type Operation = 'put' | 'get'
+type Operation = (typeof OPERATIONS)[number]
+type Timing = Pick<LoadResult, 'rate' | 'p50' | 'p99'>
+
+interface Route {
+  readonly name: string
+  /** Additional arguments for `npm start`. */
+  readonly args: readonly string[]
+  /** The target rates, relative to etcd's. */
+  readonly wanted?: Readonly<Record<Operation, number>>
+  startFloor(): Promise<Target>
+  /** Makes `count` calls. Throws if one fails. */
+  load(target: Target, operation: Operation, count: number): Promise<Timing>
+}
+
+const ROUTES: readonly Route[] = [
+  {
+    name: 'HTTP to the Worker',
+    args: ['--no-grpc'],
+    wanted: { put: 0.8, get: 0.6 },
+    startFloor: () =>
+      startCluster({ name: 'empty Worker', members: 1, entry: EMPTY_WORKER, args: ['--no-grpc'] }),
+    load: loadJson,
+  },
+  {
+    name: 'JSON through the port',
+    args: [],
+    startFloor: () => startTrivial('node:http'),
+    load: loadJson,
+  },
+  {
+    name: 'gRPC',
+    args: [],
+    wanted: { put: 0.9, get: 0.7 },
+    startFloor: () => startTrivial('node:http2'),
+    load: loadGrpc,
+  },
+]
+
+/** The samples of one target and operation, round by round. */
+interface Series {
+  readonly target: string
+  readonly operation: Operation
+  readonly rates: number[]
+  readonly p50: number[]
+  readonly p99: number[]
+  /** CPU time per call across all of the target's processes, in microseconds. */
+  readonly cpu: number[]
+  /** The part of `cpu` that is used by Node. */
+  readonly nodeCpu: number[]
+}
 
 export async function routes(
   options: Options,
   log: (text: string) => void,
 ): Promise<BenchmarkResult> {
-  const roots = [null, ...(options.before === null ? [] : [resolve(options.before)])]
-  const rows: string[][] = []
-  const data: object[] = []
+  const etcd = findEtcd()
+  const tables: Table[] = []
+  const verdicts: Verdict[] = []
+  const data: Record<string, Series[]> = {}
   for (const route of ROUTES) {
     const targets: Target[] = []
+    const series: Series[] = []
+    const notes = [etcd ? `etcd: ${etcd.version}.` : 'etcd: not run. Set ETCD=path to include it.']
     try {
-      for (const root of roots) targets.push(await start(route, root))
-      for (const operation of ['put', 'get'] as const) {
-        log(`${route}: ${operation}`)
-        const [now = [], before = []] = await measure(route, operation, targets, options.rounds)
-        data.push({ route, operation, now, before })
-        const compared =
-          before.length === 0
-            ? []
-            : [number(spread(before).median), spreadText(ratios(now, before))]
-        rows.push([route, operation, number(spread(now).median), ...compared])
+      targets.push(await startQuorate(route, null))
+      if (options.before !== null) targets.push(await startQuorate(route, resolve(options.before)))
+      targets.push(await route.startFloor())
+      if (etcd !== null) targets.push(await startEtcd(etcd.binary))
+      for (const operation of OPERATIONS) {
+        log(`${route.name}: ${operation}`)
+        series.push(...(await measure(route, operation, targets, options)))
+      }
+      if (options.long && etcd !== null && route.load === loadGrpc) {
+        log('etcdctl check perf (takes two minutes)')
+        for (const target of targets.filter(({ name }) => name === 'quorate' || name === 'etcd'))
+          notes.push(await checkPerf(etcd.binary, target))
       }
     } finally {
       for (const target of targets) await target.stop()
     }
+    data[route.name] = series
+    tables.push({ ...table(route, series, options), notes })
+    verdicts.push(...verdictsOf(route, series))
   }
-  const title = `CPU time per call, all processes, ${CLIENTS} clients (${options.rounds} rounds)`
-  const head = ['route', 'call', 'µs', ...(roots.length > 1 ? ['µs before', 'ratio'] : [])]
-  return { name: 'routes', tables: [{ title, head, rows }], verdicts: [], data, failures: [] }
+  return { name: 'routes', tables, verdicts, data, failures: [] }
 }
 
-async function start(route: Route, root: string | null): Promise<Target> {
-  const args = route === 'workerd alone' ? ['--no-grpc'] : []
+/** Starts the checkout in `root`, or this one if it is null. */
+async function startQuorate({ args }: Route, root: string | null): Promise<Target> {
   const name = root === null ? 'quorate' : 'before'
   const cluster = await startCluster({ name, members: 3, args, ...(root !== null && { root }) })
   await awaitLeader(cluster)
   return cluster
 }
 
-/** Returns the microseconds per call of each target, round by round. */
-async function measure(route: Route, operation: Operation, targets: Target[], rounds: number) {
-  const cells = targets.map((target) => ({ target, samples: [] as number[] }))
-  // Warms up the compiler.
-  for (const target of targets) await load(route, operation, target)
+async function measure(
+  route: Route,
+  operation: Operation,
+  targets: readonly Target[],
+  { rounds, long }: Options,
+): Promise<Series[]> {
+  const count = long ? LONG_CALLS : CALLS
+  const cells = targets.map((target) => {
+    const samples = { rates: [], p50: [], p99: [], cpu: [], nodeCpu: [] }
+    const series: Series = { target: target.name, operation, ...samples }
+    return { target, series }
+  })
+  const warmUp = (target: Target) =>
+    route.load(target, operation, ['quorate', 'before'].includes(target.name) ? WARMUP_CALLS : KEYS)
+  await Promise.all(targets.map(warmUp))
   for (let round = 0; round < rounds; round++) {
-    for (const { target, samples } of round % 2 === 0 ? cells : cells.toReversed()) {
-      const before = cpuSeconds(target.pids())
-      await load(route, operation, target)
-      samples.push(((cpuSeconds(target.pids()) - before) / CALLS) * 1e6)
+    for (const { target, series } of round % 2 === 0 ? cells : cells.toReversed()) {
+      const pids = target.pids()
+      // The last process of every target other than etcd is Node.
+      const nodePids = target.name === 'etcd' ? [] : pids.slice(-1)
+      const before = { all: cpuSeconds(pids), node: cpuSeconds(nodePids) }
+      const { rate, p50, p99 } = await route.load(target, operation, count)
+      series.rates.push(rate)
+      series.p50.push(p50)
+      series.p99.push(p99)
+      series.cpu.push(((cpuSeconds(pids) - before.all) / count) * 1e6)
+      series.nodeCpu.push(((cpuSeconds(nodePids) - before.node) / count) * 1e6)
     }
   }
-  return cells.map(({ samples }) => samples)
+  return cells.map(({ series }) => series)
 }
 
-/** Makes CALLS calls. Throws if one fails. */
-async function load(route: Route, operation: Operation, { ports }: Target): Promise<void> {
-  if (route === 'gRPC') {
-    const call =
-      operation === 'put'
-        ? ['put', `--key-space-size=${KEYS}`, '--sequential-keys', '--val-size=100']
-        : ['range', 'bench', '--consistency=l']
-    const clients = [`--endpoints=127.0.0.1:${ports[0]}`, `--clients=${CLIENTS}`, '--conns=8']
-    const benchmark = build('benchmark', 'go.etcd.io/etcd/v3/tools/benchmark')
-    const { stdout } = await run(benchmark, [...clients, ...call, `--total=${CALLS}`])
-    if (stdout.includes('Error distribution')) throw new Error(stdout)
-    return
-  }
-  // A get needs a key that exists, so the puts cover every key.
+async function loadJson(target: Target, operation: Operation, count: number): Promise<Timing> {
   const work = (port: number) =>
     operation === 'put' ? putsOfEach(port, KEYS) : gets(port, KEYS, false)
-  const { completed } = await runLoad({ ports, connections: CLIENTS, count: CALLS, work })
-  if (completed !== CALLS) throw new Error(`${route}: only ${completed} calls succeeded`)
+  const result = await runLoad({ ports: target.ports, connections: CLIENTS, count, work })
+  if (result.errors > 0) throw new Error(`${target.name}: ${result.errorMessages.join(' | ')}`)
+  return result
+}
+
+/** Runs etcd's `benchmark` tool. Its gets read the key that the readiness check has written. */
+async function loadGrpc(target: Target, operation: Operation, count: number): Promise<Timing> {
+  const { stdout } = await run(build('benchmark', 'go.etcd.io/etcd/v3/tools/benchmark'), [
+    `--endpoints=127.0.0.1:${target.ports[0]}`,
+    `--clients=${CLIENTS}`,
+    `--conns=${GRPC_CONNECTIONS}`,
+    ...(operation === 'put'
+      ? ['put', `--key-space-size=${KEYS}`, '--sequential-keys', '--val-size=100']
+      : ['range', 'bench', '--consistency=l']),
+    `--total=${count}`,
+  ])
+  if (stdout.includes('Error distribution')) throw new Error(`${target.name}: ${stdout}`)
+  const figure = (pattern: RegExp): number => Number(pattern.exec(stdout)?.[1])
+  return {
+    rate: figure(/Requests\/sec:\s*([\d.]+)/),
+    p50: 1000 * figure(/50% in ([\d.]+) secs/),
+    p99: 1000 * figure(/99% in ([\d.]+) secs/),
+  }
+}
+
+async function checkPerf(etcd: string, { name, ports }: Target): Promise<string> {
+  const args = ['--endpoints', `127.0.0.1:${ports[0]}`, 'check', 'perf']
+  // etcdctl exits with status 1 if the server is too slow.
+  const { stdout } = await run(etcdToolPath(etcd, 'etcdctl'), args).catch((error) => error)
+  const lines = String(stdout).match(/^(PASS|FAIL|\w+ too).*$/gm) ?? []
+  return `etcdctl check perf, ${name}: ${lines.join('; ')}`
+}
+
+function find(all: readonly Series[], target: string, operation: Operation): Series | undefined {
+  return all.find((series) => series.target === target && series.operation === operation)
+}
+
+function table(route: Route, all: readonly Series[], { rounds, before }: Options): Table {
+  const baselines = ['etcd', ...(before === null ? [] : ['before'])]
+  const row = (series: Series): string[] => {
+    const { operation, target, rates, p50, p99, cpu, nodeCpu } = series
+    const versus = (name: string, field: 'rates' | 'cpu'): string =>
+      name === target
+        ? ''
+        : spreadText(ratios(series[field], find(all, name, operation)?.[field] ?? []))
+    return [
+      `${operation}, ${target}`,
+      ...[rates, p50, p99, cpu, nodeCpu].map((values) => number(spread(values).median)),
+      ...baselines.flatMap((name) => [versus(name, 'rates'), versus(name, 'cpu')]),
+    ]
+  }
+  return {
+    title: `${route.name}: ${CLIENTS} clients (${rounds} rounds)`,
+    head: [
+      ...['', 'calls/s', 'p50 ms', 'p99 ms', 'CPU µs', 'in Node'],
+      ...baselines.flatMap((name) => [`rate ÷ ${name}`, `CPU ÷ ${name}`]),
+    ],
+    rows: all.map(row),
+  }
+}
+
+function verdictsOf({ name, wanted }: Route, all: readonly Series[]): Verdict[] {
+  if (wanted === undefined) return []
+  return OPERATIONS.map((operation) => {
+    const rates = (target: string): number[] => find(all, target, operation)?.rates ?? []
+    return {
+      what: `${operation} ÷ etcd, ${name}`,
+      value: ratios(rates('quorate'), rates('etcd')).median,
+      wanted: wanted[operation],
+      atLeast: true,
+    }
+  })
 }

@@ -67,11 +67,6 @@ export async function throughput(
       members: 1,
       entry: fileURLToPath(new URL('../targets/bare.worker.ts', import.meta.url)),
     }),
-    await startCluster({
-      name: 'empty call',
-      members: 1,
-      entry: fileURLToPath(new URL('../targets/empty.worker.ts', import.meta.url)),
-    }),
     ...(etcd === null ? [] : [await startEtcd(etcd.binary)]),
   ]
   try {
@@ -127,7 +122,7 @@ async function startQuorate(): Promise<Target> {
 /** Measures the load generator's maximum rate against a server that does nothing. */
 async function loadCeiling({ connections, seconds }: Options, log: (text: string) => void) {
   log('measuring the load generator')
-  const trivial = await startTrivial()
+  const trivial = await startTrivial('node:net')
   const rates = new Map<number, number>()
   for (const n of connections) {
     const { rate } = await runLoad({
@@ -235,8 +230,8 @@ function tables(
   let nearCeiling = false
   for (const { name } of operations) {
     for (const n of connections) {
-      const [ours, bare, empty, theirs] = ['quorate', 'bare object', 'empty call', 'etcd'].map(
-        (target) => find(cells, name, n, target),
+      const [ours, bare, theirs] = ['quorate', 'bare object', 'etcd'].map((target) =>
+        find(cells, name, n, target),
       )
       if (!ours || !bare) continue
       const label = `${name}, ${n}`
@@ -246,7 +241,6 @@ function tables(
         label,
         versus(bare),
         versus(theirs),
-        empty && theirs ? spreadText(ratios(empty.rates, theirs.rates)) : 'not run',
         number(spread(ours.rates).median),
         ...latency(ours),
         ...latency(bare),
@@ -254,23 +248,20 @@ function tables(
       ])
       costs.push([
         label,
-        ...[ours, bare, empty, theirs].map((cell) =>
-          cell ? number(spread(cell.cpu).median) : 'not run',
-        ),
+        ...[ours, bare, theirs].map((cell) => (cell ? number(spread(cell.cpu).median) : 'not run')),
       ])
-      for (const cell of [ours, bare, empty, theirs])
+      for (const cell of [ours, bare, theirs])
         if (cell && spread(cell.rates).max > (ceiling.get(n) ?? 0) / 2) nearCeiling = true
     }
   }
   const roundsText = `${rounds} rounds of ${seconds} s; median, with the range in parentheses`
   return [
     {
-      title: `Relative throughput (${roundsText})`,
+      title: `Relative throughput of JSON through the port (${roundsText})`,
       head: [
         'operation, connections',
         '÷ bare object',
         '÷ etcd',
-        'empty ÷ etcd',
         'quorate/s',
         'p50 ms',
         'p99',
@@ -294,11 +285,8 @@ function tables(
     },
     {
       title: "CPU µs per response, across all of a target's processes",
-      head: ['operation, connections', 'quorate', 'bare object', 'empty call', 'etcd'],
+      head: ['operation, connections', 'quorate', 'bare object', 'etcd'],
       rows: costs,
-      notes: [
-        "An empty call reads the request, waits for another one and responds. It measures workerd's HTTP overhead.",
-      ],
     },
   ]
 }

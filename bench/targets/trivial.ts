@@ -1,30 +1,56 @@
 /**
- * A server that responds without parsing requests, used to measure the load generator's maximum
- * rate. It runs in its own process.
+ * Servers that send a constant response. They measure the load generator's maximum rate, and the
+ * cost of Node's HTTP modules. Each runs in its own process.
  */
 import { spawn } from 'node:child_process'
-import { createServer } from 'node:net'
+import http from 'node:http'
+import http2 from 'node:http2'
+import net from 'node:net'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import { onExit } from '../cleanup.ts'
 import type { Target } from './target.ts'
 
-const BODY =
-  '{"header":{"cluster_id":"14841639068965178418","member_id":"10276657743932975437","revision":"5","raft_term":"2"}}'
+/** It passes the checks for both puts and gets. */
+const BODY = JSON.stringify({
+  header: { cluster_id: '14841639068965178418', member_id: '10276657743932975437', revision: '5' },
+  kvs: [{ key: 'a'.repeat(20), value: 'v'.repeat(136) }],
+  count: '1',
+})
+const HEADERS = { 'content-type': 'application/json', 'content-length': BODY.length }
 const RESPONSE = Buffer.from(
   `HTTP/1.1 200 OK\r\ncontent-type: application/json\r\ncontent-length: ${BODY.length}\r\n\r\n${BODY}`,
 )
+const EMPTY_GRPC_MESSAGE = Buffer.alloc(5)
 
-/**
- * Responds once per chunk. Each connection has one request in flight and a request fits in one TCP
- * segment, so every chunk is one request.
- */
-function serve(): void {
-  const server = createServer((socket) => {
-    socket.setNoDelay(true)
-    socket.on('data', () => socket.write(RESPONSE))
-    socket.on('error', () => {})
-  })
+const SERVERS = {
+  // Responds once per chunk. Each connection has one request in flight and a request fits in one
+  // TCP segment, so every chunk is one request.
+  'node:net': () =>
+    net.createServer({ noDelay: true }, (socket) => {
+      socket.on('data', () => socket.write(RESPONSE))
+      socket.on('error', () => {})
+    }),
+  'node:http': () =>
+    http.createServer((request, response) => {
+      request.resume().on('end', () => response.writeHead(200, HEADERS).end(BODY))
+    }),
+  'node:http2': () =>
+    http2.createServer().on('stream', (stream) => {
+      stream.on('error', () => {})
+      stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }))
+      stream.resume().on('end', () => {
+        if (stream.closed) return
+        stream.respond({ 'content-type': 'application/grpc' }, { waitForTrailers: true })
+        stream.end(EMPTY_GRPC_MESSAGE)
+      })
+    }),
+} satisfies Record<string, () => net.Server>
+
+type Module = keyof typeof SERVERS
+
+function serve(module: Module): void {
+  const server: net.Server = SERVERS[module]()
   server.listen(0, '127.0.0.1', () => {
     const address = server.address()
     if (typeof address === 'object' && address !== null) process.stdout.write(`${address.port}\n`)
@@ -32,10 +58,11 @@ function serve(): void {
   process.stdin.on('end', () => process.exit(0)).resume()
 }
 
-export async function startTrivial(): Promise<Target> {
+/** Starts the server that is built on `module`. The one on `node:http2` speaks gRPC. */
+export async function startTrivial(module: Module): Promise<Target> {
   const child = spawn(
     process.execPath,
-    ['--disable-warning=ExperimentalWarning', fileURLToPath(import.meta.url)],
+    ['--disable-warning=ExperimentalWarning', fileURLToPath(import.meta.url), module],
     {
       stdio: ['pipe', 'pipe', 'inherit'],
     },
@@ -50,11 +77,11 @@ export async function startTrivial(): Promise<Target> {
     child.once('error', reject)
   })
   return {
-    name: 'trivial',
+    name: `empty ${module}`,
     ports: [port],
     pids: () => (child.pid === undefined ? [] : [child.pid]),
     stop,
   }
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) serve()
+if (process.argv[1] === fileURLToPath(import.meta.url)) serve(process.argv[2] as Module)
