@@ -49,8 +49,8 @@ export const STREAM_BUFFER_BYTES = 4 * MiB
 export const REPROPOSE_TICKS = 10
 
 /**
- * The maximum number of a member's ReadIndex rounds in flight. They are spaced evenly over the round
- * trip. If exceeded: new reads share the next round.
+ * The maximum number of a member's ReadIndex rounds in flight. They are spaced evenly over the
+ * round trip. If exceeded: new reads share the next round.
  */
 export const MAX_READ_ROUNDS = 16
 

@@ -144,8 +144,8 @@ export class PendingReads {
   }
 
   /**
-   * Makes the next round due immediately, because the rounds in flight may have been lost. If one of
-   * them is confirmed after all, it still counts.
+   * Makes the next round due immediately, because the rounds in flight may have been lost. If one
+   * of them is confirmed after all, it still counts.
    */
   restartRounds(): void {
     this.#inFlight = []
