@@ -5,6 +5,7 @@
  */
 
 import { GB, MESSAGES_PER_REQUEST, PRICES as PER_MILLION } from '../src/base/billing.ts'
+import { WATCH_PROGRESS_MS } from '../src/limits.ts'
 import { requireOk } from '../test/harness/call-errors.ts'
 import { Cluster } from '../test/harness/cluster.ts'
 import type { ClusterMember, PendingResponse } from '../test/harness/member.ts'
@@ -59,7 +60,7 @@ interface Incarnation {
 
 /** A simulated cluster with a usage meter. It starts out asleep, with all members evicted. */
 export class Bill {
-  readonly cluster = new Cluster({ seed: SEED, latencyMs: LATENCY_MS })
+  readonly cluster: Cluster
   #calls = 0
   /** The number of client messages sent on sockets that terminate at a member. */
   #messages = 0
@@ -71,7 +72,8 @@ export class Bill {
   #awakeMs = 0
   #wakes = 0
 
-  constructor() {
+  constructor(watchProgressMs = WATCH_PROGRESS_MS) {
+    this.cluster = new Cluster({ seed: SEED, latencyMs: LATENCY_MS, config: { watchProgressMs } })
     this.cluster.disableLateAlarms()
     this.#evictIdle()
     this.cluster.run(SETTLE_MS)
@@ -86,10 +88,11 @@ export class Bill {
   }
 
   /** Opens a client WebSocket to a member and watches one key. */
-  watch(name: string, key: string): void {
+  watch(name: string, key: string, progress_notify = false): void {
     this.#calls++
     this.#messages++
-    this.#sockets.push(this.cluster.member(name).watch({ create_request: { key: btoa(key) } }))
+    const create_request = { key: btoa(key), progress_notify }
+    this.#sockets.push(this.cluster.member(name).watch({ create_request }))
   }
 
   /** The number of responses each socket has received. */

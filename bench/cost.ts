@@ -22,6 +22,8 @@ interface Scenario {
   readonly plan: (bill: Bill) => void
   /** The number of responses every watcher must have received by the end. */
   readonly expectedResponses?: number
+  /** The interval between watch progress notifications, if it is not the default. */
+  readonly progressMs?: number
 }
 
 function every(ms: number, until: number, plan: (at: number) => void): void {
@@ -50,6 +52,19 @@ function setUpLease(ttl: number, ms: number): (bill: Bill) => number {
 
 function renewEvery(ms: number): (bill: Bill) => void {
   return (bill) => every(ms, HOUR_MS, (at) => bill.at(at, 'm1', keepAlive(LEASE)))
+}
+
+/** An idle hour for `count` watchers on m2 that requested progress notifications. */
+function idleWithProgress(count: number, progressMs: number): Scenario {
+  return {
+    name: `Progress notifications every ${progressMs / 1000} seconds, idle streams: ${count}`,
+    progressMs,
+    setup: (bill) => {
+      for (let i = 0; i < count; i++) bill.watch('m2', 'k', true)
+      return MINUTE_MS
+    },
+    plan: () => {},
+  }
 }
 
 function putEveryMinute(bill: Bill): void {
@@ -90,6 +105,9 @@ const HOURS: readonly Scenario[] = [
     setup: setUpLease(3600, 20 * MINUTE_MS),
     plan: renewEvery(20 * MINUTE_MS),
   },
+  ...[10 * MINUTE_MS, MINUTE_MS, 5000].flatMap((ms) =>
+    [1, WATCHERS].map((count) => idleWithProgress(count, ms)),
+  ),
 ]
 
 const WAKES: readonly Scenario[] = [
@@ -118,8 +136,9 @@ function grantExpiringLease(bill: Bill): void {
   bill.at(1000, 'm1', put('leased', VALUE, { lease: LEASE }))
 }
 
-function measure({ name, setup, plan, expectedResponses }: Scenario, ms: number): Usage {
-  const bill = new Bill()
+function measure(scenario: Scenario, ms: number): Usage {
+  const { name, setup, plan, expectedResponses, progressMs } = scenario
+  const bill = new Bill(progressMs)
   if (setup !== undefined) bill.measure(setup(bill))
   plan(bill)
   const usage = bill.measure(ms)

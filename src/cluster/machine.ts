@@ -10,8 +10,6 @@ export interface Machine {
   readonly peerURLs: Readonly<Record<string, readonly string[]>>
   /** The Raft tick interval, in milliseconds. */
   readonly tickMs: number
-  /** etcd's --watch-progress-notify-interval, in milliseconds. */
-  readonly watchProgressMs: number
   /** etcd's --max-txn-ops. */
   readonly maxTxnOps: number
   /** etcd's --max-request-bytes, at most MAX_REQUEST_BYTES. */

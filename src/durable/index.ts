@@ -10,12 +10,13 @@ import { parseClientURLs } from '../cluster/address.ts'
 import { parseMachine } from '../cluster/machine.ts'
 import { EDGE_ORIGIN } from '../cluster/names.ts'
 import { Errors } from '../errors.ts'
-import { DEFAULT_QUOTA_BYTES, MAX_QUOTA_BYTES } from '../limits.ts'
+import { DEFAULT_QUOTA_BYTES, MAX_QUOTA_BYTES, WATCH_PROGRESS_MS } from '../limits.ts'
 import {
   Member,
   type MemberConfig,
   parseDuration,
   parseLeaderPreference,
+  parseProgressInterval,
   parseQuota,
   parseRetention,
   parseWriteRate,
@@ -57,6 +58,8 @@ export interface MemberEnv extends MemoryEnv {
   readonly QUORATE_LEADERS?: string
   /** etcd's --corrupt-check-time. */
   readonly QUORATE_CORRUPT_CHECK_TIME?: string
+  /** etcd's --watch-progress-notify-interval. */
+  readonly QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL?: string
   /** The URL that a member fetches to discover its data center. Empty disables the lookup. */
   readonly QUORATE_TRACE_URL?: string
   /** The client URL of each member, as `name=url,name=url`. */
@@ -95,6 +98,9 @@ function parseSettings(env: MemberEnv, maxQuota: number, host: Host): Partial<Me
       invalid('QUORATE_MAX_WRITES_PER_SECOND', 0),
     corruptCheckMs:
       parseDuration(env.QUORATE_CORRUPT_CHECK_TIME) ?? invalid('QUORATE_CORRUPT_CHECK_TIME', 0),
+    watchProgressMs:
+      parseProgressInterval(env.QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL) ??
+      invalid('QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL', WATCH_PROGRESS_MS),
   }
 }
 
@@ -146,7 +152,7 @@ export class QuorateMember extends DurableObject<MemberEnv> {
     return {
       object,
       machine,
-      ...(machine !== null && { tickMs: machine.tickMs, watchProgressMs: machine.watchProgressMs }),
+      ...(machine !== null && { tickMs: machine.tickMs }),
       ...parseSettings(env, machine === null ? MAX_QUOTA_BYTES : Infinity, host),
       leaders: parseLeaderPreference(env.QUORATE_LEADERS),
       clientURLs: parseClientURLs(env.QUORATE_CLIENT_URLS ?? ''),

@@ -120,8 +120,14 @@ export const WATCH_FRAGMENT_BYTES = 2 * MiB
  */
 export const MAX_WATCH_MESSAGE_BYTES = 24 * MiB
 
-/** The interval between progress notifications (etcd's --watch-progress-notify-interval). */
+/**
+ * The default interval between progress notifications (etcd's --watch-progress-notify-interval).
+ * Set `QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL` to override it.
+ */
 export const WATCH_PROGRESS_MS = 600_000
+
+/** The shortest interval between progress notifications. As in etcd, a shorter one is raised. */
+export const MIN_WATCH_PROGRESS_MS = 100
 
 /**
  * How long a member may be without a leader before it closes the streams that require one (etcd's

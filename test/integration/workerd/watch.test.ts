@@ -10,7 +10,7 @@ import {
   type WatchMessage,
   watchRequest,
 } from './raw-watch.ts'
-import { memoryGrowth, useServer, WAIT_MS } from './server.ts'
+import { memoryGrowth, startServer, useServer, WAIT_MS } from './server.ts'
 
 const server = useServer(
   '--members',
@@ -258,4 +258,17 @@ test('sends an error and closes a WebSocket whose first request is invalid', asy
   socket.send('xx')
   expect((await closed).code).toBe(1008)
   expect(messages.map((text) => (JSON.parse(text) as WatchMessage).error?.code)).toEqual([3])
+})
+
+test('sends progress notifications at the interval that the server was started with', async () => {
+  const flags = ['--members', '1', '--watch-progress-notify-interval', '200ms']
+  const { url } = await startServer(onTestFinished, ...flags)
+  await post(`${url}/v3/kv/put`, { key: b64('other') }, WAIT_MS)
+  const watch = await socketWatch(url, watchRequest('idle', { progress_notify: true }))
+  onTestFinished(() => {
+    watch.socket.destroy()
+  })
+  expect(await waitFor(() => watch.received().length >= 3, WAIT_MS)).toBe(true)
+  for (const text of watch.received().slice(1))
+    expect(JSON.parse(text)).toEqual({ result: { header: expect.any(Object) } })
 })

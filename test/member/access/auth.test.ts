@@ -114,7 +114,7 @@ describe('a token', () => {
 
   it('has the configured TTL and is renewed in time on every member', () => {
     const machine = {
-      ...{ clientURLs: [], peerURLs: {}, tickMs: 100, watchProgressMs: 600_000 },
+      ...{ clientURLs: [], peerURLs: {}, tickMs: 100 },
       ...{ maxTxnOps: 128, steadyMs: 0, sleeps: false, tokenTtlMs: 8000 },
     }
     const config = (name: string) => ({ machine: { ...machine, name } })

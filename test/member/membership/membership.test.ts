@@ -15,7 +15,6 @@ const machine = {
   clientURLs: [],
   peerURLs: {},
   tickMs: 100,
-  watchProgressMs: 600_000,
   maxTxnOps: 128,
   steadyMs: 0,
   sleeps: true,

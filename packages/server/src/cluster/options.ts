@@ -38,6 +38,8 @@ export interface Options {
   readonly memoryBytes: number
   /** etcd's --corrupt-check-time, passed on to the members. */
   readonly corruptCheckTime: string
+  /** etcd's --watch-progress-notify-interval, passed on to the members. */
+  readonly watchProgressInterval: string
   /**
    * The preferred leaders (see src/member/leadership/placement.ts). If empty, leadership moves to
    * the member that receives the most writes.
@@ -117,6 +119,11 @@ Storage and memory:
   --corrupt-check-time D         Compare the members' data this long after a write, such as 1h
                                  (default: 0, never) [QUORATE_CORRUPT_CHECK_TIME]
 
+Watches:
+  --watch-progress-notify-interval D
+                                 Time between progress notifications (default: 10m; at least
+                                 100ms) [QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL]
+
 TLS:
   --cert-file FILE               Serve only TLS, with this certificate
   --key-file FILE                Private key for --cert-file
@@ -156,49 +163,26 @@ export function parseOptions(
 ): Options | 'help' {
   const flags = readFlags(argv)
   if (flags.help) return 'help'
-  const pick = (
-    flag: string | undefined,
-    flagName: string,
-    variable: string,
-  ): OptionValue | undefined => {
-    if (flag !== undefined) return { text: flag, from: `--${flagName}` }
+  const pick = (name: keyof typeof flags, variable: string): OptionValue | undefined => {
+    const flag = flags[name]
+    if (typeof flag === 'string') return { text: flag, from: `--${name}` }
     const text = env[variable]
     return text === undefined || text === '' ? undefined : { text, from: variable }
   }
-  const port = pick(flags.port, 'port', 'PORT')
-  const dataDir = pick(flags['data-dir'], 'data-dir', 'DATA_DIR')
+  const port = pick('port', 'PORT')
+  const dataDir = pick('data-dir', 'DATA_DIR')
   if (dataDir?.text === '') throw new OptionError('--data-dir must not be empty')
-  const members = pick(flags.members, 'members', 'MEMBERS')
+  const members = pick('members', 'MEMBERS')
   const count = members && integer(members, 1, MAX_MEMBERS)
-  const regions = pick(flags.regions, 'regions', 'REGIONS')
-  const mode = pick(
-    flags['auto-compaction-mode'],
-    'auto-compaction-mode',
-    'QUORATE_AUTO_COMPACTION_MODE',
-  )
-  const retention = pick(
-    flags['auto-compaction-retention'],
-    'auto-compaction-retention',
-    'QUORATE_AUTO_COMPACTION_RETENTION',
-  )
-  const quota = pick(
-    flags['quota-backend-bytes'],
-    'quota-backend-bytes',
-    'QUORATE_QUOTA_BACKEND_BYTES',
-  )
+  const regions = pick('regions', 'REGIONS')
+  const mode = pick('auto-compaction-mode', 'QUORATE_AUTO_COMPACTION_MODE')
+  const retention = pick('auto-compaction-retention', 'QUORATE_AUTO_COMPACTION_RETENTION')
+  const quota = pick('quota-backend-bytes', 'QUORATE_QUOTA_BACKEND_BYTES')
   const quotaBytes = parseQuota(quota?.text)
   if (quotaBytes === null)
     throw new OptionError(`${quota?.from}: ${JSON.stringify(quota?.text)} is not a whole number`)
-  const writeRate = pick(
-    flags['max-writes-per-second'],
-    'max-writes-per-second',
-    'QUORATE_MAX_WRITES_PER_SECOND',
-  )
-  const memory = pick(
-    flags['memory-budget-bytes'],
-    'memory-budget-bytes',
-    'QUORATE_MEMORY_BUDGET_BYTES',
-  )
+  const writeRate = pick('max-writes-per-second', 'QUORATE_MAX_WRITES_PER_SECOND')
+  const memory = pick('memory-budget-bytes', 'QUORATE_MEMORY_BUDGET_BYTES')
   const strict = flags.strict ?? false
   const defaultMemory = strict ? MEMORY_BUDGET_BYTES : SELF_HOSTED_MEMORY_BUDGET_BYTES
   return {
@@ -208,10 +192,11 @@ export function parseOptions(
     compaction: compaction(mode, retention),
     quotaBytes,
     maxWritesPerSecond: writeRate ? integer(writeRate, 0, 999_999_999) : 0,
-    corruptCheckTime: duration(
-      pick(flags['corrupt-check-time'], 'corrupt-check-time', 'QUORATE_CORRUPT_CHECK_TIME'),
+    corruptCheckTime: duration(pick('corrupt-check-time', 'QUORATE_CORRUPT_CHECK_TIME')),
+    watchProgressInterval: duration(
+      pick('watch-progress-notify-interval', 'QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL'),
     ),
-    leaders: leaderList(pick(flags.leaders, 'leaders', 'QUORATE_LEADERS')),
+    leaders: leaderList(pick('leaders', 'QUORATE_LEADERS')),
     port: port ? integer(port, 0, HIGHEST_PORT) : DEFAULT_PORT,
     dataDir: resolve(dataDir?.text ?? '.quorate'),
     members: count,
@@ -219,7 +204,7 @@ export function parseOptions(
     front: !(flags['no-grpc'] ?? false),
     tls: tlsFlags(flags),
     entry: flags.entry === undefined ? WORKER : resolve(flags.entry),
-    rtt: pick(flags.rtt, 'rtt', 'RTT')?.text,
+    rtt: pick('rtt', 'RTT')?.text,
     separate: strict || flags.separate,
     strict,
     restarts: !(flags['no-restart'] ?? false),
@@ -248,6 +233,7 @@ function readFlags(argv: readonly string[]) {
         'memory-budget-bytes': string,
         leaders: string,
         'corrupt-check-time': string,
+        'watch-progress-notify-interval': string,
         'max-writes-per-second': string,
         'cert-file': string,
         'key-file': string,

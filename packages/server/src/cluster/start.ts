@@ -234,6 +234,7 @@ function prepare(
           options.strict ? PRODUCTION_RULES.subrequests : LOCAL_SUBREQUEST_LIMIT,
         ),
         QUORATE_CORRUPT_CHECK_TIME: options.corruptCheckTime,
+        QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: options.watchProgressInterval,
         QUORATE_LEADERS: options.leaders,
         // Disable the data center lookup. A local cluster has no data center and no outbound
         // network access.

@@ -50,7 +50,6 @@ export function buildSettings(
     clientURLs: parseURLList(flags['advertise-client-urls'], 'advertise-client-urls'),
     peerURLs: Object.fromEntries(initialMembers.map(({ key, peerURLs }) => [key, peerURLs])),
     tickMs: parseTickMs(flags),
-    watchProgressMs: duration(flags, 'watch-progress-notify-interval'),
     maxTxnOps: parseNumber(flags, 'max-txn-ops'),
     // As in etcd, a TTL of 0 means the default.
     tokenTtlMs: parseNumber(flags, 'auth-token-ttl') * 1000 || TOKEN_TTL_MS,
@@ -64,7 +63,6 @@ export function buildSettings(
   const quota = flags['quota-backend-bytes']
   if (parseQuota(quota) === null)
     throw new FlagError(`--quota-backend-bytes: ${JSON.stringify(quota)} is not a whole number`)
-  duration(flags, 'corrupt-check-time')
   checkCompaction(flags)
   const secrets = collectSecrets(flags, env)
   // As in etcd, remote clients need no credentials unless there is a root password. QUORATE_OPEN is
@@ -88,7 +86,8 @@ export function buildSettings(
       QUORATE_SUBREQUEST_LIMIT: String(LOCAL_SUBREQUEST_LIMIT),
       QUORATE_MEMORY_BUDGET_BYTES:
         env.QUORATE_MEMORY_BUDGET_BYTES || String(SELF_HOSTED_MEMORY_BUDGET_BYTES),
-      QUORATE_CORRUPT_CHECK_TIME: flags['corrupt-check-time'],
+      QUORATE_CORRUPT_CHECK_TIME: duration(flags, 'corrupt-check-time'),
+      QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: duration(flags, 'watch-progress-notify-interval'),
       QUORATE_MAX_WRITES_PER_SECOND: env.QUORATE_MAX_WRITES_PER_SECOND || '0',
       QUORATE_LEADERS: env.QUORATE_LEADERS || 'off',
       QUORATE_TRACE_URL: '', // This member is not in a Cloudflare data center.
@@ -128,11 +127,11 @@ function parseTickMs(flags: Flags): number {
   return Math.ceil(election / ELECTION_TICKS)
 }
 
+/** Returns the text of a flag after checking that it is a duration. */
 function duration(flags: Flags, name: 'corrupt-check-time' | 'watch-progress-notify-interval') {
-  const ms = parseDuration(flags[name])
-  if (ms === null)
+  if (parseDuration(flags[name]) === null)
     throw new FlagError(`invalid value "${flags[name]}" for flag -${name}: parse error`, 2)
-  return ms
+  return flags[name]
 }
 
 function checkCompaction(flags: Flags): void {

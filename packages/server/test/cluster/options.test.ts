@@ -19,6 +19,7 @@ const defaults = {
   leaders: '',
   maxWritesPerSecond: 0,
   corruptCheckTime: '0',
+  watchProgressInterval: '0',
   memoryBytes: 256 * 2 ** 20,
   separate: undefined,
   strict: false,
@@ -67,6 +68,12 @@ test.each([
     {},
     { ...defaults, corruptCheckTime: '1h30m' },
   ],
+  [
+    'the watch progress interval',
+    ['--watch-progress-notify-interval', '5s'],
+    {},
+    { ...defaults, watchProgressInterval: '5s' },
+  ],
   ['--rtt', ['--rtt', 'world:weur'], {}, { ...defaults, rtt: 'world:weur' }],
   [
     'process options',
@@ -113,6 +120,7 @@ test.each([
   [['--leaders', 'm1,M 2'], {}, '--leaders: "M 2" is not a valid member or region name'],
   [[], { QUORATE_MAX_WRITES_PER_SECOND: '1.5' }, '"1.5" is not a whole number'],
   [['--corrupt-check-time', '5'], {}, '--corrupt-check-time: "5" is not a duration'],
+  [[], { QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: '-5s' }, 'INTERVAL: "-5s" is not a duration'],
   [['--data-dir', ''], {}, '--data-dir must not be empty'],
   [
     ['--auto-compaction-mode', 'never'],

@@ -318,6 +318,15 @@ test('configures JWT signing from --auth-token, and rejects invalid options', ()
     expect(() => secretsFor(options), options).toThrow(message)
 })
 
+test('passes the watch progress interval to the Worker, and rejects an invalid one', () => {
+  const bootstrap = { key: 'a', initialMembers: parseInitialCluster('a=http://a:1') }
+  const varsFor = (interval: string) =>
+    buildSettings(parseFlags([`--watch-progress-notify-interval=${interval}`]), bootstrap, [], {})
+      .vars
+  expect(varsFor('5s')).toMatchObject({ QUORATE_WATCH_PROGRESS_NOTIFY_INTERVAL: '5s' })
+  expect(() => varsFor('5')).toThrow('invalid value "5" for flag -watch-progress-notify-interval')
+})
+
 test('accepts unauthenticated remote clients as etcd does, unless a root password is set', () => {
   const bootstrap = { key: 'a', initialMembers: parseInitialCluster('a=http://a:1') }
   const openTo = (urls: string, env: Record<string, string> = {}) =>
