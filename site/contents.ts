@@ -24,6 +24,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/guides/verifying.md',
       'docs/guides/production.md',
       'docs/guides/self-hosting.md',
+      'docs/guides/kubernetes.md',
       'docs/guides/security.md',
       'docs/guides/operations.md',
       'docs/guides/backup.md',
