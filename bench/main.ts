@@ -8,6 +8,7 @@ import { distance } from './parts/distance/index.ts'
 import { growth } from './parts/growth.ts'
 import { history } from './parts/history.ts'
 import { keepalive } from './parts/keepalive.ts'
+import { neighbors } from './parts/neighbors.ts'
 import { reconnect } from './parts/reconnect.ts'
 import { routes } from './parts/routes.ts'
 import { rows } from './parts/rows.ts'
@@ -37,6 +38,7 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('soak') ? [soak] : []),
     ...(parts.has('growth') ? [growth] : []),
     ...(parts.has('deletion') ? [deletion] : []),
+    ...(parts.has('neighbors') ? [neighbors] : []),
     ...(parts.has('history') ? [history] : []),
     ...(parts.has('distance') ? [distance] : []),
     ...(parts.has('scale') ? [scale] : []),

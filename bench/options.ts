@@ -17,6 +17,7 @@ export const PARTS = [
   'soak',
   'growth',
   'deletion',
+  'neighbors',
   'history',
   'distance',
   'scale',
@@ -62,6 +63,7 @@ Benchmarks (default: all except scale):
   reconnect  time for 10,000 watches to resume after all members are killed
   growth     operations whose cost grows with the data, and how they delay other calls
   deletion   how long a large delete blocks writes, with one process per member
+  neighbors  latency of small calls while other clients send heavy ones
   history    puts after many revisions, and reads at old revisions
   distance   latency from each region of a multi-region cluster, alone and under load
   scale      time, memory and rows for one member with a very large number of keys
@@ -75,8 +77,8 @@ Options:
   --keys N           number of keys for scale       1000000
   --puts N           number of puts for rows        10000 (--long: 100000)
   --soak N           duration of soak in seconds    15 (--long: 120)
-  --before DIR       compare distance, routes, watch, growth and deletion with another checkout
-                     (create it with git worktree add, then run npm ci in it)
+  --before DIR       compare distance, routes, watch, growth, deletion and neighbors with another
+                     checkout (create it with git worktree add, then run npm ci in it)
   --chart FILE       draw the results of distance as an SVG file
   --long             use the full counts, which takes more than half an hour
   --json             write JSON to stdout and the tables to stderr

@@ -2,8 +2,7 @@
  * Measures how long a large range delete blocks other writes, compared with etcd. Each member runs
  * in its own process.
  */
-import { readFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { call } from '../http.ts'
 import type { Options } from '../options.ts'
@@ -11,7 +10,7 @@ import { cpuSeconds } from '../processes.ts'
 import { type BenchmarkResult, number, spreadText } from '../report.ts'
 import { key, value } from '../requests.ts'
 import { ratios, spread } from '../stats.ts'
-import { awaitLeader, type Cluster, startCluster } from '../targets/cluster.ts'
+import { awaitLeader, findLeaderPort, startCluster } from '../targets/cluster.ts'
 import { findEtcd, startEtcd } from '../targets/etcd.ts'
 import type { Target } from '../targets/target.ts'
 import { fill } from './size.ts'
@@ -90,22 +89,6 @@ export async function deletion(
     data: results.map(({ target: _target, port: _port, ...figures }) => figures),
     failures: [],
   }
-}
-
-interface Status {
-  readonly leader?: string
-  readonly header?: { readonly member_id?: string }
-}
-
-/** Returns the port of the leader. */
-async function findLeaderPort(cluster: Cluster): Promise<number> {
-  const file = readFileSync(join(cluster.dir, 'members.json'), 'utf8')
-  for (const { url } of JSON.parse(file) as readonly { readonly url: string }[]) {
-    const port = Number(new URL(url).port)
-    const { leader, header } = await call<Status>(port, '/v3/maintenance/status', {})
-    if (leader === header?.member_id) return port
-  }
-  throw new Error('the cluster has no leader')
 }
 
 async function measure(samples: TargetSamples, keys: number): Promise<void> {

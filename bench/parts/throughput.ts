@@ -307,7 +307,14 @@ function verdicts(
       find(cells, operation.name, n, 'quorate')?.rates ?? [],
       find(cells, operation.name, n, other)?.rates ?? [],
     ).median
-  return [
+  const p99 = (target: string) => find(cells, PUT.name, n, target)?.p99 ?? []
+  const tail: Verdict = {
+    what: `p99 of puts ÷ etcd, ${n} connections`,
+    value: ratios(p99('quorate'), p99('etcd')).median,
+    wanted: 1.25,
+    atLeast: false,
+  }
+  const rates = [
     {
       what: `put ÷ bare object, ${n} connections`,
       operation: PUT,
@@ -329,4 +336,5 @@ function verdicts(
       wanted,
       atLeast: true,
     }))
+  return operations.includes(PUT) ? [...rates, tail] : rates
 }

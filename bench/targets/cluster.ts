@@ -132,3 +132,19 @@ export async function awaitLeader(cluster: Cluster): Promise<void> {
     }
   }
 }
+
+interface Status {
+  readonly leader?: string
+  readonly header?: { readonly member_id?: string }
+}
+
+/** Returns the leader's port in a cluster that was started with `separate`. */
+export async function findLeaderPort(cluster: Cluster): Promise<number> {
+  const file = readFileSync(join(cluster.dir, 'members.json'), 'utf8')
+  for (const { url } of JSON.parse(file) as readonly { readonly url: string }[]) {
+    const port = Number(new URL(url).port)
+    const { leader, header } = await call<Status>(port, '/v3/maintenance/status', {})
+    if (leader === header?.member_id) return port
+  }
+  throw new Error('the cluster has no leader')
+}
