@@ -3,7 +3,7 @@
  */
 export { LeaseClock } from './clock.ts'
 export { leaseBytes, leaseColumn, leaseIdFromBytes } from './id.ts'
-export { type ExpiredLease, Lessor } from './lessor.ts'
+export { Lessor } from './lessor.ts'
 export {
   attach,
   type DueCursor,

@@ -46,7 +46,7 @@ interface HeapEntry {
 }
 
 /** A lease whose TTL has elapsed. */
-export interface ExpiredLease {
+interface ExpiredLease {
   readonly id: LeaseId
   readonly index: LogIndex
 }

@@ -257,7 +257,7 @@ export const BUGS: readonly Bug[] = [
     400,
     'member/lease/leader-leases.ts',
     '    host.reads.add({',
-    '    if (requests.length > 0) this.#confirmed.push(...requests)\n    else host.reads.add({',
+    '    if (requests.length > 0) this.#confirmed.push(...requests.map((r) => ({ ...r, readIndex: host.store.appliedIndex })))\n    else host.reads.add({',
   ),
   bug(
     'append without checking the previous entry',

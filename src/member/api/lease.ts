@@ -145,8 +145,8 @@ export class LeaseCalls {
   }
 
   /**
-   * Sends a lease request to the leader. By the time `done` is called, this member has applied
-   * everything that the leader had applied.
+   * Sends a lease request to the leader. Unless the lease was renewed, this member has applied
+   * everything that the leader had applied by the time `done` is called.
    */
   #requestFromLeader(
     id: LeaseId,

@@ -21,26 +21,19 @@ import {
   type Store,
 } from '../../mvcc/index.ts'
 import { type ConfChange, decodeConfChange, type Entry, EntryType } from '../../raft/index.ts'
-import {
-  higher,
-  type LeaseId,
-  type LogIndex,
-  logIndex,
-  preceding,
-  type RequestId,
-} from '../../types.ts'
+import { higher, type LogIndex, logIndex, preceding, type RequestId } from '../../types.ts'
 import { permitsWrite } from '../access/permissions.ts'
 import { changeFromEntry } from '../storage/conf-entry.ts'
 import {
   decodeEntry,
-  decodeExpiredLease,
+  decodeLeaseChange,
   isStateRequest,
   type LoggedRequest,
 } from '../storage/log-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
 import type { BusyReason, WakeReason } from '../turn/awake-reason.ts'
 import type { Applied } from './applied.ts'
-import { Backlog } from './backlog.ts'
+import { Backlog, type LoggedLeaseChange } from './backlog.ts'
 import type { Clusters } from './cluster-list.ts'
 import type { Flags } from './flags.ts'
 import type { SafeMode } from './safe-mode.ts'
@@ -88,7 +81,7 @@ export class Applier {
     this.#store = store
     this.#state = state
     this.#safeMode = state.safeMode
-    this.#backlog = new Backlog(state.log)
+    this.#backlog = new Backlog(state.log, leaseChangeOf)
     this.#confChange = confChange
     this.#last = store.appliedIndex
   }
@@ -143,19 +136,14 @@ export class Applier {
     return this.#backlog.confChanges
   }
 
-  /**
-   * Returns the expired leases whose revoke is committed but not yet applied. Each lease maps to
-   * the index of its last revoke entry. Revokes that target an earlier lease with the same ID have
-   * no effect and are skipped. This method scans the whole backlog.
-   */
-  pendingExpiries(): Map<LeaseId, LogIndex> {
-    const expiries = new Map<LeaseId, LogIndex>()
-    for (const entry of this.#backlog.entries()) {
-      const expired = isRequest(entry) ? decodeExpiredLease(entry.data) : null
-      if (expired !== null && this.#store.lease(expired.id)?.index === expired.index)
-        expiries.set(expired.id, entry.index)
-    }
-    return expiries
+  /** The index of the last entry that is known to be committed. */
+  get lastCommitted(): LogIndex {
+    return this.#last
+  }
+
+  /** Yields the committed but unapplied grants and revocations after the index `after`. */
+  leaseChanges(after: LogIndex): Iterable<LoggedLeaseChange> {
+    return this.#backlog.leaseChanges(after)
   }
 
   push(entries: readonly Entry[]): void {
@@ -309,6 +297,11 @@ export function encodeFinish(long: LogIndex): Uint8Array {
 
 function isRequest(e: Entry): boolean {
   return e.type !== EntryType.ConfChange && e.data.length > 0 && finishedBy(e) === null
+}
+
+function leaseChangeOf(e: Entry): LoggedLeaseChange | null {
+  const change = isRequest(e) ? decodeLeaseChange(e.data) : null
+  return change && { ...change, index: e.index }
 }
 
 function finishedBy(e: Entry): LogIndex | null {

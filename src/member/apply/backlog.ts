@@ -1,11 +1,16 @@
 import { APPLY_BACKLOG_BYTES } from '../../limits.ts'
 import { type Entry, EntryType } from '../../raft/index.ts'
 import type { LogIndex } from '../../types.ts'
+import type { LeaseChange } from '../storage/log-entry.ts'
 import type { SqlLog } from '../storage/sql-log.ts'
+
+/** A grant or revocation, and the index of its entry. */
+export type LoggedLeaseChange = LeaseChange & { readonly index: LogIndex }
 
 /** A placeholder for an entry whose data is read back from the log when it is needed. */
 interface EntryStub extends Pick<Entry, 'index' | 'type'> {
   readonly data: null
+  readonly leaseChange: LoggedLeaseChange | null
 }
 
 /**
@@ -14,13 +19,18 @@ interface EntryStub extends Pick<Entry, 'index' | 'type'> {
  */
 export class Backlog {
   readonly #log: Pick<SqlLog, 'entry'>
+  readonly #leaseChangeOf: (entry: Entry) => LoggedLeaseChange | null
   #entries: (Entry | EntryStub | undefined)[] = []
   /** The position of the first unapplied entry in `#entries`. */
   #head = 0
   /** The total size of the entry data in memory. */
   #bytes = 0
 
-  constructor(log: Pick<SqlLog, 'entry'>) {
+  constructor(
+    log: Pick<SqlLog, 'entry'>,
+    leaseChangeOf: (entry: Entry) => LoggedLeaseChange | null,
+  ) {
+    this.#leaseChangeOf = leaseChangeOf
     this.#log = log
   }
 
@@ -49,7 +59,9 @@ export class Backlog {
     const { index, type, data } = entry
     const held = this.#bytes + data.length <= APPLY_BACKLOG_BYTES
     if (held) this.#bytes += data.length
-    this.#entries.push(held ? entry : { index, type, data: null })
+    this.#entries.push(
+      held ? entry : { index, type, data: null, leaseChange: this.#leaseChangeOf(entry) },
+    )
   }
 
   /**
@@ -57,16 +69,16 @@ export class Backlog {
    */
   first(): Entry | undefined {
     const first = this.#entries[this.#head]
-    return first && this.#withData(first)
+    return first?.data === null ? this.#log.entry(first.index) : first
   }
 
-  /** Yields all queued entries in order. */
-  *entries(): Generator<Entry> {
-    for (const entry of this.#entries) if (entry !== undefined) yield this.#withData(entry)
-  }
-
-  #withData(entry: Entry | EntryStub): Entry {
-    return entry.data === null ? this.#log.entry(entry.index) : entry
+  /** Yields the queued grants and revocations after the index `after`, without reading the log. */
+  *leaseChanges(after: LogIndex): Generator<LoggedLeaseChange> {
+    const skipped = Math.max(0, after + 1 - (this.firstIndex ?? 0))
+    for (const entry of this.#entries.slice(this.#head + skipped)) {
+      const change = entry && (entry.data === null ? entry.leaseChange : this.#leaseChangeOf(entry))
+      if (change) yield change
+    }
   }
 
   /** Removes the first entry after it has been applied. */

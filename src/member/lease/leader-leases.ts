@@ -19,6 +19,12 @@ import type { LeaseResponse } from './requests.ts'
 import { LeaseResponses, type ReceivedLeaseRequest } from './responses.ts'
 import type { AppliedGrant, AppliedRevoke, LeaseMessage, LeaseParts, LeaseRole } from './role.ts'
 import { lagAfterSleep } from './sleep-marker.ts'
+import { UnappliedChanges } from './unapplied-changes.ts'
+
+interface ConfirmedRequest extends ReceivedLeaseRequest {
+  /** The index of the request's quorum round. It covers every write acknowledged before it. */
+  readonly readIndex: LogIndex
+}
 
 /** The leader's in-memory lease state for one term. Valid until `stop` is called. */
 export class LeaderLeases implements LeaseRole {
@@ -27,14 +33,9 @@ export class LeaderLeases implements LeaseRole {
   readonly #clock: LeaseClock
   readonly #lessor: Lessor
   #stopped = false
-  /** Requests confirmed in this term. They are served as soon as no entry is partially applied. */
-  #confirmed: ReceivedLeaseRequest[] = []
-  /**
-   * Maps leases that an earlier leader expired to the log index of their revocation. It covers the
-   * revocations that were still unapplied when a quorum first confirmed this term's leadership, and
-   * is null until then.
-   */
-  #expiredBefore: Map<LeaseId, LogIndex> | null = null
+  /** Requests confirmed in this term that are waiting for entries to be committed or applied. */
+  #confirmed: ConfirmedRequest[] = []
+  readonly #unapplied: UnappliedChanges
   /**
    * Keepalives for expired leases. They get a response once the revocation has been applied or
    * rejected.
@@ -57,6 +58,7 @@ export class LeaderLeases implements LeaseRole {
     this.#parts = parts
     this.term = term
     const { host, ports, marker } = parts
+    this.#unapplied = new UnappliedChanges(host)
     const previous = marker.value
     // No other member can have been leader between two consecutive terms.
     const resumedFromSleep = previous !== null && term === previous.term + 1
@@ -171,17 +173,15 @@ export class LeaderLeases implements LeaseRole {
   serveConfirmed(renewalsOnly: boolean): void {
     if (this.#confirmed.length === 0) return
     const confirmed = this.#confirmed
-    const { store, applier } = this.#parts.host
-    // A ReadIndex round completes only after all entries from earlier terms are committed, but
-    // those entries may still be waiting to be applied behind a long-running entry. If one of them
-    // revokes a lease, renewing that lease now would succeed and the lease would then be lost
-    // anyway. The grant itself has already been applied here, because the member that proposed the
-    // revocation had applied it.
-    this.#expiredBefore ??= applier.pendingExpiries()
+    const { readable } = this.#parts.host.applier
+    this.#unapplied.update()
     this.#confirmed = []
     for (const request of confirmed) {
-      const isBeingRevoked = (this.#expiredBefore.get(request.id) ?? 0) > store.appliedIndex
-      if (isBeingRevoked || (renewalsOnly && !request.renew)) this.#confirmed.push(request)
+      const { id, renew, readIndex } = request
+      const mustWait = renew
+        ? this.#unapplied.mayAffect(id, readIndex)
+        : renewalsOnly || readIndex > readable
+      if (mustWait) this.#confirmed.push(request)
       else this.#serve(request)
     }
   }
@@ -217,7 +217,6 @@ export class LeaderLeases implements LeaseRole {
   /** Called when a revocation is applied, whichever member proposed it. */
   onRevoked({ request, id }: AppliedRevoke): void {
     this.#revokes.delete(request)
-    this.#expiredBefore?.delete(id)
     this.#lessor.onRevoked(id)
     this.#hasCapacity = true
     this.#respondToAwaiting(id)
@@ -280,13 +279,15 @@ export class LeaderLeases implements LeaseRole {
     const drop = (): void => this.#drop(requests)
     host.reads.add({
       // The round is valid only if this member ran it as leader in this same term.
-      serve: () => {
+      serve: (readIndex) => {
         if (this.#stopped || this.term !== host.term) drop()
-        else if (host.raft.settleTerm()) this.#confirmed.push(...requests)
+        else if (host.raft.settleTerm())
+          for (const request of requests) this.#confirmed.push({ ...request, readIndex })
         // Another leader could still commit an entry that revokes the lease, so run another round.
         else this.#confirm(requests)
       },
       fail: drop,
+      isRoundOnly: true,
       deadline: ports.clock.now() + PROPOSAL_TIMEOUT_MS,
     })
   }

@@ -113,13 +113,16 @@ export class LeaseRequests {
 
   /**
    * Delivers each response once this member has applied the log up to the index in that response.
-   * If `renewalsOnly` is true, only keepalive responses are delivered.
+   * A successful renewal depends on no local state, so it is delivered at once. If `renewalsOnly`
+   * is true, only keepalive responses are delivered.
    */
   serve(applied: LogIndex, renewalsOnly: boolean): void {
     for (const pending of this.#responded) {
       if (renewalsOnly && !pending.renew) continue
       const { response, call, sequence } = pending
-      if (response === null || response.index > applied) continue
+      if (response === null) continue
+      const isRenewed = pending.renew && response.ttl > 0
+      if (!isRenewed && response.index > applied) continue
       this.#responded.delete(pending)
       this.#pending.delete(sequence)
       call.done(response)

@@ -30,7 +30,7 @@ export interface LeaseHost {
   /** The cluster's flags. Their alarms determine whether leases can expire. */
   readonly flags: Flags
   readonly raft: Pick<Raft, 'settleTerm'>
-  readonly applier: Pick<Applier, 'pendingExpiries'>
+  readonly applier: Pick<Applier, 'readable' | 'lastCommitted' | 'leaseChanges'>
   readonly reads: PendingReads
   readonly writes: PendingWrites
   readonly peers: Peers

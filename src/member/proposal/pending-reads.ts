@@ -14,12 +14,15 @@ import { isPastDeadline } from '../turn/caller-deadline.ts'
 import type { Waits } from '../turn/waits.ts'
 
 export interface PendingRead {
-  readonly serve: () => void
+  /** Receives the index of the round, or the applied index for a read with a minimum revision. */
+  readonly serve: (index: LogIndex) => void
   readonly fail: (error: EtcdError) => void
   /** In milliseconds, on the member's clock. */
   readonly deadline: number
   /** Notified when the round is confirmed. */
   readonly waits?: Pick<Waits, 'onConfirmed'>
+  /** If set, the read waits only for its round. It must itself wait for the entries it needs. */
+  readonly isRoundOnly?: boolean
 }
 
 interface ReadGroup {
@@ -58,6 +61,8 @@ export class PendingReads {
   #unconfirmed: (ReadGroup & { readonly sequence: bigint })[] = []
   /** Confirmed reads whose index is not applied yet, sorted by index. */
   #confirmed: (ReadGroup & { readonly index: LogIndex })[] = []
+  /** Confirmed reads that do not wait for their index. */
+  readonly #roundOnly: { readonly index: LogIndex; readonly read: PendingRead }[] = []
   #atRevision: { readonly revision: Revision; readonly read: PendingRead }[] = []
   #count = 0
 
@@ -137,10 +142,16 @@ export class PendingReads {
     const reads = this.#unconfirmed.flatMap((g) => (g.sequence <= sequence ? g.reads : []))
     if (reads.length === 0) return
     this.#unconfirmed = this.#unconfirmed.filter((g) => g.sequence > sequence)
-    for (const read of reads) read.waits?.onConfirmed(now)
+    for (const read of reads) {
+      read.waits?.onConfirmed(now)
+      if (read.isRoundOnly) this.#roundOnly.push({ index: state.index, read })
+    }
     // A later round can have a lower index, if a new leader has a shorter log.
     const at = this.#confirmed.findLastIndex((c) => c.index <= state.index) + 1
-    this.#confirmed.splice(at, 0, { index: state.index, reads })
+    this.#confirmed.splice(at, 0, {
+      index: state.index,
+      reads: reads.filter((r) => !r.isRoundOnly),
+    })
   }
 
   /**
@@ -153,13 +164,17 @@ export class PendingReads {
 
   /** Serves all reads that are satisfied at this applied index and revision. */
   serve(applied: LogIndex, revision: Revision): void {
+    for (const { index, read } of this.#roundOnly.splice(0)) {
+      this.#count--
+      read.serve(index)
+    }
     while (this.#confirmed.length > 0) {
       const first = this.#confirmed[0]
       if (first === undefined || first.index > applied) break
       this.#confirmed.shift()
       for (const read of first.reads) {
         this.#count--
-        read.serve()
+        read.serve(first.index)
       }
     }
     if (this.#atRevision.length === 0) return
@@ -168,7 +183,7 @@ export class PendingReads {
     this.#atRevision = this.#atRevision.filter((r) => r.revision > revision)
     for (const { read } of due) {
       this.#count--
-      read.serve()
+      read.serve(applied)
     }
   }
 

@@ -22,7 +22,6 @@ import {
   decodeAlarm,
   decodeDowngrade,
 } from '../../etcd/maintenance.ts'
-import type { ExpiredLease } from '../../lease/index.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
@@ -51,6 +50,9 @@ export type StateRequest = FlagsRequest | ListRequest
 
 /** Any request in the log. It changes the store, the cluster's flags or the cluster list. */
 export type EntryRequest = WriteRequest | StateRequest
+
+/** A request that grants or revokes a lease. */
+export type LeaseChange = Extract<WriteRequest, { kind: 'leaseGrant' | 'leaseRevoke' }>
 
 export function isStateRequest(request: EntryRequest): request is StateRequest {
   const { kind } = request
@@ -153,11 +155,13 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
   }
 }
 
-/** Returns the lease that the entry expires, or null if it is not a leader's expiry revoke. */
-export function decodeExpiredLease(data: Uint8Array): ExpiredLease | null {
-  const { leaseRevoke, granted } = quorate.member.LogEntry.decode(data)
-  const index = logIndex(toNumber(granted))
-  return leaseRevoke && index > 0 ? { id: decodeLeaseRevoke(leaseRevoke).id, index } : null
+/**
+ * Decodes the request of a log entry if it grants or revokes a lease. For any other entry, it
+ * returns null without decoding the request.
+ */
+export function decodeLeaseChange(data: Uint8Array): LeaseChange | null {
+  const wire = quorate.member.LogEntry.decode(data)
+  return wire.leaseGrant || wire.leaseRevoke ? (decodeRequest(wire) as LeaseChange) : null
 }
 
 function decodeRequest(e: quorate.member.LogEntry): EntryRequest {

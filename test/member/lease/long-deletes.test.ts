@@ -31,6 +31,18 @@ describe('a lease', () => {
     expect(m1.keepAlive(7)).toBe(2)
   })
 
+  it("does not hold up keepalives while a client's revoke is queued behind such a delete", () => {
+    cluster = new Cluster({ size: 1, alwaysAwake: true })
+    const { m1 } = cluster
+    for (let k = 0; k < 25; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
+    m1.grant(7, 60)
+    m1.node.serviceTimeMs = 20
+    m1.send(del('k', { rangeEnd: 'l' }))
+    const revocation = m1.send(revoke(7))
+    expect(m1.keepAlive(7)).toBe(60)
+    expect(revocation.response).toBeUndefined()
+  })
+
   it('cannot be kept alive if a revoke from an earlier term is queued behind such a delete', () => {
     cluster = new Cluster({ size: 1, alwaysAwake: true })
     const { m1 } = cluster

@@ -31,7 +31,7 @@ test('the apply backlog keeps few entries in memory and returns all of them in o
   const hardState = { term: term(1), vote: NO_MEMBER, commit: logIndex(0) }
   const conf = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
   const log = new SqlLog(sql, null, () => ({ hardState, conf }))
-  const backlog = new Backlog(log)
+  const backlog = new Backlog(log, () => null)
   const before = liveBufferMiB()
   for (let i = 1; i <= 60; i++) {
     const data = new Uint8Array(i % 3 === 0 ? 10 : 2 ** 20).fill(i)
