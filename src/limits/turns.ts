@@ -22,7 +22,7 @@ export const LONG_KEY_BYTES = 1024
 /** The maximum number of entries applied in one turn. */
 export const APPLY_BATCH_ENTRIES = 1024
 
-/** The maximum number of read slices that a turn runs in addition to its own work. */
+/** The maximum number of long reads that one turn starts, and the number that it continues. */
 export const MAX_SLICES_PER_TURN = 1
 
 /**

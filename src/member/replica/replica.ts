@@ -441,13 +441,17 @@ export class Replica implements ReplicaHost {
     for (const { id } of this.roster.unseen) this.peers.ping(id)
   }
 
-  /** Schedules another turn for remaining work, after the events that are already queued. */
+  /**
+   * Schedules another turn for remaining work, after the events that are already queued. Only these
+   * turns continue long reads. A turn's output leaves when the turn ends, so a slice in every turn
+   * would delay each message of a small call.
+   */
   runTurnSoon(): void {
     if (this.#isTurnScheduled) return
     this.#isTurnScheduled = true
     this.#ports.clock.setTimer(0, () => {
       this.#isTurnScheduled = false
-      this.turn(() => {})
+      this.turn(() => this.jobs.run())
     })
   }
 }

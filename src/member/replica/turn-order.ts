@@ -79,14 +79,14 @@ export function resume(replica: Replica): void {
 export function serveAndSchedule(replica: Replica, now: number): void {
   const { reads, applier, store, leases, transfers, jobs, watches, deadlines } = replica
   if (replica.safeMode.isActive) {
-    jobs.run()
+    jobs.endTurn()
     if (jobs.ready) replica.runTurnSoon()
     return
   }
   if (!store.restoring) reads.serve(applier.readable, store.revision)
   leases.serve()
   transfers.settle()
-  jobs.run()
+  jobs.endTurn()
   const hasWatchWork = watches.settle()
   replica.pastCommits.sample(replica.commit)
   replica.autoCompact.settle()

@@ -340,9 +340,13 @@ export class Jobs {
     }
   }
 
+  /** Lets the next turn start large jobs again. */
+  endTurn(): void {
+    this.#startedLarge = 0
+  }
+
   /** Runs a few slices, one task after the other. */
   run(): void {
-    this.#startedLarge = 0
     for (let n = 0; n < MAX_SLICES_PER_TURN; n++) {
       const task = (this.#mayDequeue ? this.#dequeue() : null) ?? this.#running.shift()
       if (task === undefined) break

@@ -1,0 +1,51 @@
+/** Small calls on a member that is also running long reads. */
+import { afterEach, expect, test, vi } from 'vitest'
+import { encodeRangeRequest } from '../../../src/etcd/convert.ts'
+import { rangeRequest } from '../../../src/mvcc/index.ts'
+import { SortOrder, SortTarget } from '../../../src/mvcc/model/types.ts'
+import { Cluster } from '../../harness/cluster.ts'
+import { bytes } from '../../harness/encoding.ts'
+import { get, keepAlive, Method, manyPuts, put } from '../../harness/requests.ts'
+
+// Small slices, so that a read of a few thousand keys takes many turns.
+vi.mock('../../../src/limits.ts', async (original) => ({
+  ...(await original<typeof import('../../../src/limits.ts')>()),
+  SLICE_ROWS: 100,
+}))
+
+const KEYS = 2000
+const SORTED_RANGE = {
+  method: Method.RANGE,
+  body: encodeRangeRequest(
+    rangeRequest({
+      key: bytes('k'),
+      rangeEnd: bytes('l'),
+      sortTarget: SortTarget.Value,
+      sortOrder: SortOrder.Descend,
+      limit: 1,
+      serializable: true,
+    }),
+  ),
+}
+
+let cluster: Cluster
+afterEach(() => cluster.dispose())
+
+test('the turn of a small call does not continue a long read, which still completes', () => {
+  cluster = new Cluster({ size: 1, exact: true })
+  const { m1 } = cluster
+  for (let k = 0; k < KEYS / 100; k++) m1.call(manyPuts(100, (i) => `k${k}-${i}`))
+  m1.grant(7, 60)
+  const long = m1.send(SORTED_RANGE)
+  for (const call of [get('k0-0'), put('small', 'v'), keepAlive(7)]) {
+    const before = m1.disk.rows.read
+    const reply = vi.fn()
+    m1.instance.calls([{ ...call, requestId: cluster.nextRequestId() }], reply)
+    expect(reply.mock.calls[0]?.[1].code ?? 0).toBe(0)
+    expect(reply).toHaveBeenCalledOnce()
+    expect(m1.disk.rows.read - before).toBeLessThan(10)
+  }
+  expect(m1.liveReplica.jobs.pending).toBe(1)
+  cluster.until(() => long.response !== undefined)
+  expect(long.response?.code ?? 0).toBe(0)
+})
