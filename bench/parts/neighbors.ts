@@ -234,6 +234,7 @@ function table(cells: readonly Cell[]): Table {
     notes: [
       `${SEPARATE}: HTTP to the Worker in the leader's process. Each member has its own process.`,
       `${SHARED}: HTTP to the port. The edge and all three members share one workerd thread.`,
+      'The CPU time includes the small calls, of which a more responsive target serves more.',
     ],
   }
 }
