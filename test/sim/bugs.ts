@@ -39,6 +39,25 @@ const NO_EARLY_DENIAL: Mutation = {
   replace: 'const denial = null',
 }
 
+/**
+ * Makes the leader apply entries only during every other tick. This is harmless by itself. Without
+ * it, the leader would hardly ever apply an entry a whole round trip later than a follower.
+ */
+const LAGGING_LEADER: readonly Mutation[] = [
+  {
+    file: 'member/replica/turn-order.ts',
+    find: 'if (applier.waiting === 0) return NO_WRITES',
+    replace:
+      'if (applier.waiting === 0 || (replica.leader === replica.identity.id && replica.ticks % 2 === 1)) return NO_WRITES',
+  },
+  {
+    file: 'member/replica/turn-order.ts',
+    find: 'hasWatchWork || canApply ||',
+    replace:
+      'hasWatchWork || (canApply && (replica.leader !== replica.identity.id || replica.ticks % 2 === 0)) ||',
+  },
+]
+
 export const BUGS: readonly Bug[] = [
   bug(
     'commit an entry from an earlier term by counting replicas',
@@ -259,6 +278,18 @@ export const BUGS: readonly Bug[] = [
     '    host.reads.add({',
     '    if (requests.length > 0) this.#confirmed.push(...requests.map((r) => ({ ...r, readIndex: host.store.appliedIndex })))\n    else host.reads.add({',
   ),
+  {
+    name: 'keep a lease alive without waiting for its unapplied revocation',
+    within: 100,
+    mutations: [
+      ...LAGGING_LEADER,
+      {
+        file: 'member/lease/leader-leases.ts',
+        find: '? this.#unapplied.mayAffect(id, readIndex)',
+        replace: '? false',
+      },
+    ],
+  },
   bug(
     'append without checking the previous entry',
     200,

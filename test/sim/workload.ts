@@ -66,7 +66,7 @@ export class Workload {
     this.stopped = true
   }
 
-  private next(client: Client): void {
+  private next(client: Client, followUp?: Invocation): void {
     const { world, prng } = this
     if (this.stopped) return
     if (world.loop.now < this.quietUntil) {
@@ -78,14 +78,17 @@ export class Workload {
     const node = home !== undefined && prng.chance(0.7) ? home : prng.pick(nodes)
     this.running++
     client.invoke(
-      this.draw(client),
+      followUp ?? this.draw(client),
       node,
       prng.pick([1, 2, 4]),
       prng.pick([700, 2500, 7000]),
-      () => {
+      ({ request, outcome }) => {
         this.running--
         this.finished++
-        world.loop.after(prng.exponential(this.mix.thinkMs), () => this.next(client))
+        // Right after a revoke is acknowledged, the leader may not have applied it yet.
+        if (request.kind === 'revoke' && outcome === 'ok')
+          world.loop.after(0, () => this.next(client, keepAliveOf(request.id)))
+        else world.loop.after(prng.exponential(this.mix.thinkMs), () => this.next(client))
       },
     )
   }
@@ -273,11 +276,7 @@ export class Workload {
   /** Usually picks a recently granted lease. */
   private keepAlive(): Invocation {
     const back = Math.min(Math.floor(this.prng.exponential(2)), this.leases - 1)
-    return {
-      request: { kind: 'keepalive', id: String(1000 + this.leases - back) },
-      serializable: false,
-      minRevision: 0,
-    }
+    return keepAliveOf(String(1000 + this.leases - back))
   }
 
   private lease(): ModelOp {
@@ -286,6 +285,10 @@ export class Workload {
       return { kind: 'grant', id: String(1000 + ++this.leases), ttl: prng.pick([2, 3, 8, 3600]) }
     return { kind: 'revoke', id: String(1000 + prng.between(1, this.leases)) }
   }
+}
+
+function keepAliveOf(id: string): Invocation {
+  return { request: { kind: 'keepalive', id }, serializable: false, minRevision: 0 }
 }
 
 function plainRange(key: string, end: string): KvOp {
