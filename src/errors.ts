@@ -311,6 +311,15 @@ const fixed = Object.fromEntries(
   ]),
 ) as { readonly [R in keyof typeof FIXED]: () => ErrorFor<R> }
 
+/**
+ * Returns an error's fields without creating it. Use this for constants: to capture the stack of an
+ * error that is created while the Worker loads, V8 parses the whole bundle a second time.
+ */
+export function errorFields(reason: keyof typeof FIXED): ErrorFields {
+  const [code, message] = FIXED[reason]
+  return { code, message, reason }
+}
+
 /** How the `safeMode` error starts. Status lists errors as text only. */
 export const SAFE_MODE = 'quorate: this member is in safe mode'
 

@@ -7,7 +7,7 @@
  * duration depends on the data therefore needs no timeout, and the edge still detects a failed
  * member.
  */
-import { Errors } from '../errors.ts'
+import { errorFields } from '../errors.ts'
 import {
   BATCH_LINGER_MS,
   CALL_OVERHEAD_BYTES,
@@ -197,7 +197,7 @@ export class CallServer {
  * The error returned if a deferred response was evicted, has expired, or belongs to an earlier
  * incarnation.
  */
-const LOST: CallResponse = { ...Errors.timeout().fields, unknown: true }
+const LOST: CallResponse = { ...errorFields('timeout'), unknown: true }
 
 function onWorking(slot: Slot): void {
   if (slot.working) return

@@ -2,7 +2,11 @@
  * Converts 64-bit integers between protobufjs (Long or number) and Quorate's types (bigint for IDs,
  * number for values below 2^53).
  */
-import Long from 'long'
+import type Long from 'long'
+import protobuf from './protobuf.ts'
+
+/** protobufjs's copy of the class. Importing it from `long` would bundle a second one. */
+const LongClass = protobuf.util.Long as unknown as typeof Long
 
 type Wire = Long | number
 
@@ -14,7 +18,7 @@ export function toU64(value: Wire | null | undefined): bigint {
 }
 
 export function fromU64(value: bigint): Long {
-  return new Long(Number(BigInt.asIntN(32, value)), Number(BigInt.asIntN(32, value >> 32n)), true)
+  return toLong(value, true)
 }
 
 /** Converts a count, index, term or revision to a number, clamped to the safe integer range. */
@@ -31,5 +35,10 @@ export function toI64(value: Wire | null | undefined): bigint {
 }
 
 export function fromI64(value: bigint): Long {
-  return new Long(Number(BigInt.asIntN(32, value)), Number(BigInt.asIntN(32, value >> 32n)), false)
+  return toLong(value, false)
+}
+
+function toLong(value: bigint, unsigned: boolean): Long {
+  const low = Number(BigInt.asIntN(32, value))
+  return new LongClass(low, Number(BigInt.asIntN(32, value >> 32n)), unsigned)
 }

@@ -53,8 +53,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the term of entry `i`, for firstIndex-1 ≤ i ≤ lastIndex. The term of the last compacted
-   * entry is retained for log matching.
+   * Returns the term of entry `i`, for firstIndex-1 <= i <= lastIndex. The term of the last
+   * compacted entry is retained for log matching.
    */
   term(i: LogIndex): Term | 'compacted' | 'unavailable' {
     if (i === this.#lastIndex) return this.#lastTerm
@@ -129,9 +129,9 @@ export class RaftLog {
   }
 
   /**
-   * Given another log that has term `bound` at `index`, returns the last index ≤ `index` where this
-   * log could match it. Terms never decrease along a log, so an entry with a greater term cannot
-   * match. An index with an unknown term is treated as a possible match.
+   * Given another log that has term `bound` at `index`, returns the last index up to `index` where
+   * this log could match it. Terms never decrease along a log, so an entry with a greater term
+   * cannot match. An index with an unknown term is treated as a possible match.
    */
   findConflictByTerm(index: LogIndex, bound: Term): EntryId {
     for (let i = index; i > 0; i = logIndex(i - 1)) {

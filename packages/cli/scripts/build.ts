@@ -81,7 +81,8 @@ const settings = readFileSync(join(root, 'wrangler.toml'), 'utf8')
 writeFileSync(
   join(dist, 'worker/wrangler.toml'),
   settings
-    .replace(/^main = .*$/m, 'main = "index.js"')
+    // Bundling the file again would undo its minification, and make it slower to load.
+    .replace(/^main = .*$/m, 'main = "index.js"\nno_bundle = true')
     .replace(/^# The dashboard.*\n\[build\]\n(?:.+\n)+\n/m, ''),
 )
 const inputs = [command, worker].flatMap(({ metafile }) => Object.keys(metafile?.inputs ?? {}))

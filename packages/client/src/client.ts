@@ -161,7 +161,7 @@ export class Client {
    * `.json()` to get only the value.
    *
    * ```ts
-   * const flag = await q.get('flags/dark') // null, or { value, text(), json(), revision, … }
+   * const flag = await q.get('flags/dark') // null, or { value, text(), json(), revision, ... }
    * const limits = await q.get('limits').json<Limits>()
    * ```
    */

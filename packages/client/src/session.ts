@@ -36,6 +36,11 @@ export class Session {
   /** The session closes after this many milliseconds without a call. */
   readonly #idleMs: number
   readonly #calls = new Map<number, PendingCall>()
+  /**
+   * The sentinel for a stream that ended normally. It is not a module constant, because creating an
+   * error while a Worker loads makes V8 parse the app's whole bundle a second time.
+   */
+  readonly #ended = new QuorateError('UNAVAILABLE', 'the stream ended')
   #onOpened = (_: boolean): void => {}
   #isOpen = false
   #isClosed = false
@@ -98,7 +103,8 @@ export class Session {
           call.close()
         },
         // A response with only default values is encoded as zero bytes.
-        onEnd: (error) => (error === ENDED ? resolve(decode(rpc.response, EMPTY)) : reject(error)),
+        onEnd: (error) =>
+          error === this.#ended ? resolve(decode(rpc.response, EMPTY)) : reject(error),
       })
       signal.addEventListener('abort', () => {
         // The whole session may be stalled, so stop using it for new calls.
@@ -235,7 +241,7 @@ export class Session {
     const { response, listener, chunks } = call
     call.chunks = []
     if (code !== 0) listener.onEnd(errorFromResponse(reply))
-    else if (chunks.length === 0) listener.onEnd(ENDED)
+    else if (chunks.length === 0) listener.onEnd(this.#ended)
     else listener.onMessage(decode(response, concat(chunks)))
   }
 
@@ -259,9 +265,6 @@ export class Session {
     this.#calls.clear()
   }
 }
-
-/** The sentinel for a stream that ended normally. */
-const ENDED = new QuorateError('UNAVAILABLE', 'the stream ended')
 
 function emptyBatch() {
   return {

@@ -14,8 +14,9 @@ const HOUR_MS = 3_600_000
 const UNITS: Readonly<Record<string, number>> = {
   ns: 1e-6,
   us: 1e-3,
-  µs: 1e-3,
-  μs: 1e-3,
+  // Go accepts both the micro sign and the Greek letter mu.
+  '\u00b5s': 1e-3,
+  '\u03bcs': 1e-3,
   ms: 1,
   s: 1000,
   m: 60_000,
@@ -68,10 +69,12 @@ export function parseDuration(text: string | undefined): number | null {
 
 /** Parses a Go duration, a sequence of numbers with units. Returns NaN if it is invalid. */
 function durationMs(text: string): number {
-  const parts = /^\+?((?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$/
+  const parts = /^\+?((?:\d+\.?\d*|\.\d+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+$/
   if (!parts.test(text)) return Number.NaN
   let ms = 0
-  for (const [, number, unit] of text.matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h)/g))
+  for (const [, number, unit] of text.matchAll(
+    /(\d+\.?\d*|\.\d+)(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g,
+  ))
     ms += Number(number) * (UNITS[unit ?? ''] ?? Number.NaN)
   return ms
 }

@@ -73,7 +73,7 @@ export class CountCache {
     )
   }
 
-  /** Records that a key was created (+1) or deleted (−1) at the current revision. */
+  /** Records that a key was created (+1) or deleted (-1) at the current revision. */
   adjust(key: Uint8Array, delta: 1 | -1): void {
     for (const c of this.#live) if (inSpan(key, c.span)) c.delta += delta
   }

@@ -241,7 +241,7 @@ export class StoreState implements ScanSource {
   }
 
   /**
-   * Resolves the revision of a client's read. A value ≤ 0 means the current revision (etcd's
+   * Resolves the revision of a client's read. A value <= 0 means the current revision (etcd's
    * rangeKeys). Throws an EtcdError for a compacted or future revision.
    */
   readRevision(requested: number): Revision {

@@ -89,7 +89,7 @@ export class Store {
     return this.#state.revision
   }
 
-  /** The revision of the last compaction, or −1 if there was none (etcd's initial value). */
+  /** The revision of the last compaction, or -1 if there was none (etcd's initial value). */
   get compactRevision(): Revision {
     return this.#state.compact.compacted
   }

@@ -3,7 +3,7 @@
  * marked as a retry, so it is applied at most once. If no attempt returns a definite result and the
  * write may have been applied, the response reports an unknown outcome.
  */
-import { Code, Errors } from '../../errors.ts'
+import { Code, Errors, errorFields } from '../../errors.ts'
 import { MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { reasonOf } from '../context/reason.ts'
 import type { Call, CallResponse, SendOutcome } from '../transport/call-batcher.ts'
@@ -19,7 +19,7 @@ const RETRIES: RetryPolicy = { maxAttempts: 4, pauseMs: backoffMs }
 /** The largest value of `Call.age_ms`. A larger age would wrap around and look recent. */
 const MAX_AGE_MS = 2 ** 32 - 1
 
-const TIMEOUT: CallResponse = Errors.timeout().fields
+const TIMEOUT: CallResponse = errorFields('timeout')
 const UNKNOWN: FailoverResult = { response: { ...TIMEOUT, unknown: true } }
 
 /** The result of a call after failover. */

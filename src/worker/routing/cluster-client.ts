@@ -6,7 +6,7 @@
 import { noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError, isLoadShedding } from '../../errors.ts'
+import { Code, Errors, EtcdError, errorFields, isLoadShedding } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { ClientCall, MemberClient, Target, VerifiedUser } from '../context/contract.ts'
@@ -57,7 +57,7 @@ const { Method } = quorate.member
 /** The minimum interval between lookups of an unresponsive cluster, in milliseconds. */
 const RECHECK_INTERVAL_MS = 2000
 
-const TIMEOUT: CallResponse = Errors.timeout().fields
+const TIMEOUT: CallResponse = errorFields('timeout')
 
 /** When each cluster's location was last looked up again in the default cluster. */
 const lastRecheck = new Map<string, number>()

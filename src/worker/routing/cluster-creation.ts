@@ -2,7 +2,7 @@
 import type { ClusterRecord } from '../../cluster/list.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
 import { jurisdictionError } from '../../cluster/regions.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, EtcdError, errorFields } from '../../errors.ts'
 import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64 } from '../../proto/int64.ts'
@@ -32,8 +32,8 @@ const NO_INITIAL_MEMBERS: CallResponse = {
   code: Code.FailedPrecondition,
   message: 'quorate: QUORATE_MEMBERS must list at least one member',
 }
-const TIMEOUT: CallResponse = Errors.timeout().fields
-const OVERLOADED: CallResponse = Errors.overloaded().fields
+const TIMEOUT: CallResponse = errorFields('timeout')
+const OVERLOADED: CallResponse = errorFields('overloaded')
 
 /**
  * The deadline of this isolate's attempt to create the default cluster, in milliseconds since the

@@ -5,7 +5,7 @@
 import { type ClusterRecord, noSuchCluster } from '../../cluster/list.ts'
 import { decodeList } from '../../cluster/list-wire.ts'
 import { DEFAULT_CLUSTER } from '../../cluster/names.ts'
-import { Code, Errors, EtcdError } from '../../errors.ts'
+import { Code, Errors, EtcdError, errorFields } from '../../errors.ts'
 import { quorate } from '../../proto/generated/member.js'
 import type { VerifiedUser } from '../context/contract.ts'
 import type { Call, CallResponse } from '../transport/call-batcher.ts'
@@ -25,7 +25,7 @@ import { currentMembers, MIN_ATTEMPT_MS, rankMembers, sendToMember } from './mem
 import { callerPoint } from './proximity.ts'
 
 const { Method } = quorate.member
-const TIMEOUT: CallResponse = Errors.timeout().fields
+const TIMEOUT: CallResponse = errorFields('timeout')
 const EMPTY = new Uint8Array(0)
 
 /** Returns the error for a cluster that is listed but not ready yet. */

@@ -180,6 +180,8 @@ function updateConfig({ name, folder }: Worker, { bindings, script, script_runti
     main: join(folder, String(data.main)),
     account_id: data.account_id,
     build: data.build && { ...data.build, cwd: folder },
+    no_bundle: data.no_bundle,
+    keep_names: data.keep_names,
     compatibility_date: data.compatibility_date,
     compatibility_flags: data.compatibility_flags,
     durable_objects: data.durable_objects,
