@@ -19,6 +19,7 @@ import { type Member, responseSize } from '../member/index.ts'
 import type { Clock, Memory, Owner, Reservation } from '../ports.ts'
 import { quorate } from '../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../proto/int64.ts'
+import { Writer } from '../proto/protobuf.ts'
 
 const { ResponseBatch, CallBatch, Continuation, Method } = quorate.member
 type CallResponse = quorate.member.ICallResponse
@@ -29,6 +30,8 @@ type Timer = ReturnType<typeof setTimeout>
 const TINY_BYTES = CALL_OVERHEAD_BYTES / 2
 /** A batch above this size is streamed in chunks of this size. */
 const CHUNK_BYTES = 1024 * 1024
+/** Estimates of the encoded size of a batch and of a response, excluding `responseSize`. */
+const [BATCH_FRAMING_BYTES, RESPONSE_FRAMING_BYTES] = [256, 64]
 
 /** The state of one call, until its response has been sent. */
 class Slot {
@@ -82,13 +85,13 @@ export class CallServer {
       this.#discard(slot)
       return response
     })
-    const bytes = ResponseBatch.encode({
+    const bytes = encodeBatch({
       responses,
       leader: this.#member.leaderName,
       boot: fromU64(this.#member.boot),
       membersVersion: this.#member.membersVersion,
       now: this.#clock.now(),
-    }).finish() as Uint8Array<ArrayBuffer>
+    })
     const owner = bytes.length > CHUNK_BYTES ? largest?.owner : null
     return new Response(owner ? streamResponse(bytes, this.#memory, owner) : bytes)
   }
@@ -231,6 +234,22 @@ function withOwnBuffers(calls: readonly Call[], batchBytes: number): readonly Ca
     if (call.requestId?.length) call.requestId = new Uint8Array(call.requestId)
   }
   return calls
+}
+
+/**
+ * Encodes a batch in a buffer that is allocated once. Left to grow its own buffer, the writer would
+ * copy a large response twice more, and allocate four times its size.
+ */
+function encodeBatch(batch: quorate.member.IResponseBatch): Uint8Array<ArrayBuffer> {
+  let capacity = BATCH_FRAMING_BYTES
+  for (const response of batch.responses ?? [])
+    capacity += responseSize(response) + RESPONSE_FRAMING_BYTES
+  const buf = Writer.alloc(capacity)
+  const writer = Object.assign(Writer.create(), { buf })
+  ResponseBatch.encode(batch, writer)
+  // If the buffer had to grow after all, half of it may be unused, so return a copy.
+  const isShared = writer.buf === buf
+  return writer.finish(isShared) as Uint8Array<ArrayBuffer>
 }
 
 /**

@@ -259,8 +259,13 @@ export class Versions {
       if (left <= 0) break
       const record = reader.find(ref.rev, ref.sub) ?? missingVersion()
       left -= record.message.length
-      // Copy the message. Otherwise, each retained version would keep its whole row in memory.
-      found.set(ref, recordToVersion({ ...record, message: record.message.slice() }))
+      // A view keeps its whole row in memory, so copy the message unless it is most of the row.
+      const { message } = record
+      const isMostOfRow = message.length > 0.9 * message.buffer.byteLength
+      found.set(
+        ref,
+        recordToVersion(isMostOfRow ? record : { ...record, message: message.slice() }),
+      )
     }
     return found
   }

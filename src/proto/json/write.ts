@@ -332,23 +332,21 @@ export class PagedJSON {
     this.#tail = write(this.#type, wire, end, wire.length)
     this.#empty = head.length === 2
     // Strip the closing `]}`, or just `}` if there are no elements.
-    return head.slice(0, head.length - (this.#hasElements ? 2 : 1))
+    return head.subarray(0, head.length - (this.#hasElements ? 2 : 1))
   }
 
   /** Returns the elements of a later page. */
   more(wire: Uint8Array): Uint8Array<ArrayBuffer> {
     const page = write(this.#type, wire, 0, wire.length)
     if (page.length === 2) return new Uint8Array(0)
-    const list = page.subarray(this.#field.jsonKey.length + 1, page.length - 2)
-    const start = this.#hasElements
-      ? Uint8Array.of(0x2c)
-      : ascii.encode(`${this.#empty ? '' : ','}"${this.#field.name}":[`)
+    // The page is `{"name":[elements]}`. A comma replaces the `[` if the list has already started,
+    // and the `{` otherwise.
+    const comma = this.#hasElements ? this.#field.jsonKey.length : 0
+    page[comma] = 0x2c
+    const start = this.#empty ? 1 : comma
     this.#hasElements = true
     this.#empty = false
-    const chunk = new Uint8Array(start.length + list.length)
-    chunk.set(start)
-    chunk.set(list, start.length)
-    return chunk
+    return page.subarray(start, page.length - 2)
   }
 
   /** Returns the end of the document. */

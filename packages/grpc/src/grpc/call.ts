@@ -6,7 +6,7 @@ import type { Caller, Client } from '../client.ts'
 import { guard, statusOfFailure } from '../guard.ts'
 import { DECOMPRESSIONS } from '../slots.ts'
 import { Code, encodeText, OK, type Status, StatusError } from '../status.ts'
-import { frame, MessageReader, prefixOf } from './messages.ts'
+import { frame, MessageReader, totalBytes, withPrefix } from './messages.ts'
 import { MAX_TIMER_MS, type Pings } from './pings.ts'
 
 const HEADERS = { ':status': 200, 'content-type': 'application/grpc' }
@@ -21,10 +21,7 @@ const MAX_MESSAGE_BYTES = 2 * 1024 * 1024
  * requests.
  */
 const READ_AHEAD_BYTES = 64 * 1024
-/**
- * A response larger than this is written separately from its length prefix, which avoids copying
- * it.
- */
+/** A response larger than this is written chunk by chunk, which avoids copying it. */
 const MAX_COPIED_BYTES = 64 * 1024
 /**
  * The maximum length of `grpc-message`, in characters. Error texts are truncated because they may
@@ -196,11 +193,12 @@ export class GrpcCall implements Caller {
     await once(this.#stream, 'drain', { signal: this.signal }).catch(() => Promise.reject(CANCELED))
   }
 
-  /** Sends the last message and ends the call with OK. */
-  respond(message: Uint8Array): void {
+  /** Sends the last message, whole or as a list of its chunks, and ends the call with OK. */
+  respond(message: Uint8Array | readonly Uint8Array[]): void {
     if (this.#isEnded || isGone(this.#stream)) return
-    if (message.length <= MAX_COPIED_BYTES) this.#write(frame([message]))
-    else for (const part of [prefixOf(message), message]) this.#write(part)
+    const parts = withPrefix(message instanceof Uint8Array ? [message] : message)
+    if (totalBytes(parts) <= MAX_COPIED_BYTES) this.#write(Buffer.concat(parts))
+    else for (const part of parts) this.#write(part)
     this.#finish(OK)
   }
 

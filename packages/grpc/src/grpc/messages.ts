@@ -14,14 +14,23 @@ const DECOMPRESSORS = new Map([
   ['deflate', inflateSync],
 ])
 
-export function prefixOf({ length }: Uint8Array): Uint8Array {
+function prefixOf(length: number): Uint8Array {
   return Uint8Array.of(0, length >>> 24, length >>> 16, length >>> 8, length)
+}
+
+/** Returns the prefix of a message that consists of `chunks`, followed by the chunks. */
+export function withPrefix(chunks: readonly Uint8Array[]): Uint8Array[] {
+  return [prefixOf(totalBytes(chunks)), ...chunks]
+}
+
+export function totalBytes(chunks: readonly Uint8Array[]): number {
+  return chunks.reduce((sum, { length }) => sum + length, 0)
 }
 
 /** Returns the messages in one buffer, each with its prefix. */
 export function frame(messages: readonly Uint8Array[]): Buffer {
   const parts: Uint8Array[] = []
-  for (const message of messages) parts.push(prefixOf(message), message)
+  for (const message of messages) parts.push(prefixOf(message.length), message)
   return Buffer.concat(parts)
 }
 

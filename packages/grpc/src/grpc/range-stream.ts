@@ -11,7 +11,7 @@ import { Attempts } from '../upstream/attempts.ts'
 import type { Cluster } from '../upstream/cluster.ts'
 import { SessionLost } from '../upstream/session.ts'
 import type { GrpcCall } from './call.ts'
-import { decodeRequest } from './messages.ts'
+import { decodeRequest, totalBytes, withPrefix } from './messages.ts'
 
 const { SortOrder, SortTarget } = etcd.RangeRequest
 /** The tags of RangeResponse.kvs and RangeStreamResponse.range_response. */
@@ -36,9 +36,9 @@ export async function rangeStream(call: GrpcCall, { sessions }: Cluster): Promis
         const chunk = chunks.add(await upstream.receiveChunk())
         if (chunk === null) continue
         hasSent = true
-        await call.send(chunk)
+        await call.sendFrames(Buffer.concat(withPrefix(chunk)))
       }
-      return call.respond(chunks.last())
+      return call.respond(Buffer.concat(chunks.last()))
     } catch (error) {
       if (!(error instanceof SessionLost) || hasSent) throw error
       await attempts.onSessionLost(error, call.signal, sessions.retryBudget)
@@ -67,8 +67,10 @@ function unsupported(what: string): StatusError {
  * this, because it decodes only complete messages.
  */
 class RangeChunks {
-  /** The start of an incomplete field. */
-  #rest: Uint8Array = new Uint8Array(0)
+  /** The start of an incomplete field. Its parts are joined only once, when it is complete. */
+  #rest: Uint8Array[] = []
+  /** The number of bytes that the incomplete key still needs, if its length is known. */
+  #missingBytes = 0
   /** All fields except keys. */
   readonly #others: Uint8Array[] = []
   /**
@@ -81,16 +83,19 @@ class RangeChunks {
    * Consumes the next bytes of the response. If they complete any keys, returns a chunk with the
    * keys that were previously held back. Returns null if there is nothing to send yet.
    */
-  add(bytes: Uint8Array): Uint8Array | null {
-    const keys = this.#split(this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]))
+  add(bytes: Uint8Array): Uint8Array[] | null {
+    this.#rest.push(bytes)
+    this.#missingBytes -= bytes.length
+    if (this.#missingBytes > 0) return null
+    const keys = this.#split(this.#rest.length === 1 ? bytes : Buffer.concat(this.#rest))
     if (keys.length === 0) return null
     const earlier = this.#keys
     this.#keys = keys
     return earlier.length === 0 ? null : chunkOf(earlier)
   }
 
-  last(): Uint8Array {
-    return chunkOf([...this.#others, ...this.#keys, this.#rest])
+  last(): Uint8Array[] {
+    return chunkOf([...this.#others, ...this.#keys, ...this.#rest])
   }
 
   /**
@@ -104,7 +109,12 @@ class RangeChunks {
     try {
       while (reader.pos < reader.len) {
         const tag = reader.uint32()
-        reader.skipType(tag & 7)
+        if (tag === KVS) {
+          const length = reader.uint32()
+          this.#missingBytes = reader.pos + length - reader.len
+          if (this.#missingBytes > 0) break
+          reader.skip(length)
+        } else reader.skipType(tag & 7)
         const field = bytes.subarray(end, reader.pos)
         if (tag === KVS) keys.push(field)
         else this.#others.push(field)
@@ -114,12 +124,12 @@ class RangeChunks {
       // A RangeError means that the last field is incomplete.
       if (!(error instanceof RangeError)) throw error
     }
-    this.#rest = bytes.subarray(end)
+    this.#rest = end < bytes.length ? [bytes.subarray(end)] : []
     return keys
   }
 }
 
-function chunkOf(fields: readonly Uint8Array[]): Uint8Array {
-  const length = fields.reduce((sum, field) => sum + field.length, 0)
-  return Buffer.concat([Writer.create().uint32(RANGE_RESPONSE).uint32(length).finish(), ...fields])
+/** Returns the parts of a RangeStreamResponse. */
+function chunkOf(fields: readonly Uint8Array[]): Uint8Array[] {
+  return [Writer.create().uint32(RANGE_RESPONSE).uint32(totalBytes(fields)).finish(), ...fields]
 }

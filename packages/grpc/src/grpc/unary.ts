@@ -10,10 +10,16 @@ import { SessionLost, type SessionRequest } from '../upstream/session.ts'
 import type { GrpcCall } from './call.ts'
 
 const REQUEST_ID_BYTES = 16
-const EMPTY = new Uint8Array(0)
 
-/** Returns the encoded response. If the session is lost, the call is retried in another one. */
-export async function unary(call: GrpcCall, rpc: Rpc, { sessions }: Cluster): Promise<Uint8Array> {
+/**
+ * Returns the chunks of the encoded response. If the session is lost, the call is retried in
+ * another one.
+ */
+export async function unary(
+  call: GrpcCall,
+  rpc: Rpc,
+  { sessions }: Cluster,
+): Promise<Uint8Array[]> {
   const request: SessionRequest = {
     method: rpc.id,
     request: await call.receiveUnary(),
@@ -26,7 +32,7 @@ export async function unary(call: GrpcCall, rpc: Rpc, { sessions }: Cluster): Pr
   for (const attempts = new Attempts(call.timeoutMs); ; ) {
     const upstream = await sessions.start(request, call, attempts)
     try {
-      return (await upstream.receive()) ?? EMPTY
+      return await upstream.receiveChunks()
     } catch (error) {
       // A lock or campaign may have waited a long time for another client. That time should not
       // count against the retry deadline.

@@ -322,13 +322,19 @@ export class SessionCall {
 
   /** Returns the next whole message, or null after the last. Throws a StatusError. */
   async receive(): Promise<Uint8Array | null> {
+    const chunks = await this.receiveChunks()
+    return chunks.length > 1 ? Buffer.concat(chunks) : (chunks[0] ?? null)
+  }
+
+  /** Like `receive`, but returns the message's chunks, or none after the last message. */
+  async receiveChunks(): Promise<Uint8Array[]> {
     const chunks: Uint8Array[] = []
     while (!this.isDone) {
       const { message, partial, more } = this.#read() ?? (await this.#nextResponse())
       if (message?.length || more) chunks.push(message ?? EMPTY)
       if (!partial) break
     }
-    return chunks.length > 1 ? Buffer.concat(chunks) : (chunks[0] ?? null)
+    return chunks
   }
 
   /** Returns the next bytes of a long message. Call it until `isDone`. Throws a StatusError. */
