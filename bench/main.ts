@@ -8,6 +8,7 @@ import { distance } from './parts/distance/index.ts'
 import { growth } from './parts/growth.ts'
 import { history } from './parts/history.ts'
 import { keepalive } from './parts/keepalive.ts'
+import { list } from './parts/list.ts'
 import { neighbors } from './parts/neighbors.ts'
 import { reconnect } from './parts/reconnect.ts'
 import { routes } from './parts/routes.ts'
@@ -17,6 +18,7 @@ import { session } from './parts/session.ts'
 import { size } from './parts/size.ts'
 import { soak } from './parts/soak.ts'
 import { stall } from './parts/stall.ts'
+import { startup } from './parts/startup.ts'
 import { throughput } from './parts/throughput.ts'
 import { watch } from './parts/watch.ts'
 import { type BenchmarkResult, formatTable, formatVerdicts, meetsTarget } from './report.ts'
@@ -40,6 +42,8 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('deletion') ? [deletion] : []),
     ...(parts.has('neighbors') ? [neighbors] : []),
     ...(parts.has('history') ? [history] : []),
+    ...(parts.has('list') ? [list] : []),
+    ...(parts.has('startup') ? [startup] : []),
     ...(parts.has('distance') ? [distance] : []),
     ...(parts.has('scale') ? [scale] : []),
   ]

@@ -19,6 +19,8 @@ export const PARTS = [
   'deletion',
   'neighbors',
   'history',
+  'list',
+  'startup',
   'distance',
   'scale',
 ] as const
@@ -65,6 +67,8 @@ Benchmarks (default: all except scale):
   deletion   how long a large delete blocks writes, with one process per member
   neighbors  latency of small calls while other clients send heavy ones
   history    puts after many revisions, and reads at old revisions
+  list       CPU time of a 67 MB range by gRPC and by HTTP, compared with etcd
+  startup    CPU time to load the deployed bundle and to serve the first request
   distance   latency from each region of a multi-region cluster, alone and under load
   scale      time, memory and rows for one member with a very large number of keys
   soak       64 connections that abort requests, checked for lost or duplicate writes
@@ -77,8 +81,8 @@ Options:
   --keys N           number of keys for scale       1000000
   --puts N           number of puts for rows        10000 (--long: 100000)
   --soak N           duration of soak in seconds    15 (--long: 120)
-  --before DIR       compare distance, routes, watch, growth, deletion and neighbors with another
-                     checkout (create it with git worktree add, then run npm ci in it)
+  --before DIR       compare distance, routes, watch, growth, deletion, neighbors, list and startup
+                     with another checkout (create it with git worktree add, then run npm ci in it)
   --chart FILE       draw the results of distance as an SVG file
   --long             use the full counts, which takes more than half an hour
   --json             write JSON to stdout and the tables to stderr

@@ -45,6 +45,17 @@ export function cpuSeconds(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => sum + (stat(pid)?.ticks ?? Number.NaN), 0) / 100
 }
 
+/**
+ * Returns the CPU time of a process's running threads in milliseconds, or NaN if it is unavailable.
+ * Unlike `cpuSeconds`, it is not rounded to 10 ms.
+ */
+export function threadCpuMs(pid: number): number {
+  if (!hasProc) return Number.NaN
+  const nanoseconds = (thread: string): number =>
+    Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10)
+  return readdirSync(`/proc/${pid}/task`).reduce((sum, id) => sum + nanoseconds(id), 0) / 1e6
+}
+
 /** Returns the total resident memory of the processes in MiB, or NaN if it is unavailable. */
 export function residentMiB(pids: readonly number[]): number {
   if (pids.length === 0) return Number.NaN
