@@ -74,7 +74,8 @@ function openLoop(call: TimedCall, perSecond: number): Workload['run'] {
     let due = performance.now()
     while (calls.length < perSecond * seconds * LOAD_SECONDS) {
       due += (-Math.log(1 - Math.random()) * 1000) / perSecond
-      if (due > performance.now()) await sleep(due - performance.now())
+      const waitMs = due - performance.now()
+      if (waitMs > 0) await sleep(waitMs)
       const latency = call(clients)
       // Promise.all reports the failure below. Until then, it must not count as unhandled.
       latency.catch(() => {})

@@ -25,10 +25,10 @@ export function checkReadRounds(): void {
   const { add, nextRound, onConfirmed } = prototype
   prototype.add = function (this: PendingReads, read) {
     const startedBefore = roundsOf(this).started.size
-    const serve = (): void => {
+    const serve: typeof read.serve = (index) => {
       if (roundsOf(this).newestConfirmed <= startedBefore)
         violated('a read was served without a confirmed round that started after it arrived')
-      read.serve()
+      read.serve(index)
     }
     add.call(this, { ...read, serve })
   }
