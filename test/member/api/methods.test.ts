@@ -9,6 +9,7 @@ const WITHOUT_RULE = [
   'CREATE',
   'RESTORE',
   'RECOVER',
+  'REPLACE',
   'NEXT',
   'HOLD',
   'AUTH_TOKEN_USE',

@@ -43,7 +43,7 @@ describe('the subrequest limit', () => {
     [{}, 900],
     [{ QUORATE_SUBREQUEST_LIMIT: '200' }, 180],
     [{ QUORATE_SUBREQUEST_LIMIT: 'many' }, 900],
-  ])('ends a keepalive stream with a retryable error: %j', async (setting, renewals) => {
+  ])('ends a keepalive stream with a retryable error: %j', async (setting, subrequests) => {
     vi.useRealTimers()
     const members = fakeMembers()
     const env = { ...members.caller.env, ...setting, QUORATE_OPEN: 'true' }
@@ -55,7 +55,7 @@ describe('the subrequest limit', () => {
       for await (const _ of responses);
     }
     await expect(readAll()).rejects.toMatchObject({ code: 14, reason: 'streamExpired' })
-    expect(members.sent).toHaveLength(renewals)
+    expect(members.sent.length + members.preloaded.length).toBe(subrequests)
   })
 
   it('ends an observer, and counts its watch sockets', async () => {
