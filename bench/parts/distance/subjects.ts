@@ -4,6 +4,7 @@ import { json } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { oneWayMs, REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'
 import { readDistances } from '../../../packages/server/src/cluster/rtt.ts'
+import { injectFault } from '../../../test/harness/strict.ts'
 import { call, get, sendOnce } from '../../http.ts'
 import { awaitLeader, startCluster } from '../../targets/cluster.ts'
 import { startEtcd } from '../../targets/etcd.ts'
@@ -48,6 +49,8 @@ export async function startQuorate(
     args: ['--strict', '--no-grpc', ...placement],
     ...(root === undefined ? {} : { root }),
   })
+  // To enforce the memory limit, strict mode pauses each process twice a second and walks its heap.
+  await injectFault(cluster.dir, 's all memoryBytes=1000000000000')
   await awaitLeader(cluster)
   const memberPorts = regions.map((_, i) => cluster.port + 2 + i)
   await moveLeaderToFirst(memberPorts)
