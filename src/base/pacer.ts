@@ -20,14 +20,8 @@ const SECOND_BATCH_SHARE = 1 / 4
  * round trip, and a call that missed them would wait for the rest of it.
  */
 export class Pacer {
-  readonly #window: number
   #roundTripMs = INITIAL_ROUND_TRIP_MS
   #lastSentAt = 0
-
-  /** `window` is the maximum number of batches in flight. */
-  constructor(window: number) {
-    this.#window = window
-  }
 
   /** Records that a batch was sent at `now`, in milliseconds since the epoch. */
   onSent(now: number): void {
@@ -41,13 +35,14 @@ export class Pacer {
 
   /**
    * Returns how many milliseconds the next batch has to wait, or infinity if it has to wait for a
-   * response. `minIntervalMs` lengthens the interval while a batch is in flight.
+   * response. `window` is the maximum number of batches in flight. `minIntervalMs` lengthens the
+   * interval while a batch is in flight.
    */
-  delayMs(now: number, inFlight: number, minIntervalMs = 0): number {
+  delayMs(now: number, inFlight: number, window: number, minIntervalMs = 0): number {
     if (inFlight === 0) return 0
-    if (inFlight >= this.#window) return Number.POSITIVE_INFINITY
+    if (inFlight >= window) return Number.POSITIVE_INFINITY
     const share = inFlight === 1 ? SECOND_BATCH_SHARE : 1
-    const interval = Math.max((share * this.#roundTripMs) / this.#window, minIntervalMs)
+    const interval = Math.max((share * this.#roundTripMs) / window, minIntervalMs)
     // The absolute value ends the wait if the clock is set back.
     const elapsed = Math.abs(now - this.#lastSentAt)
     return Math.max(0, Math.ceil(Math.min(interval, MAX_PACING_MS) - elapsed))

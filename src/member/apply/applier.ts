@@ -300,8 +300,13 @@ function isRequest(e: Entry): boolean {
 }
 
 function leaseChangeOf(e: Entry): LoggedLeaseChange | null {
-  const change = isRequest(e) ? decodeLeaseChange(e.data) : null
-  return change && { ...change, index: e.index }
+  try {
+    const change = isRequest(e) ? decodeLeaseChange(e.data) : null
+    return change && { ...change, index: e.index }
+  } catch {
+    // Applying the entry throws too, and only there can safe mode attribute the error to it.
+    return null
+  }
 }
 
 function finishedBy(e: Entry): LogIndex | null {

@@ -51,7 +51,7 @@ export class PendingReads {
   readonly #boot: BootId
   readonly #clock: Clock
   readonly #runTurn: () => void
-  readonly #pacer = new Pacer(MAX_READ_ROUNDS)
+  readonly #pacer = new Pacer()
   #isTimerSet = false
   /** The sequence number of the last round that was started. */
   #sequence = 0n
@@ -101,7 +101,7 @@ export class PendingReads {
     if (newest === undefined) return null
     if (newest.sequence <= this.#sequence && this.#inFlight.length > 0) return null
     const now = this.#clock.now()
-    const delayMs = this.#pacer.delayMs(now, this.#inFlight.length)
+    const delayMs = this.#pacer.delayMs(now, this.#inFlight.length, MAX_READ_ROUNDS)
     if (delayMs > 0) {
       if (Number.isFinite(delayMs)) this.#runTurnAfter(delayMs)
       return null

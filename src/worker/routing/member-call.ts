@@ -32,6 +32,9 @@ const { Method } = quorate.member
 /** The minimum time to wait for an unresponsive member before failing over, in milliseconds. */
 export const MIN_ATTEMPT_MS = 2000
 
+/** Leaves two of a request's six connections for the call itself and for a failover. */
+const MAX_PRELOADS = 4
+
 /** One batcher per object and lane. */
 const batchers = new Map<string, CallBatcher>()
 /** The last known leader of each cluster. */
@@ -146,9 +149,11 @@ export function preloadPeers(
   const last = lastQuorumCall.get(key)
   remember(lastQuorumCall, key, now)
   if (last !== undefined && now - last < PRELOAD_AFTER_MS) return
+  // A peer that hangs must not keep one of the request's connections.
+  const signal = AbortSignal.timeout(MIN_ATTEMPT_MS)
   const preload = (peer: MemberAddress) =>
-    new RequestSender(peer, cluster, caller, call).post(new Uint8Array(0))
-  caller.waitUntil(Promise.allSettled(peers.map(preload)))
+    new RequestSender(peer, cluster, caller, call).post(new Uint8Array(0), signal)
+  caller.waitUntil(Promise.allSettled(peers.slice(0, MAX_PRELOADS).map(preload)))
 }
 
 /**
@@ -243,13 +248,14 @@ class RequestSender implements BatchSender {
     this.#caller.waitUntil(promise)
   }
 
-  async post(body: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
+  async post(body: Uint8Array<ArrayBuffer>, signal?: AbortSignal): Promise<Uint8Array> {
     const { object } = this.#address
     const { MEMBERS } = this.#caller.env
     this.#caller.subrequests?.add()
     const response = await memberStub(MEMBERS, this.#address).fetch(`${EDGE_ORIGIN}/${object}`, {
       method: 'POST',
       body,
+      ...(signal && { signal }),
     })
     if (response.status !== 200) {
       await response.body?.cancel()

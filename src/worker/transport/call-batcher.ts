@@ -56,11 +56,13 @@ const GATHER_IDLE_POLLS = 3
 const GATHER_POLL_MS = 1
 /** The longest time that a batch waits for more calls, in milliseconds. */
 const GATHER_MS = 20
-/**
- * The maximum number of batches in flight per queue. A session sends all of its batches from one
- * request, and the platform allows a request six connections.
- */
+/** The maximum number of batches in flight per queue. */
 export const MAX_BATCHES_IN_FLIGHT = 6
+/**
+ * The same limit for a session, which sends all of its batches from one request. The platform
+ * allows a request six connections. If a member hangs, keepalives and failover need the other two.
+ */
+export const MAX_SESSION_BATCHES_IN_FLIGHT = 4
 /**
  * Each call in flight lengthens the interval between batches by this many milliseconds. Thousands
  * of calls per second are limited by the member's CPU rather than by distance, and smaller batches
@@ -140,7 +142,7 @@ export const OVERLOADED: SendOutcome = { kind: 'overloaded' }
 export class CallBatcher {
   #queue: Waiter[] = []
   readonly #inFlight = new Set<InFlightBatch>()
-  readonly #pacer = new Pacer(MAX_BATCHES_IN_FLIGHT)
+  readonly #pacer = new Pacer()
   /** The number of calls expected in the next batch, and the deadline for gathering them. */
   #expected = 1
   #gatherUntil = 0
@@ -202,7 +204,7 @@ export class CallBatcher {
     const { promise, resolve } = Promise.withResolvers<void>()
     const { timers } = sender
     waiter.wake = resolve
-    const delayMs = this.#delayMs()
+    const delayMs = this.#delayMs(sender)
     if (delayMs === 0) sender.waitUntil(this.#sendBatches(sender))
     // The first waiter sends the next batch when it is due. Shared timers are too coarse for that.
     const isNextSender = this.#queue[0] === waiter && delayMs > 0 && delayMs < timeoutMs
@@ -223,7 +225,7 @@ export class CallBatcher {
   }
 
   /** Returns the milliseconds until the next batch is due, or infinity if that is not known yet. */
-  #delayMs(): number {
+  #delayMs({ timers }: BatchSender): number {
     if (this.#queue.length === 0 || this.#isSendScheduled) return Number.POSITIVE_INFINITY
     const now = Date.now()
     if (this.#inFlight.size === 0 && this.#queue.length < this.#expected && now < this.#gatherUntil)
@@ -233,7 +235,8 @@ export class CallBatcher {
       if (now < batch.expires) calls += batch.waiters.length
       else this.#end(batch, () => LOST) // all of its callers have timed out
     }
-    return this.#pacer.delayMs(now, this.#inFlight.size, calls * INTERVAL_PER_CALL_MS)
+    const window = timers === undefined ? MAX_BATCHES_IN_FLIGHT : MAX_SESSION_BATCHES_IN_FLIGHT
+    return this.#pacer.delayMs(now, this.#inFlight.size, window, calls * INTERVAL_PER_CALL_MS)
   }
 
   /** Hands over to the first waiter. If it is gone, another takes over when its timer fires. */
@@ -248,7 +251,7 @@ export class CallBatcher {
       await null
       this.#isSendScheduled = false
     }
-    for (let i = 0; i < BATCHES_PER_SENDER && this.#delayMs() === 0; i++) {
+    for (let i = 0; i < BATCHES_PER_SENDER && this.#delayMs(sender) === 0; i++) {
       await this.#sendBatch(sender)
       if (this.#inFlight.size === 0) await this.#gather()
     }

@@ -479,6 +479,14 @@ describe('cold starts', () => {
     expect(await putAfter(PRELOAD_AFTER_MS)).toEqual(peers)
   })
 
+  test('leaves connections for the call in a large cluster', async () => {
+    const fake = fakeMembers()
+    const { cluster } = newCluster()
+    rememberLocation(clusterRecord(cluster, ['m1', 'm2', 'm3', 'm4', 'm5', 'm6', 'm7']))
+    await clusterClient({ cluster, member: null }, fake.caller).call(write(Method.PUT, 1))
+    expect(fake.preloaded).toHaveLength(4)
+  })
+
   test('a serializable read starts no other member', async () => {
     const fake = fakeMembers()
     const get = { ...read(Method.RANGE), body: requests.get('k', { serializable: true }).body }

@@ -4,7 +4,10 @@ import { Method } from '../../../src/worker/context/contract.ts'
 import { SharedTimers } from '../../../src/worker/context/shared-timers.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
-import { MAX_BATCHES_IN_FLIGHT } from '../../../src/worker/transport/call-batcher.ts'
+import {
+  MAX_BATCHES_IN_FLIGHT,
+  MAX_SESSION_BATCHES_IN_FLIGHT,
+} from '../../../src/worker/transport/call-batcher.ts'
 import { Prng } from '../../harness/prng.ts'
 import { uniqueName } from '../deployment.ts'
 import { clusterRecord, fakeMembers, write } from '../fake.ts'
@@ -13,6 +16,8 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 describe.each(['requests', 'a session'])('calls from %s', (source) => {
+  const window = source === 'a session' ? MAX_SESSION_BATCHES_IN_FLIGHT : MAX_BATCHES_IN_FLIGHT
+
   async function setUp(memberMs: number) {
     const fake = fakeMembers(source === 'a session' ? { timers: new SharedTimers() } : {})
     const cluster = uniqueName()
@@ -56,8 +61,8 @@ describe.each(['requests', 'a session'])('calls from %s', (source) => {
     const { send, batches } = await setUp(150)
     const prng = new Prng(1n, 'arrivals')
     const pausesMs = Array.from({ length: 500 }, () => prng.exponential(1000 / perSecond))
-    expect((await send(pausesMs))[450]).toBeLessThan(1.18)
-    expect(batches.peak).toBeLessThanOrEqual(MAX_BATCHES_IN_FLIGHT)
+    expect((await send(pausesMs))[450]).toBeLessThan(1 + 1 / window)
+    expect(batches.peak).toBeLessThanOrEqual(window)
   })
 
   test('stay in large batches if the member is nearby and busy', async () => {
