@@ -37,6 +37,8 @@ export interface ClientWorld {
   sessions?: Sessions
   /** The TTLs that clients were granted. */
   readonly renewals: Renewal[]
+  /** Returns `StepChecker.leaderLags`. */
+  readonly leaderLags?: () => number
   /** A logical clock that orders all client events. */
   order: number
   /** Whether auth is enabled. */
@@ -107,6 +109,7 @@ export class Client {
     }
     world.history.push(op)
     const startedAt = world.loop.now
+    const lagsBefore = world.leaderLags?.()
     let finished = false
     let isUncertain = false
     const finish = () => {
@@ -192,6 +195,7 @@ export class Client {
           op.response = decoded.response
           op.revision = decoded.revision
           op.headerOnly = decoded.headerOnly
+          if (request.kind === 'keepalive') op.mayBeBehind = world.leaderLags?.() !== lagsBefore
           op.member = member
           if (request.kind === 'grant')
             world.renewals.push({

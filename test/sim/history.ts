@@ -21,6 +21,11 @@ export interface Op {
   revision: number
   /** Whether the response had only a header. */
   headerOnly: boolean
+  /**
+   * Set for a keepalive if the leader had unapplied entries meanwhile. Its header has the leader's
+   * applied revision, which can then be older than an acknowledged write.
+   */
+  mayBeBehind?: boolean
   attempts: number
   /** The member that responded. */
   member: string

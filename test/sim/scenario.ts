@@ -202,6 +202,7 @@ class World {
       nodes: this.nodes,
       history: this.history,
       renewals: [],
+      leaderLags: () => checker.leaderLags,
       loss: 0,
       delayed: new DelayedWrites(loop, new Prng(seed, 'delayed writes'), faults),
       order: 0,

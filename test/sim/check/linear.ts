@@ -170,7 +170,7 @@ function checkBounds(op: Op, bounds: Bounds, writerOf: Map<number, Op>): void {
       : bounds.memberRevisionBefore(op)
   // A retried write returns its original revision, even if newer revisions have been observed
   // since.
-  if (op.revision < minimum && !(isWrite(op.request) && op.attempts > 1)) {
+  if (op.revision < minimum && !op.mayBeBehind && !(isWrite(op.request) && op.attempts > 1)) {
     violated(
       `${op.serializable ? "a member's revision went backward" : 'stale response'}: revision ${minimum} had already been observed\n  ${formatOp(op)}`,
     )

@@ -127,6 +127,8 @@ const EMPTY_STATE: Stored = { term: 0, vote: 0n, commit: 0, applied: 0, written:
 export class StepChecker {
   readonly committed: Committed[] = []
   lastCommit = 0
+  /** The number of events after which a leader had committed entries left to apply. */
+  leaderLags = 0
   /** The format at the start of the log, or 0 before bootstrap. */
   firstFormat = 0
   private readonly tracked = new Map<SimNode, TrackedNode>()
@@ -213,6 +215,7 @@ export class StepChecker {
       this.members.checkUninitialized(node, seen)
       return
     }
+    if (seen.leader === seen.id && seen.applied < seen.commit) this.leaderLags++
     if (node.wiped) violated(`${node.object} lost its storage and rejoined under its old name`)
     if (this.firstFormat !== 0 && seen.firstFormat !== this.firstFormat) {
       const formats = `format ${seen.firstFormat}, but in format ${this.firstFormat} on other members`
