@@ -50,7 +50,7 @@ export async function startQuorate(
     ...(root === undefined ? {} : { root }),
   })
   // To enforce the memory limit, strict mode pauses each process twice a second and walks its heap.
-  await injectFault(cluster.dir, 's all memoryBytes=1000000000000')
+  await injectFault(cluster.dir, 's all memoryBytes=999999999999')
   await awaitLeader(cluster)
   const memberPorts = regions.map((_, i) => cluster.port + 2 + i)
   await moveLeaderToFirst(memberPorts)
