@@ -45,10 +45,10 @@ async function probe(member: string, action = 'identify', n = 0): Promise<Probe>
 
 const probeAll = () => Promise.all(MEMBERS.map((member) => probe(member)))
 
-async function put(bytes = 1, ms = TIMEOUT_MS): Promise<boolean> {
+async function put(bytes = 1, ms = TIMEOUT_MS, url = cluster.url): Promise<boolean> {
   const key = `k/${puts++}`
   const body = { key: b64(key), value: b64('x'.repeat(bytes)) }
-  const isAcknowledged = (await post(`${cluster.url}/v3/kv/put`, body, ms))?.status === 200
+  const isAcknowledged = (await post(`${url}/v3/kv/put`, body, ms))?.status === 200
   if (isAcknowledged) acknowledged.push(key)
   return isAcknowledged
 }
@@ -230,14 +230,14 @@ describe('storage limits', () => {
     // Free pages remain usable, so the first puts may succeed.
     await expect.poll(() => put(1_000_000, 3000)).toBe(false)
     await cluster.inject('r')
-    // Clear a NOSPACE alarm, if one was raised.
+    // Each member raises NOSPACE for itself when it restarts, and rejects puts until it has.
     const alarm = (body: object) => post(`${cluster.url}/v3/maintenance/alarm`, body, TIMEOUT_MS)
-    const disarmAndPut = async () => {
+    const disarmAndPut = async (member: string) => {
       const active = (await alarm({ action: 'GET' }))?.body as { alarms?: object[] } | undefined
       for (const raised of active?.alarms ?? []) await alarm({ ...raised, action: 'DEACTIVATE' })
-      return put(1_000_000)
+      return put(1_000_000, TIMEOUT_MS, `${cluster.url}/members/${member}`)
     }
-    await expect.poll(disarmAndPut).toBe(true)
+    for (const member of MEMBERS) await expect.poll(() => disarmAndPut(member)).toBe(true)
     await expectRecovery()
   })
 })
