@@ -69,11 +69,17 @@ export class CallServer {
     const { calls, counts, limited, acceptBytes } = CallBatch.decode(body)
     if (counts.length > 0 || limited > 0) this.#member.onEdgeCounts(counts, limited)
     const ticket = polledTicket(calls)
-    const slots =
+    const pending =
       ticket === 0n
-        ? await this.#run(withOwnBuffers(calls, body.length))
-        : [await this.#poll(ticket)]
-    let left = toNumber(acceptBytes)
+        ? this.#run(withOwnBuffers(calls, body.length))
+        : this.#poll(ticket).then((slot) => [slot])
+    // An `await` here would keep the batch and its rejected calls in memory, outside the budget.
+    return pending.then((slots) => this.#respond(slots, toNumber(acceptBytes)))
+  }
+
+  /** Encodes the responses that are ready and fit into `acceptBytes`, and defers the others. */
+  #respond(slots: readonly Slot[], acceptBytes: number): Response {
+    let left = acceptBytes
     let largest: Slot | undefined
     let largestBytes = 0
     const responses = slots.map((slot) => {
@@ -131,7 +137,7 @@ export class CallServer {
         // another member.
         (i) => {
           onWorking(slots[i] as Slot)
-          if (calls.length > 1) sendSoon()
+          if (slots.length > 1) sendSoon()
         },
       )
     return promise

@@ -301,12 +301,13 @@ export class Member {
     working?: (i: number) => void,
     queued?: (i: number) => void,
   ): void {
+    // Use `bind`, because a closure would keep the whole batch in memory until its last call ends.
     const handleAll = (): void => {
       batch.forEach((call, i) => {
         const user = this.replica?.access.principalOf(call) ?? ''
-        const open = this.#openCalls.add(call, user, (response, owner) => reply(i, response, owner))
-        if (working !== undefined) open.working = () => working(i)
-        if (queued !== undefined) open.queued = () => queued(i)
+        const open = this.#openCalls.add(call, user, reply.bind(null, i))
+        if (working !== undefined) open.working = working.bind(null, i)
+        if (queued !== undefined) open.queued = queued.bind(null, i)
         this.#call(call, open)
       })
     }

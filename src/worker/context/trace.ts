@@ -25,6 +25,15 @@ function generateTraceId(): string {
   return prefix + (++counter).toString(16).padStart(HALF, '0')
 }
 
+function formatTimings({ commitMs, readIndexMs, applyMs, minRevisionMs }: CallResponse): string {
+  let text = ''
+  if (commitMs) text += `, commit;dur=${commitMs}`
+  if (readIndexMs) text += `, readindex;dur=${readIndexMs}`
+  if (applyMs) text += `, apply;dur=${applyMs}`
+  if (minRevisionMs) text += `, minrevision;dur=${minRevisionMs}`
+  return text
+}
+
 /** The trace ID and timings of one request. */
 export class Trace {
   readonly #callerId: string | null
@@ -32,7 +41,8 @@ export class Trace {
   #member = ''
   #edgeMs = 0
   #memberMs = 0
-  #response: CallResponse = {}
+  /** The member's timings for the last call, as a suffix for `Server-Timing`. */
+  #memberTimings = ''
   #redactsErrors = false
 
   /** `traceparent` is the caller's W3C Trace Context header. An invalid header is ignored. */
@@ -67,7 +77,8 @@ export class Trace {
     this.#member = member
     this.#edgeMs += edgeMs
     this.#memberMs += memberMs
-    this.#response = response
+    // Do not keep the response. A trace lives as long as its request, and the body may be large.
+    this.#memberTimings = formatTimings(response)
   }
 
   /**
@@ -84,13 +95,7 @@ export class Trace {
    */
   get timing(): string {
     if (this.#member === '') return `trace;desc=${this.id}`
-    const { commitMs, readIndexMs, applyMs, minRevisionMs } = this.#response
-    let text = `trace;desc=${this.id}, edge;dur=${this.#edgeMs}, member;dur=${this.#memberMs};desc=${this.#member}`
-    if (commitMs) text += `, commit;dur=${commitMs}`
-    if (readIndexMs) text += `, readindex;dur=${readIndexMs}`
-    if (applyMs) text += `, apply;dur=${applyMs}`
-    if (minRevisionMs) text += `, minrevision;dur=${minRevisionMs}`
-    return text
+    return `trace;desc=${this.id}, edge;dur=${this.#edgeMs}, member;dur=${this.#memberMs};desc=${this.#member}${this.#memberTimings}`
   }
 
   /** Returns the `Server-Timing` value for the caller. See {@link redactErrors}. */
