@@ -217,7 +217,8 @@ class Bounds {
       this.perMember.set(
         member,
         new RunningMax(
-          ok.filter((op) => op.member === member),
+          // A keepalive reports the leader's revision, which its own member may not have reached.
+          ok.filter((op) => op.member === member && op.request.kind !== 'keepalive'),
           (op) => op.revision,
         ),
       )
