@@ -14,8 +14,14 @@ declare const TEST_CLUSTER_FORMAT: number | undefined
  * cluster keeps its format until the owner finalizes the upgrade. Increment it if, and only if, one
  * of those encodings changes (see "Changing a format" in docs/internals/raft.md).
  */
-export const CLUSTER_FORMAT = typeof TEST_CLUSTER_FORMAT === 'number' ? TEST_CLUSTER_FORMAT : 4
+export const CLUSTER_FORMAT = typeof TEST_CLUSTER_FORMAT === 'number' ? TEST_CLUSTER_FORMAT : 5
 export const QUORATE_VERSION = '0.1.0'
 
 /** The first release that supports each cluster format, and so the limit for a rollback. */
-export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([[4, '0.1.0']])
+export const FIRST_RELEASE_BY_FORMAT: ReadonlyMap<number, string> = new Map([
+  [4, '0.1.0'],
+  [5, '0.2.0'],
+])
+
+/** The format that added settled writes, read replicas, and the time and author of revisions. */
+export const CONFIG_FORMAT = 5

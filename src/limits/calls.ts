@@ -82,6 +82,12 @@ export const UNCLAIMED_RESPONSE_MS = 10_000
 /** How long a poll for a running call blocks before the member replies "still running". */
 export const WORKING_POLL_MS = 5000
 
+/**
+ * How long a client may serve a cached copy of keys, unless the cluster's owner has set another
+ * lifetime. If exceeded: the client reads the keys again.
+ */
+export const DEFAULT_CACHE_LIFETIME_MS = 5000
+
 /** How long the `Retry-After` header tells a client to wait if the cluster is shedding load. */
 export const RETRY_AFTER_MS = 1000
 

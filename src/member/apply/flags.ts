@@ -13,6 +13,7 @@ import {
   DowngradeAction,
   type DowngradeRequest,
 } from '../../etcd/maintenance.ts'
+import { DEFAULT_CACHE_LIFETIME_MS } from '../../limits.ts'
 import { Result, type WriteRequest } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
@@ -76,6 +77,11 @@ export class Flags {
   /** Whether the cluster's format is newer than this version supports. If so, apply stops. */
   get isUnsupported(): boolean {
     return this.#format > this.maxFormat
+  }
+
+  /** How long a client may serve a cached copy of keys, in milliseconds. */
+  get cacheLifetimeMs(): number {
+    return DEFAULT_CACHE_LIFETIME_MS
   }
 
   /** The active alarms, sorted by type and member. */
