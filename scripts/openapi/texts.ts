@@ -32,6 +32,14 @@ export const FIELDS: Readonly<Record<string, string>> = {
   'RangeRequest.revision': 'The revision to read at. If 0, the latest revision is used.',
   'RangeRequest.serializable':
     'Read from the member’s local state without contacting a quorum. The result may be stale.',
+  'RangeRequest.quorate_cache':
+    'Quorate only. Marks a read that fills a cache, and describes the copy that the cache already has. Pass `{}` if it has none. Ignored in a transaction.',
+  'CachedCopy.cluster_id': 'The `header.cluster_id` of the response that the copy came from.',
+  'CachedCopy.revision': 'The `header.revision` of that response.',
+  'CachedCopy.count': 'The number of keys in the copy.',
+  'CacheStatus.lifetime_ms':
+    'How long the copy may be used, in milliseconds from before the request was sent.',
+  'CacheStatus.unchanged': 'Whether the copy is up to date. If so, the response has no `kvs`.',
   'RangeResponse.more': 'Whether the range has more keys than `limit`.',
   'RangeResponse.count': 'The total number of keys in the range, regardless of `limit`.',
   'KeyValue.version': 'The number of times that the key has been written since it was created.',

@@ -3,6 +3,7 @@
 import { Errors } from '../errors.ts'
 import { MAX_BODY_BYTES } from '../limits.ts'
 import { bounds, checkRequest, isReadOnly } from '../mvcc/model/validate.ts'
+import { decodeCachedCopy } from './cache.ts'
 import { decodeDeleteRange, decodePut, decodeRange, decodeTxn } from './convert.ts'
 import type { Rpc } from './generated/rpcs.ts'
 import { RPCS } from './generated/rpcs.ts'
@@ -45,6 +46,7 @@ export function checkMessageSize(message: Uint8Array): void {
 /** Throws etcd's error for an invalid range. */
 export function checkRange(message: Uint8Array): void {
   checkRequest(decodeRange(message))
+  decodeCachedCopy(message)
 }
 
 const BY_ID = new Map<number, Rpc>(Object.values(RPCS).map((rpc) => [rpc.id, rpc]))

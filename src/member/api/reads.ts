@@ -1,5 +1,6 @@
 /** Serves key reads, including paged ranges, at the requested consistency level. */
 import { Code, Errors, type EtcdError } from '../../errors.ts'
+import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
 import * as convert from '../../etcd/convert.ts'
 import { MIN_REVISION_WAIT_MS, PAGE_BYTES, SHORT_PAGE_BYTES } from '../../limits.ts'
 import {
@@ -90,33 +91,55 @@ export class ReadCalls {
 
   range(body: Uint8Array, call: Call, reply: Reply): void {
     const request = convert.decodeRange(body)
+    const cached = decodeCachedCopy(body)
+    if (cached !== null) this.#checkCacheFill(call)
     this.whenReadable(call, !request.serializable, reply, () =>
-      this.#range(request, body, call, reply),
+      this.#range(request, cached, body, call, reply),
     )
+  }
+
+  /**
+   * Throws if this member could fill a cache with data from before a settled write. A member in
+   * safe mode may have served revisions that it can no longer apply, and a joining member may not
+   * have reached the writes that were settled before it was added.
+   */
+  #checkCacheFill(call: Call): void {
+    this.#context.rejectInSafeMode(call)
+    if (!this.#replica.joining.started) throw Errors.catchingUp()
   }
 
   txn(request: TxnRequest, call: Call, reply: Reply): void {
     this.whenReadable(call, !isSerializable(request), reply, () => this.#txn(request, call, reply))
   }
 
-  #range(request: RangeRequest, body: Uint8Array, call: Call, reply: Reply): void {
-    const { access, counters, store } = this.#replica
+  #range(
+    request: RangeRequest,
+    cached: CachedCopy | null,
+    body: Uint8Array,
+    call: Call,
+    reply: Reply,
+  ): void {
+    const { access, counters, store, flags, identity } = this.#replica
     access.requireRange(call, request.key, request.rangeEnd)
     const checkAuthRevision = access.revisionCheck(call)
     counters.ranges++
+    // A restored or recovered cluster has a new ID, and may have other data at the same revisions.
+    const copy = cached?.cluster === identity.cluster ? cached : null
+    let lifetimeMs = 0
     this.#replica.jobs.start({
-      createJob: (short) => store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES),
+      createJob: (short) => {
+        // Read the lifetime together with the revision. A write that the copy lacks may be settled
+        // with this lifetime, even if the lifetime is raised before the job finishes.
+        lifetimeMs = flags.cacheLifetimeMs
+        return store.read(request, null, short ? SHORT_PAGE_BYTES : PAGE_BYTES, copy)
+      },
       done: (page: RangePage) => {
         const stale = checkAuthRevision()
-        if (stale !== null) reply(errorResponse(stale))
-        else
-          reply(
-            this.#pageResponse(
-              convert.encodeRangeResponse(this.#context.header(page.headerRevision), page),
-              body,
-              page,
-            ),
-          )
+        if (stale !== null) return reply(errorResponse(stale))
+        const range = convert.encodeRangeResponse(this.#context.header(page.headerRevision), page)
+        const response =
+          cached === null ? range : withCacheStatus(range, lifetimeMs, page.unchanged ?? false)
+        reply(this.#pageResponse(response, body, page))
       },
       fail: (error) => reply(errorResponse(error)),
       deadline: this.#context.deadline(call),

@@ -222,6 +222,14 @@ export interface RangePage extends RangeResponse {
    * full result.
    */
   readonly next: RangeCursor | null
+  /** Set if the reader's copy of the range is up to date. The page then has no `kvs`. */
+  readonly unchanged?: true
+}
+
+/** A reader's copy of a range: the revision that it was read at, and its number of keys. */
+export interface RangeCopy {
+  readonly revision: number
+  readonly count: number
 }
 
 /**

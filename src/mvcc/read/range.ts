@@ -9,6 +9,7 @@ import { NO_LEASE, type Revision } from '../../types.ts'
 import { type Span, spanOf } from '../model/keys.ts'
 import type {
   KeyValue,
+  RangeCopy,
   RangeCursor,
   RangePage,
   RangeRequest,
@@ -252,6 +253,33 @@ interface Candidate extends KeyValue {
 /** Unreachable: the version was just read, and nothing can have removed it since. */
 function missingVersion(): never {
   failInvariant('a version that was just read is missing')
+}
+
+/**
+ * Reports whether a range has the same contents as a copy that was read earlier. If no key has been
+ * written since, every key is also in the copy, so an equal count rules out deletions.
+ */
+export function* matchesCopy(
+  store: StoreState,
+  r: RangeRequest,
+  at: ReadPoint,
+  copy: RangeCopy,
+  budget: Budget,
+): Work<boolean> {
+  if (at.main <= copy.revision) return at.main === copy.revision
+  const scan = new Scan(store, spanOf(r.key, r.rangeEnd), at, 'meta')
+  let count = 0
+  let isModified = false
+  for (;;) {
+    const ended = scan.run(budget, Number.MAX_SAFE_INTEGER, (version) => {
+      count++
+      isModified = keyValueOf(version).modRevision > copy.revision
+      return !isModified
+    })
+    if (isModified) return false
+    if (ended) return count === copy.count
+    yield* store.pause(budget)
+  }
 }
 
 /** Reports whether a range can be paginated, which requires an unfiltered read in key order. */

@@ -23,6 +23,7 @@ import type {
   Job,
   KeyValue,
   PendingJob,
+  RangeCopy,
   RangeCursor,
   RangePage,
   RangeRequest,
@@ -33,13 +34,13 @@ import type {
 } from '../model/types.ts'
 import { hashJob } from '../read/hash.ts'
 import { History, valueBefore } from '../read/past-events.ts'
-import { rangePage } from '../read/range.ts'
+import { matchesCopy, rangePage } from '../read/range.ts'
 import { Backup } from '../snapshot/backup.ts'
 import { type Export, Exporter } from '../snapshot/export.ts'
 import type { SnapshotHeader } from '../snapshot/format.ts'
 import { chunkCursors, type ImportState } from '../snapshot/import.ts'
 import type { Pin, StoreState } from '../state/store-state.ts'
-import { WorkJob } from '../state/work.ts'
+import { type Work, WorkJob } from '../state/work.ts'
 import type { StoreMigration } from '../tables/migrations.ts'
 import type { Budget } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
@@ -193,29 +194,27 @@ export class Store {
    * size. By default there is a single page. Pass `cursor` to read the next page. This works even
    * if the revision has been compacted in the meantime, and only fails once the history has been
    * purged.
+   *
+   * If the range still matches `copy`, the result is an empty page that is marked `unchanged`.
    */
   read(
     request: RangeRequest,
     cursor: RangeCursor | null = null,
     pageBytes = Number.MAX_SAFE_INTEGER,
+    copy: RangeCopy | null = null,
   ): Job<RangePage> {
     const state = this.#state
     const revision = cursor?.revision ?? state.readRevision(request.revision)
     if (cursor !== null) state.checkContinued(revision)
     const header = cursor?.headerRevision ?? state.revision
     const check = () => state.checkReadable(revision)
-    return new WorkJob(revision, check, (budget, responseSize) =>
-      rangePage(
-        state,
-        request,
-        afterRevision(revision),
-        header,
-        cursor,
-        pageBytes,
-        budget,
-        responseSize,
-      ),
-    )
+    const at = afterRevision(revision)
+    return new WorkJob(revision, check, function* (budget, responseSize): Work<RangePage> {
+      if (copy === null || !(yield* matchesCopy(state, request, at, copy, budget)))
+        return yield* rangePage(state, request, at, header, cursor, pageBytes, budget, responseSize)
+      const empty = { kind: 'range', kvs: [], more: false, next: null } as const
+      return { ...empty, count: copy.count, headerRevision: header, unchanged: true }
+    })
   }
 
   /**

@@ -4,6 +4,8 @@ export type MessageName =
   | 'KeyValue'
   | 'ResponseHeader'
   | 'RangeRequest'
+  | 'CachedCopy'
+  | 'CacheStatus'
   | 'RangeResponse'
   | 'RangeStreamResponse'
   | 'PutRequest'
@@ -150,12 +152,23 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'max_mod_revision', number: 11, type: 'int64' },
     { name: 'min_create_revision', number: 12, type: 'int64' },
     { name: 'max_create_revision', number: 13, type: 'int64' },
+    { name: 'quorate_cache', number: 100, type: 'CachedCopy' },
+  ],
+  CachedCopy: [
+    { name: 'cluster_id', number: 1, type: 'uint64' },
+    { name: 'revision', number: 2, type: 'int64' },
+    { name: 'count', number: 3, type: 'int64' },
+  ],
+  CacheStatus: [
+    { name: 'lifetime_ms', number: 1, type: 'int64' },
+    { name: 'unchanged', number: 2, type: 'bool' },
   ],
   RangeResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
     { name: 'kvs', number: 2, type: 'KeyValue', repeated: true },
     { name: 'more', number: 3, type: 'bool' },
     { name: 'count', number: 4, type: 'int64' },
+    { name: 'quorate_cache', number: 100, type: 'CacheStatus' },
   ],
   RangeStreamResponse: [
     { name: 'range_response', number: 1, type: 'RangeResponse' },

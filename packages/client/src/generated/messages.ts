@@ -75,6 +75,7 @@ export interface RangeRequest {
   readonly max_mod_revision: bigint
   readonly min_create_revision: bigint
   readonly max_create_revision: bigint
+  readonly quorate_cache?: CachedCopy
 }
 export const RangeRequest: Message<RangeRequest> = {
   key: [1, 'bytes'],
@@ -90,6 +91,27 @@ export const RangeRequest: Message<RangeRequest> = {
   max_mod_revision: [11, 'int64'],
   min_create_revision: [12, 'int64'],
   max_create_revision: [13, 'int64'],
+  quorate_cache: [100, () => CachedCopy],
+}
+
+export interface CachedCopy {
+  readonly cluster_id: bigint
+  readonly revision: bigint
+  readonly count: bigint
+}
+export const CachedCopy: Message<CachedCopy> = {
+  cluster_id: [1, 'uint64'],
+  revision: [2, 'int64'],
+  count: [3, 'int64'],
+}
+
+export interface CacheStatus {
+  readonly lifetime_ms: bigint
+  readonly unchanged: boolean
+}
+export const CacheStatus: Message<CacheStatus> = {
+  lifetime_ms: [1, 'int64'],
+  unchanged: [2, 'bool'],
 }
 
 export interface RangeResponse {
@@ -97,12 +119,14 @@ export interface RangeResponse {
   readonly kvs: readonly KeyValue[]
   readonly more: boolean
   readonly count: bigint
+  readonly quorate_cache?: CacheStatus
 }
 export const RangeResponse: Message<RangeResponse> = {
   header: [1, () => ResponseHeader],
   kvs: [2, () => KeyValue, 'list'],
   more: [3, 'bool'],
   count: [4, 'int64'],
+  quorate_cache: [100, () => CacheStatus],
 }
 
 export interface RangeStreamResponse {

@@ -225,6 +225,9 @@ export namespace etcd {
         /** RangeRequest maxCreateRevision. */
         maxCreateRevision: (number|Long);
 
+        /** RangeRequest quorateCache. */
+        quorateCache?: (etcd.CachedCopy.$Properties|null);
+
         /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcd.RangeRequest.verify|verify} messages.
          * @param message RangeRequest message or plain object to encode
@@ -288,6 +291,9 @@ export namespace etcd {
             /** RangeRequest maxCreateRevision */
             maxCreateRevision?: (number|Long|null);
 
+            /** RangeRequest quorateCache */
+            quorateCache?: (etcd.CachedCopy.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
@@ -326,6 +332,75 @@ export namespace etcd {
             /** VALUE value */
             VALUE = 4
         }
+    }
+
+    /**
+     * Properties of a CachedCopy.
+     * @deprecated Use etcd.CachedCopy.$Properties instead.
+     */
+    interface ICachedCopy extends etcd.CachedCopy.$Properties {
+    }
+
+    /** Represents a CachedCopy. */
+    class CachedCopy {
+
+        /**
+         * Constructs a new CachedCopy.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etcd.CachedCopy.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** CachedCopy clusterId. */
+        clusterId: (number|Long);
+
+        /** CachedCopy revision. */
+        revision: (number|Long);
+
+        /** CachedCopy count. */
+        count: (number|Long);
+
+        /**
+         * Encodes the specified CachedCopy message. Does not implicitly {@link etcd.CachedCopy.verify|verify} messages.
+         * @param message CachedCopy message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etcd.CachedCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a CachedCopy message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etcd.CachedCopy & etcd.CachedCopy.$Shape} CachedCopy
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etcd.CachedCopy & etcd.CachedCopy.$Shape;
+    }
+
+    namespace CachedCopy {
+
+        /** Properties of a CachedCopy. */
+        interface $Properties {
+
+            /** CachedCopy clusterId */
+            clusterId?: (number|Long|null);
+
+            /** CachedCopy revision */
+            revision?: (number|Long|null);
+
+            /** CachedCopy count */
+            count?: (number|Long|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a CachedCopy. */
+        type $Shape = etcd.CachedCopy.$Properties;
     }
 
     /**

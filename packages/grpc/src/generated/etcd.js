@@ -468,6 +468,7 @@ export const etcd = $root.etcd = (() => {
          * @property {number|Long|null} [maxModRevision] RangeRequest maxModRevision
          * @property {number|Long|null} [minCreateRevision] RangeRequest minCreateRevision
          * @property {number|Long|null} [maxCreateRevision] RangeRequest maxCreateRevision
+         * @property {etcd.CachedCopy.$Properties|null} [quorateCache] RangeRequest quorateCache
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -604,6 +605,14 @@ export const etcd = $root.etcd = (() => {
         RangeRequest.prototype.maxCreateRevision = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
         /**
+         * RangeRequest quorateCache.
+         * @member {etcd.CachedCopy.$Properties|null|undefined} quorateCache
+         * @memberof etcd.RangeRequest
+         * @instance
+         */
+        RangeRequest.prototype.quorateCache = null;
+
+        /**
          * Encodes the specified RangeRequest message. Does not implicitly {@link etcd.RangeRequest.verify|verify} messages.
          * @function encode
          * @memberof etcd.RangeRequest
@@ -645,6 +654,8 @@ export const etcd = $root.etcd = (() => {
                 writer.uint32(/* id 12, wireType 0 =*/96).int64(message.minCreateRevision);
             if (message.maxCreateRevision != null && $Object.hasOwnProperty.call(message, "maxCreateRevision") && (typeof message.maxCreateRevision === "object" ? message.maxCreateRevision.low || message.maxCreateRevision.high : message.maxCreateRevision !== 0))
                 writer.uint32(/* id 13, wireType 0 =*/104).int64(message.maxCreateRevision);
+            if (message.quorateCache != null && $Object.hasOwnProperty.call(message, "quorateCache"))
+                $root.etcd.CachedCopy.encode(message.quorateCache, writer.uint32(/* id 100, wireType 2 =*/802).fork(), _depth + 1).ldelim();
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -806,6 +817,12 @@ export const etcd = $root.etcd = (() => {
                             delete message.maxCreateRevision;
                         continue;
                     }
+                case 100: {
+                        if (wireType !== 2)
+                            break;
+                        message.quorateCache = $root.etcd.CachedCopy.decode(reader, reader.size(), $undefined, _depth + 1, message.quorateCache);
+                        continue;
+                    }
                 }
                 reader.skipType(wireType, _depth, tag);
                 if (!reader.discardUnknown) {
@@ -860,6 +877,182 @@ export const etcd = $root.etcd = (() => {
         })();
 
         return RangeRequest;
+    })();
+
+    etcd.CachedCopy = (function() {
+
+        /**
+         * Properties of a CachedCopy.
+         * @typedef {Object} etcd.CachedCopy.$Properties
+         * @property {number|Long|null} [clusterId] CachedCopy clusterId
+         * @property {number|Long|null} [revision] CachedCopy revision
+         * @property {number|Long|null} [count] CachedCopy count
+         * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+         */
+
+        /**
+         * Properties of a CachedCopy.
+         * @memberof etcd
+         * @interface ICachedCopy
+         * @augments etcd.CachedCopy.$Properties
+         * @deprecated Use etcd.CachedCopy.$Properties instead.
+         */
+
+        /**
+         * Shape of a CachedCopy.
+         * @typedef {etcd.CachedCopy.$Properties} etcd.CachedCopy.$Shape
+         */
+
+        /**
+         * Constructs a new CachedCopy.
+         * @memberof etcd
+         * @classdesc Represents a CachedCopy.
+         * @constructor
+         * @param {etcd.CachedCopy.$Properties=} [properties] Properties to set
+         * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+         */
+        const CachedCopy = function (properties) {
+            if (properties)
+                for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                    if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                        this[keys[i]] = properties[keys[i]];
+        };
+
+        /**
+         * CachedCopy clusterId.
+         * @member {number|Long} clusterId
+         * @memberof etcd.CachedCopy
+         * @instance
+         */
+        CachedCopy.prototype.clusterId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+        /**
+         * CachedCopy revision.
+         * @member {number|Long} revision
+         * @memberof etcd.CachedCopy
+         * @instance
+         */
+        CachedCopy.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+        /**
+         * CachedCopy count.
+         * @member {number|Long} count
+         * @memberof etcd.CachedCopy
+         * @instance
+         */
+        CachedCopy.prototype.count = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+        /**
+         * Encodes the specified CachedCopy message. Does not implicitly {@link etcd.CachedCopy.verify|verify} messages.
+         * @function encode
+         * @memberof etcd.CachedCopy
+         * @static
+         * @param {etcd.CachedCopy.$Properties} message CachedCopy message or plain object to encode
+         * @param {$protobuf.Writer} [writer] Writer to encode to
+         * @returns {$protobuf.Writer} Writer
+         */
+        CachedCopy.encode = function (message, writer, _depth) {
+            if (!writer)
+                writer = $Writer.create();
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $util.recursionLimit)
+                throw $Error("max depth exceeded");
+            if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && (typeof message.clusterId === "object" ? message.clusterId.low || message.clusterId.high : message.clusterId !== 0))
+                writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.clusterId);
+            if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                writer.uint32(/* id 2, wireType 0 =*/16).int64(message.revision);
+            if (message.count != null && $Object.hasOwnProperty.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
+                writer.uint32(/* id 3, wireType 0 =*/24).int64(message.count);
+            if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                for (let i = 0; i < message.$unknowns.length; ++i)
+                    writer.raw(message.$unknowns[i]);
+            return writer;
+        };
+
+        /**
+         * Decodes a CachedCopy message from the specified reader or buffer.
+         * @function decode
+         * @memberof etcd.CachedCopy
+         * @static
+         * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+         * @param {number} [length] Message length if known beforehand
+         * @returns {etcd.CachedCopy & etcd.CachedCopy.$Shape} CachedCopy
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        CachedCopy.decode = function (reader, length, _end, _depth, _target) {
+            if (!(reader instanceof $Reader))
+                reader = $Reader.create(reader);
+            if (_depth === $undefined)
+                _depth = 0;
+            if (_depth > $Reader.recursionLimit)
+                throw $Error("max depth exceeded");
+            let end, message, value;
+            if (length === $undefined)
+                end = reader.len;
+            else {
+                end = reader.pos + length;
+                if (end > reader.len)
+                    throw $RangeError("index out of range");
+                length = reader.len;
+                reader.len = end;
+            }
+            message = _target || new $root.etcd.CachedCopy();
+            while (reader.pos < end) {
+                let start = reader.pos;
+                let tag = reader.tag();
+                if (tag === _end) {
+                    _end = $undefined;
+                    break;
+                }
+                let wireType = tag & 7;
+                switch (tag >>>= 3) {
+                case 1: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.clusterId = value;
+                        else
+                            delete message.clusterId;
+                        continue;
+                    }
+                case 2: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                            message.revision = value;
+                        else
+                            delete message.revision;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 0)
+                            break;
+                        if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                            message.count = value;
+                        else
+                            delete message.count;
+                        continue;
+                    }
+                }
+                reader.skipType(wireType, _depth, tag);
+                if (!reader.discardUnknown) {
+                    $util.makeProp(message, "$unknowns", false);
+                    (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                }
+            }
+            if (length !== $undefined) {
+                if (reader.pos !== end)
+                    throw $RangeError("index out of range");
+                reader.len = length;
+            }
+            if (_end !== $undefined)
+                throw $Error("missing end group");
+            return message;
+        };
+
+        return CachedCopy;
     })();
 
     etcd.Event = (function() {

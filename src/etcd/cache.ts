@@ -1,0 +1,46 @@
+/** The `quorate_cache` extension of Range, with which a client fills or revalidates a cache. */
+import { concat } from '../base/bytes.ts'
+import type { RangeCopy } from '../mvcc/model/types.ts'
+import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
+
+/** The extension's field number in both RangeRequest and RangeResponse. */
+const CACHE_FIELD = 100
+
+/** The copy of a range that a cache already has. All fields are 0 if it has none. */
+export interface CachedCopy extends RangeCopy {
+  readonly cluster: bigint
+}
+
+/** Returns the extension of a RangeRequest, or null if the request does not fill a cache. */
+export function decodeCachedCopy(request: Uint8Array): CachedCopy | null {
+  let message: Uint8Array | null = null
+  for (const r = new WireReader(request); !r.done; ) {
+    const tag = r.tag()
+    if (tag === ((CACHE_FIELD << 3) | BYTES)) message = r.bytes()
+    else r.skip(tag & 7)
+  }
+  if (message === null) return null
+  const copy = { cluster: 0n, revision: 0, count: 0 }
+  for (const r = new WireReader(message); !r.done; ) {
+    const tag = r.tag()
+    if (tag === ((1 << 3) | VARINT)) copy.cluster = BigInt.asUintN(64, r.int64())
+    else if (tag === ((2 << 3) | VARINT)) copy.revision = r.int64Clamped()
+    else if (tag === ((3 << 3) | VARINT)) copy.count = r.int64Clamped()
+    else r.skip(tag & 7)
+  }
+  return copy
+}
+
+/** Appends the extension to an encoded RangeResponse. */
+export function withCacheStatus(
+  response: Uint8Array,
+  lifetimeMs: number,
+  unchanged: boolean,
+): Uint8Array {
+  const w = new ReverseWriter(32)
+  const mark = w.mark
+  w.bool(2, unchanged)
+  w.number(1, lifetimeMs)
+  w.submessage(CACHE_FIELD, mark)
+  return concat([response, w.view()])
+}
