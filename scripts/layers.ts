@@ -136,9 +136,9 @@ export function importViolation(file: string, target: string): string | undefine
   if (
     from.folder === 'worker' &&
     to.folder === 'durable' &&
-    !/\/(index|memory|stub)\.ts$/.test(path)
+    !/\/(index|locator|memory|stub)\.ts$/.test(path)
   )
-    return 'src/worker may only import index.ts, memory.ts and stub.ts from src/durable'
+    return 'src/worker may only import index.ts, locator.ts, memory.ts and stub.ts from src/durable'
   return undefined
 }
 

@@ -16,8 +16,9 @@ export function parseColo(trace: string): string | null {
   return /^colo=([A-Z]{3})$/m.exec(trace.replaceAll('\r', ''))?.[1] ?? null
 }
 
-async function fetchColo(url: string): Promise<string | null> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(COLO_TIMEOUT_MS) })
+/** Returns the data center that `url` reports, or null if it reports none. Rejects like `fetch`. */
+export async function fetchColo(url: string, timeoutMs: number): Promise<string | null> {
+  const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) })
   if (response.ok) return parseColo(await response.text())
   await response.body?.cancel()
   return null
@@ -32,7 +33,7 @@ export function durableLocator(url: string, limiter: ConnectionLimiter): Locator
         return
       }
       limiter.acquire(() => {
-        fetchColo(url)
+        fetchColo(url, COLO_TIMEOUT_MS)
           .catch(() => null)
           .then((colo) => {
             limiter.release()

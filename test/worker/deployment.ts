@@ -117,7 +117,8 @@ export class Deployment {
         return { fetch }
       },
     })
-    const members = { ...env, MEMBERS: namespace('') as RoutingScope['env']['MEMBERS'] }
+    const MEMBERS = namespace('') as RoutingScope['env']['MEMBERS']
+    const members = { QUORATE_TRACE_URL: '', ...env, MEMBERS }
     const callerOf = (scope: RequestScope): RoutingScope => ({
       ...scope,
       env: members,

@@ -49,6 +49,7 @@ import {
   refreshMembers,
   sendToMember,
 } from './member-call.ts'
+import { needsOwnLocation, withOwnLocation } from './own-location.ts'
 import { callerPoint } from './proximity.ts'
 import { remember } from './remember.ts'
 
@@ -70,8 +71,9 @@ export function clusterClient(target: Target, caller: RoutingScope): MemberClien
       const { method, requestId, clientAssignedId, token, authRequired } = fields
       const trace = caller.trace?.idForCall(clientAssignedId ? undefined : requestId)
       if (trace) call.trace = trace
+      const located = needsOwnLocation(call, caller) ? await withOwnLocation(caller) : caller
       const send = (): Promise<CallResponse> =>
-        new ClusterCall(call, target, caller, {
+        new ClusterCall(call, target, located, {
           verified,
           firstSentAt,
           timeoutMs,

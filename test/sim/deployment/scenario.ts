@@ -122,6 +122,7 @@ class Deployment {
       loss: 0,
       env: {
         QUORATE_OPEN: 'true',
+        QUORATE_TRACE_URL: '',
         QUORATE_MEMBERS: MEMBERS.join(),
         QUORATE_REGIONS: REGIONS.join(),
         QUORATE_BACKUP_CLUSTERS: ['default', ...NAMES].join(),
