@@ -71,6 +71,16 @@ interface Context extends CallOptions {
   readonly minRevision?: bigint | undefined
 }
 
+/** Identifies a client's latest write, so that its caches can tell whether they include it. */
+export interface LastWrite {
+  /** The write's number. A client numbers its writes from 1, in the order that they finish. */
+  readonly id: number
+  /** A revision that includes the write and all earlier ones, unless their outcome is unknown. */
+  readonly revision: bigint
+  /** The number of the latest write with an unknown outcome, or 0 if there is none. */
+  readonly unknownId: number
+}
+
 export interface OpenStream<Request> extends Stream<Request> {
   /**
    * Reports whether to reopen the stream after `error`. Fails over or renews the token if needed.
@@ -106,6 +116,9 @@ export class Caller {
   revision = 0n
   /** The cluster ID in the last response. It changes if the cluster is replaced. */
   cluster = 0n
+  lastWrite: LastWrite = { id: 0, revision: 0n, unknownId: 0 }
+  /** Called with the request of each write that was or may have been applied. */
+  onWrite: ((request: object) => void) | undefined
   readonly #transports: readonly Transport[]
   readonly #credentials: Credentials
   readonly timeout: number
@@ -175,6 +188,7 @@ export class Caller {
         const context = { token, requestId, ageMs, minRevision, signal: deadline.signal, onBegin }
         const response = await abortable(deadline.signal, transport.call(rpc, request, context))
         this.recordHeader(response as object)
+        if (rpc.writes) this.#recordWrite(request as object, false)
         return response
       } catch (thrown) {
         const isAborted = deadline.signal.aborted
@@ -195,8 +209,10 @@ export class Caller {
           shouldStop ||
           !this.#shouldRetry(error, transport, token) ||
           !(isFree || this.#trySpend(isShed ? SHED_RETRY_MS : RETRY_MS))
-        )
+        ) {
+          if (unknownOutcome) this.#recordWrite(request as object, true)
           throw finalError(error, unknownOutcome)
+        }
       } finally {
         cancelSlowTimer()
         deadline.release()
@@ -287,6 +303,13 @@ export class Caller {
   recordHeader({ header }: { readonly header?: ResponseHeader }): void {
     if (header && (header.cluster_id !== this.cluster || header.revision > this.revision))
       ({ cluster_id: this.cluster, revision: this.revision } = header)
+  }
+
+  #recordWrite(request: object, isUnknown: boolean): void {
+    const id = this.lastWrite.id + 1
+    const unknownId = isUnknown ? id : this.lastWrite.unknownId
+    this.lastWrite = { id, revision: this.revision, unknownId }
+    this.onWrite?.(request)
   }
 
   /**

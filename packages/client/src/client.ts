@@ -1,6 +1,6 @@
 import { AdaptiveTransport } from './adaptive.ts'
 import { BindingTransport, isBinding, scopeOfBinding } from './binding.ts'
-import { PrefixCache } from './cached.ts'
+import { CACHED_OPTIONS, PrefixCache } from './cached.ts'
 import type { ReadOptions } from './caller.ts'
 import { Caller, type CallOptions, type Credentials, isWorker, type Scope } from './caller.ts'
 import {
@@ -358,21 +358,17 @@ export class Client {
   }
 
   /**
-   * Creates an in-memory cache for a prefix that is read often, such as feature flags. Reads
-   * refresh the cache as needed, and never return data older than `maxStale` milliseconds. Unlike
+   * Creates an in-memory cache for a prefix that is read often, such as feature flags. Reads are
+   * served from memory, and refresh the cache from the nearest member in the background. Unlike
    * `mirror`, it does not keep a watch open.
    *
    * ```ts
-   * const flags = q.cached('flags/', { maxStale: 5000 })
+   * const flags = q.cached('flags/')
    * if ((await flags.get('flags/dark').text()) === 'on') render()
    * ```
    */
-  cached(prefix: Bytes, options: CachedOptions): PrefixCache {
-    check('cached', arguments, {
-      prefix: BYTES,
-      options: settings({ maxStale: DURATION, shared: matching('a non-empty string', /./s) }),
-    })
-    DURATION(options?.maxStale, 'cached: options.maxStale')
+  cached(prefix: Bytes, options: CachedOptions = {}): PrefixCache {
+    check('cached', arguments, { prefix: BYTES, options: CACHED_OPTIONS })
     return new PrefixCache(this.#caller, this.#space, prefix, options)
   }
 

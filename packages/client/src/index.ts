@@ -35,7 +35,7 @@ export type {
   PutResult,
 } from './operations.ts'
 export * as op from './operations.ts'
-export type { CachedOptions } from './snapshot.ts'
+export type { CachedOptions, CacheSnapshot } from './snapshot.ts'
 export type { TransactionContext } from './stm.ts'
 export type { Transaction, TransactionResult } from './transaction.ts'
 export type { Binding } from './transport.ts'

@@ -48,6 +48,12 @@ export function prefixEnd(prefix: Uint8Array): Uint8Array {
   return end
 }
 
+/** Returns a negative number if `a` sorts before `b`, 0 if they are equal, and else a positive. */
+export function compareBytes(a: Uint8Array, b: Uint8Array): number {
+  const i = a.findIndex((byte, at) => byte !== b[at])
+  return i < 0 ? a.length - b.length : (a[i] ?? 0) - (b[i] ?? -1)
+}
+
 function isRange(keys: Bytes | Range): keys is Range {
   return typeof keys === 'object' && !isBytes(keys)
 }

@@ -4,6 +4,6 @@
  */
 export { callByBinding, openSession } from './binding-calls.ts'
 export { Mirror } from './mirror.ts'
+export { Refresher } from './refresher.ts'
 export { Session } from './session.ts'
-export { refreshSnapshot } from './snapshot.ts'
 export { stm } from './stm.ts'

@@ -1,197 +1,211 @@
-/** Loads and revalidates the snapshots behind `q.cached`. Imported on the first cached read. */
-import type { Caller } from './caller.ts'
+/** Loads the copies behind `q.cached`, and decides which of two copies to keep. */
+import type { Caller, LastWrite } from './caller.ts'
 import { Entry } from './entry.ts'
-import { type Compare, RangeResponse } from './generated/messages.ts'
-import { fromJSON, toJSON } from './json.ts'
-import { type Bytes, KeySpace, type Range } from './keys.ts'
-import { KeyIterator } from './list.ts'
-import { Txn } from './rpc.ts'
-import { abortable, createDeadline, stopwatch } from './time.ts'
-import type { Input } from './wire.ts'
+import type { QuorateError } from './errors.ts'
+import type { RangeResponse } from './generated/messages.ts'
+import { type Bytes, compareBytes, type KeySpace } from './keys.ts'
+import { Range } from './rpc.ts'
+import { stopwatch } from './time.ts'
 
 /** Options for `q.cached`. */
 export interface CachedOptions {
   /**
-   * The maximum age of the data that a read returns, in milliseconds. Once the data is half this
-   * old, the next read refreshes the cache while other reads continue to use the cached data.
+   * How long a copy may be served, in milliseconds. The default and the upper limit is the
+   * cluster's cache lifetime. Copies come from the nearest member, which may lag or be partitioned,
+   * so this option does not bound the age of the data.
    */
-  readonly maxStale: number
+  readonly maxAge?: number | undefined
+  /**
+   * Bounds the age of the data, in milliseconds, by refreshing through a quorum. Without a quorum,
+   * reads fail once the data is this old. The cluster's cache lifetime applies if it is shorter.
+   * Cannot be combined with `maxAge` or `staleIfError`.
+   */
+  readonly maxStale?: number | undefined
+  /**
+   * If the cluster is unavailable, serves an expired copy for up to this many more milliseconds, or
+   * indefinitely if `true`. `snapshot()` marks such a copy as stale. Other errors, such as a
+   * revoked permission, still fail the read.
+   */
+  readonly staleIfError?: number | boolean | undefined
   /**
    * Workers only. If set, the isolates in a data center share cached values under this name, using
    * the Cache API. Values are shared only between clients with the same cluster, credentials and
    * prefix. A client with a custom `fetch` or a token function does not share values.
+   *
+   * The age of a shared copy depends on the wall clocks of two machines, so the guarantee for
+   * settled writes does not cover it.
    */
   readonly shared?: string | undefined
 }
 
-interface Source {
+/** All keys under a cached prefix at one revision. */
+export interface CacheSnapshot {
+  /**
+   * The entries in key order, by key without the client's prefix. The cache returns the same map
+   * for as long as the entries are unchanged, so you can use it to memoize derived values.
+   */
+  readonly entries: ReadonlyMap<string, Entry>
+  /** The cluster's revision when the entries were last read or found to be unchanged. */
+  readonly revision: bigint
+  /** Whether the copy is no longer valid, and is served only because of `staleIfError`. */
+  readonly stale: boolean
+}
+
+/** The keys that a cache holds. */
+export interface CacheTarget {
+  readonly caller: Caller
+  readonly space: KeySpace
+  readonly prefix: Bytes
+  /** The number of calls to `discardCopies` before the cache was first read. */
+  readonly resets: number
+}
+
+/** The keys under a prefix at one revision. */
+export interface Content {
+  readonly entries: ReadonlyMap<string, Entry>
+  /** The number of keys. It exceeds `entries.size` if binary keys decode to the same string. */
+  readonly count: number
   readonly cluster: bigint
   readonly revision: bigint
+  /** Whether it came from the Cache API. Other code can write there, so it is never revalidated. */
+  readonly isShared: boolean
 }
 
-/**
- * The maximum size of a value that is sent to the cluster for comparison during revalidation, in
- * bytes.
- */
-const MAX_COMPARED_BYTES = 16_384
-
-/** All keys under a prefix at one point in time. */
-export interface Snapshot {
-  /** Sorted and indexed by key, without the client's prefix. */
-  readonly entries: ReadonlyMap<string, Entry>
-  /**
-   * The ID of the cluster that this client read the entries from, and the revision of that read.
-   * Absent if the entries came from the shared cache. Such entries must be reloaded instead of
-   * revalidated, because revalidation does not compare every value.
-   */
-  readonly source?: Source | undefined
-  /** Returns the time since the read was sent to the cluster, in milliseconds. */
+/** Content, and the facts that determine how long it may be served. */
+export interface Copy {
+  readonly content: Content
+  /** Returns the time since before the copy was requested from the cluster, in milliseconds. */
   readonly age: () => number
+  /** The cluster's cache lifetime in milliseconds. Undefined if the server did not report one. */
+  readonly clusterLifetime: number | undefined
+  /** The copy includes the client's writes up to this `LastWrite.id`. */
+  readonly writeId: number
+  /** Content that the copy replaces even if its own revision is lower. */
+  readonly replaces?: Content | undefined
+}
+
+/** The lifetime of a copy if neither the server nor the options set one, in milliseconds. */
+const DEFAULT_LIFETIME_MS = 5000
+
+/** Returns how long a copy may be served, in milliseconds. */
+export function lifetimeOf(copy: Copy | undefined, options: CachedOptions): number {
+  const own = options.maxStale ?? options.maxAge
+  const limit = copy?.clusterLifetime
+  return Math.min(own ?? limit ?? DEFAULT_LIFETIME_MS, limit ?? Number.POSITIVE_INFINITY)
+}
+
+/** Reports whether the cluster failed to serve a call, as opposed to rejecting it. */
+export function isOutage({ code, reason }: QuorateError): boolean {
+  // The client is locked out after too many wrong passwords or tokens.
+  if (reason === 'tooManyAttempts') return false
+  return /^(UNAVAILABLE|DEADLINE_EXCEEDED|INTERNAL)$/.test(code) || reason === 'tooManyRequests'
+}
+
+/** The inputs of one refresh. */
+export interface RefreshRequest {
+  readonly previous: Content | undefined
+  /** The client's latest write to the prefix, if the previous copy does not include it. */
+  readonly write: (Pick<LastWrite, 'revision'> & { readonly isUnknown: boolean }) | undefined
+  readonly needsQuorum: boolean
+  /** The timeout of each call, in milliseconds. */
+  readonly timeout: number
 }
 
 /**
- * Returns a fresh snapshot. It comes from the shared cache if the copy there is younger than half
- * of `maxStale`, and from the cluster otherwise. `timeout` applies to each call, in milliseconds.
+ * Reads the prefix from the cluster. This takes one call, unless the nearest member turns out to be
+ * missing data that the client has already seen.
  */
-export async function refreshSnapshot(
-  caller: Caller,
-  space: KeySpace,
-  prefix: Bytes,
-  { maxStale, shared, timeout }: CachedOptions & { readonly timeout: number },
-  previous: Snapshot | undefined,
-): Promise<Snapshot> {
-  // The shared cache is an optimization: if it fails, the cluster is read instead.
-  const name = [shared, space.key(''), space.key(prefix)]
-  const url =
-    shared && sharedCache() && (await cacheKey(caller, name, timeout).catch(() => undefined))
-  const stored = url && (await load(url).catch(() => undefined))
-  if (stored && stored.age() < maxStale / 2) return stored
-  const range = { prefix }
+export async function readCopy(
+  { caller, space, prefix }: CacheTarget,
+  { previous, write, needsQuorum, timeout }: RefreshRequest,
+): Promise<Copy> {
+  // Both are taken before the first attempt, because the response may reflect any later moment.
   const age = stopwatch()
-  // Reload an expired snapshot instead of revalidating it, because the cluster may have been
-  // restored from a backup in the meantime.
-  const isCurrent =
-    previous !== undefined &&
-    previous.age() < maxStale &&
-    (await isUnchanged(caller, space, range, previous, timeout))
-  const read = isCurrent
-    ? previous
-    : await readAll(caller, new KeyIterator(caller, space, range, { timeout }))
-  const snapshot = { ...read, age }
-  if (url) await save(url, snapshot, maxStale).catch(() => {})
-  return snapshot
+  const writeId = caller.lastWrite.id
+  const base = previous?.isShared ? undefined : previous
+  const quorate_cache = base
+    ? { cluster_id: base.cluster, revision: base.revision, count: BigInt(base.count) }
+    : {}
+  const read = async (serializable: boolean, ms: number): Promise<Copy> => {
+    const request = { ...space.range({ prefix }), serializable, quorate_cache }
+    const response = await caller.call(Range, request, { timeout: ms })
+    const status = response.quorate_cache
+    return {
+      content: contentOf(space, response, status?.unchanged ? base : undefined),
+      age,
+      clusterLifetime: status && Number(status.lifetime_ms),
+      writeId,
+      // A linearizable read is behind an earlier one only if the cluster was restored.
+      replaces: serializable ? undefined : previous,
+    }
+  }
+  if (needsQuorum) return read(false, timeout)
+  if (write?.isUnknown) {
+    try {
+      return await read(false, timeout / 5)
+    } catch (error) {
+      // Without a quorum, the outcome stays unknown. That must not stop the cache from working.
+      if (!isOutage(error as QuorateError)) throw error
+    }
+  }
+  const copy = await read(true, timeout)
+  const { cluster, revision } = copy.content
+  // A Quorate member that is behind the previous copy only lags, and `mergeCopies` keeps that copy.
+  // But a restored etcd cluster can keep its ID, and a shared copy can have any revision.
+  const isLagCertain = base !== undefined && copy.clusterLifetime !== undefined
+  const isSuspect = !isLagCertain && cluster === previous?.cluster && revision < previous.revision
+  return isSuspect || revision < (write?.revision ?? 0n) ? read(false, timeout) : copy
 }
 
-/**
- * Reports whether the range is unchanged since the snapshot, meaning that no key has been written
- * or deleted. Revisions alone are not enough, because a restored etcd cluster keeps its ID and
- * reuses revisions. The snapshot's newest key is therefore compared with the cluster's copy as
- * well.
- */
-async function isUnchanged(
-  caller: Caller,
+/** Returns the content of a response, or `unchanged` at the revision of the response. */
+export function contentOf(
   space: KeySpace,
-  keys: Range,
-  { entries, source }: Snapshot,
-  timeout: number,
-): Promise<boolean> {
-  if (source === undefined) return false
-  let newest: Entry | undefined
-  for (const entry of entries.values())
-    if (entry.revision > (newest?.revision ?? 0n)) newest = entry
-  const range = space.range(keys)
-  const compare: Input<Compare>[] = [
-    { ...range, target: 'MOD', result: 'LESS', mod_revision: (newest?.revision ?? 0n) + 1n },
-  ]
-  if (newest !== undefined) {
-    const { keyBytes, revision, value } = newest
-    const key = space.key(keyBytes)
-    compare.push({ key, target: 'MOD', mod_revision: revision })
-    if (value.length <= MAX_COMPARED_BYTES) compare.push({ key, target: 'VALUE', value })
+  { header, kvs }: RangeResponse,
+  unchanged?: Content,
+): Content {
+  const entries = kvs.map((kv) => new Entry(space, kv))
+  return {
+    entries: unchanged?.entries ?? new Map(entries.map((entry) => [entry.key, entry])),
+    count: unchanged?.count ?? kvs.length,
+    cluster: header?.cluster_id ?? 0n,
+    revision: header?.revision ?? 0n,
+    isShared: false,
   }
-  const request = { compare, success: [{ request_range: { ...range, count_only: true } }] }
-  const { header, succeeded, responses } = await caller.call(Txn, request, { timeout })
-  return (
-    succeeded &&
-    responses[0]?.response_range?.count === BigInt(entries.size) &&
-    header?.cluster_id === source.cluster &&
-    header.revision >= source.revision
-  )
 }
-
-async function readAll(caller: Caller, list: KeyIterator): Promise<Omit<Snapshot, 'age'>> {
-  const entries = new Map<string, Entry>()
-  let source: Source | undefined
-  for await (const page of list.pages()) {
-    for (const entry of page) entries.set(entry.key, entry)
-    // Record the source of the first page. If a different cluster serves a later page, the next
-    // revalidation then fails.
-    source ??= { cluster: caller.cluster, revision: page.revision }
-  }
-  return { entries, source }
-}
-
-/** The subset of the Workers Cache API used here. All isolates in a data center share it. */
-interface SharedCache {
-  match(url: string): Promise<Response | undefined>
-  put(url: string, response: Response): Promise<void>
-}
-const sharedCache = (): SharedCache | undefined =>
-  (globalThis as { readonly caches?: { readonly default?: SharedCache } }).caches?.default
 
 /**
- * Returns the cache key, which is a hash of the caller's scope and `name`. Returns undefined if the
- * scope is unknown.
+ * Combines the cache's copy with one that has just arrived. Within a cluster, the result has the
+ * content with the higher revision, and the age of the later request. That is safe because the
+ * content includes every write that the response to the later request did.
  */
-async function cacheKey(
-  caller: Caller,
-  name: unknown,
-  timeout: number,
-): Promise<string | undefined> {
-  const { signal, release } = createDeadline(timeout / 3, undefined)
-  try {
-    const scope = await abortable(signal, caller.scope())
-    if (typeof scope !== 'string') return undefined
-    const hash = await crypto.subtle.digest(
-      'SHA-256',
-      new TextEncoder().encode(toJSON([scope, name])),
-    )
-    // This host does not exist. The URL is used only as a cache key.
-    return `https://cached.quorate.internal/${new Uint8Array(hash).join('-')}`
-  } finally {
-    release()
-  }
-}
-
-/** Keys in the shared cache are stored without the client's prefix. */
-const UNPREFIXED = new KeySpace(new Uint8Array(0))
-
-async function load(url: string): Promise<Snapshot | undefined> {
-  const response = await sharedCache()?.match(url)
-  if (response === undefined) return undefined
-  const { at, kvs } = (await response.json()) as Readonly<Record<string, string>>
-  const entries = fromJSON(RangeResponse, { kvs }).kvs.map((kv) => new Entry(UNPREFIXED, kv))
-  const ageAtLoad = Date.now() - Number(at)
-  // An entry dated in the future would never expire.
-  if (!(ageAtLoad >= 0)) return undefined
-  const sinceLoad = stopwatch()
+export function mergeCopies(current: Copy | undefined, { replaces, ...next }: Copy): Copy {
+  if (current === undefined) return next
+  const later = next.age() <= current.age() ? next : current
+  const [old, received] = [current.content, next.content]
+  const isSameCluster = old.cluster === received.cluster
+  const keepsOld = isSameCluster
+    ? old.revision > received.revision && old !== replaces
+    : later === current
+  const entries = keepsOld || hasSameEntries(old, received) ? old.entries : received.entries
   return {
-    entries: new Map(entries.map((entry) => [entry.key, entry])),
-    age: () => ageAtLoad + sinceLoad(),
+    ...later,
+    content: keepsOld ? old : { ...received, entries },
+    writeId: isSameCluster ? Math.max(current.writeId, next.writeId) : later.writeId,
   }
 }
 
-async function save(url: string, snapshot: Snapshot, maxStale: number): Promise<void> {
-  const { entries, age } = snapshot
-  const kvs = Array.from(entries.values(), (entry) => ({
-    key: entry.keyBytes,
-    value: entry.value,
-    mod_revision: entry.revision,
-    create_revision: entry.createRevision,
-    version: String(entry.version),
-    lease: entry.lease,
-  }))
-  const headers = { 'cache-control': `max-age=${Math.ceil(maxStale / 1000)}` }
-  const body = toJSON({ at: Date.now() - age(), kvs })
-  await sharedCache()?.put(url, new Response(body, { headers }))
+function hasSameEntries({ entries: a }: Content, { entries: b }: Content): boolean {
+  if (a === b) return true
+  if (a.size !== b.size) return false
+  // Revisions are not enough, because a restored cluster reuses them.
+  return [...a].every(([key, entry]) => {
+    const other = b.get(key)
+    return (
+      other?.revision === entry.revision &&
+      other.createRevision === entry.createRevision &&
+      other.version === entry.version &&
+      other.lease === entry.lease &&
+      compareBytes(other.value, entry.value) === 0
+    )
+  })
 }

@@ -79,6 +79,16 @@ export function backoff(failures: number, error?: QuorateError): number {
   return ms * (0.5 + Math.random() / 2)
 }
 
+/** Returns a random duration from half to three quarters of `ms`. */
+export function jitteredHalf(ms: number): number {
+  return ms * (0.5 + Math.random() / 4)
+}
+
+/** Returns the milliseconds since the epoch. To measure a duration, use `stopwatch` instead. */
+export function wallClock(): number {
+  return Date.now()
+}
+
 /**
  * Returns a function that reports the elapsed time in milliseconds. It reads both the monotonic
  * clock and the wall clock and uses the larger result, because the monotonic clock stops during

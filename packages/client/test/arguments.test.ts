@@ -135,7 +135,12 @@ test('every method rejects unknown options and options that are not an object', 
       ...[() => q.list(range, bad), () => q.count(range, bad), () => q.put('k', 'v', bad)],
       ...[() => q.delete('k', bad), () => q.delete().all(bad), () => q.txn().commit(bad)],
       ...[() => q.watch('k', bad), () => q.mirror('k', bad), () => q.cached('k', bad)],
-      ...[() => cached.get('k', bad), () => cached.getAll(bad), () => q.lease(5, bad)],
+      ...[
+        () => cached.get('k', bad),
+        () => cached.getAll(bad),
+        () => cached.snapshot(bad),
+        () => q.lease(5, bad),
+      ],
       ...[() => q.lock('k', bad), () => q.tryLock('k', bad), () => election.campaign('v', bad)],
       ...[() => election.leader(bad), () => election.observe(bad), () => lock.release(bad)],
       ...[() => lock.proclaim('v', bad), () => lock.lease.revoke(bad), () => q.compact(1n, bad)],
@@ -191,7 +196,8 @@ test('conditions, operations and other settings are validated', async () => {
     ...[() => q.get('k', { consistency: untyped('strong') }), () => q.stm(untyped(undefined))],
     ...[() => q.getAll(untyped('flags/')), () => op.getAll('k', { sort: untyped('name') })],
     ...[() => q.watch('k', { only: untyped('PUT') }), () => q.lock('k', { lease: untyped(7n) })],
-    ...[() => q.cached('k', untyped({})), () => q.cached('k', untyped(undefined))],
+    ...[() => q.cached('k', { maxStale: 1, maxAge: 1 }), () => q.cached('k', { maxAge: -1 })],
+    () => q.cached('k', { staleIfError: untyped('yes') }),
     ...[() => q.delete({ prefix: '' }, { all: untyped('false') }), () => q.lease(0)],
     ...[() => q.call(untyped('Put'), {}), () => q.call(Put, untyped(undefined))],
     ...[() => q.call(Put, { key: untyped('k') }), () => q.call(Put, { key, lease: untyped(5) })],
@@ -219,10 +225,10 @@ test('minRevision does not weaken a read that is explicitly linearizable', async
   expect(sent).toEqual([request, { ...request, serializable: true }])
 })
 
-test('the error says what to pass for a lease and for cached', async () => {
+test('the error says what is wrong with a lease and with cached', async () => {
   const q = connect({ url: 'http://127.0.0.1:1' })
   await expect(q.put('a', 'b', untyped({ lease: 10 }))).rejects.toThrow('q.lease(seconds)')
-  expect(() => q.cached('a/', untyped(undefined))).toThrow('maxStale')
+  expect(() => q.cached('a/', { maxStale: 1, staleIfError: true })).toThrow('cannot be combined')
 })
 
 test('connect explains what is wrong with its target', async () => {

@@ -1,116 +1,362 @@
-/** How stale a cached read may be and how many calls it makes, on virtual time. */
+/** When a cached read waits, how stale it may be and which calls it makes, on virtual time. */
 import { describe, expect, test, vi } from 'vitest'
 import { b64, unb64 } from '../../../test/harness/encoding.ts'
-import { type ConnectOptions, connect } from '../src/index.ts'
-import { advanceTo, connectionRefused, now, useVirtualTime } from './scripted.ts'
+import { type CachedOptions, type ConnectOptions, connect, op } from '../src/index.ts'
+import { resetCaches } from '../src/testing/index.ts'
+import { advanceTo, connectionRefused, delay, now, silence, useVirtualTime } from './scripted.ts'
 
 useVirtualTime()
 
-/** Stubs the global `fetch` with a fake etcd that has one key, `flags/dark`. */
-function etcd(initial: string) {
-  let [value, revision] = [initial, 2]
+/**
+ * Stubs the global `fetch` with a fake cluster that has one key, `flags/dark`. Every write through
+ * the client sets that key to `written`.
+ */
+function cluster(initial: string) {
+  const values = [initial]
   const server = {
+    id: '7',
+    /** The cache lifetime. If undefined, the server ignores the extension, as etcd does. */
+    lifetime: 10_000 as number | undefined,
+    /** The number of revisions that the nearest member is behind. */
+    lag: 0,
+    /** How long a response takes to arrive. */
+    latency: 0,
+    /** The ranges that were requested, as `local at 0` or `quorum at 0`. */
     calls: [] as string[],
-    isDown: false,
-    /** Runs after a call has read the store and before its response arrives. */
-    inTransit: () => {},
-    put(next: string): void {
-      value = next
-      revision++
-    },
+    /** If it returns a promise, that replaces the response to a range. */
+    fault: (_isLocal: boolean): Promise<Response> | undefined => undefined,
+    losesWriteResponses: false,
+    put: (value: string) => values.push(value),
+    restore: (value: string) => values.splice(0, values.length, value),
   }
   vi.stubGlobal('fetch', async (url: string, { body }: RequestInit): Promise<Response> => {
-    if (server.isDown) return connectionRefused()
     if (url.endsWith('/authenticate')) return Response.json({ token: 'token' })
-    server.calls.push(`${url.replace(/.*\//, '')} at ${now()}`)
-    const { key, compare } = JSON.parse(String(body))
-    const header = { cluster_id: '7', revision }
-    const kv = { key: b64('flags/dark'), value: b64(value), mod_revision: revision }
-    const response = url.endsWith('/range')
-      ? { header, kvs: 'flags/dark'.startsWith(unb64(key)) ? [kv] : [] }
-      : {
-          header,
-          succeeded: revision < Number(compare[0].mod_revision),
-          responses: [{ response_range: { count: 1 } }],
-        }
-    server.inTransit()
-    return Response.json(response)
+    if (url.endsWith('/version')) return Response.json({})
+    if (!url.endsWith('/range')) {
+      const header = { cluster_id: server.id, revision: server.put('written') }
+      if (server.losesWriteResponses) throw new TypeError('connection reset')
+      return Response.json({ header, succeeded: true })
+    }
+    const { key, serializable, quorate_cache: copy } = JSON.parse(String(body))
+    server.calls.push(`${serializable ? 'local' : 'quorum'} at ${now()}`)
+    const fault = server.fault(serializable)
+    if (fault) return fault
+    const revision = values.length - (serializable ? server.lag : 0)
+    const { id, lifetime, latency } = server
+    const unchanged = lifetime && copy?.cluster_id === id && Number(copy.revision) === revision
+    const value = b64(values[revision - 1] ?? '')
+    const kv = { key: b64('flags/dark'), value, mod_revision: revision }
+    if (latency > 0) await delay(latency)
+    return Response.json({
+      header: { cluster_id: id, revision },
+      kvs: !unchanged && 'flags/dark'.startsWith(unb64(key)) ? [kv] : [],
+      quorate_cache: lifetime === undefined ? undefined : { lifetime_ms: lifetime, unchanged },
+    })
   })
   return server
 }
 
 const url = 'http://etcd.test'
+const denied = async () => Response.json({ code: 7, message: 'denied' }, { status: 403 })
 
-/** Returns a function that reads `flags/dark` through a cache with a `maxStale` of 10 s. */
-function reader(): () => Promise<string | null> {
-  const flags = connect({ url, session: false, timeout: 10 }).cached('flags/', { maxStale: 10_000 })
-  return () => flags.get('flags/dark').text()
+function reader(options?: CachedOptions) {
+  const q = connect({ url, session: false })
+  const flags = q.cached('flags/', options)
+  /** Reads the flag, and describes the result and how long it took. It runs timers only if needed. */
+  const read = async (): Promise<string> => {
+    const start = now()
+    let result: string | undefined
+    flags.snapshot().then(
+      ({ entries, stale }) =>
+        (result = `${stale ? 'stale ' : ''}${entries.get('flags/dark')?.text()}`),
+      ({ code }) => (result = code),
+    )
+    await vi.advanceTimersByTimeAsync(0)
+    while (result === undefined) await vi.advanceTimersToNextTimerAsync()
+    return now() > start ? `${result} after ${now() - start}` : result
+  }
+  const readAt = async (ms: number) => {
+    await advanceTo(ms)
+    return read()
+  }
+  return { q, flags, read, readAt }
 }
 
-test('a hundred thousand reads make one call', async () => {
-  const { calls } = etcd('on')
-  const flags = connect({ url, session: false }).cached('flags/', { maxStale: 60_000 })
-  for (let i = 0; i < 100_000; i++)
-    if ((await flags.get('flags/dark').text()) !== 'on') throw new Error(`read ${i} is wrong`)
-  expect(await flags.get('flags/light')).toBeNull()
-  expect((await flags.getAll()).map(({ key }) => key)).toEqual(['flags/dark'])
-  expect(calls).toEqual(['range at 0'])
-})
+describe('refreshing', () => {
+  test('a hundred thousand reads make one call', async () => {
+    const { calls } = cluster('on')
+    const { flags } = reader()
+    await Promise.all([flags.getAll(), flags.getAll()])
+    for (let i = 0; i < 100_000; i++)
+      if ((await flags.get('flags/dark').text()) !== 'on') throw new Error(`read ${i} is wrong`)
+    expect(await flags.get('flags/light')).toBeNull()
+    expect((await flags.getAll()).map(({ key }) => key)).toEqual(['flags/dark'])
+    await advanceTo(3_600_000)
+    expect(calls).toEqual(['local at 0'])
+  })
 
-test('revalidates after half of maxStale, and reads values only if they changed', async () => {
-  const server = etcd('old')
-  const read = reader()
-  for (const ms of [0, 4999, 5000, 9999, 10_000]) {
-    await advanceTo(ms)
-    expect(await read()).toBe('old')
-  }
-  server.put('new')
-  await advanceTo(14_999)
-  expect(await read()).toBe('old')
-  await advanceTo(15_000)
-  expect(await read()).toBe('new')
-  expect(server.calls).toEqual([
-    'range at 0',
-    'txn at 5000',
-    'txn at 10000',
-    'txn at 15000',
-    'range at 15000',
-  ])
-})
-
-test('only the read that revalidates waits for the cluster', async () => {
-  const server = etcd('old')
-  const read = reader()
-  await read()
-  server.put('new')
-  await advanceTo(9999)
-  expect(await Promise.all([read(), read()])).toEqual(['new', 'old'])
-})
-
-test('the age of a value counts from the request, not from the response', async () => {
-  const server = etcd('old')
-  const flags = connect({ url, session: false }).cached('flags/', { maxStale: 10_000 })
-  server.inTransit = () => {
-    server.inTransit = () => {}
+  test.each([
+    [{}, 'local'],
+    [{ maxStale: 10_000 }, 'quorum'],
+  ])('with %o, a valid copy is refreshed in the background', async (options, kind) => {
+    const server = cluster('old')
+    server.latency = 100
+    const { readAt } = reader(options)
+    expect(await readAt(0)).toBe('old after 100')
     server.put('new')
-    vi.advanceTimersByTime(4000)
-  }
-  expect(await flags.get('flags/dark').text()).toBe('old')
-  await advanceTo(5000)
-  expect(await flags.get('flags/dark').text()).toBe('new')
+    for (const ms of [4999, 5000, 5099]) expect(await readAt(ms)).toBe('old')
+    expect(await readAt(5100)).toBe('new')
+    expect(server.calls).toEqual([`${kind} at 0`, `${kind} at 5000`])
+  })
+
+  test('jitter delays the refresh to at most three quarters of the lifetime', async () => {
+    vi.spyOn(Math, 'random').mockReturnValue(1)
+    const { calls } = cluster('on')
+    const { readAt } = reader()
+    for (const ms of [0, 7499, 7500]) await readAt(ms)
+    expect(calls).toEqual(['local at 0', 'local at 7500'])
+  })
+
+  test.each([
+    [{}, 10_000, 10_000],
+    [{ maxAge: 60_000 }, 10_000, 10_000],
+    [{ maxStale: 60_000 }, 10_000, 10_000],
+    [{ maxAge: 1000 }, 10_000, 1000],
+    [{ maxAge: 60_000 }, undefined, 60_000],
+    [{}, undefined, 5000],
+  ])(
+    'with %o and a lifetime of %s, a copy expires %i ms after its request',
+    async (options, lifetime, ms) => {
+      const server = Object.assign(cluster('old'), { lifetime, latency: 400 })
+      const [early, late] = [reader(options), reader(options)]
+      await Promise.all([early.flags.getAll(), late.read()])
+      server.put('new')
+      expect(await early.readAt(ms - 1)).toBe('old')
+      expect(await late.readAt(ms)).toBe('new after 400')
+    },
+  )
+
+  test('a lowered lifetime applies from the next refresh, and 0 disables caching', async () => {
+    const server = cluster('old')
+    const { read, readAt } = reader()
+    await read()
+    server.lifetime = 0
+    await readAt(5000)
+    server.put('new')
+    expect(await read()).toBe('new')
+  })
+
+  test.each([10_000, undefined])(
+    'entries keep their identity until they change (lifetime %s)',
+    async (lifetime) => {
+      const server = Object.assign(cluster('old'), { lifetime })
+      const { flags } = reader()
+      const { entries } = await flags.snapshot()
+      await advanceTo(10_000)
+      expect((await flags.snapshot()).entries).toBe(entries)
+      server.put('new')
+      await advanceTo(20_000)
+      expect(await flags.snapshot()).toMatchObject({ revision: 2n, stale: false })
+      expect(entries.get('flags/dark')?.text()).toBe('old')
+    },
+  )
+
+  test('a read does not accept a response that was requested more than a lifetime before it', async () => {
+    const server = Object.assign(cluster('old'), { lifetime: 1000, latency: 3000 })
+    const { flags, readAt } = reader()
+    const first = flags.get('flags/dark').text()
+    await advanceTo(500)
+    server.put('new')
+    server.latency = 10
+    expect(await readAt(1500)).toBe('new after 1510')
+    expect(await first).toBe('old')
+  })
+
+  test('a late response does not replace a newer copy or extend its life', async () => {
+    const server = Object.assign(cluster('old'), { latency: 3000 })
+    const { q, flags, read, readAt } = reader()
+    const slow = flags.get('flags/dark').text()
+    await advanceTo(100)
+    Object.assign(server, { latency: 0, lifetime: 4000 })
+    await q.put('flags/dark', 'written')
+    expect(await read()).toBe('written')
+    await advanceTo(3000)
+    expect(await slow).toBe('written')
+    server.put('new')
+    expect(await readAt(4100)).toBe('new')
+  })
+
+  test('a lagging member renews the copy without moving it backward', async () => {
+    const server = cluster('old')
+    server.put('new')
+    const { readAt } = reader()
+    await readAt(0)
+    server.lag = 1
+    for (const ms of [10_000, 14_999]) expect(await readAt(ms)).toBe('new')
+    expect(server.calls).toEqual(['local at 0', 'local at 10000'])
+  })
+
+  test.each([
+    ['a new cluster ID', { id: '8' }, []],
+    ['the same ID, on etcd', { lifetime: undefined }, ['quorum at 10000']],
+  ])('a restore to an older revision is noticed with %s', async (_, change, extraCalls) => {
+    const server = cluster('old')
+    server.put('new')
+    const { readAt } = reader()
+    await readAt(0)
+    Object.assign(server, change).restore('restored')
+    expect(await readAt(10_000)).toBe('restored')
+    expect(server.calls).toEqual(['local at 0', 'local at 10000', ...extraCalls])
+  })
+
+  test('resetCaches discards the copy', async () => {
+    const server = cluster('old')
+    const { read } = reader()
+    await read()
+    server.put('new')
+    resetCaches()
+    expect(await read()).toBe('new')
+  })
 })
 
-test('while the cluster is unreachable, reads succeed until maxStale and then fail', async () => {
-  const server = etcd('on')
-  const read = reader()
-  await read()
-  server.isDown = true
-  for (const ms of [5000, 9999]) {
-    await advanceTo(ms)
-    expect(await read()).toBe('on')
+describe('own writes', () => {
+  type Client = ReturnType<typeof connect>
+  const writes: [string, boolean, (q: Client) => Promise<unknown>][] = [
+    ['a put', true, (q) => q.put('flags/a', 'v')],
+    ['a put of the prefix itself', true, (q) => q.put('flags/', 'v')],
+    ['a delete', true, (q) => q.delete('flags/a')],
+    ['a delete around the prefix', true, (q) => q.delete({ from: 'a', to: 'g' })],
+    ['a delete without an end', true, (q) => q.delete({ from: 'flags/z' })],
+    ['a put in a namespace', true, (q) => q.namespace('fla').put('gs/a', 'v')],
+    ['stm', true, (q) => q.stm((tx) => tx.put('flags/a', 'v'))],
+    [
+      'a nested transaction',
+      true,
+      (q) =>
+        q
+          .txn()
+          .else(q.txn().then(op.put('flags/a', 'v')))
+          .commit(),
+    ],
+    ['a put before the prefix', false, (q) => q.put('flags', 'v')],
+    ['a put after the prefix', false, (q) => q.put('flags0', 'v')],
+    ['a delete up to the prefix', false, (q) => q.delete({ from: 'a', to: 'flags/' })],
+    ['a put in another namespace', false, (q) => q.namespace('x/').put('flags/a', 'v')],
+    ['a transaction that reads', false, (q) => q.txn().else(op.get('flags/a')).commit()],
+  ]
+  test.each(writes)('%s invalidates the copy: %s', async (_, invalidates, write) => {
+    cluster('old')
+    const { q, read } = reader()
+    await read()
+    await write(q)
+    expect(await read()).toBe(invalidates ? 'written' : 'old')
+  })
+
+  test('a quorum is read if the nearest member lacks the write, also by a new cache', async () => {
+    const server = cluster('old')
+    const { q, read } = reader()
+    await q.put('flags/dark', 'written')
+    server.lag = 1
+    expect([await read(), await read()]).toEqual(['written', 'written'])
+    expect(server.calls).toEqual(['local at 0', 'quorum at 0'])
+  })
+
+  test.each([
+    ['is read through a quorum', undefined, 'written'],
+    ['does not block reads without a quorum', silence(), 'old after 3000'],
+  ])('a write with an unknown outcome %s', async (_, quorumFault, expected) => {
+    const server = cluster('old')
+    const { q, read } = reader()
+    await read()
+    server.losesWriteResponses = true
+    const write = q.put('flags/dark', 'written').catch(({ outcome }) => outcome)
+    await advanceTo(1000)
+    expect(await write).toBe('unknown')
+    server.lag = 1
+    server.fault = (isLocal) => (isLocal ? undefined : quorumFault)
+    expect(await read()).toBe(expected)
+  })
+
+  test('a cache still sees them after the client has cached many other prefixes', async () => {
+    cluster('old')
+    const { q, read } = reader()
+    await read()
+    for (let i = 0; i < 300; i++) await q.cached(`other/${i}`).getAll()
+    await q.put('flags/dark', 'written')
+    expect(await read()).toBe('written')
+  })
+})
+
+describe('an outage', () => {
+  async function outage(options: CachedOptions, fault: () => Promise<Response> = silence) {
+    const server = cluster('on')
+    const cache = reader(options)
+    await cache.read()
+    server.fault = fault
+    return { server, ...cache }
   }
-  await advanceTo(10_000)
-  await expect(read()).rejects.toMatchObject({ code: 'UNAVAILABLE' })
+
+  test.each([{}, { maxStale: 10_000 }])(
+    'with %o, reads do not wait until the copy expires, and then fail',
+    async (options) => {
+      const { server, readAt } = await outage(options)
+      for (let ms = 0; ms < 10_000; ms += 10) expect(await readAt(ms)).toBe('on')
+      expect(server.calls).toHaveLength(2)
+      expect(await readAt(10_000)).toBe('DEADLINE_EXCEEDED after 15000')
+    },
+  )
+
+  test.each([silence, connectionRefused])(
+    'with staleIfError, only the first read waits, until a refresh succeeds (%o)',
+    async (fault) => {
+      const { server, readAt } = await outage({ staleIfError: true }, fault)
+      expect(await readAt(20_000)).toBe('stale on after 2000')
+      for (let ms = 22_000; ms < 80_000; ms += 500) expect(await readAt(ms)).toBe('stale on')
+      server.fault = () => undefined
+      server.put('new')
+      await readAt(80_000)
+      expect(await readAt(81_000)).toBe('new')
+    },
+  )
+
+  test('a past outage does not make a later read stale', async () => {
+    const { server, readAt } = await outage({ staleIfError: true })
+    await readAt(20_000)
+    await advanceTo(60_000)
+    server.fault = () => undefined
+    server.put('new')
+    expect(await readAt(60_000)).toBe('new')
+  })
+
+  test('a successful write ends stale reads at once', async () => {
+    const { q, server, read, readAt } = await outage({ staleIfError: true })
+    await readAt(20_000)
+    server.fault = () => undefined
+    await q.put('flags/dark', 'written')
+    expect(await read()).toBe('written')
+  })
+
+  test('a duration limits staleIfError', async () => {
+    const { readAt } = await outage({ staleIfError: 5000 })
+    expect(await readAt(10_000)).toBe('stale on after 2000')
+    expect(await readAt(14_999)).toBe('stale on')
+    expect(await readAt(15_000)).toBe('DEADLINE_EXCEEDED after 15000')
+  })
+
+  test('staleIfError does not hide a denied permission, even if an outage follows', async () => {
+    const { server, readAt } = await outage({ staleIfError: true }, denied)
+    expect(await readAt(5000)).toBe('on')
+    expect(await readAt(10_000)).toBe('PERMISSION_DENIED')
+    server.fault = silence
+    expect(await readAt(11_000)).toBe('DEADLINE_EXCEEDED after 15000')
+  })
+
+  test('staleIfError does not hide a canceled read', async () => {
+    const { flags } = await outage({ staleIfError: true })
+    await advanceTo(10_000)
+    const signal = AbortSignal.abort()
+    await expect(flags.getAll({ signal })).rejects.toMatchObject({ code: 'CANCELLED' })
+  })
 })
 
 describe('the shared cache', () => {
@@ -124,21 +370,21 @@ describe('the shared cache', () => {
     return entries
   }
 
-  const maxStale = 600_000
-  const shared = (prefix: string, options: ConnectOptions = {}) =>
-    connect({ url, session: false, ...options }).cached(prefix, { maxStale, shared: 'name' })
+  const shared = (prefix: string, options: ConnectOptions = {}, mode: CachedOptions = {}) =>
+    connect({ url, session: false, ...options }).cached(prefix, { shared: 'name', ...mode })
 
-  test('only clients with the same endpoint, credentials and prefix share values', async () => {
+  test('only clients with the same endpoint, credentials, prefix and mode share values', async () => {
     sharedCache()
-    const server = etcd('cached')
+    const server = cluster('cached')
     await shared('flags/').getAll()
     server.put('fresh')
-    const read = (prefix: string, options?: ConnectOptions) =>
-      shared(prefix, options).get('flags/dark').text()
+    const read = (prefix: string, options?: ConnectOptions, mode?: CachedOptions) =>
+      shared(prefix, options, mode).get('flags/dark').text()
     expect(await read('flags/')).toBe('cached')
     expect(await read('other/')).toBeNull()
     expect(await read('', { prefix: 'flags/' })).toBeNull()
     expect(await read('flags/', { prefix: 'tenant/' })).toBeNull()
+    expect(await read('flags/', {}, { maxStale: 10_000 })).toBe('fresh')
     for (const options of [
       { url: `${url}/` },
       { cluster: 'other' },
@@ -150,24 +396,52 @@ describe('the shared cache', () => {
       expect(await read('flags/', options), Object.keys(options).join()).toBe('fresh')
   })
 
-  test('a wrong value is gone after half of maxStale', async () => {
-    const entries = sharedCache()
-    etcd('right')
+  test('a shared copy expires when the original does', async () => {
+    sharedCache()
+    const server = cluster('old')
     await shared('flags/').getAll()
-    const [[key, stored]] = [...entries] as [[string, string]]
-    const planted = stored.replace(b64('right'), b64('wrong'))
-    entries.set(key, planted)
-    const flags = shared('flags/')
-    for (const ms of [0, maxStale / 2 - 1]) {
-      await advanceTo(ms)
-      expect(await flags.get('flags/dark').text()).toBe('wrong')
-    }
-    await advanceTo(maxStale / 2)
-    expect(await flags.get('flags/dark').text()).toBe('right')
-    const future = JSON.stringify({ ...JSON.parse(planted), at: Date.now() + 1 })
-    for (const invalid of [future, 'not JSON']) {
-      entries.set(key, invalid)
-      expect(await shared('flags/').get('flags/dark').text()).toBe('right')
-    }
+    server.put('new')
+    await advanceTo(4000)
+    const flags = shared('flags/', {}, { maxAge: 60_000 })
+    expect(await flags.get('flags/dark').text()).toBe('old')
+    await advanceTo(10_000)
+    expect(await flags.get('flags/dark').text()).toBe('new')
   })
+
+  test('a shared copy does not hide the client’s own write', async () => {
+    const entries = sharedCache()
+    const server = cluster('old')
+    const { q, flags } = reader({ shared: 'name' })
+    await flags.getAll()
+    const [[key, old]] = [...entries] as [[string, string]]
+    await q.put('flags/dark', 'written')
+    expect(await flags.get('flags/dark').text()).toBe('written')
+    await advanceTo(10_000)
+    entries.set(key, JSON.stringify({ ...JSON.parse(old), at: Date.now() }))
+    server.put('new')
+    expect(await flags.get('flags/dark').text()).toBe('new')
+  })
+
+  test.each([1, 99])(
+    'a wrong value at revision %i is gone after one lifetime',
+    async (revision) => {
+      const entries = sharedCache()
+      cluster('right')
+      await shared('flags/').getAll()
+      const [[key, stored]] = [...entries] as [[string, string]]
+      const planted = stored
+        .replace(b64('right'), b64('wrong'))
+        .replace('"revision":"1"', `"revision":"${revision}"`)
+      entries.set(key, planted)
+      const flags = shared('flags/')
+      expect(await flags.get('flags/dark').text()).toBe('wrong')
+      await advanceTo(10_000)
+      expect(await flags.get('flags/dark').text()).toBe('right')
+      const future = JSON.stringify({ ...JSON.parse(planted), at: Date.now() + 1 })
+      for (const invalid of [future, 'not JSON']) {
+        entries.set(key, invalid)
+        expect(await shared('flags/').get('flags/dark').text()).toBe('right')
+      }
+    },
+  )
 })

@@ -1,6 +1,7 @@
 /** Disposable clusters for application tests, with fault injection. */
 
 import { isBinding } from '../binding.ts'
+import { discardCopies } from '../cached.ts'
 import { isWorker } from '../caller.ts'
 import {
   check,
@@ -44,7 +45,7 @@ const BINDING = is('a service binding', isBinding)
 /**
  * Creates an empty cluster for a test, which takes milliseconds. In Node, the first call starts a
  * local server that exits with the process. In workerd, pass `binding`, which then points to the
- * new cluster.
+ * new cluster. The app's caches are reset as well.
  *
  * ```ts
  * await using cluster = await testCluster()
@@ -59,7 +60,9 @@ export async function testCluster(options: TestOptions = {}): Promise<TestCluste
   const createCommand = { do: 'create', members }
   if (binding !== undefined) {
     const run = bindingRunner(binding)
-    return new TestCluster(run, binding, undefined, (await run(createCommand)).members ?? [])
+    const { members: names = [] } = await run(createCommand)
+    resetCaches()
+    return new TestCluster(run, binding, undefined, names)
   }
   if (isWorker)
     throw new TypeError(
@@ -101,6 +104,20 @@ export async function testWorker(options: { readonly name?: string | undefined }
     bindings: { QUORATE_TRACE_URL: '' },
     durableObjects: { MEMBERS: { className: 'QuorateMember', useSQLite: true } },
   }
+}
+
+/**
+ * Empties every cache that `q.cached` has created, so that its next read goes to the cluster. Call
+ * it if a test needs the app to see another client's write immediately.
+ *
+ * ```ts
+ * await cluster.connect().put('flags/dark', 'on')
+ * resetCaches()
+ * ```
+ */
+export function resetCaches(): void {
+  check('resetCaches', arguments, {})
+  discardCopies()
 }
 
 /** A cluster for a single test, returned by `testCluster`. */

@@ -1,65 +1,52 @@
-/** Revalidation of cached reads against real servers. ../cached.test.ts checks the timing. */
+/** Cached reads against real servers. ../cached.test.ts checks the timing. */
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { type Client, connect } from '../../src/index.ts'
-import { clusters, type Server } from './servers.ts'
-
-const maxStale = 600_000
+import { type Server, targets } from './servers.ts'
 
 afterEach(() => void vi.useRealTimers())
 
-describe.each(clusters)('$name', ({ start }) => {
+describe.each(targets)('$name over $transport', ({ start, options }) => {
   let server: Server
   let writer: Client
+  let reader: Client
   beforeAll(async () => {
     server = await start()
     writer = connect({ url: server.url, session: false })
+    reader = connect({ url: server.url, ...options })
   })
-  afterAll(() => server.stop())
-
-  /** Returns a function that moves the clock by `age` times maxStale, and then reads `prefix`. */
-  function reader(prefix: string) {
-    const calls: string[] = []
-    const countingFetch = (url: string, init: RequestInit) => {
-      calls.push(url.replace(/.*\//, ''))
-      return fetch(url, init)
-    }
-    const q = connect({ url: server.url, session: false, fetch: countingFetch })
-    const cached = q.cached(prefix, { maxStale })
-    return async (age: number) => {
-      vi.setSystemTime(Date.now() + age * maxStale)
-      const current = await cached.getAll()
-      return {
-        entries: current.map((entry) => `${entry.key}=${entry.text()}`),
-        calls: calls.splice(0),
-      }
-    }
-  }
-
-  test('reads values again only if they have changed', async () => {
-    const readAfter = reader('n/')
-    expect(await readAfter(0)).toEqual({ entries: [], calls: ['range'] })
-    expect(await readAfter(0.6)).toEqual({ entries: [], calls: ['txn'] })
-    for (const value of ['1', '2']) {
-      await writer.put('n/a', value)
-      const entries = [`n/a=${value}`]
-      expect(await readAfter(0.6)).toEqual({ entries, calls: ['txn', 'range'] })
-      expect(await readAfter(0)).toEqual({ entries, calls: [] })
-      await writer.put('outside', value)
-      expect(await readAfter(0.6)).toEqual({ entries, calls: ['txn'] })
-    }
+  afterAll(() => {
+    reader.close()
+    return server.stop()
   })
 
-  test.each([0.6, 1.1])('a deleted or recreated key is noticed at %s of maxStale', async (age) => {
-    const readAfter = reader('gone/')
-    await writer.put('gone/a', '1')
-    await writer.put('gone/b', '1')
-    expect((await readAfter(0)).entries).toEqual(['gone/a=1', 'gone/b=1'])
-    await writer.delete('gone/a')
-    expect((await readAfter(age)).entries).toEqual(['gone/b=1'])
-    await writer.delete('gone/b')
-    await writer.put('gone/a', '2')
-    expect((await readAfter(age)).entries).toEqual(['gone/a=2'])
-    await writer.delete({ prefix: 'gone/' })
-    expect((await readAfter(age)).entries).toEqual([])
+  test.each([{}, { maxStale: 5000 }])('a refresh finds every change with %o', async (mode) => {
+    const cache = reader.cached('n/', mode)
+    // A linearizable read brings the reader's member up to date, and the copy then expires.
+    const refreshed = async () => {
+      await reader.get('n/a')
+      vi.setSystemTime(Date.now() + 5000)
+      return (await cache.snapshot()).entries
+    }
+    const texts = async () => [...(await refreshed())].map(([key, entry]) => key + entry.text())
+    expect(await texts()).toEqual([])
+    await writer.put('n/a', '1')
+    await writer.put('n/b', '1')
+    expect(await texts()).toEqual(['n/a1', 'n/b1'])
+    const entries = await refreshed()
+    await writer.put('outside', '1')
+    expect(await refreshed()).toBe(entries)
+    await writer.delete('n/a')
+    expect(await texts()).toEqual(['n/b1'])
+    await writer.delete('n/b')
+    await writer.put('n/a', '2')
+    expect(await texts()).toEqual(['n/a2'])
+    await reader.delete({ prefix: 'n/' })
+    expect(await cache.getAll()).toEqual([])
+  })
+
+  test('a prefix that spans many pages is loaded in full', async () => {
+    for (let i = 0; i < 6; i++) await reader.put(`large/${i}`, new Uint8Array(1_000_000).fill(i))
+    const entries = await reader.cached('large/').getAll()
+    expect(entries.map(({ value }) => value[999_999])).toEqual([0, 1, 2, 3, 4, 5])
   })
 })

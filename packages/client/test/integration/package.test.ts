@@ -79,7 +79,7 @@ main().catch((error: unknown) => {
 `
 
 test.each([
-  ['@quorate/client', ['dist', 'package.json', 'README.md', 'LICENSE']],
+  ['@quorate/client', ['dist', 'runtime', 'package.json', 'README.md', 'LICENSE']],
   ['quorate', ['dist', 'types', 'src', 'packages', 'package.json', 'README.md', 'LICENSE']],
 ])('%s contains exactly the expected files', (name, files) => {
   const installed = join(project, 'node_modules', name)
@@ -141,7 +141,7 @@ const AMBIENT = `
 type Client = import('@quorate/client').Client
 declare const q: Client
 declare const { connect, op, QuorateError }: typeof import('@quorate/client')
-declare const { testCluster, testWorker }: typeof import('@quorate/client/testing')
+declare const { resetCaches, testCluster, testWorker }: typeof import('@quorate/client/testing')
 declare const cluster: import('@quorate/client/testing').TestCluster
 declare namespace Cloudflare {
   interface Env {

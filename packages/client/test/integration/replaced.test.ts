@@ -52,10 +52,10 @@ test('a cache drops the values of the original cluster', async () => {
 })
 
 test.each([
-  ['an older version', 0.6, ['a=0', 'b=0', 'b=1'], ['a=0', 'b=0']],
-  ['another value at the same revision', 0.6, ['a=0', 'b=0'], ['a=0', 'b=1']],
-  ['another older value, after maxStale', 1.1, ['a=0', 'b=0'], ['a=1', 'b=0']],
-])('a cache notices a restore that keeps the cluster ID: %s', async (_, age, before, after) => {
+  ['an older version', ['a=0', 'b=0', 'b=1'], ['a=0', 'b=0']],
+  ['another value at the same revision', ['a=0', 'b=0'], ['a=0', 'b=1']],
+  ['another older value', ['a=0', 'b=0'], ['a=1', 'b=0']],
+])('a cache notices an etcd restore that keeps the cluster ID: %s', async (_, before, after) => {
   const names = await Promise.all(
     [before, after].map(async (writes) => {
       const { name, url } = await sharedCluster()
@@ -67,15 +67,18 @@ test.each([
     url: original.origin,
     session: false,
     async fetch(url, init) {
-      const response = await fetch(url.replace('/v3/', `/clusters/${names[0]}/v3/`), init)
+      // Like etcd, ignore the extension.
+      const body = JSON.stringify({ ...JSON.parse(String(init.body)), quorate_cache: undefined })
+      const path = `/clusters/${names[0]}/v3/`
+      const response = await fetch(url.replace('/v3/', path), { ...init, body })
       return new Response((await response.text()).replace(/"cluster_id":"\d+"/, '"cluster_id":"1"'))
     },
   })
-  const cached = q.cached('', { maxStale: 600_000 })
+  const cached = q.cached('', { maxAge: 600_000 })
   await cached.getAll()
   names.shift()
   onTestFinished(() => void vi.useRealTimers())
-  vi.setSystemTime(Date.now() + age * 600_000)
+  vi.setSystemTime(Date.now() + 600_000)
   expect((await cached.getAll()).map((entry) => `${entry.key}=${entry.text()}`)).toEqual(after)
 })
 

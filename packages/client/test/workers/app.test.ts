@@ -2,7 +2,7 @@
 import { env, exports } from 'cloudflare:workers'
 import { expect, test } from 'vitest'
 import type { Binding } from '../../src/index.ts'
-import { testCluster } from '../../src/testing/index.ts'
+import { resetCaches, testCluster } from '../../src/testing/index.ts'
 
 const { QUORATE: binding } = env as unknown as { readonly QUORATE: Binding }
 const { default: app } = exports as unknown as { readonly default: Fetcher }
@@ -14,6 +14,15 @@ test.each(['one', 'another'])('the app gets an empty cluster in each test: %s', 
   expect(await visit()).toBe('1')
   expect(await visit()).toBe('2')
   expect(await cluster.connect().get('visits').text()).toBe('2')
+})
+
+test.each(['one', 'another'])('the app gets an empty cache in each test: %s', async (value) => {
+  const dark = async () => (await app.fetch('http://app/dark')).json()
+  await using cluster = await testCluster({ binding })
+  expect(await dark()).toBe(null)
+  await cluster.connect().put('flags/dark', value)
+  resetCaches()
+  expect(await dark()).toBe(value)
 })
 
 test('the app keeps working when the leader is killed', async () => {
