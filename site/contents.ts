@@ -62,6 +62,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
       'docs/internals/watches.md',
       'docs/internals/leases.md',
       'docs/internals/sleep.md',
+      'docs/internals/settle.md',
       'docs/internals/membership.md',
       'docs/internals/edge.md',
       'docs/internals/memory.md',

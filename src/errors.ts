@@ -66,6 +66,10 @@ const FIXED = {
     `quorate: cannot add a member after ${MAX_REMOVED_MEMBERS} removals: restore a snapshot into a new cluster`,
   ],
   memberNotFound: [Code.NotFound, 'etcdserver: member not found'],
+  memberNotRemoved: [
+    Code.FailedPrecondition,
+    'quorate: no removed member has this ID: remove a member before you forget it',
+  ],
   badLeaderTransferee: [Code.FailedPrecondition, 'etcdserver: bad leader transferee'],
   timeoutLeaderTransfer: [
     Code.Unknown,
@@ -181,6 +185,10 @@ const FIXED = {
   learnerNotSupported: [Code.FailedPrecondition, 'etcdserver: rpc not supported for learner'],
   // The stream is close to the platform's limit of subrequests per request.
   streamExpired: [Code.Unavailable, 'quorate: the stream has expired: open a new one to continue'],
+  clusterChanged: [
+    Code.FailedPrecondition,
+    'quorate: the cluster was recovered or replaced after the write, which may be lost: read the current state and write again',
+  ],
   // An admin API call without the root password.
   ownerRequired: [
     Code.Unauthenticated,
@@ -201,12 +209,14 @@ const VARIABLE = [
   'majorityAlive',
   'messageTooLarge',
   'noBackupBucket',
+  'notSettled',
   'replaceUnsafe',
   'responseTooLarge',
   'restoreSuperseded',
   'safeMode',
   'uninitialized',
   'upgradeIncomplete',
+  'upgradeNotFinalized',
 ] as const
 
 /**
@@ -391,6 +401,15 @@ export const Errors = {
       `quorate: cannot finalize the upgrade: ${problem}. Retry when every member is reachable and runs the new release`,
       'upgradeIncomplete',
     ),
+  /** `feature` is the subject of the message, such as "settling". */
+  upgradeNotFinalized: (feature: string): EtcdError =>
+    new EtcdError(
+      Code.FailedPrecondition,
+      `quorate: ${feature} requires a newer cluster format: run "quorate upgrade finalize"`,
+      'upgradeNotFinalized',
+    ),
+  notSettled: (problem: string): EtcdError =>
+    new EtcdError(Code.Unavailable, `quorate: ${problem}`, 'notSettled'),
   clusterDeleted: (cluster: string): EtcdError =>
     new EtcdError(Code.NotFound, `quorate: cluster "${cluster}" was deleted`, 'clusterDeleted'),
   /** Ends the watches of a replaced default cluster. They must not resume at their old revision. */

@@ -7,6 +7,8 @@ export const TAGS: Readonly<Record<string, string>> = {
     'Leases have a time to live (TTL). When a lease expires or is revoked, its keys are deleted.',
   'Locks and elections':
     'Distributed locks and leader election. A lock or leadership is released when its lease ends.',
+  'Settled writes':
+    'Wait until a write is in effect for every reader. These calls are extensions to etcd’s API.',
   Auth: 'Manage users, roles and the key ranges that each role can read and write.',
   Members: 'List and change the members of the cluster.',
   Maintenance: 'Member status, alarms, hashes and snapshots.',
@@ -20,6 +22,7 @@ export const SERVICE_TAGS: Readonly<Record<string, string>> = {
   Lock: 'Locks and elections',
   Election: 'Locks and elections',
   Cluster: 'Members',
+  Settlement: 'Settled writes',
 }
 
 /**
@@ -58,6 +61,20 @@ export const FIELDS: Readonly<Record<string, string>> = {
     'Send periodic progress notifications with the revision that the watch has reached.',
   'WatchResponse.compact_revision':
     'Set if the watch’s revision has been compacted. Create a new watch from this revision.',
+  'SettleRequest.revision': 'The revision in the header of the write’s response.',
+  'SettleRequest.cluster_id':
+    'The cluster ID in the same header. If set, the call fails if the cluster was recovered or replaced.',
+  'SettleRequest.timeout_ms':
+    'How long to wait for the members. The default and the limit is the call’s timeout.',
+  'SettleRequest.allow_partial': 'If a member is missing, respond with status 200 instead of 503.',
+  'SettleResponse.complete': 'Whether every member serves the revision.',
+  'SettleResponse.wait_ms':
+    'If `complete` is true, how long to wait until cached copies have expired.',
+  'SettleResponse.problem': 'If `complete` is false, a description of what is missing.',
+  'SetCacheLifetimeRequest.lifetime_ms':
+    'How long a client may serve a cached copy, from 0 to 300,000 milliseconds.',
+  'CacheLifetimeResponse.wait_ms': 'How long a settled write waits for cached copies to expire.',
+  'CacheLifetimeResponse.version': 'The number of times that the lifetime was set.',
   'ResponseHeader.revision':
     'The latest revision that the member had applied when it served the request.',
 }

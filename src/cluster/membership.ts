@@ -101,6 +101,11 @@ export function memberToWire(m: MemberInfo): quorate.member.IMember {
   }
 }
 
+/** Strips the fields that may be large and are not needed to contact the member. */
+export function contactInfo(member: MemberInfo): MemberInfo {
+  return { ...member, peerURLs: [], clientURLs: [], label: '' }
+}
+
 function labelField(label: string | null | undefined): { readonly label?: string } {
   return label ? { label } : {}
 }

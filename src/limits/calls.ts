@@ -88,6 +88,12 @@ export const WORKING_POLL_MS = 5000
  */
 export const DEFAULT_CACHE_LIFETIME_MS = 5000
 
+/**
+ * The longest cache lifetime that a cluster can have. Every settled write waits out the lifetime.
+ * If exceeded: `invalidArgument`. Test: `test/worker/service/settle.test.ts`
+ */
+export const MAX_CACHE_LIFETIME_MS = 300_000
+
 /** How long the `Retry-After` header tells a client to wait if the cluster is shedding load. */
 export const RETRY_AFTER_MS = 1000
 

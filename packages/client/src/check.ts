@@ -114,6 +114,8 @@ export const SIGNAL = is(
 /** The fields of `CallOptions`. */
 export const CALL = { signal: SIGNAL, timeout: DURATION }
 export const CALL_OPTIONS = settings(CALL)
+/** The fields of `CommitOptions`. */
+export const COMMIT = { ...CALL, settle: BOOLEAN }
 
 export const LEASE = is('the result of q.lease(seconds), or its bigint ID', (value) => {
   const id: unknown = value?.id ?? value

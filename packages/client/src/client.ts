@@ -8,6 +8,7 @@ import {
   BYTES,
   CALL,
   CALL_OPTIONS,
+  COMMIT,
   check,
   copyOf,
   DELETE,
@@ -45,6 +46,7 @@ import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './lock
 import type { Mirror, MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
+import type { CommitOptions } from './settle.ts'
 import type { CachedOptions } from './snapshot.ts'
 import type { TransactionContext } from './stm.ts'
 import type { Platform } from './streams.ts'
@@ -91,7 +93,7 @@ export interface ConnectOptions extends Credentials, Platform {
 }
 
 /** Options for writes. */
-export interface WriteOptions extends CallOptions {
+export interface WriteOptions extends CommitOptions {
   /**
    * A condition from `op.compare()` or `lock.guard()`. If it is false, the write is not applied and
    * the call rejects with code `FAILED_PRECONDITION`.
@@ -119,7 +121,7 @@ const READ = {
   consistency: oneOf('linearizable', 'sequential', 'serializable'),
   minRevision: REVISION,
 }
-const WRITE = { ...CALL, if: CONDITION }
+const WRITE = { ...COMMIT, if: CONDITION }
 const GET_OPTIONS = settings({ ...GET, ...READ })
 const GET_ALL_OPTIONS = settings({ ...GET_ALL, ...READ })
 const LIST_OPTIONS = settings({ ...GET, pageSize: integer(1), keysOnly: BOOLEAN, ...READ })
@@ -294,7 +296,25 @@ export class Client {
    */
   txn(): Transaction {
     check('txn', arguments, {})
-    return new Transaction((operation, options) => this.#run(operation, options), [], [], [])
+    return new Transaction((operation, options = {}) => this.#write(operation, options), [], [], [])
+  }
+
+  /**
+   * Waits until every read that starts afterward sees `revision` or a later one, including cached
+   * reads in other processes. Use it after a `SettleError`, or to settle several writes at once.
+   *
+   * `timeout` limits the wait for the cluster's members. The wait for cached copies to expire comes
+   * on top of that, and only `signal` can end it. Rejects with a `SettleError`.
+   *
+   * ```ts
+   * await q.put('flags/a', 'on')
+   * const { revision } = await q.put('flags/b', 'on')
+   * await q.settle(revision)
+   * ```
+   */
+  async settle(revision: bigint, options: CallOptions = {}): Promise<void> {
+    check('settle', arguments, { revision: REVISION, options: CALL_OPTIONS })
+    return (await import('./lazy.ts')).settle(this.#caller, revision, options)
   }
 
   /**
@@ -552,6 +572,11 @@ export class Client {
   }
 
   async #write<T>(operation: op.Operation<T>, options: WriteOptions): Promise<T> {
+    if (options.settle) {
+      // Load the code first, so that a failure to load it cannot hide a committed write.
+      const write = () => this.#write(operation, { ...options, settle: false })
+      return (await import('./lazy.ts')).settleWrite(this.#caller, write, options)
+    }
     if (options.if === undefined) return this.#run(operation, options)
     const { succeeded, results } = await this.#run(this.if(options.if).then(operation), options)
     if (succeeded) return results[0]

@@ -25,10 +25,10 @@ const CODES = [
 export type Code = Exclude<(typeof CODES)[number], 'OK'>
 
 /**
- * The outcome of a failed call: `'not done'` if it had no effect, or `'unknown'` if a write may
- * have been applied.
+ * The outcome of a failed call: `'not done'` if it had no effect, `'unknown'` if a write may have
+ * been applied, or `'done'` for a `SettleError`.
  */
-export type ErrorOutcome = 'not done' | 'unknown'
+export type ErrorOutcome = 'not done' | 'unknown' | 'done'
 
 interface Details {
   readonly reason?: string | undefined
@@ -52,7 +52,7 @@ interface Details {
  * ```
  */
 export class QuorateError extends Error {
-  override readonly name = 'QuorateError'
+  override readonly name: string = 'QuorateError'
   /** The gRPC status code, such as `'UNAVAILABLE'`. */
   readonly code: Code
   /**
@@ -61,7 +61,10 @@ export class QuorateError extends Error {
    * which does not send reasons.
    */
   readonly reason: string | undefined
-  /** `'not done'` if the call had no effect, or `'unknown'` if a write may have been applied. */
+  /**
+   * `'not done'` if the call had no effect, `'unknown'` if a write may have been applied, or
+   * `'done'` for a `SettleError`.
+   */
   readonly outcome: ErrorOutcome
   /**
    * Whether the same call may succeed later. If retrying was safe, the client has already retried
@@ -81,6 +84,33 @@ export class QuorateError extends Error {
     this.retryable = details.retryable ?? code === 'UNAVAILABLE'
     this.compactRevision = details.compactRevision
   }
+}
+
+/**
+ * The error for a revision that could not be settled. The write is committed and is not undone, so
+ * settle it again instead of repeating it.
+ *
+ * ```ts
+ * try {
+ *   await q.put('flags/checkout', 'off', { settle: true })
+ * } catch (error) {
+ *   if (!(error instanceof SettleError)) throw error
+ *   console.log(`still waiting for ${error.missing.join(', ')}`)
+ *   await q.settle(error.revision, { timeout: 60_000 })
+ * }
+ * ```
+ */
+export class SettleError extends QuorateError {
+  override readonly name = 'SettleError'
+  /** The revision to pass to `q.settle`. */
+  declare readonly revision: bigint
+  /**
+   * The names of the members that may still serve an older revision. It is empty if settling failed
+   * for another reason, such as a canceled call.
+   */
+  declare readonly missing: readonly string[]
+  /** What the write would have resolved to. Undefined for `q.settle`. */
+  declare readonly result: unknown
 }
 
 /** Creates the error for a call that the server rejected. `serverReason` is optional. */

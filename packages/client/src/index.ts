@@ -14,7 +14,7 @@ export type {
 export { connect } from './client.ts'
 export type { Election } from './election.ts'
 export type { Entry, GetQuery } from './entry.ts'
-export { type Code, type ErrorOutcome, QuorateError } from './errors.ts'
+export { type Code, type ErrorOutcome, QuorateError, SettleError } from './errors.ts'
 export type { Bytes, Range } from './keys.ts'
 export type { Lease } from './lease.ts'
 export type { KeyIterator, ListOptions } from './list.ts'
@@ -35,6 +35,7 @@ export type {
   PutResult,
 } from './operations.ts'
 export * as op from './operations.ts'
+export type { CommitOptions } from './settle.ts'
 export type { CachedOptions, CacheSnapshot } from './snapshot.ts'
 export type { TransactionContext } from './stm.ts'
 export type { Transaction, TransactionResult } from './transaction.ts'

@@ -1,8 +1,8 @@
-import type { CallOptions } from './caller.ts'
-import { CALL_OPTIONS, check, invalid, is, listOf } from './check.ts'
+import { COMMIT, check, invalid, is, listOf, settings } from './check.ts'
 import type { RequestOp, ResponseOp, TxnRequest, TxnResponse } from './generated/messages.ts'
 import { isBytes, KeySpace } from './keys.ts'
 import { type Condition, compare, type Operation, revisionOf } from './operations.ts'
+import type { CommitOptions } from './settle.ts'
 import type { Input } from './wire.ts'
 
 type Operations = readonly Operation<unknown>[]
@@ -19,7 +19,7 @@ export type TransactionResult<Then extends Operations, Else extends Operations> 
   | { readonly succeeded: false; readonly revision: bigint; readonly results: Results<Else> }
 
 /** Executes an operation against the cluster. */
-export type RunOperation = <T>(operation: Operation<T>, options?: CallOptions) => Promise<T>
+export type RunOperation = <T>(operation: Operation<T>, options?: CommitOptions) => Promise<T>
 
 /**
  * A transaction builder, returned by `q.txn` and `q.if`. If all conditions are true, the `then`
@@ -99,8 +99,8 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
    * const { succeeded, results } = await q.txn().then(op.get('a')).commit()
    * ```
    */
-  async commit(options?: CallOptions): Promise<TransactionResult<Then, Else>> {
-    check('commit', arguments, { options: CALL_OPTIONS })
+  async commit(options?: CommitOptions): Promise<TransactionResult<Then, Else>> {
+    check('commit', arguments, { options: settings(COMMIT) })
     return this.#run(this, options)
   }
 

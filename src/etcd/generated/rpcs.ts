@@ -26,6 +26,10 @@ export type RpcName =
   | 'MemberUpdate'
   | 'MemberPromote'
   | 'MemberRemove'
+  | 'Settle'
+  | 'GetCacheLifetime'
+  | 'SetCacheLifetime'
+  | 'MemberForget'
   | 'UserAdd'
   | 'UserGet'
   | 'UserList'
@@ -395,6 +399,62 @@ export const RPCS = {
     request: 'MemberRemoveRequest',
     response: 'MemberRemoveResponse',
     member: quorate.member.Method.MEMBER_REMOVE,
+    pages: null,
+  },
+  Settle: {
+    name: 'Settle',
+    id: 80,
+    grpcPath: '/quoratepb.Settlement/Settle',
+    paths: [ '/v3/settle' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+    request: 'SettleRequest',
+    response: 'SettleResponse',
+    member: null,
+    pages: null,
+  },
+  GetCacheLifetime: {
+    name: 'GetCacheLifetime',
+    id: 81,
+    grpcPath: '/quoratepb.Settlement/GetCacheLifetime',
+    paths: [ '/v3/settle/lifetime/get' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+    request: 'GetCacheLifetimeRequest',
+    response: 'CacheLifetimeResponse',
+    member: quorate.member.Method.GET_CACHE_LIFETIME,
+    pages: null,
+  },
+  SetCacheLifetime: {
+    name: 'SetCacheLifetime',
+    id: 82,
+    grpcPath: '/quoratepb.Settlement/SetCacheLifetime',
+    paths: [ '/v3/settle/lifetime/set' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: true,
+    request: 'SetCacheLifetimeRequest',
+    response: 'CacheLifetimeResponse',
+    member: null,
+    pages: null,
+  },
+  MemberForget: {
+    name: 'MemberForget',
+    id: 83,
+    grpcPath: '/quoratepb.Settlement/MemberForget',
+    paths: [ '/v3/cluster/member/forget' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: false,
+    request: 'MemberForgetRequest',
+    response: 'MemberForgetResponse',
+    member: quorate.member.Method.MEMBER_FORGET,
     pages: null,
   },
   UserAdd: {

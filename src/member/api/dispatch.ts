@@ -28,6 +28,7 @@ import { changeMembers } from './members.ts'
 import { methodRule, SAFE_MODE_METHODS } from './methods.ts'
 import { ReadCalls } from './reads.ts'
 import { scopedRequestId } from './request-id.ts'
+import { SettleCalls } from './settle.ts'
 import { allowsSafeMode, Backups, continuesBackup, isLinearizable } from './snapshot.ts'
 import { StatusCalls } from './status.ts'
 import { WriteResponses } from './write-responses.ts'
@@ -57,6 +58,7 @@ export class CallDispatcher {
   readonly #clusterCalls: ClusterCalls
   readonly #leaseCalls: LeaseCalls
   readonly #statusCalls: StatusCalls
+  readonly #settleCalls: SettleCalls
   readonly #readCalls: ReadCalls
   readonly #writeResponses: WriteResponses
 
@@ -82,10 +84,12 @@ export class CallDispatcher {
     this.#clusterCalls = new ClusterCalls(replica, ports, context)
     this.#leaseCalls = new LeaseCalls(replica, ports.clock, context)
     this.#statusCalls = new StatusCalls(replica, ports, context)
+    this.#settleCalls = new SettleCalls(replica, context)
     this.#writeResponses = new WriteResponses(
       replica,
       this.#maintenance,
       this.#clusterCalls,
+      this.#settleCalls,
       (at) => this.#header(at),
     )
   }
@@ -219,6 +223,9 @@ export class CallDispatcher {
       }
       case 'status':
         this.#statusCalls.handle(call, method, body, reply)
+        return
+      case 'settle':
+        this.#settleCalls.handle(call, method, body, reply)
         return
       case 'clusters':
         this.#clusterCalls.handle(call, body, reply)

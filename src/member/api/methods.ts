@@ -33,6 +33,7 @@ export interface MethodRule {
     | 'members'
     | 'status'
     | 'clusters'
+    | 'settle'
   /**
    * The call is also served while the member is being restored from a snapshot. Such a member has
    * no users and cannot tell whether auth is enabled.
@@ -81,6 +82,14 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
     { access: 'edge', handler: 'status', withoutState: true, allowUnauthenticated: true },
   ],
   [Method.EVENTS, { access: 'root', handler: 'status' }],
+  [Method.SETTLE, { access: 'user', handler: 'settle' }],
+  // A lagging member may not know the caller yet. The edge passes on the result only if SETTLE has
+  // admitted the caller.
+  [Method.SETTLE_POLL, { access: 'edge', handler: 'settle' }],
+  [Method.GET_CACHE_LIFETIME, { access: 'root', handler: 'settle' }],
+  [Method.SET_CACHE_LIFETIME, { access: 'root', handler: 'settle' }],
+  [Method.SHORTEN_SETTLE_WAIT, { access: 'edge', handler: 'settle' }],
+  [Method.MEMBER_FORGET, { access: 'root', handler: 'settle' }],
   [Method.CLUSTER_FIND, { access: 'edge', handler: 'clusters', withoutState: true }],
   [Method.CLUSTER_LIST, { access: 'edge', handler: 'clusters' }],
   [Method.CLUSTER_CHANGE, { access: 'edge', handler: 'clusters' }],
@@ -125,6 +134,8 @@ export const SAFE_MODE_METHODS: ReadonlySet<Method> = new Set([
   Method.FORMAT_STATUS,
   Method.CLUSTER_FIND,
   Method.AUTH_ADMIT,
+  Method.SETTLE,
+  Method.SETTLE_POLL,
 ])
 
 /**

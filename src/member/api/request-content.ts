@@ -55,6 +55,13 @@ function writeContent(request: EntryRequest): Content {
       return [request.format]
     case 'clusters':
       return encodeListChange(request.change)
+    case 'setCacheLifetime':
+      return [request.lifetimeMs]
+    case 'shortenSettleWait':
+      return [request.lifetimeVersion]
+    case 'forgetMember':
+    case 'confirmRemoval':
+      return [request.member]
   }
 }
 

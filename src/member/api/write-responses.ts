@@ -19,23 +19,27 @@ import { type EntryRequest, isStateRequest, type StateRequest } from '../storage
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { ClusterCalls } from './clusters.ts'
 import type { Maintenance } from './maintenance.ts'
+import type { SettleCalls } from './settle.ts'
 
 /** Builds write responses. Expensive ones run as jobs on the replica. */
 export class WriteResponses {
   readonly #replica: Replica
   readonly #maintenance: Maintenance
   readonly #clusterCalls: ClusterCalls
+  readonly #settleCalls: SettleCalls
   readonly #header: (at: Revision) => Header
 
   constructor(
     replica: Replica,
     maintenance: Maintenance,
     clusterCalls: ClusterCalls,
+    settleCalls: SettleCalls,
     header: (at: Revision) => Header,
   ) {
     this.#replica = replica
     this.#maintenance = maintenance
     this.#clusterCalls = clusterCalls
+    this.#settleCalls = settleCalls
     this.#header = header
   }
 
@@ -154,7 +158,10 @@ export class WriteResponses {
       this.#clusterCalls.respond(write, request, result)
       return
     }
-    const response = this.#maintenance.buildResponse(request, result)
+    const response =
+      request.kind === 'alarm' || request.kind === 'downgrade' || request.kind === 'raiseFormat'
+        ? this.#maintenance.buildResponse(request, result)
+        : this.#settleCalls.buildResponse(request)
     for (const reply of write.replies) reply(response)
   }
 }

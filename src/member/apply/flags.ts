@@ -1,9 +1,11 @@
 /**
  * The cluster's flags: the replicated state other than keys, leases and membership. They consist of
- * the active alarms, the downgrade in progress, and the format version of log entries and peer
- * messages. They are stored in one row, modified by log entries and included in snapshots.
+ * the active alarms, the downgrade in progress, the format version of log entries and peer
+ * messages, and the state in settlement.ts. They are stored in one row, modified by log entries and
+ * included in snapshots.
  */
 
+import { contactInfo, type MemberInfo } from '../../cluster/membership.ts'
 import {
   AlarmAction,
   type AlarmRequest,
@@ -13,15 +15,20 @@ import {
   DowngradeAction,
   type DowngradeRequest,
 } from '../../etcd/maintenance.ts'
-import { DEFAULT_CACHE_LIFETIME_MS } from '../../limits.ts'
 import { Result, type WriteRequest } from '../../mvcc/index.ts'
 import type { Ports } from '../../ports.ts'
 import type { quorate } from '../../proto/generated/member.js'
 import { fromU64, toU64 } from '../../proto/int64.ts'
 import { memberId } from '../../types.ts'
-import type { FlagsRequest } from '../storage/log-entry.ts'
+import type { FlagsRequest, SettlementRequest } from '../storage/log-entry.ts'
 import { loadFlags, NewerDataError, STORAGE_FORMAT, saveFlags } from '../storage/member-table.ts'
 import { estimateCost } from './cost.ts'
+import {
+  applySettlement,
+  type Settlement,
+  settlementFromWire,
+  settlementToWire,
+} from './settlement.ts'
 
 /** The results of a flag change. They are stored under request IDs, so never reuse a number. */
 export const FlagsResult = {
@@ -57,6 +64,7 @@ export class Flags {
   #alarms: readonly ClusterAlarm[] = []
   #downgrade = ''
   #format = 1
+  #settlement = settlementFromWire({})
   /** The highest format that this version supports. */
   readonly maxFormat: number
 
@@ -81,7 +89,11 @@ export class Flags {
 
   /** How long a client may serve a cached copy of keys, in milliseconds. */
   get cacheLifetimeMs(): number {
-    return DEFAULT_CACHE_LIFETIME_MS
+    return this.#settlement.cacheLifetimeMs
+  }
+
+  get settlement(): Settlement {
+    return this.#settlement
   }
 
   /** The active alarms, sorted by type and member. */
@@ -116,7 +128,33 @@ export class Flags {
         return this.#setDowngrade(request)
       case 'raiseFormat':
         return this.#raiseFormat(request.format)
+      default:
+        return this.#applySettlement(request)
     }
+  }
+
+  #applySettlement(request: SettlementRequest): number {
+    const next = applySettlement(this.#settlement, request)
+    if (next === this.#settlement) return FlagsResult.Nothing
+    this.#setSettlement(next)
+    return FlagsResult.Done
+  }
+
+  /** Called while the entry that removes a member is being applied. */
+  addUnconfirmed(member: MemberInfo): void {
+    const unconfirmed = [...this.#settlement.unconfirmed, contactInfo(member)]
+    this.#setSettlement({ ...this.#settlement, unconfirmed })
+  }
+
+  /** Called by a recovery, after which the removed members belong to a former cluster. */
+  clearUnconfirmed(): void {
+    if (this.#settlement.unconfirmed.length > 0)
+      this.#setSettlement({ ...this.#settlement, unconfirmed: [], forgotten: [] })
+  }
+
+  #setSettlement(settlement: Settlement): void {
+    this.#settlement = settlement
+    saveFlags(this.#sql, this.toWire())
   }
 
   #applyAlarm({ action, member, alarm: type }: AlarmRequest): number {
@@ -162,7 +200,13 @@ export class Flags {
 
   toWire(): quorate.member.IFlags {
     const alarms = this.#alarms.map(({ member, type }) => ({ member: fromU64(member), type }))
-    return { version: STORAGE_FORMAT, alarms, downgrade: this.#downgrade, format: this.#format }
+    return {
+      version: STORAGE_FORMAT,
+      alarms,
+      downgrade: this.#downgrade,
+      format: this.#format,
+      ...settlementToWire(this.#settlement),
+    }
   }
 
   /**
@@ -181,5 +225,6 @@ export class Flags {
     }))
     this.#downgrade = wire.downgrade ?? ''
     this.#format = wire.format || 1
+    this.#settlement = settlementFromWire(wire)
   }
 }

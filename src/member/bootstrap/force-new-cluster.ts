@@ -158,6 +158,7 @@ export function forceNewCluster(replica: Replica, ports: Ports, object: string):
   const cluster = newClusterId(ports, identity)
   const formerClusters = withUnnotified(identity, others)
   saveIdentity(ports.sql, { ...identity, cluster, creator: false, formerClusters })
+  replica.flags.clearUnconfirmed()
   const next = {
     cluster,
     members: [{ ...self, learner: false, joining: false, incarnation: identity.incarnation }],

@@ -25,7 +25,7 @@ import { closeAllWithError } from '../watch/closing.ts'
 import { retirementRow } from './replacement.ts'
 import { dropBlocks } from './restore-staging.ts'
 
-const { CreateRequest, MemberAddresses, Method } = quorate.member
+const { CreateRequest, MemberAddresses, Method, SettleStatus } = quorate.member
 const TABLES =
   "SELECT name FROM sqlite_master WHERE type = 'table' AND name <> 'member' AND name NOT LIKE 'sqlite\\_%' ESCAPE '\\' AND name NOT LIKE '\\_cf\\_%' ESCAPE '\\'"
 
@@ -156,9 +156,13 @@ export class RemovedMember {
       const error = call.method === Method.RESTORE ? Errors.alreadyCreated() : this.error
       return { ...errorResponse(error), successor }
     }
-    if (call.method === Method.MEMBER_ADDRESSES && !this.#row.deleted && pinnedTo === '')
-      return { body: MemberAddresses.encode(this.#row.addresses ?? {}).finish() }
-    return errorResponse(this.error)
+    if (this.#row.deleted || pinnedTo !== '') return errorResponse(this.error)
+    const { cluster = 0, id: member = 0, addresses } = this.#row
+    if (call.method === Method.MEMBER_ADDRESSES)
+      return { body: MemberAddresses.encode(addresses ?? {}).finish() }
+    if (call.method !== Method.SETTLE_POLL) return errorResponse(this.error)
+    const status = { cluster, member, removed: true, members: addresses?.members ?? [] }
+    return { body: SettleStatus.encode(status).finish() }
   }
 
   peer(batch: PeerBatch): Uint8Array {

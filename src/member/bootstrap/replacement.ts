@@ -39,7 +39,10 @@ export function retirementRow(sql: Sql, replica: Replica | null): Tombstone {
   const remains = {
     addresses,
     origin,
-    formerMembers: identity.formerClusters.flatMap(({ unnotified }) => unnotified ?? []),
+    formerMembers: [
+      ...identity.formerClusters.flatMap(({ unnotified }) => unnotified ?? []),
+      ...flags.unconfirmed,
+    ],
     clusters: hasList ? (clusters ?? {}) : null,
     format: flags.format || identity.format || 1,
     authDisabled: replica !== null && !replica.store.restoring && !replica.store.auth.enabled,

@@ -3,21 +3,35 @@
  * until it gets a response. A removed member that was partitioned or asleep would otherwise serve
  * stale data and hold watches that never get events. The same applies to members that were left
  * behind by a recovery.
+ *
+ * Settled writes must know which removed members may still serve reads. The list is therefore part
+ * of the cluster's flags, and the leader records each confirmation in the log. The members of a
+ * former cluster, and those removed before CONFIG_FORMAT, are listed only in the identity row.
  */
-import type { MemberInfo } from '../../cluster/membership.ts'
-import { ELECTION_TICKS, PIPELINE_TIMEOUT_MS } from '../../limits.ts'
+import { contactInfo, type MemberInfo } from '../../cluster/membership.ts'
+import { encodeMemberForget } from '../../etcd/settle.ts'
+import { ELECTION_TICKS, PIPELINE_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
-import type { quorate } from '../../proto/generated/member.js'
+import { quorate } from '../../proto/generated/member.js'
 import { toU64 } from '../../proto/int64.ts'
 import { Role } from '../../raft/index.ts'
 import type { BootId, ClusterId, MemberId } from '../../types.ts'
+import { CONFIG_FORMAT } from '../../version.ts'
+import type { Flags } from '../apply/flags.ts'
+import { internalWrite, type PendingWrites } from '../proposal/pending-writes.ts'
 import { type FormerCluster, type Identity, saveIdentity } from '../storage/member-table.ts'
-import { idToWire, PeerBatch, WIRE_VERSION } from '../storage/peer-codec.ts'
+import {
+  decodePeerResponse,
+  idToWire,
+  PeerBatch,
+  type PeerResponse,
+  WIRE_VERSION,
+} from '../storage/peer-codec.ts'
 
 /**
- * The maximum number of unnotified members to track per cluster. Beyond this, the oldest is
- * dropped. Only the leader receives acknowledgments, so the list on a follower keeps growing. The
- * list is stored in a single row, which the platform limits to 2 MB.
+ * The maximum number of unnotified members that the identity lists per cluster. Beyond this, the
+ * oldest is dropped. Only the leader receives acknowledgments, so the list on a follower keeps
+ * growing. The list is stored in a single row, which the platform limits to 2 MB.
  */
 const MAX_UNNOTIFIED = 100
 
@@ -26,6 +40,8 @@ export interface RemovalNoticesHost {
   readonly identity: Identity
   readonly boot: BootId
   readonly role: Role
+  readonly flags: Flags
+  readonly writes: Pick<PendingWrites, 'addInternal'>
   /** Returns the removal notice for a member of this cluster or of a former one. */
   removalProof(cluster: ClusterId): quorate.member.IRemoval
   turn(fn: () => void): void
@@ -46,9 +62,14 @@ export function withUnnotified(
   return [...formerClusters.filter((f) => f !== known), { cluster, unnotified }]
 }
 
-/** Strips the fields that may be large and are not needed to contact the member. */
-function contactInfo(member: MemberInfo): MemberInfo {
-  return { ...member, peerURLs: [], clientURLs: [], label: '' }
+/**
+ * Reports whether the response to a notice proves that the member can never serve reads again.
+ * Not every rejection does: a member that is waiting for newer code still has its data.
+ */
+function confirmsRemoval({ rejection, uninitialized, removedMember }: PeerResponse): boolean {
+  // The address of a self-hosted member may have been taken over by another member.
+  const isReplaced = rejection === 'wrong member' || rejection === 'wrong cluster'
+  return !rejection || Boolean(uninitialized || removedMember) || isReplaced
 }
 
 /**
@@ -60,6 +81,8 @@ export class RemovalNotices {
   readonly #ports: Ports
   #formerClusters: readonly FormerCluster[]
   #inFlight = false
+  /** The members whose confirmation has been proposed but not yet applied. */
+  readonly #confirming = new Set<MemberId>()
   /**
    * The position of the next member to notify, counting back from the most recently removed. Each
    * incarnation starts at a different position, because it may end before its first notice times
@@ -76,9 +99,16 @@ export class RemovalNotices {
     this.#next = Number(host.boot % 1000n)
   }
 
-  /** The current list of former clusters. */
+  /** The members that have not confirmed their removal, from this cluster and former ones. */
   get formerClusters(): readonly FormerCluster[] {
-    return this.#formerClusters
+    const { identity, flags } = this.#host
+    const { unconfirmed } = flags.settlement
+    if (unconfirmed.length === 0) return this.#formerClusters
+    const own = this.#formerClusters.find((f) => f.cluster === identity.cluster)
+    return [
+      ...this.#formerClusters.filter((f) => f !== own),
+      { cluster: identity.cluster, unnotified: [...(own?.unnotified ?? []), ...unconfirmed] },
+    ]
   }
 
   /** Reports whether a batch carries an ID that this cluster had before a recovery. */
@@ -92,9 +122,9 @@ export class RemovalNotices {
 
   /** Called while the entry that removes a member is being applied. */
   onRemoved(member: MemberInfo): void {
-    this.#save(
-      withUnnotified({ ...this.#host.identity, formerClusters: this.#formerClusters }, [member]),
-    )
+    const { identity, flags } = this.#host
+    if (flags.format >= CONFIG_FORMAT) flags.addUnconfirmed(member)
+    else this.#save(withUnnotified({ ...identity, formerClusters: this.#formerClusters }, [member]))
     this.#notifyNow = true
     this.#next = 0
   }
@@ -108,8 +138,10 @@ export class RemovalNotices {
 
   /** Notifies one member. If it does not respond, the next attempt moves on to another. */
   #notifyNext(): void {
-    const pending = this.#formerClusters.flatMap(({ cluster, unnotified }) =>
-      unnotified.map((member) => ({ cluster, member })),
+    const pending = this.formerClusters.flatMap(({ cluster, unnotified }) =>
+      unnotified
+        .filter(({ id }) => !this.#confirming.has(id))
+        .map((member) => ({ cluster, member })),
     )
     const next = pending.at(-1 - (this.#next % pending.length))
     if (next !== undefined) this.#notify(next.cluster, next.member)
@@ -129,8 +161,8 @@ export class RemovalNotices {
     this.#ports.transport.request(member, body, PIPELINE_TIMEOUT_MS, (result) =>
       this.#host.turn(() => {
         this.#inFlight = false
-        // Any response is enough, since an uninitialized object has no data to serve either.
-        if (result.ok) {
+        const response = result.ok ? decodePeerResponse(result.body) : null
+        if (response !== null && confirmsRemoval(response)) {
           this.#onNotified(cluster, member.id)
           this.#notifyNext()
         } else this.#next++
@@ -139,10 +171,28 @@ export class RemovalNotices {
   }
 
   #onNotified(cluster: ClusterId, id: MemberId): void {
+    if (this.#host.flags.settlement.unconfirmed.some((m) => m.id === id)) {
+      this.#proposeConfirmation(id)
+      return
+    }
     this.#save(
       this.#formerClusters.map((f) =>
         f.cluster === cluster ? { ...f, unnotified: f.unnotified.filter((m) => m.id !== id) } : f,
       ),
+    )
+  }
+
+  /** If the proposal fails, the member stays on the list and is notified again. */
+  #proposeConfirmation(member: MemberId): void {
+    this.#confirming.add(member)
+    this.#host.writes.addInternal(
+      internalWrite(this.#ports.random, {
+        method: quorate.member.Method.CONFIRM_REMOVAL,
+        body: encodeMemberForget(member),
+        request: { kind: 'confirmRemoval', member },
+        deadline: this.#ports.clock.now() + PROPOSAL_TIMEOUT_MS,
+        reply: () => this.#confirming.delete(member),
+      }),
     )
   }
 

@@ -22,11 +22,19 @@ import {
   decodeAlarm,
   decodeDowngrade,
 } from '../../etcd/maintenance.ts'
+import { decodeMemberForget, decodeSetCacheLifetime } from '../../etcd/settle.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import type { WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
-import { authRevision, type LogIndex, logIndex, type RequestId } from '../../types.ts'
+import { decodeMessage } from '../../proto/wire.ts'
+import {
+  authRevision,
+  type LogIndex,
+  logIndex,
+  type MemberId,
+  type RequestId,
+} from '../../types.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -37,7 +45,13 @@ export interface FormatRequest {
   readonly format: number
 }
 
-export type FlagsRequest = AlarmRequest | DowngradeRequest | FormatRequest
+/** A change to the state in apply/settlement.ts. It requires CONFIG_FORMAT. */
+export type SettlementRequest =
+  | { readonly kind: 'setCacheLifetime'; readonly lifetimeMs: number }
+  | { readonly kind: 'shortenSettleWait'; readonly lifetimeVersion: number }
+  | { readonly kind: 'forgetMember' | 'confirmRemoval'; readonly member: MemberId }
+
+export type FlagsRequest = AlarmRequest | DowngradeRequest | FormatRequest | SettlementRequest
 
 /** A change to the cluster list. */
 export interface ListRequest {
@@ -54,9 +68,19 @@ export type EntryRequest = WriteRequest | StateRequest
 /** A request that grants or revokes a lease. */
 export type LeaseChange = Extract<WriteRequest, { kind: 'leaseGrant' | 'leaseRevoke' }>
 
+const STATE_KINDS: Readonly<Record<StateRequest['kind'], true>> = {
+  alarm: true,
+  downgrade: true,
+  raiseFormat: true,
+  setCacheLifetime: true,
+  shortenSettleWait: true,
+  forgetMember: true,
+  confirmRemoval: true,
+  clusters: true,
+}
+
 export function isStateRequest(request: EntryRequest): request is StateRequest {
-  const { kind } = request
-  return kind === 'alarm' || kind === 'downgrade' || kind === 'raiseFormat' || kind === 'clusters'
+  return request.kind in STATE_KINDS
 }
 
 /** A request to be proposed. */
@@ -130,6 +154,12 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
     case Method.CLUSTER_CHANGE:
       wire.clusters = p.body
       break
+    case Method.SET_CACHE_LIFETIME:
+    case Method.SHORTEN_SETTLE_WAIT:
+    case Method.MEMBER_FORGET:
+    case Method.CONFIRM_REMOVAL:
+      wire.settlement = { method: p.method, body: p.body }
+      break
     default:
       invariant(decodeAuthOp(p.method, p.body) !== null, 'only writes can be proposed')
       wire.auth = { method: p.method, body: p.body }
@@ -182,7 +212,10 @@ function decodeRequest(e: quorate.member.LogEntry): EntryRequest {
       return granted === 0 ? request : { ...request, granted: logIndex(granted) }
     }
     case 'auth':
-      return decodeWrite(e.auth?.method ?? Method.METHOD_UNSPECIFIED, e.auth?.body ?? EMPTY)
+    case 'settlement': {
+      const call = e[e.request]
+      return decodeWrite(call?.method ?? Method.METHOD_UNSPECIFIED, call?.body ?? EMPTY)
+    }
     case 'alarm':
       return decodeAlarm(e.alarm ?? EMPTY)
     case 'downgrade':
@@ -223,6 +256,16 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
       return decodeDowngrade(body)
     case Method.CLUSTER_CHANGE:
       return { kind: 'clusters', change: decodeListChange(body) }
+    case Method.SET_CACHE_LIFETIME:
+      return { kind: 'setCacheLifetime', lifetimeMs: decodeSetCacheLifetime(body) }
+    case Method.SHORTEN_SETTLE_WAIT: {
+      const { lifetimeVersion } = decodeMessage(quorate.member.SettleGoal, body)
+      return { kind: 'shortenSettleWait', lifetimeVersion: toNumber(lifetimeVersion) }
+    }
+    case Method.MEMBER_FORGET:
+      return { kind: 'forgetMember', member: decodeMemberForget(body) }
+    case Method.CONFIRM_REMOVAL:
+      return { kind: 'confirmRemoval', member: decodeMemberForget(body) }
     default: {
       const op = decodeAuthOp(method, body)
       return op === null ? null : { kind: 'auth', op }

@@ -105,6 +105,14 @@ export type MessageName =
   | 'LockResponse'
   | 'UnlockRequest'
   | 'UnlockResponse'
+  | 'SettleRequest'
+  | 'SettleMember'
+  | 'SettleResponse'
+  | 'GetCacheLifetimeRequest'
+  | 'SetCacheLifetimeRequest'
+  | 'CacheLifetimeResponse'
+  | 'MemberForgetRequest'
+  | 'MemberForgetResponse'
   | 'CampaignRequest'
   | 'CampaignResponse'
   | 'LeaderKey'
@@ -570,6 +578,43 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'key', number: 1, type: 'bytes' },
   ],
   UnlockResponse: [
+    { name: 'header', number: 1, type: 'ResponseHeader' },
+  ],
+  SettleRequest: [
+    { name: 'revision', number: 1, type: 'int64' },
+    { name: 'cluster_id', number: 2, type: 'uint64' },
+    { name: 'timeout_ms', number: 3, type: 'uint32' },
+    { name: 'allow_partial', number: 4, type: 'bool' },
+  ],
+  SettleMember: [
+    { name: 'ID', number: 1, type: 'uint64' },
+    { name: 'name', number: 2, type: 'string' },
+    { name: 'region', number: 3, type: 'string' },
+    { name: 'reached', number: 4, type: 'bool' },
+    { name: 'removed', number: 5, type: 'bool' },
+  ],
+  SettleResponse: [
+    { name: 'header', number: 1, type: 'ResponseHeader' },
+    { name: 'complete', number: 2, type: 'bool' },
+    { name: 'wait_ms', number: 3, type: 'uint32' },
+    { name: 'members', number: 4, type: 'SettleMember', repeated: true },
+    { name: 'problem', number: 5, type: 'string' },
+  ],
+  GetCacheLifetimeRequest: [
+  ],
+  SetCacheLifetimeRequest: [
+    { name: 'lifetime_ms', number: 1, type: 'uint32', oneof: 'lifetime' },
+  ],
+  CacheLifetimeResponse: [
+    { name: 'header', number: 1, type: 'ResponseHeader' },
+    { name: 'lifetime_ms', number: 2, type: 'uint32' },
+    { name: 'wait_ms', number: 3, type: 'uint32' },
+    { name: 'version', number: 4, type: 'uint64' },
+  ],
+  MemberForgetRequest: [
+    { name: 'ID', number: 1, type: 'uint64' },
+  ],
+  MemberForgetResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
   ],
   CampaignRequest: [

@@ -201,7 +201,226 @@ export namespace quorate {
             CLUSTER_CHANGE = 102,
 
             /** REPLACE value */
-            REPLACE = 160
+            REPLACE = 160,
+
+            /** SETTLE value */
+            SETTLE = 250,
+
+            /** SETTLE_POLL value */
+            SETTLE_POLL = 251,
+
+            /** GET_CACHE_LIFETIME value */
+            GET_CACHE_LIFETIME = 252,
+
+            /** SET_CACHE_LIFETIME value */
+            SET_CACHE_LIFETIME = 253,
+
+            /** SHORTEN_SETTLE_WAIT value */
+            SHORTEN_SETTLE_WAIT = 254,
+
+            /** MEMBER_FORGET value */
+            MEMBER_FORGET = 255,
+
+            /** CONFIRM_REMOVAL value */
+            CONFIRM_REMOVAL = 256
+        }
+
+        /**
+         * Properties of a SettleGoal.
+         * @deprecated Use quorate.member.SettleGoal.$Properties instead.
+         */
+        interface ISettleGoal extends quorate.member.SettleGoal.$Properties {
+        }
+
+        /** Represents a SettleGoal. */
+        class SettleGoal {
+
+            /**
+             * Constructs a new SettleGoal.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.SettleGoal.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SettleGoal revision. */
+            revision: (number|Long);
+
+            /** SettleGoal lifetimeVersion. */
+            lifetimeVersion: (number|Long);
+
+            /** SettleGoal cluster. */
+            cluster: (number|Long);
+
+            /** SettleGoal timeoutMs. */
+            timeoutMs: number;
+
+            /**
+             * Encodes the specified SettleGoal message. Does not implicitly {@link quorate.member.SettleGoal.verify|verify} messages.
+             * @param message SettleGoal message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.SettleGoal.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SettleGoal message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.SettleGoal & quorate.member.SettleGoal.$Shape} SettleGoal
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.SettleGoal & quorate.member.SettleGoal.$Shape;
+        }
+
+        namespace SettleGoal {
+
+            /** Properties of a SettleGoal. */
+            interface $Properties {
+
+                /** SettleGoal revision */
+                revision?: (number|Long|null);
+
+                /** SettleGoal lifetimeVersion */
+                lifetimeVersion?: (number|Long|null);
+
+                /** SettleGoal cluster */
+                cluster?: (number|Long|null);
+
+                /** SettleGoal timeoutMs */
+                timeoutMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SettleGoal. */
+            type $Shape = quorate.member.SettleGoal.$Properties;
+        }
+
+        /**
+         * Properties of a SettleStatus.
+         * @deprecated Use quorate.member.SettleStatus.$Properties instead.
+         */
+        interface ISettleStatus extends quorate.member.SettleStatus.$Properties {
+        }
+
+        /** Represents a SettleStatus. */
+        class SettleStatus {
+
+            /**
+             * Constructs a new SettleStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.SettleStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SettleStatus cluster. */
+            cluster: (number|Long);
+
+            /** SettleStatus member. */
+            member: (number|Long);
+
+            /** SettleStatus reached. */
+            reached: boolean;
+
+            /** SettleStatus removed. */
+            removed: boolean;
+
+            /** SettleStatus members. */
+            members: quorate.member.Member.$Properties[];
+
+            /** SettleStatus departing. */
+            departing: quorate.member.Member.$Properties[];
+
+            /** SettleStatus waitMs. */
+            waitMs: number;
+
+            /** SettleStatus generation. */
+            generation: (number|Long);
+
+            /** SettleStatus index. */
+            index: (number|Long);
+
+            /** SettleStatus term. */
+            term: (number|Long);
+
+            /** SettleStatus revision. */
+            revision: (number|Long);
+
+            /** SettleStatus confirmed. */
+            confirmed: (number|Long)[];
+
+            /**
+             * Encodes the specified SettleStatus message. Does not implicitly {@link quorate.member.SettleStatus.verify|verify} messages.
+             * @param message SettleStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.SettleStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SettleStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.SettleStatus & quorate.member.SettleStatus.$Shape} SettleStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.SettleStatus & quorate.member.SettleStatus.$Shape;
+        }
+
+        namespace SettleStatus {
+
+            /** Properties of a SettleStatus. */
+            interface $Properties {
+
+                /** SettleStatus cluster */
+                cluster?: (number|Long|null);
+
+                /** SettleStatus member */
+                member?: (number|Long|null);
+
+                /** SettleStatus reached */
+                reached?: (boolean|null);
+
+                /** SettleStatus removed */
+                removed?: (boolean|null);
+
+                /** SettleStatus members */
+                members?: (quorate.member.Member.$Properties[]|null);
+
+                /** SettleStatus departing */
+                departing?: (quorate.member.Member.$Properties[]|null);
+
+                /** SettleStatus waitMs */
+                waitMs?: (number|null);
+
+                /** SettleStatus generation */
+                generation?: (number|Long|null);
+
+                /** SettleStatus index */
+                index?: (number|Long|null);
+
+                /** SettleStatus term */
+                term?: (number|Long|null);
+
+                /** SettleStatus revision */
+                revision?: (number|Long|null);
+
+                /** SettleStatus confirmed */
+                confirmed?: ((number|Long)[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SettleStatus. */
+            type $Shape = quorate.member.SettleStatus.$Properties;
         }
 
         /**
@@ -4926,6 +5145,21 @@ export namespace quorate {
             /** Flags format. */
             format: number;
 
+            /** Flags lifetimeVersion. */
+            lifetimeVersion: (number|Long);
+
+            /** Flags cacheLifetimeMs. */
+            cacheLifetimeMs: number;
+
+            /** Flags settleLifetimeMs. */
+            settleLifetimeMs: number;
+
+            /** Flags unconfirmed. */
+            unconfirmed: quorate.member.Member.$Properties[];
+
+            /** Flags forgotten. */
+            forgotten: (number|Long)[];
+
             /**
              * Encodes the specified Flags message. Does not implicitly {@link quorate.member.Flags.verify|verify} messages.
              * @param message Flags message or plain object to encode
@@ -4961,6 +5195,21 @@ export namespace quorate {
 
                 /** Flags format */
                 format?: (number|null);
+
+                /** Flags lifetimeVersion */
+                lifetimeVersion?: (number|Long|null);
+
+                /** Flags cacheLifetimeMs */
+                cacheLifetimeMs?: (number|null);
+
+                /** Flags settleLifetimeMs */
+                settleLifetimeMs?: (number|null);
+
+                /** Flags unconfirmed */
+                unconfirmed?: (quorate.member.Member.$Properties[]|null);
+
+                /** Flags forgotten */
+                forgotten?: ((number|Long)[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6064,6 +6313,9 @@ export namespace quorate {
             /** LogEntry clusters. */
             clusters?: (Uint8Array|null);
 
+            /** LogEntry settlement. */
+            settlement?: (quorate.member.SettlementEntry.$Properties|null);
+
             /** LogEntry time. */
             time: (number|Long);
 
@@ -6077,7 +6329,7 @@ export namespace quorate {
             authRevision: (number|Long);
 
             /** LogEntry request. */
-            request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters");
+            request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement");
 
             /**
              * Encodes the specified LogEntry message. Does not implicitly {@link quorate.member.LogEntry.verify|verify} messages.
@@ -6148,6 +6400,9 @@ export namespace quorate {
                 /** LogEntry clusters */
                 clusters?: (Uint8Array|null);
 
+                /** LogEntry settlement */
+                settlement?: (quorate.member.SettlementEntry.$Properties|null);
+
                 /** LogEntry time */
                 time?: (number|Long|null);
 
@@ -6161,7 +6416,7 @@ export namespace quorate {
                 authRevision?: (number|Long|null);
 
                 /** LogEntry request */
-                request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters");
+                request?: ("put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6184,13 +6439,14 @@ export namespace quorate {
               downgrade?: Uint8Array|null;
               raiseFormat?: number|null;
               clusters?: Uint8Array|null;
+              settlement?: quorate.member.SettlementEntry.$Shape|null;
               time?: number|Long|null;
               granted?: number|Long|null;
               user?: string|null;
               authRevision?: number|Long|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array })
+              ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape })
             );
         }
 
@@ -6255,6 +6511,69 @@ export namespace quorate {
 
             /** Shape of an AuthEntry. */
             type $Shape = quorate.member.AuthEntry.$Properties;
+        }
+
+        /**
+         * Properties of a SettlementEntry.
+         * @deprecated Use quorate.member.SettlementEntry.$Properties instead.
+         */
+        interface ISettlementEntry extends quorate.member.SettlementEntry.$Properties {
+        }
+
+        /** Represents a SettlementEntry. */
+        class SettlementEntry {
+
+            /**
+             * Constructs a new SettlementEntry.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: quorate.member.SettlementEntry.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SettlementEntry method. */
+            method: quorate.member.Method;
+
+            /** SettlementEntry body. */
+            body: Uint8Array;
+
+            /**
+             * Encodes the specified SettlementEntry message. Does not implicitly {@link quorate.member.SettlementEntry.verify|verify} messages.
+             * @param message SettlementEntry message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: quorate.member.SettlementEntry.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SettlementEntry message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {quorate.member.SettlementEntry & quorate.member.SettlementEntry.$Shape} SettlementEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): quorate.member.SettlementEntry & quorate.member.SettlementEntry.$Shape;
+        }
+
+        namespace SettlementEntry {
+
+            /** Properties of a SettlementEntry. */
+            interface $Properties {
+
+                /** SettlementEntry method */
+                method?: (quorate.member.Method|null);
+
+                /** SettlementEntry body */
+                body?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SettlementEntry. */
+            type $Shape = quorate.member.SettlementEntry.$Properties;
         }
 
         /**

@@ -95,6 +95,13 @@ export const quorate = $root.quorate = (() => {
          * @property {number} CLUSTER_LIST=101 CLUSTER_LIST value
          * @property {number} CLUSTER_CHANGE=102 CLUSTER_CHANGE value
          * @property {number} REPLACE=160 REPLACE value
+         * @property {number} SETTLE=250 SETTLE value
+         * @property {number} SETTLE_POLL=251 SETTLE_POLL value
+         * @property {number} GET_CACHE_LIFETIME=252 GET_CACHE_LIFETIME value
+         * @property {number} SET_CACHE_LIFETIME=253 SET_CACHE_LIFETIME value
+         * @property {number} SHORTEN_SETTLE_WAIT=254 SHORTEN_SETTLE_WAIT value
+         * @property {number} MEMBER_FORGET=255 MEMBER_FORGET value
+         * @property {number} CONFIRM_REMOVAL=256 CONFIRM_REMOVAL value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -162,7 +169,574 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[101] = "CLUSTER_LIST"] = 101;
             values[valuesById[102] = "CLUSTER_CHANGE"] = 102;
             values[valuesById[160] = "REPLACE"] = 160;
+            values[valuesById[250] = "SETTLE"] = 250;
+            values[valuesById[251] = "SETTLE_POLL"] = 251;
+            values[valuesById[252] = "GET_CACHE_LIFETIME"] = 252;
+            values[valuesById[253] = "SET_CACHE_LIFETIME"] = 253;
+            values[valuesById[254] = "SHORTEN_SETTLE_WAIT"] = 254;
+            values[valuesById[255] = "MEMBER_FORGET"] = 255;
+            values[valuesById[256] = "CONFIRM_REMOVAL"] = 256;
             return values;
+        })();
+
+        member.SettleGoal = (function() {
+
+            /**
+             * Properties of a SettleGoal.
+             * @typedef {Object} quorate.member.SettleGoal.$Properties
+             * @property {number|Long|null} [revision] SettleGoal revision
+             * @property {number|Long|null} [lifetimeVersion] SettleGoal lifetimeVersion
+             * @property {number|Long|null} [cluster] SettleGoal cluster
+             * @property {number|null} [timeoutMs] SettleGoal timeoutMs
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SettleGoal.
+             * @memberof quorate.member
+             * @interface ISettleGoal
+             * @augments quorate.member.SettleGoal.$Properties
+             * @deprecated Use quorate.member.SettleGoal.$Properties instead.
+             */
+
+            /**
+             * Shape of a SettleGoal.
+             * @typedef {quorate.member.SettleGoal.$Properties} quorate.member.SettleGoal.$Shape
+             */
+
+            /**
+             * Constructs a new SettleGoal.
+             * @memberof quorate.member
+             * @classdesc Represents a SettleGoal.
+             * @constructor
+             * @param {quorate.member.SettleGoal.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SettleGoal = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SettleGoal revision.
+             * @member {number|Long} revision
+             * @memberof quorate.member.SettleGoal
+             * @instance
+             */
+            SettleGoal.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleGoal lifetimeVersion.
+             * @member {number|Long} lifetimeVersion
+             * @memberof quorate.member.SettleGoal
+             * @instance
+             */
+            SettleGoal.prototype.lifetimeVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleGoal cluster.
+             * @member {number|Long} cluster
+             * @memberof quorate.member.SettleGoal
+             * @instance
+             */
+            SettleGoal.prototype.cluster = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleGoal timeoutMs.
+             * @member {number} timeoutMs
+             * @memberof quorate.member.SettleGoal
+             * @instance
+             */
+            SettleGoal.prototype.timeoutMs = 0;
+
+            /**
+             * Encodes the specified SettleGoal message. Does not implicitly {@link quorate.member.SettleGoal.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.SettleGoal
+             * @static
+             * @param {quorate.member.SettleGoal.$Properties} message SettleGoal message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SettleGoal.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.revision);
+                if (message.lifetimeVersion != null && $Object.hasOwnProperty.call(message, "lifetimeVersion") && (typeof message.lifetimeVersion === "object" ? message.lifetimeVersion.low || message.lifetimeVersion.high : message.lifetimeVersion !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.lifetimeVersion);
+                if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster") && (typeof message.cluster === "object" ? message.cluster.low || message.cluster.high : message.cluster !== 0))
+                    writer.uint32(/* id 3, wireType 1 =*/25).fixed64(message.cluster);
+                if (message.timeoutMs != null && $Object.hasOwnProperty.call(message, "timeoutMs") && message.timeoutMs !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.timeoutMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SettleGoal message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.SettleGoal
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.SettleGoal & quorate.member.SettleGoal.$Shape} SettleGoal
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SettleGoal.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.SettleGoal();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.lifetimeVersion = value;
+                            else
+                                delete message.lifetimeVersion;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
+                                message.cluster = value;
+                            else
+                                delete message.cluster;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.timeoutMs = value;
+                            else
+                                delete message.timeoutMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SettleGoal;
+        })();
+
+        member.SettleStatus = (function() {
+
+            /**
+             * Properties of a SettleStatus.
+             * @typedef {Object} quorate.member.SettleStatus.$Properties
+             * @property {number|Long|null} [cluster] SettleStatus cluster
+             * @property {number|Long|null} [member] SettleStatus member
+             * @property {boolean|null} [reached] SettleStatus reached
+             * @property {boolean|null} [removed] SettleStatus removed
+             * @property {Array.<quorate.member.Member.$Properties>|null} [members] SettleStatus members
+             * @property {Array.<quorate.member.Member.$Properties>|null} [departing] SettleStatus departing
+             * @property {number|null} [waitMs] SettleStatus waitMs
+             * @property {number|Long|null} [generation] SettleStatus generation
+             * @property {number|Long|null} [index] SettleStatus index
+             * @property {number|Long|null} [term] SettleStatus term
+             * @property {number|Long|null} [revision] SettleStatus revision
+             * @property {Array.<number|Long>|null} [confirmed] SettleStatus confirmed
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SettleStatus.
+             * @memberof quorate.member
+             * @interface ISettleStatus
+             * @augments quorate.member.SettleStatus.$Properties
+             * @deprecated Use quorate.member.SettleStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of a SettleStatus.
+             * @typedef {quorate.member.SettleStatus.$Properties} quorate.member.SettleStatus.$Shape
+             */
+
+            /**
+             * Constructs a new SettleStatus.
+             * @memberof quorate.member
+             * @classdesc Represents a SettleStatus.
+             * @constructor
+             * @param {quorate.member.SettleStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SettleStatus = function (properties) {
+                this.members = [];
+                this.departing = [];
+                this.confirmed = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SettleStatus cluster.
+             * @member {number|Long} cluster
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.cluster = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleStatus member.
+             * @member {number|Long} member
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.member = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleStatus reached.
+             * @member {boolean} reached
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.reached = false;
+
+            /**
+             * SettleStatus removed.
+             * @member {boolean} removed
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.removed = false;
+
+            /**
+             * SettleStatus members.
+             * @member {Array.<quorate.member.Member.$Properties>} members
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.members = $util.emptyArray;
+
+            /**
+             * SettleStatus departing.
+             * @member {Array.<quorate.member.Member.$Properties>} departing
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.departing = $util.emptyArray;
+
+            /**
+             * SettleStatus waitMs.
+             * @member {number} waitMs
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.waitMs = 0;
+
+            /**
+             * SettleStatus generation.
+             * @member {number|Long} generation
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.generation = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleStatus index.
+             * @member {number|Long} index
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleStatus term.
+             * @member {number|Long} term
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.term = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleStatus revision.
+             * @member {number|Long} revision
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.revision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * SettleStatus confirmed.
+             * @member {Array.<number|Long>} confirmed
+             * @memberof quorate.member.SettleStatus
+             * @instance
+             */
+            SettleStatus.prototype.confirmed = $util.emptyArray;
+
+            /**
+             * Encodes the specified SettleStatus message. Does not implicitly {@link quorate.member.SettleStatus.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.SettleStatus
+             * @static
+             * @param {quorate.member.SettleStatus.$Properties} message SettleStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SettleStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster") && (typeof message.cluster === "object" ? message.cluster.low || message.cluster.high : message.cluster !== 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).fixed64(message.cluster);
+                if (message.member != null && $Object.hasOwnProperty.call(message, "member") && (typeof message.member === "object" ? message.member.low || message.member.high : message.member !== 0))
+                    writer.uint32(/* id 2, wireType 1 =*/17).fixed64(message.member);
+                if (message.reached != null && $Object.hasOwnProperty.call(message, "reached") && message.reached !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.reached);
+                if (message.removed != null && $Object.hasOwnProperty.call(message, "removed") && message.removed !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.removed);
+                if (message.members != null && message.members.length)
+                    for (let i = 0; i < message.members.length; ++i)
+                        $root.quorate.member.Member.encode(message.members[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.departing != null && message.departing.length)
+                    for (let i = 0; i < message.departing.length; ++i)
+                        $root.quorate.member.Member.encode(message.departing[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.waitMs != null && $Object.hasOwnProperty.call(message, "waitMs") && message.waitMs !== 0)
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.waitMs);
+                if (message.generation != null && $Object.hasOwnProperty.call(message, "generation") && (typeof message.generation === "object" ? message.generation.low || message.generation.high : message.generation !== 0))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.generation);
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.index);
+                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                    writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.term);
+                if (message.revision != null && $Object.hasOwnProperty.call(message, "revision") && (typeof message.revision === "object" ? message.revision.low || message.revision.high : message.revision !== 0))
+                    writer.uint32(/* id 11, wireType 0 =*/88).uint64(message.revision);
+                if (message.confirmed != null && message.confirmed.length)
+                    writer.uint32(/* id 12, wireType 2 =*/98).fixed64s(message.confirmed);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SettleStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.SettleStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.SettleStatus & quorate.member.SettleStatus.$Shape} SettleStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SettleStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.SettleStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
+                                message.cluster = value;
+                            else
+                                delete message.cluster;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (typeof (value = reader.fixed64()) === "object" ? value.low || value.high : value !== 0)
+                                message.member = value;
+                            else
+                                delete message.member;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.reached = value;
+                            else
+                                delete message.reached;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.removed = value;
+                            else
+                                delete message.removed;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push($root.quorate.member.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.departing && message.departing.length))
+                                message.departing = [];
+                            message.departing.push($root.quorate.member.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.waitMs = value;
+                            else
+                                delete message.waitMs;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.generation = value;
+                            else
+                                delete message.generation;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.term = value;
+                            else
+                                delete message.term;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.revision = value;
+                            else
+                                delete message.revision;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType === 2) {
+                                if (!(message.confirmed && message.confirmed.length))
+                                    message.confirmed = [];
+                                reader.fixed64s(message.confirmed);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.confirmed && message.confirmed.length))
+                                message.confirmed = [];
+                            message.confirmed.push(reader.fixed64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SettleStatus;
         })();
 
         member.Keepalives = (function() {
@@ -12804,6 +13378,11 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<quorate.member.Alarm.$Properties>|null} [alarms] Flags alarms
              * @property {string|null} [downgrade] Flags downgrade
              * @property {number|null} [format] Flags format
+             * @property {number|Long|null} [lifetimeVersion] Flags lifetimeVersion
+             * @property {number|null} [cacheLifetimeMs] Flags cacheLifetimeMs
+             * @property {number|null} [settleLifetimeMs] Flags settleLifetimeMs
+             * @property {Array.<quorate.member.Member.$Properties>|null} [unconfirmed] Flags unconfirmed
+             * @property {Array.<number|Long>|null} [forgotten] Flags forgotten
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -12830,6 +13409,8 @@ export const quorate = $root.quorate = (() => {
              */
             const Flags = function (properties) {
                 this.alarms = [];
+                this.unconfirmed = [];
+                this.forgotten = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -12869,6 +13450,46 @@ export const quorate = $root.quorate = (() => {
             Flags.prototype.format = 0;
 
             /**
+             * Flags lifetimeVersion.
+             * @member {number|Long} lifetimeVersion
+             * @memberof quorate.member.Flags
+             * @instance
+             */
+            Flags.prototype.lifetimeVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Flags cacheLifetimeMs.
+             * @member {number} cacheLifetimeMs
+             * @memberof quorate.member.Flags
+             * @instance
+             */
+            Flags.prototype.cacheLifetimeMs = 0;
+
+            /**
+             * Flags settleLifetimeMs.
+             * @member {number} settleLifetimeMs
+             * @memberof quorate.member.Flags
+             * @instance
+             */
+            Flags.prototype.settleLifetimeMs = 0;
+
+            /**
+             * Flags unconfirmed.
+             * @member {Array.<quorate.member.Member.$Properties>} unconfirmed
+             * @memberof quorate.member.Flags
+             * @instance
+             */
+            Flags.prototype.unconfirmed = $util.emptyArray;
+
+            /**
+             * Flags forgotten.
+             * @member {Array.<number|Long>} forgotten
+             * @memberof quorate.member.Flags
+             * @instance
+             */
+            Flags.prototype.forgotten = $util.emptyArray;
+
+            /**
              * Encodes the specified Flags message. Does not implicitly {@link quorate.member.Flags.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.Flags
@@ -12893,6 +13514,17 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.downgrade);
                 if (message.format != null && $Object.hasOwnProperty.call(message, "format") && message.format !== 0)
                     writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.format);
+                if (message.lifetimeVersion != null && $Object.hasOwnProperty.call(message, "lifetimeVersion") && (typeof message.lifetimeVersion === "object" ? message.lifetimeVersion.low || message.lifetimeVersion.high : message.lifetimeVersion !== 0))
+                    writer.uint32(/* id 250, wireType 0 =*/2000).uint64(message.lifetimeVersion);
+                if (message.cacheLifetimeMs != null && $Object.hasOwnProperty.call(message, "cacheLifetimeMs") && message.cacheLifetimeMs !== 0)
+                    writer.uint32(/* id 251, wireType 0 =*/2008).uint32(message.cacheLifetimeMs);
+                if (message.settleLifetimeMs != null && $Object.hasOwnProperty.call(message, "settleLifetimeMs") && message.settleLifetimeMs !== 0)
+                    writer.uint32(/* id 252, wireType 0 =*/2016).uint32(message.settleLifetimeMs);
+                if (message.unconfirmed != null && message.unconfirmed.length)
+                    for (let i = 0; i < message.unconfirmed.length; ++i)
+                        $root.quorate.member.Member.encode(message.unconfirmed[i], writer.uint32(/* id 253, wireType 2 =*/2026).fork(), _depth + 1).ldelim();
+                if (message.forgotten != null && message.forgotten.length)
+                    writer.uint32(/* id 254, wireType 2 =*/2034).fixed64s(message.forgotten);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12970,6 +13602,55 @@ export const quorate = $root.quorate = (() => {
                                 message.format = value;
                             else
                                 delete message.format;
+                            continue;
+                        }
+                    case 250: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.lifetimeVersion = value;
+                            else
+                                delete message.lifetimeVersion;
+                            continue;
+                        }
+                    case 251: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.cacheLifetimeMs = value;
+                            else
+                                delete message.cacheLifetimeMs;
+                            continue;
+                        }
+                    case 252: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.settleLifetimeMs = value;
+                            else
+                                delete message.settleLifetimeMs;
+                            continue;
+                        }
+                    case 253: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.unconfirmed && message.unconfirmed.length))
+                                message.unconfirmed = [];
+                            message.unconfirmed.push($root.quorate.member.Member.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 254: {
+                            if (wireType === 2) {
+                                if (!(message.forgotten && message.forgotten.length))
+                                    message.forgotten = [];
+                                reader.fixed64s(message.forgotten);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.forgotten && message.forgotten.length))
+                                message.forgotten = [];
+                            message.forgotten.push(reader.fixed64());
                             continue;
                         }
                     }
@@ -15692,11 +16373,12 @@ export const quorate = $root.quorate = (() => {
              * @property {Uint8Array|null} [downgrade] LogEntry downgrade
              * @property {number|null} [raiseFormat] LogEntry raiseFormat
              * @property {Uint8Array|null} [clusters] LogEntry clusters
+             * @property {quorate.member.SettlementEntry.$Properties|null} [settlement] LogEntry settlement
              * @property {number|Long|null} [time] LogEntry time
              * @property {number|Long|null} [granted] LogEntry granted
              * @property {string|null} [user] LogEntry user
              * @property {number|Long|null} [authRevision] LogEntry authRevision
-             * @property {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"} [request] LogEntry request
+             * @property {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"} [request] LogEntry request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -15726,13 +16408,14 @@ export const quorate = $root.quorate = (() => {
              *   downgrade?: Uint8Array|null;
              *   raiseFormat?: number|null;
              *   clusters?: Uint8Array|null;
+             *   settlement?: quorate.member.SettlementEntry.$Shape|null;
              *   time?: number|Long|null;
              *   granted?: number|Long|null;
              *   user?: string|null;
              *   authRevision?: number|Long|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array })
+             *   ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape })
              * )} quorate.member.LogEntry.$Shape
              */
 
@@ -15872,6 +16555,14 @@ export const quorate = $root.quorate = (() => {
             LogEntry.prototype.clusters = null;
 
             /**
+             * LogEntry settlement.
+             * @member {quorate.member.SettlementEntry.$Properties|null|undefined} settlement
+             * @memberof quorate.member.LogEntry
+             * @instance
+             */
+            LogEntry.prototype.settlement = null;
+
+            /**
              * LogEntry time.
              * @member {number|Long} time
              * @memberof quorate.member.LogEntry
@@ -15908,12 +16599,12 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * LogEntry request.
-             * @member {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|undefined} request
+             * @member {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|undefined} request
              * @memberof quorate.member.LogEntry
              * @instance
              */
             $Object.defineProperty(LogEntry.prototype, "request", {
-                get: $util.oneOfGetter($oneOfFields = ["put", "deleteRange", "txn", "compaction", "leaseGrant", "leaseRevoke", "auth", "alarm", "downgrade", "raiseFormat", "clusters"]),
+                get: $util.oneOfGetter($oneOfFields = ["put", "deleteRange", "txn", "compaction", "leaseGrant", "leaseRevoke", "auth", "alarm", "downgrade", "raiseFormat", "clusters", "settlement"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -15971,6 +16662,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 50, wireType 2 =*/402).bytes(message.clusters);
                 if (message.raiseFormat != null && $Object.hasOwnProperty.call(message, "raiseFormat"))
                     writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.raiseFormat);
+                if (message.settlement != null && $Object.hasOwnProperty.call(message, "settlement"))
+                    $root.quorate.member.SettlementEntry.encode(message.settlement, writer.uint32(/* id 250, wireType 2 =*/2002).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16126,6 +16819,13 @@ export const quorate = $root.quorate = (() => {
                                 break;
                             message.clusters = reader.bytes();
                             message.request = "clusters";
+                            continue;
+                        }
+                    case 250: {
+                            if (wireType !== 2)
+                                break;
+                            message.settlement = $root.quorate.member.SettlementEntry.decode(reader, reader.size(), $undefined, _depth + 1, message.settlement);
+                            message.request = "settlement";
                             continue;
                         }
                     case 10: {
@@ -16338,6 +17038,162 @@ export const quorate = $root.quorate = (() => {
             };
 
             return AuthEntry;
+        })();
+
+        member.SettlementEntry = (function() {
+
+            /**
+             * Properties of a SettlementEntry.
+             * @typedef {Object} quorate.member.SettlementEntry.$Properties
+             * @property {quorate.member.Method|null} [method] SettlementEntry method
+             * @property {Uint8Array|null} [body] SettlementEntry body
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a SettlementEntry.
+             * @memberof quorate.member
+             * @interface ISettlementEntry
+             * @augments quorate.member.SettlementEntry.$Properties
+             * @deprecated Use quorate.member.SettlementEntry.$Properties instead.
+             */
+
+            /**
+             * Shape of a SettlementEntry.
+             * @typedef {quorate.member.SettlementEntry.$Properties} quorate.member.SettlementEntry.$Shape
+             */
+
+            /**
+             * Constructs a new SettlementEntry.
+             * @memberof quorate.member
+             * @classdesc Represents a SettlementEntry.
+             * @constructor
+             * @param {quorate.member.SettlementEntry.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const SettlementEntry = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * SettlementEntry method.
+             * @member {quorate.member.Method} method
+             * @memberof quorate.member.SettlementEntry
+             * @instance
+             */
+            SettlementEntry.prototype.method = 0;
+
+            /**
+             * SettlementEntry body.
+             * @member {Uint8Array} body
+             * @memberof quorate.member.SettlementEntry
+             * @instance
+             */
+            SettlementEntry.prototype.body = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified SettlementEntry message. Does not implicitly {@link quorate.member.SettlementEntry.verify|verify} messages.
+             * @function encode
+             * @memberof quorate.member.SettlementEntry
+             * @static
+             * @param {quorate.member.SettlementEntry.$Properties} message SettlementEntry message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            SettlementEntry.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.method != null && $Object.hasOwnProperty.call(message, "method") && message.method !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).int32(message.method);
+                if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.body);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a SettlementEntry message from the specified reader or buffer.
+             * @function decode
+             * @memberof quorate.member.SettlementEntry
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {quorate.member.SettlementEntry & quorate.member.SettlementEntry.$Shape} SettlementEntry
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            SettlementEntry.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.quorate.member.SettlementEntry();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.method = value;
+                            else
+                                delete message.method;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.body = value;
+                            else
+                                delete message.body;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return SettlementEntry;
         })();
 
         member.ConfChangeContext = (function() {

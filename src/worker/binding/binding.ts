@@ -94,7 +94,7 @@ export async function callViaBinding(
         'quorate: invalid call: request and requestId must be Uint8Arrays, minRevision a bigint, and ageMs a number',
       )
     const rpc = rpcById(method)
-    if (rpc === undefined || rpc.member === null)
+    if (rpc === undefined || (rpc.member === null && rpc.name !== 'Settle'))
       throw new EtcdError(
         Code.Unimplemented,
         `quorate: method ${method} is only available in a session`,

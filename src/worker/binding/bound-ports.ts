@@ -145,6 +145,7 @@ const WITHOUT_KEYS: readonly Method[] = [
   Method.AUTH_ADMIT,
   Method.NEXT,
   Method.HOLD,
+  Method.SETTLE,
 ]
 
 /** Checks that requests only access keys with a given prefix. */

@@ -62,6 +62,11 @@ const CHANGES: ReadonlyMap<Method, (message: Uint8Array) => AuditFields | null> 
   [Method.MEMBER_PROMOTE, memberFields],
   [Method.MEMBER_UPDATE, memberFields],
   [Method.MEMBER_REMOVE, memberFields],
+  [Method.MEMBER_FORGET, memberFields],
+  [
+    Method.SET_CACHE_LIFETIME,
+    (message) => ({ lifetime_ms: String(new Fields(message).uint64(1)) }),
+  ],
   [Method.RECOVER, noFields],
   [Method.RESTART, noFields],
   [Method.RESTORE, noFields],

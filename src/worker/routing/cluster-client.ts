@@ -52,6 +52,7 @@ import {
 import { needsOwnLocation, withOwnLocation } from './own-location.ts'
 import { callerPoint } from './proximity.ts'
 import { remember } from './remember.ts'
+import { SettlePoll } from './settle-poll.ts'
 
 const { Method } = quorate.member
 
@@ -167,7 +168,7 @@ class ClusterCall {
         return revealsClusters(location, this.#hidesClusters)
           ? this.#decoyResponse()
           : this.#lookupFailed(location)
-      const step = await this.#callAt(location)
+      const step = await this.#sendTo(location)
       if ('next' in step) location = step.next
       else {
         const { response } = step
@@ -217,6 +218,10 @@ class ClusterCall {
     return decoyResponse(this.#call, this.#caller, this.#deadline)
   }
 
+  #sendTo(location: ClusterLocation): Promise<Step> {
+    return this.#call.method === Method.SETTLE ? this.#settleAt(location) : this.#callAt(location)
+  }
+
   async #callAt(location: ClusterLocation): Promise<Step> {
     const { verified, firstSentAt, timeoutMs, forAll, affinity } = this.#options
     const call = this.#call
@@ -260,6 +265,26 @@ class ClusterCall {
     const result = await pending
     if (result.address) affinity.last = result.address
     return this.#onResult(location, version, result)
+  }
+
+  /**
+   * Sends SETTLE like any other call, which admits the caller, and polls all members. To save a
+   * round trip, both start together unless the caller may not be a user of this cluster.
+   */
+  async #settleAt(location: ClusterLocation): Promise<Step> {
+    const { verified } = this.#options
+    const identity = verified && { verified: verifiedAt(location, verified) }
+    const poll = new SettlePoll({ ...this.#call, ...identity }, location, this.#caller)
+    const isKnown = this.#call.tokenSeen || verified?.cluster === location.key
+    try {
+      const pending = this.#callAt(location)
+      if (isKnown || !this.#hidesClusters) poll.start()
+      const step = await pending
+      if ('next' in step || step.response.code) return step
+      return { response: await poll.finish(step.response) }
+    } finally {
+      poll.stop()
+    }
   }
 
   /** Handles a result. `version` is this isolate's membership version when the call was sent. */

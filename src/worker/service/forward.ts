@@ -62,7 +62,8 @@ export async function forward(
   return respond(rpc, response, { client, options, memory, owner, isCallerWaiting }, encoding)
 }
 
-function auditAndCall(
+/** Sends a request to a member, and logs it if it is an audited change. */
+export function auditAndCall(
   rpc: Rpc,
   method: Method,
   request: Uint8Array,

@@ -21,6 +21,7 @@ import type { ResponseEncoding } from './paging.ts'
 import type { EncodedResponse, MessageStream, UnaryResponse } from './responses.ts'
 import { ResponseStream } from './responses.ts'
 import { RunningCall } from './running-call.ts'
+import { setCacheLifetime, settle } from './settle.ts'
 import { snapshot } from './snapshot.ts'
 import { watch } from './watch.ts'
 
@@ -42,6 +43,8 @@ const UNARY_HANDLERS: Readonly<Record<UnaryName, UnaryHandler>> = {
   Proclaim: withClient(proclaim),
   Leader: withClient(leader),
   Resign: withClient(resign),
+  Settle: settle,
+  SetCacheLifetime: setCacheLifetime,
 }
 
 const STREAM_HANDLERS: Readonly<Record<StreamName, StreamHandler>> = {

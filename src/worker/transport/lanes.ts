@@ -7,7 +7,7 @@ const { Method } = quorate.member
 const EMPTY = new Uint8Array(0)
 
 /** Only calls in the same lane share a batch. */
-export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow' | 'keepalives'
+export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow' | 'keepalives' | 'settle'
 
 /**
  * Returns a call's lane. A batch returns only when its slowest call does, so potentially slow calls
@@ -16,6 +16,7 @@ export type Lane = 'quorum' | 'ranges' | 'local' | 'localRanges' | 'slow' | 'kee
  * - `local` calls need no quorum, and must not wait for one that is unavailable.
  * - `slow` calls take long by nature.
  * - `ranges` and `localRanges` read many keys. Their responses may be large and have to queue.
+ * - `settle` polls wait for a member to catch up.
  * - `keepalives` must not queue behind a flood of other calls, or leases would expire.
  */
 export function laneOf({ method, body, minRevision }: Call): Lane {
@@ -31,7 +32,10 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
     case Method.MEMBER_ADDRESSES:
     case Method.CLUSTER_FIND:
     case Method.REPLACE:
+    case Method.SETTLE:
       return 'local'
+    case Method.SETTLE_POLL:
+      return 'settle'
     case Method.LEASE_KEEP_ALIVE:
     case Method.LEASE_KEEP_ALIVES:
       return 'keepalives'

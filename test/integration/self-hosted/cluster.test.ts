@@ -74,8 +74,18 @@ test.concurrent('three machines with a shared secret form a cluster, survive a c
   await ready(fourth)
   expect(await get(m4.url, 'a')).toBe('without m1')
   expect((await membersOf(m2.url)).find(({ ID }) => ID === member?.ID)?.name).toBe('m4')
+  // Settling reaches every machine, even from a member that has no list of initial members.
+  const settle = (url: string) =>
+    call<{ members: { name: string }[] }>(url, '/v3/settle', { revision: 3 }).then(
+      ({ members }) => members.map(({ name }) => name).join(),
+      () => '',
+    )
+  expect(await waitFor(async () => (await settle(m4.url)) === 'm1,m2,m3,m4', 60_000)).toBe(true)
   await call(m1.url, '/v3/cluster/member/remove', { ID: member?.ID })
   expect(await fourth.exited).toBe(0)
+  // The member may have exited before it could confirm its removal.
+  await call(m1.url, '/v3/cluster/member/forget', { ID: member?.ID })
+  expect(await waitFor(async () => (await settle(m1.url)) === 'm1,m2,m3', 60_000)).toBe(true)
   expect(
     await m4.run('--peer-secret-file', secret).exited,
     'a removed member exits when restarted',

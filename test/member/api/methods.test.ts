@@ -13,6 +13,7 @@ const WITHOUT_RULE = [
   'NEXT',
   'HOLD',
   'AUTH_TOKEN_USE',
+  'CONFIRM_REMOVAL',
 ]
 
 test('every client-facing method has an access rule', () => {

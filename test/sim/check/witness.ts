@@ -109,6 +109,7 @@ function requestOf(wire: quorate.member.LogEntry): ModelOp | AuthChange | null {
   const field = wire.request
   // Skip entries that do not affect keys, leases or auth.
   if (field === undefined || field === 'raiseFormat' || field === 'clusters') return null
+  if (field === 'settlement') return null
   if (field === 'auth') {
     const { method = Method.METHOD_UNSPECIFIED, body } = wire.auth ?? {}
     return {

@@ -16,8 +16,9 @@ import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
 import { parseKeyRange, type RangeOptions, rangeOptions } from '../ranges.ts'
+import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 
-interface DelOptions extends RangeOptions {
+interface DelOptions extends RangeOptions, SettleOption {
   readonly prevKv?: boolean
   readonly range?: boolean
 }
@@ -26,7 +27,7 @@ interface DelOptions extends RangeOptions {
 const GRACE_MS = 2000
 
 export function register(program: Command): void {
-  const command = defineDel(program.command('del'))
+  const command = addSettleOption(defineDel(program.command('del')))
     .description('Delete a key or a range of keys.')
     .action(async (key: string, end: string | undefined, options: DelOptions) => {
       const request = delRequest(key, end, options)
@@ -46,6 +47,7 @@ export function register(program: Command): void {
           rows: () => response.prev_kvs.map((kv) => toGoStruct(KeyValue, kv)),
         }),
       })
+      await settleIfRequested(client, options, response)
     })
   example(command, 'quorate del foo', 'quorate del --prefix tmp/', 'quorate del a c --range')
 }

@@ -2,6 +2,8 @@ import {
   type Member,
   MemberAdd,
   MemberAddResponse,
+  MemberForget,
+  MemberForgetResponse,
   MemberList,
   MemberListResponse,
   MemberPromote,
@@ -47,6 +49,13 @@ export function register(program: Command): void {
   byId(member, 'promote', 'Promote a learner to a voting member.', async (command, ID) => {
     const response = await (await connect(command)).call(MemberPromote, { ID })
     printChange(command, MemberPromoteResponse, response, `Member ${paddedId(ID)} promoted in`)
+  })
+  const forget = 'Declare a removed member permanently gone, so that settled writes ignore it.'
+  byId(member, 'forget', forget, async (command, ID) => {
+    const response = await (await connect(command)).call(MemberForget, { ID })
+    reply(command, MemberForgetResponse, response, {
+      simple: () => `Member ${paddedId(ID)} forgotten\n`,
+    })
   })
 }
 

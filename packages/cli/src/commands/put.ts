@@ -8,8 +8,9 @@ import { headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
 import { parseHexId, usageError } from '../ranges.ts'
+import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 
-interface PutOptions {
+interface PutOptions extends SettleOption {
   readonly lease: string
   readonly prevKv?: boolean
   readonly ignoreValue?: boolean
@@ -17,7 +18,7 @@ interface PutOptions {
 }
 
 export function register(program: Command): void {
-  const command = definePut(program.command('put'))
+  const command = addSettleOption(definePut(program.command('put')))
     .description('Set the value of a key. Reads the value from stdin if it is omitted.')
     .action(async (key: string, value: string | undefined, options: PutOptions) => {
       if (options.ignoreValue && value !== undefined)
@@ -32,6 +33,7 @@ export function register(program: Command): void {
         simple: () => putLines(response, hex),
         fields: () => putFields(response, hex),
       })
+      await settleIfRequested(client, options, response)
     })
   example(command, 'quorate put foo bar', 'quorate put foo < file', 'quorate put foo -- -1')
 }

@@ -20,13 +20,13 @@ import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
 import { type Parts, write } from '../output/show.ts'
 import { parseHexId } from '../ranges.ts'
+import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 import { defineDel, delFields, delLines, delRequest } from './del.ts'
 import { defineGet, getRequest, rangeResponse } from './get.ts'
 import { definePut, putFields, putLines, putRequest } from './put.ts'
 
 export function register(program: Command): void {
-  const command = program
-    .command('txn')
+  const command = addSettleOption(program.command('txn'))
     .description(
       prose(`Run several requests in one atomic transaction.
 
@@ -37,8 +37,8 @@ A comparison looks like value("KEY") = "TEXT". The targets are version, create, 
 lease. The operators are =, !=, > and <.`),
     )
     .option('-i, --interactive', 'prompt for each section')
-    .action(async ({ interactive }: { readonly interactive?: boolean }) => {
-      const prompt = (what: string) => interactive && write(`${what}\n`)
+    .action(async (options: { readonly interactive?: boolean } & SettleOption) => {
+      const prompt = (what: string) => options.interactive && write(`${what}\n`)
       const lines = stdinLines()[Symbol.asyncIterator]()
       prompt('compares:')
       const compare = (await readSection(lines)).map(parseCompare)
@@ -71,6 +71,7 @@ lease. The operators are =, !=, > and <.`),
             ),
           ].join(''),
       })
+      await settleIfRequested(client, options, response)
     })
   example(command, `printf 'mod("foo") > "0"\\n\\nput foo new\\n\\nget foo\\n\\n' | quorate txn`)
 }

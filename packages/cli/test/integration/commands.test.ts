@@ -209,3 +209,19 @@ test('snapshot status describes a snapshot and rejects any other file', async ()
   expect([revision, totalKey]).toEqual([header.revision, count])
   await expect(quorate('snapshot', 'status', join(root, 'package.json'))).rejects.toThrow('bbolt')
 })
+
+test('sets the cache lifetime, and settles writes and revisions', async () => {
+  expect(await quorate('cache-lifetime')).toContain('cache lifetime: 5000 ms')
+  expect(await quorate('cache-lifetime', '0s')).toBe(
+    'cache lifetime: 0 ms\nsettled writes wait: 0 ms\n',
+  )
+  await expect(quorate('cache-lifetime', '6m')).rejects.toThrow('from 0 to 300000 ms')
+  const explained = await run(['--endpoints', url, '--explain', 'put', 'gate', 'on', '--settle'])
+  expect(explained).toMatchObject({ out: 'OK\n', err: expect.stringMatching(/^settle /m), code: 0 })
+  expect(await quorate('del', 'gate', '--settle')).toBe('1\n')
+  expect(await quorate('settle', '2')).toBe('settled revision 2\n')
+  await expect(quorate('settle', '999999', '--command-timeout', '1s')).rejects.toThrow(
+    'revision 999999 is not settled',
+  )
+  await expect(quorate('member', 'forget', 'abc')).rejects.toThrow('no removed member has this ID')
+})

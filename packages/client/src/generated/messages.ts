@@ -1009,6 +1009,86 @@ export const UnlockResponse: Message<UnlockResponse> = {
   header: [1, () => ResponseHeader],
 }
 
+export interface SettleRequest {
+  readonly revision: bigint
+  readonly cluster_id: bigint
+  readonly timeout_ms: number
+  readonly allow_partial: boolean
+}
+export const SettleRequest: Message<SettleRequest> = {
+  revision: [1, 'int64'],
+  cluster_id: [2, 'uint64'],
+  timeout_ms: [3, 'uint32'],
+  allow_partial: [4, 'bool'],
+}
+
+export interface SettleMember {
+  readonly ID: bigint
+  readonly name: string
+  readonly region: string
+  readonly reached: boolean
+  readonly removed: boolean
+}
+export const SettleMember: Message<SettleMember> = {
+  ID: [1, 'uint64'],
+  name: [2, 'string'],
+  region: [3, 'string'],
+  reached: [4, 'bool'],
+  removed: [5, 'bool'],
+}
+
+export interface SettleResponse {
+  readonly header?: ResponseHeader
+  readonly complete: boolean
+  readonly wait_ms: number
+  readonly members: readonly SettleMember[]
+  readonly problem: string
+}
+export const SettleResponse: Message<SettleResponse> = {
+  header: [1, () => ResponseHeader],
+  complete: [2, 'bool'],
+  wait_ms: [3, 'uint32'],
+  members: [4, () => SettleMember, 'list'],
+  problem: [5, 'string'],
+}
+
+export type GetCacheLifetimeRequest = Readonly<Record<never, never>>
+export const GetCacheLifetimeRequest: Message<GetCacheLifetimeRequest> = {}
+
+export interface SetCacheLifetimeRequest {
+  readonly lifetime_ms?: number
+}
+export const SetCacheLifetimeRequest: Message<SetCacheLifetimeRequest> = {
+  lifetime_ms: [1, 'uint32', 'union'],
+}
+
+export interface CacheLifetimeResponse {
+  readonly header?: ResponseHeader
+  readonly lifetime_ms: number
+  readonly wait_ms: number
+  readonly version: bigint
+}
+export const CacheLifetimeResponse: Message<CacheLifetimeResponse> = {
+  header: [1, () => ResponseHeader],
+  lifetime_ms: [2, 'uint32'],
+  wait_ms: [3, 'uint32'],
+  version: [4, 'uint64'],
+}
+
+export interface MemberForgetRequest {
+  readonly ID: bigint
+}
+export const MemberForgetRequest: Message<MemberForgetRequest> = {
+  ID: [1, 'uint64'],
+}
+
+export interface MemberForgetResponse {
+  readonly header?: ResponseHeader
+}
+export const MemberForgetResponse: Message<MemberForgetResponse> = {
+  header: [1, () => ResponseHeader],
+}
+
 export interface CampaignRequest {
   readonly name: Uint8Array
   readonly lease: bigint

@@ -155,6 +155,33 @@ export const MemberRemove: Rpc<etcd.MemberRemoveRequest, etcd.MemberRemoveRespon
   response: etcd.MemberRemoveResponse,
   writes: true,
 }
+export const Settle: Rpc<etcd.SettleRequest, etcd.SettleResponse> = {
+  method: 80,
+  path: 'settle',
+  request: etcd.SettleRequest,
+  response: etcd.SettleResponse,
+}
+export const GetCacheLifetime: Rpc<etcd.GetCacheLifetimeRequest, etcd.CacheLifetimeResponse> = {
+  method: 81,
+  path: 'settle/lifetime/get',
+  request: etcd.GetCacheLifetimeRequest,
+  response: etcd.CacheLifetimeResponse,
+}
+export const SetCacheLifetime: Rpc<etcd.SetCacheLifetimeRequest, etcd.CacheLifetimeResponse> = {
+  method: 82,
+  path: 'settle/lifetime/set',
+  request: etcd.SetCacheLifetimeRequest,
+  response: etcd.CacheLifetimeResponse,
+  writes: true,
+  waits: true,
+}
+export const MemberForget: Rpc<etcd.MemberForgetRequest, etcd.MemberForgetResponse> = {
+  method: 83,
+  path: 'cluster/member/forget',
+  request: etcd.MemberForgetRequest,
+  response: etcd.MemberForgetResponse,
+  writes: true,
+}
 export const UserAdd: Rpc<etcd.AuthUserAddRequest, etcd.AuthUserAddResponse> = {
   method: 64,
   path: 'auth/user/add',

@@ -23,6 +23,10 @@ export type RpcName =
   | 'MemberUpdate'
   | 'MemberPromote'
   | 'MemberRemove'
+  | 'Settle'
+  | 'GetCacheLifetime'
+  | 'SetCacheLifetime'
+  | 'MemberForget'
   | 'UserAdd'
   | 'UserGet'
   | 'UserList'
@@ -291,6 +295,46 @@ export const RPCS = {
     id: 41,
     grpcPath: '/etcdserverpb.Cluster/MemberRemove',
     paths: [ '/v3/cluster/member/remove' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: false,
+  },
+  Settle: {
+    name: 'Settle',
+    id: 80,
+    grpcPath: '/quoratepb.Settlement/Settle',
+    paths: [ '/v3/settle' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+  },
+  GetCacheLifetime: {
+    name: 'GetCacheLifetime',
+    id: 81,
+    grpcPath: '/quoratepb.Settlement/GetCacheLifetime',
+    paths: [ '/v3/settle/lifetime/get' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+  },
+  SetCacheLifetime: {
+    name: 'SetCacheLifetime',
+    id: 82,
+    grpcPath: '/quoratepb.Settlement/SetCacheLifetime',
+    paths: [ '/v3/settle/lifetime/set' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: true,
+  },
+  MemberForget: {
+    name: 'MemberForget',
+    id: 83,
+    grpcPath: '/quoratepb.Settlement/MemberForget',
+    paths: [ '/v3/cluster/member/forget' ],
     requestStream: false,
     responseStream: false,
     write: true,

@@ -1,0 +1,127 @@
+import { expect, test, vi } from 'vitest'
+import { connect, op, QuorateError, SettleError } from '../src/index.ts'
+import { advanceTo, delay, now, silence, useVirtualTime } from './scripted.ts'
+
+useVirtualTime()
+
+type Body = Record<string, unknown>
+
+const header = { cluster_id: '77', revision: '9' }
+const complete = (wait_ms: number) => Response.json({ header, complete: true, wait_ms })
+
+/** Responds after the requested time, with m3 missing. */
+async function partial({ timeout_ms }: Body): Promise<Response> {
+  await delay(Number(timeout_ms))
+  const members = [{ name: 'm1', reached: true }, { name: 'm3' }]
+  return Response.json({ header, members, problem: 'quorate: revision 9 has not reached m3' })
+}
+
+/** Returns a client whose writes succeed at revision 9, and whose comparisons are false. */
+function client(onSettle: (request: Body) => Response | Promise<Response>) {
+  const calls: { readonly path: string; readonly body: Body }[] = []
+  const fetch = async (url: string, init: RequestInit) => {
+    const call = { path: url.replace(/.*\/v3\//, ''), body: JSON.parse(String(init.body)) }
+    calls.push(call)
+    return call.path === 'settle' ? onSettle(call.body) : Response.json({ header })
+  }
+  return { q: connect({ url: 'http://quorate', session: false, fetch }), calls }
+}
+
+/** Runs the timers, and returns the result or error of `call` with the time at which it ended. */
+async function outcomeOf(call: Promise<unknown>) {
+  const ended = call.catch((error: unknown) => error).then((value) => ({ value, at: now() }))
+  await vi.dynamicImportSettled()
+  await advanceTo(now() + 400_000)
+  return ended
+}
+
+test('a put, a delete and a failed transaction settle their revision, and then wait', async () => {
+  const { q, calls } = client(() => complete(5207))
+  const failed = q.if('a', 'version', '>', 0).then(op.put('a', 'b'))
+  for (const write of [
+    () => q.put('a', 'b', { settle: true }),
+    () => q.delete('a', { settle: true }),
+    () => failed.commit({ settle: true }),
+  ]) {
+    const startedAt = now()
+    const { value, at } = await outcomeOf(write())
+    expect([value, at - startedAt]).toMatchObject([{ revision: 9n }, 5207])
+    expect(calls.splice(0)).toMatchObject([{}, { path: 'settle', body: header }])
+  }
+})
+
+test('a write whose condition is false rejects without settling', async () => {
+  const { q, calls } = client(() => complete(5207))
+  const options = { if: op.compare('a', 'version', '>', 0), settle: true }
+  const { value } = await outcomeOf(q.put('a', 'b', options))
+  expect(value).toMatchObject({ code: 'FAILED_PRECONDITION', outcome: 'not done' })
+  expect(calls).toHaveLength(1)
+})
+
+test('the timeout does not limit the wait for a long lifetime', async () => {
+  const { q } = client(() => complete(300_000))
+  expect(await outcomeOf(q.settle(9n, { timeout: 1000 }))).toEqual({
+    value: undefined,
+    at: 300_000,
+  })
+})
+
+test('neither an early timer nor a wall clock that jumps ahead shortens the wait', async () => {
+  const { q } = client(() => complete(5000))
+  const { setTimeout } = globalThis
+  vi.stubGlobal('setTimeout', (fn: () => void, ms: number) => setTimeout(fn, Math.ceil(ms / 2)))
+  setTimeout(() => vi.setSystemTime(Date.now() + 60_000), 100)
+  expect((await outcomeOf(q.settle(9n))).at).toBe(5000)
+  vi.unstubAllGlobals()
+})
+
+test('a missing member fails the call within its timeout, and the write is not repeated', async () => {
+  const { q, calls } = client(partial)
+  const { value, at } = await outcomeOf(q.put('a', 'b', { settle: true }))
+  expect(value).toBeInstanceOf(SettleError)
+  expect(value).toBeInstanceOf(QuorateError)
+  expect(value).toMatchObject({
+    message: 'revision 9 is committed, but not settled: revision 9 has not reached m3',
+    reason: 'notSettled',
+    outcome: 'done',
+    retryable: false,
+    revision: 9n,
+    missing: ['m3'],
+    result: { revision: 9n },
+  })
+  expect(at).toBeGreaterThan(14_000)
+  expect(at).toBeLessThanOrEqual(15_000)
+  expect(calls.filter(({ path }) => path !== 'settle')).toHaveLength(1)
+})
+
+test('the wait starts when the last member has the revision', async () => {
+  const { q } = client((request) => (now() < 6000 ? partial(request) : complete(1000)))
+  expect(await outcomeOf(q.settle(9n))).toEqual({ value: undefined, at: 7000 })
+})
+
+test.each([
+  ['the members', silence],
+  ['the caches', () => complete(5000)],
+])('an abort while waiting for %s reports the committed write', async (_, respond) => {
+  const controller = new AbortController()
+  setTimeout(() => controller.abort(), 100)
+  const { signal } = controller
+  expect(await outcomeOf(client(respond).q.put('a', 'b', { settle: true, signal }))).toMatchObject({
+    value: { name: 'SettleError', code: 'CANCELLED', outcome: 'done', revision: 9n },
+    at: 100,
+  })
+})
+
+test('a silent server times out, and the error reports the committed write', async () => {
+  const { q } = client(silence)
+  expect(await outcomeOf(q.put('a', 'b', { settle: true, timeout: 2000 }))).toMatchObject({
+    value: { name: 'SettleError', code: 'DEADLINE_EXCEEDED', outcome: 'done' },
+    at: 2000,
+  })
+})
+
+test('against etcd, the error says that the write is committed', async () => {
+  const { q } = client(() => Response.json({ code: 5, message: 'Not Found' }, { status: 404 }))
+  const { value } = await outcomeOf(q.put('a', 'b', { settle: true }))
+  expect(String(value)).toMatch(/^SettleError: revision 9 is committed.*does not support settling/)
+})

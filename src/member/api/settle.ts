@@ -1,0 +1,143 @@
+/** A member's part in settled writes. See docs/internals/settle.md. */
+
+import { invariant } from '../../base/invariant.ts'
+import type { MemberInfo } from '../../cluster/membership.ts'
+import { Errors } from '../../errors.ts'
+import {
+  encodeCacheLifetimeResponse,
+  encodeMemberForgetResponse,
+  settleWaitMs,
+} from '../../etcd/settle.ts'
+import { quorate } from '../../proto/generated/member.js'
+import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
+import { decodeMessage } from '../../proto/wire.ts'
+import { revision } from '../../types.ts'
+import { CONFIG_FORMAT } from '../../version.ts'
+import { departingMembers } from '../apply/settlement.ts'
+import type { Replica } from '../replica/replica.ts'
+import type { SettlementRequest } from '../storage/log-entry.ts'
+import { type CallResponse, errorResponse, type Reply } from '../turn/reply.ts'
+import type { IncomingCall } from './call-meter.ts'
+import type { HandlerContext } from './context.ts'
+
+const { Method, SettleGoal, SettleStatus } = quorate.member
+type Method = quorate.member.Method
+type SettleGoal = quorate.member.SettleGoal
+
+export class SettleCalls {
+  readonly #replica: Replica
+  readonly #context: HandlerContext
+
+  constructor(replica: Replica, context: HandlerContext) {
+    this.#replica = replica
+    this.#context = context
+  }
+
+  /** Handles one call within a turn. Errors are either thrown or passed to `reply`. */
+  handle(call: IncomingCall, method: Method, body: Uint8Array, reply: Reply): void {
+    const { identity } = this.#replica
+    const write = (): void => this.#context.write(call, method, body, reply)
+    switch (method) {
+      case Method.SETTLE: {
+        const goal = decodeMessage(SettleGoal, body)
+        this.#whenFinalized(call, 'settling', reply, () => reply(this.#status(goal)))
+        return
+      }
+      case Method.SETTLE_POLL:
+        this.#poll(call, decodeMessage(SettleGoal, body), reply)
+        return
+      case Method.GET_CACHE_LIFETIME:
+        this.#context.read(call, true, reply, () => reply(this.#lifetime()))
+        return
+      case Method.SET_CACHE_LIFETIME:
+        this.#whenFinalized(call, 'setting the cache lifetime', reply, write)
+        return
+      case Method.SHORTEN_SETTLE_WAIT:
+        if (toU64(decodeMessage(SettleGoal, body).cluster) !== identity.cluster)
+          throw Errors.clusterChanged()
+        this.#whenFinalized(call, 'setting the cache lifetime', reply, write)
+        return
+      case Method.MEMBER_FORGET:
+        this.#whenFinalized(call, 'forgetting a member', reply, write)
+        return
+      default:
+        invariant(false, 'unexpected settlement method')
+    }
+  }
+
+  /** Builds the response to an applied request. */
+  buildResponse(request: SettlementRequest): CallResponse {
+    if (!('member' in request)) return this.#lifetime()
+    // Forgetting is idempotent, and also succeeds if the member has confirmed in the meantime.
+    return this.#replica.membership.removed.includes(request.member)
+      ? { body: encodeMemberForgetResponse(this.#context.header()) }
+      : errorResponse(Errors.memberNotRemoved())
+  }
+
+  /** Runs `serve` if the upgrade is finalized. A lagging member catches up before it rejects. */
+  #whenFinalized(call: IncomingCall, feature: string, reply: Reply, serve: () => void): void {
+    const { flags } = this.#replica
+    if (flags.format >= CONFIG_FORMAT) serve()
+    else
+      this.#context.read({ ...call, minRevision: 0 }, true, reply, () => {
+        if (flags.format < CONFIG_FORMAT) throw Errors.upgradeNotFinalized(feature)
+        serve()
+      })
+  }
+
+  /** Replies once the goal's revision is visible or the call times out, whichever comes first. */
+  #poll(call: IncomingCall, goal: SettleGoal, reply: Reply): void {
+    const { store, reads, safeMode } = this.#replica
+    const respond = (): void => reply(this.#status(goal))
+    const wanted = revision(toNumber(goal.revision))
+    if (store.revision >= wanted || safeMode.isActive) respond()
+    else
+      reads.addAtRevision(wanted, {
+        serve: respond,
+        fail: respond,
+        deadline: this.#context.deadline(call),
+      })
+  }
+
+  #status(goal: SettleGoal): CallResponse {
+    const { store, flags, membership, identity, term } = this.#replica
+    const { settlement } = flags
+    // `store.revision` is the revision that reads see. It excludes a delete that is still running.
+    const reached =
+      !store.restoring &&
+      store.revision >= toNumber(goal.revision) &&
+      settlement.lifetimeVersion >= toNumber(goal.lifetimeVersion)
+    // Without a flush, a later incarnation could enter safe mode while it reapplies the entries,
+    // and would then serve an earlier revision.
+    if (reached) store.flush()
+    const status = {
+      cluster: fromU64(identity.cluster),
+      member: fromU64(identity.id),
+      reached,
+      members: membership.members.map(toAddress),
+      departing: departingMembers(settlement).map(toAddress),
+      waitMs: settleWaitMs(settlement.settleLifetimeMs),
+      generation: membership.generation,
+      index: store.appliedIndex,
+      term,
+      revision: store.revision,
+    }
+    return { body: SettleStatus.encode(status).finish() }
+  }
+
+  #lifetime(): CallResponse {
+    const { cacheLifetimeMs, settleLifetimeMs, lifetimeVersion } = this.#replica.flags.settlement
+    return {
+      body: encodeCacheLifetimeResponse(this.#context.header(), {
+        lifetimeMs: cacheLifetimeMs,
+        waitMs: settleWaitMs(settleLifetimeMs),
+        version: lifetimeVersion,
+      }),
+    }
+  }
+}
+
+/** Omits the member's URLs, which may be large. */
+function toAddress({ id, name, label, object, region }: MemberInfo): quorate.member.IMember {
+  return { id: fromU64(id), name: label || name, object, region }
+}
