@@ -91,6 +91,14 @@ export const FAULTS = [
   'restored from the bucket',
   'cluster created',
   'cluster deleted',
+  'write settled',
+  'large delete settled',
+  'settling missed a member',
+  'learner cut off',
+  'member removed while cut off',
+  'cache lifetime changed',
+  'response delayed to a client',
+  'timer fired early',
 ] as const
 export type Fault = (typeof FAULTS)[number]
 

@@ -91,6 +91,7 @@ export function toSimMember(member: Member, ports: Ports): SimMember {
       ms: member.replica?.sleeper.meter.awakeMs(ports.clock.now()) ?? 0,
       times: member.replica?.sleeper.meter.wakes ?? 0,
     }),
+    membersVersion: () => member.membersVersion,
     inspect: () => inspect(member, ports),
   }
 }

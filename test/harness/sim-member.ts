@@ -88,5 +88,7 @@ export interface SimMember {
    * woken up. Stubs omit this method.
    */
   awake?(): { readonly ms: number; readonly times: number }
+  /** Returns the version of the member's address list. Stubs omit this method. */
+  membersVersion?(): number
   inspect(): Inspection
 }

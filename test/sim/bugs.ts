@@ -911,6 +911,41 @@ export const BUGS: readonly Bug[] = [
     '    const end = (): void => {\n      this.#introducing.delete(id)\n    }',
     '    const end = (): void => {}',
   ),
+  bug(
+    "count a cached copy's age from the response",
+    100,
+    '../packages/client/src/snapshot.ts',
+    '      age,\n',
+    '      age: stopwatch(),\n',
+  ),
+  bug(
+    'settle without a learner',
+    200,
+    'member/api/settle.ts',
+    'members: membership.members.map(toAddress),',
+    'members: membership.members.filter((m) => !m.learner).map(toAddress),',
+  ),
+  bug(
+    'settle without a removed member',
+    300,
+    'member/api/settle.ts',
+    'departing: departingMembers(settlement).map(toAddress),',
+    'departing: [],',
+  ),
+  bug(
+    'settle without a margin for clock drift',
+    200,
+    'etcd/settle.ts',
+    'Math.ceil((lifetimeMs * 102) / 98) + 2',
+    'lifetimeMs',
+  ),
+  bug(
+    'shorten the wait of settled writes before the old lifetime has passed',
+    600,
+    'worker/service/settle.ts',
+    'await pause(waitMs, signal)',
+    '',
+  ),
 ]
 
 export function findBug(name: string): Bug {

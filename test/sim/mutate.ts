@@ -7,7 +7,7 @@
 import { registerHooks } from 'node:module'
 
 export interface Mutation {
-  /** Relative to src/. */
+  /** Relative to src/. A file of the client starts with `../packages/client/`. */
   readonly file: string
   /** Must occur exactly once in the file. */
   readonly find: string

@@ -31,6 +31,8 @@ export interface RunResult {
   readonly leasesExpired: number
   /** The number of watch events compared with the log. */
   readonly watchEvents: number
+  /** The number of reads that were checked against an earlier settled write. */
+  readonly settledReads: number
   /** Whether one-round commits were enabled on at least one member. */
   readonly oneRound: boolean
 }

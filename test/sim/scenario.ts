@@ -91,6 +91,7 @@ export async function run(options: RunOptions): Promise<RunResult> {
     undecided: world.undecided,
     leasesExpired: world.leasesExpired,
     watchEvents: world.watchEvents,
+    settledReads: 0,
     oneRound: world.limits.oneRound !== 'none',
   }
 }

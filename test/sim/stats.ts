@@ -16,6 +16,7 @@ const ZERO = {
   undecided: 0,
   leasesExpired: 0,
   watchEvents: 0,
+  settledReads: 0,
   oneRound: 0,
 }
 type Sums = typeof ZERO
@@ -75,6 +76,7 @@ export class RunStats {
       `${sums.ops} ops invoked, ${sums.completed} completed, ${sums.unknown} unknown; ${sums.committed} entries committed, ${sums.elections} elections, ` +
         `${sums.leasesExpired} leases expired, ${sums.watchEvents} watch events compared, ${sums.hashesCompared} hashes compared, ${sums.undecided} register searches undecided; last trace ${this.lastTrace}`,
     )
+    console.log(`${sums.settledReads} reads checked against a settled write`)
     for (const fault of FAULTS)
       console.log(`  ${fault.padEnd(30)} ${faults.counts.get(fault) ?? 0}`)
     const missing = faults.missing()

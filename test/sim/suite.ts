@@ -5,6 +5,7 @@ import { loadEdge } from './edge-loader.ts'
 import { applyLimits, createRealMember } from './real.ts'
 import type { RunResult } from './result.ts'
 import { run } from './scenario.ts'
+import { isSettleSeed, runSettle } from './settle/scenario.ts'
 import { RunStats } from './stats.ts'
 
 export interface SuiteOptions {
@@ -51,7 +52,7 @@ export async function runSeeds(options: SuiteOptions): Promise<RunStats> {
 function runSeed(seed: bigint, options: SuiteOptions): Promise<RunResult> {
   const nodes = options.nodes > 0 ? options.nodes : seed % 3n === 0n ? 5 : 3
   const print = options.trace ? (line: string) => process.stdout.write(`${line}\n`) : null
-  const scenario = isDeploymentSeed(seed) ? runDeployment : run
+  const scenario = isDeploymentSeed(seed) ? runDeployment : isSettleSeed(seed) ? runSettle : run
   return scenario({
     seed,
     nodes,

@@ -31,6 +31,8 @@ export interface IsolateWorld {
   /** The Worker's variables and bindings, except for MEMBERS. */
   readonly env: object
   readonly limits: Readonly<Record<string, number>>
+  /** Whether responses report membership changes. If not, the edge uses the initial members. */
+  readonly reportsMembers?: boolean
   /**
    * Returns the named object, creating it in `region` if needed, or undefined if it is unreachable.
    */
@@ -42,6 +44,7 @@ export interface IsolateWorld {
 /** An HTTP response from the edge, with its body parsed. */
 export interface EdgeReply {
   readonly status: number
+  readonly headers: Headers
   readonly json: Readonly<Record<string, unknown>>
 }
 
@@ -188,15 +191,15 @@ export class Isolate {
   }
 
   /** Returns null if the isolate was evicted or the connection was cut. */
-  async fetch(path: string, init: RequestInit): Promise<EdgeReply | null> {
+  async fetch(path: string, init: RequestInit, cf?: object): Promise<EdgeReply | null> {
     const context = { waitUntil: this.waitUntil }
-    const request = new Request(`${HOST}${path}`, init)
+    const request = Object.assign(new Request(`${HOST}${path}`, init), { cf })
     const reply = this.edge.fetch(request, this.env, context).then(async (response) => {
       // The edge aborts a response that it cannot complete.
       const text = await response.text().catch(() => null)
       if (text === null) return null
       const json = text.startsWith('{') ? (JSON.parse(text) as EdgeReply['json']) : { text }
-      return { status: response.status, json }
+      return { status: response.status, headers: response.headers, json }
     })
     return Promise.race([reply, this.evicted])
   }
@@ -288,12 +291,19 @@ export class Isolate {
       }
       const responses: (ICallResponse | null)[] = []
       let remaining = calls.length
+      let node: SimNode | undefined
       const onResponse = (i: number, response: ICallResponse | null): void => {
         responses[i] = response
         if (--remaining > 0) return
         if (prng.chance(loss)) faults.hit('client response lost')
         else if (!responses.includes(null)) {
-          const list = { responses: responses as ICallResponse[], boot: fromU64(1n) }
+          const member = this.world.reportsMembers ? node?.incarnation?.member : undefined
+          const membersVersion = member?.membersVersion?.() ?? 0
+          const list = {
+            responses: responses as ICallResponse[],
+            boot: fromU64(1n),
+            membersVersion,
+          }
           const body = ResponseBatch.encode(list).finish() as Uint8Array<ArrayBuffer>
           later(() => resolve(new Response(body)))
           return
@@ -301,7 +311,7 @@ export class Isolate {
         cut()
       }
       loop.after(net.latency(), () => {
-        const node = this.world.object(name, region)
+        node = this.world.object(name, region)
         if (node === undefined) cut()
         else node.call(calls, onResponse)
         if (calls.length === 0) later(() => resolve(new Response()))

@@ -45,7 +45,7 @@ interface DeploymentWorld {
   readonly seconds: number
 }
 
-/** One seed in ten simulates a deployment. The others simulate one cluster (../scenario.ts). */
+/** One seed in ten simulates a deployment. Most others simulate one cluster (../scenario.ts). */
 export function isDeploymentSeed(seed: bigint): boolean {
   return new Prng(seed, 'deployment').chance(0.1)
 }
@@ -78,7 +78,7 @@ export async function runDeployment(options: RunOptions): Promise<RunResult> {
     committed: sum((checker) => checker.lastCommit),
     elections: sum((checker) => checker.elections),
     hashesCompared: sum((checker) => checker.hashesCompared),
-    ...{ undecided: 0, leasesExpired: 0, watchEvents: 0 },
+    ...{ undecided: 0, leasesExpired: 0, watchEvents: 0, settledReads: 0 },
     oneRound: limits.oneRound !== 'none',
   }
 }

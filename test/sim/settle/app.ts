@@ -1,0 +1,99 @@
+/**
+ * A simulated app. It runs the real client (packages/client) on a clock that drifts, and calls an
+ * edge isolate in its own region over a network that can delay responses.
+ */
+import type * as quorate from '../../../packages/client/src/index.ts'
+import type { ScheduledEvent } from '../../harness/loop.ts'
+import { EPOCH } from '../../harness/node.ts'
+import type { Prng } from '../../harness/prng.ts'
+import { evaluateClient } from '../deployment/bundle.ts'
+import { Isolate, type IsolateWorld } from '../deployment/isolate.ts'
+
+const URL = 'http://app'
+
+export interface AppOptions {
+  /** How fast the app's clock runs, relative to virtual time. */
+  readonly clockRate: number
+  /** The app's location, as in `request.cf`. */
+  readonly cf: object
+  /** Whether the client behaves as it does in a Worker. */
+  readonly isWorker: boolean
+  /** Returns how long the next response is delayed, in milliseconds. */
+  responseDelayMs(): number
+}
+
+export class App {
+  /** This app's own instance of the client package. */
+  readonly module: typeof quorate
+  readonly q: quorate.Client
+  private readonly world: IsolateWorld
+  private readonly prng: Prng
+  private readonly options: AppOptions
+  private isolate: Isolate
+
+  constructor(world: IsolateWorld, prng: Prng, options: AppOptions) {
+    this.world = world
+    this.prng = prng
+    this.options = options
+    this.isolate = new Isolate(world)
+    this.module = this.evaluate()
+    const fetch = (url: string, init: RequestInit) => this.fetch(url.slice(URL.length), init)
+    this.q = this.module.connect({ url: URL, session: false, timeout: 6000, fetch })
+  }
+
+  /** Creates the default cluster, and reports whether it exists. */
+  async createCluster(): Promise<boolean> {
+    return (await this.fetch('/clusters/default', { method: 'POST', body: '{}' })).ok
+  }
+
+  /** Replaces the app's edge isolate with one that knows only the initial members. */
+  evictIsolate(): void {
+    this.world.faults.hit('isolate evicted')
+    this.isolate.evict()
+    this.isolate = new Isolate(this.world)
+  }
+
+  private evaluate(): typeof quorate {
+    const { prng, world } = this
+    const { time, faults } = world
+    const { clockRate, isWorker } = this.options
+    // Apps disagree about the time of day, and their clocks have a resolution of 1 ms.
+    const offset = prng.between(0, 60_000) + prng.float()
+    const now = (): number => Math.floor(offset + time.loop.now * clockRate)
+    const setTimeout = (fn: () => void, ms: number): ScheduledEvent => {
+      const isEarly = ms > 100 && prng.chance(0.1)
+      return time.loop.after(Math.max(0.1, (isEarly ? 0.9 * ms : ms) / clockRate), () => {
+        if (isEarly) faults.hit('timer fired early')
+        time.wake()
+        fn()
+      })
+    }
+    const getRandomValues = (to: Uint8Array): Uint8Array => {
+      to.set(prng.bytes(to.length))
+      return to
+    }
+    const module = { exports: {} as typeof quorate }
+    evaluateClient(
+      module,
+      { now: () => EPOCH + now() },
+      { now },
+      Object.create(Math, { random: { value: () => prng.float() } }),
+      setTimeout,
+      (timer: ScheduledEvent) => time.loop.cancel(timer),
+      { getRandomValues },
+      isWorker ? { navigator: { userAgent: 'Cloudflare-Workers' } } : {},
+    )
+    return module.exports
+  }
+
+  private async fetch(path: string, { signal: _, ...init }: RequestInit): Promise<Response> {
+    const { time, faults } = this.world
+    const reply = await this.isolate.fetch(path, init, this.options.cf)
+    const delayMs = this.options.responseDelayMs()
+    if (delayMs > 0) faults.hit('response delayed to a client')
+    // Even a call that the edge rejects by itself takes time.
+    await time.sleep(0.1 + delayMs)
+    if (reply === null) throw new Error('the connection was cut')
+    return new Response(JSON.stringify(reply.json), reply)
+  }
+}
