@@ -87,6 +87,10 @@ test('reads go to the nearest member if the client gives its location', async ()
   expect(await callApp('OPEN/near/NA,EU,AS')).toEqual({ result: ['m1', 'm2', 'm3'] })
 })
 
+test('a binding that is confined to a prefix can settle a write', async () => {
+  expect(await callApp('SHOP/settle/shop/settled')).toEqual({ result: [null, 'on'] })
+})
+
 test('isolates share cached values', async () => {
   expect(await callApp('OPEN/shared/flags')).toEqual({ result: 1 })
 })

@@ -36,6 +36,15 @@ const routes: Readonly<Record<string, Route>> = {
     await q.put(key, 'on')
     return q.get(key).text()
   },
+  /** Returns the cached value before and after another client's settled write. */
+  async settle(q, key, binding) {
+    const cache = q.cached(key)
+    const before = await cache.get(key).text()
+    await connect(binding).put(key, 'on', { settle: true })
+    const after = await cache.get(key).text()
+    await q.delete(key)
+    return [before, after]
+  },
   get: (q, key) => q.get(key).text(),
   delete: (q, prefix) => q.delete({ prefix }, { all: true }),
   all: async (q, prefix) => (await q.getAll({ prefix })).map(({ key }) => key),
