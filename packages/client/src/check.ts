@@ -122,6 +122,12 @@ export const LEASE = is('the result of q.lease(seconds), or its bigint ID', (val
   return typeof id === 'bigint' && BigInt.asIntN(64, id) === id
 })
 
+export const LOCK_OPTIONS = settings({
+  ...CALL,
+  ttl: integer(1),
+  lease: is('the result of q.lease()', (lease) => typeof lease?.id === 'bigint' && lease.lost),
+})
+
 /**
  * Validation rules for the options in operations.ts. They are defined here because everything that
  * operations.ts exports becomes public as part of `op`.

@@ -21,6 +21,7 @@ import {
   is,
   isPlain,
   KEYS,
+  LOCK_OPTIONS,
   listOf,
   matching,
   message,
@@ -40,9 +41,9 @@ import { GetQuery } from './entry.ts'
 import { isLoadShedding, QuorateError } from './errors.ts'
 import { HTTPTransport } from './http.ts'
 import { type Bytes, KeySpace, type Range, toBytes } from './keys.ts'
-import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
+import type { Lease } from './lease.ts'
 import { KeyIterator, type ListOptions } from './list.ts'
-import { acquire, LOCK_OPTIONS, type LockHandle, type LockOptions } from './lock.ts'
+import type { LockHandle, LockOptions } from './lock.ts'
 import type { Mirror, MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
@@ -372,8 +373,9 @@ export class Client {
    * await q.put(`servers/${host}`, url, { lease })
    * ```
    */
-  async lease(ttl = DEFAULT_TTL, options?: CallOptions): Promise<Lease> {
+  async lease(ttl?: number, options?: CallOptions): Promise<Lease> {
     check('lease', arguments, { ttl: optional(integer(1)), options: CALL_OPTIONS })
+    const { grantLease } = await import('./lazy.ts')
     return grantLease(this.#caller, ttl, options)
   }
 
@@ -405,6 +407,7 @@ export class Client {
    */
   async lock(name: Bytes, options: LockOptions = {}): Promise<LockHandle> {
     check('lock', arguments, { name: BYTES, options: LOCK_OPTIONS })
+    const { acquire } = await import('./lazy.ts')
     return acquire(this.#caller, this.#space.within(name), '', options, true) as Promise<LockHandle>
   }
 
@@ -418,6 +421,7 @@ export class Client {
    */
   async tryLock(name: Bytes, options: LockOptions = {}): Promise<LockHandle | null> {
     check('tryLock', arguments, { name: BYTES, options: LOCK_OPTIONS })
+    const { acquire } = await import('./lazy.ts')
     return acquire(this.#caller, this.#space.within(name), '', options, false)
   }
 

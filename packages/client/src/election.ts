@@ -1,20 +1,8 @@
 import type { Caller, CallOptions } from './caller.ts'
-import { BYTES, CALL_OPTIONS, check, optional, SIGNAL, settings } from './check.ts'
-import { Entry } from './entry.ts'
-import { toError } from './errors.ts'
+import { BYTES, CALL_OPTIONS, check, LOCK_OPTIONS, optional, SIGNAL, settings } from './check.ts'
+import type { Entry } from './entry.ts'
 import type { Bytes, KeySpace } from './keys.ts'
-import {
-  ALL_WAITERS,
-  acquire,
-  LOCK_OPTIONS,
-  type LockHandle,
-  type LockOptions,
-  OLDEST,
-} from './lock.ts'
-import { revisionOf } from './operations.ts'
-import { Range } from './rpc.ts'
-import { backoff, sleep } from './time.ts'
-import { Watcher } from './watch.ts'
+import type { LockHandle, LockOptions } from './lock.ts'
 
 /** A leader election, returned by `q.election`. At most one candidate is the leader at a time. */
 export class Election {
@@ -40,6 +28,7 @@ export class Election {
       value: arguments.length === 0 ? optional(BYTES) : BYTES,
       options: LOCK_OPTIONS,
     })
+    const { acquire } = await import('./lazy.ts')
     return acquire(this.#caller, this.#queue, value, options, true) as Promise<LockHandle>
   }
 
@@ -52,7 +41,8 @@ export class Election {
    */
   async leader(options?: CallOptions): Promise<Entry | null> {
     check('leader', arguments, { options: CALL_OPTIONS })
-    return (await this.#readLeader(options)).leader
+    const { readLeader } = await import('./lazy.ts')
+    return (await readLeader(this.#caller, this.#queue, options)).leader
   }
 
   /**
@@ -71,34 +61,9 @@ export class Election {
 
   async *#observe(signal: AbortSignal | undefined): AsyncGenerator<Entry | null> {
     const { closeCount } = this.#caller
-    const isStopped = () => signal?.aborted || this.#caller.closeCount > closeCount
-    for (let failures = 0, isFirst = true; !isStopped(); ) {
-      try {
-        const { leader, revision } = await this.#readLeader({ signal })
-        isFirst = false
-        yield leader
-        failures = 0
-        const keys = leader?.keyBytes ?? ALL_WAITERS
-        const options = { signal, startRevision: revision + 1n }
-        for await (const { entry } of new Watcher(this.#caller, this.#queue, keys, options)) {
-          // The leader has left, or the first candidate has joined.
-          if (leader === null || entry === null) break
-          yield entry
-        }
-      } catch (thrown) {
-        if (isStopped()) return
-        const error = toError(thrown)
-        if (isFirst || (error.code !== 'OUT_OF_RANGE' && !error.retryable)) throw thrown
-        await sleep(backoff(failures++, error), signal)
-      }
-    }
-  }
-
-  async #readLeader(options?: CallOptions): Promise<{ leader: Entry | null; revision: bigint }> {
-    const request = { ...this.#queue.range(ALL_WAITERS), ...OLDEST, keys_only: false }
-    const response = await this.#caller.call(Range, request, options)
-    const [kv] = response.kvs
-    const leader = kv === undefined ? null : new Entry(this.#queue, kv)
-    return { leader, revision: revisionOf(response) }
+    const { observeLeader } = await import('./lazy.ts')
+    // The client may have been closed while the code was loading.
+    if (this.#caller.closeCount === closeCount)
+      yield* observeLeader(this.#caller, this.#queue, signal)
   }
 }

@@ -3,6 +3,9 @@
  * several small chunks would be larger in total.
  */
 export { callByBinding, openSession } from './binding-calls.ts'
+export { observeLeader, readLeader } from './leader.ts'
+export { grantLease } from './lease.ts'
+export { acquire } from './lock.ts'
 export { Mirror } from './mirror.ts'
 export { Refresher } from './refresher.ts'
 export { Session } from './session.ts'

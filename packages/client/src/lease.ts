@@ -5,11 +5,11 @@ import { LeaseGrant, LeaseKeepAlive, LeaseRevoke } from './rpc.ts'
 import { sleep, stopwatch } from './time.ts'
 
 /** The default time to live of a lease, in seconds. */
-export const DEFAULT_TTL = 30
+const DEFAULT_TTL = 30
 
 export async function grantLease(
   caller: Caller,
-  ttl: number,
+  ttl = DEFAULT_TTL,
   options?: CallOptions,
 ): Promise<Lease> {
   const age = stopwatch()

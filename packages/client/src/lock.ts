@@ -5,10 +5,10 @@
  */
 
 import type { Caller, CallOptions } from './caller.ts'
-import { BYTES, CALL, CALL_OPTIONS, check, integer, is, settings } from './check.ts'
+import { BYTES, CALL_OPTIONS, check } from './check.ts'
 import { QuorateError, toError } from './errors.ts'
 import { type Bytes, KeySpace, toBytes } from './keys.ts'
-import { DEFAULT_TTL, grantLease, type Lease } from './lease.ts'
+import { grantLease, type Lease } from './lease.ts'
 import { type Condition, revisionOf } from './operations.ts'
 import { Txn } from './rpc.ts'
 import { backoff, createDeadline, sleep, stopwatch } from './time.ts'
@@ -28,12 +28,6 @@ export interface LockOptions {
   /** An existing lease to use instead of granting a new one. `release` does not revoke it. */
   readonly lease?: Lease | undefined
 }
-
-export const LOCK_OPTIONS = settings({
-  ...CALL,
-  ttl: integer(1),
-  lease: is('the result of q.lease()', (lease) => typeof lease?.id === 'bigint' && lease.lost),
-})
 
 /** The key space without a prefix. */
 const UNPREFIXED = new KeySpace(new Uint8Array(0))
@@ -180,7 +174,7 @@ export async function acquire(
   options: LockOptions,
   shouldWait: boolean,
 ): Promise<LockHandle | null> {
-  const { timeout = Number.POSITIVE_INFINITY, ttl = DEFAULT_TTL } = options
+  const { timeout = Number.POSITIVE_INFINITY, ttl } = options
   const cut = createDeadline(timeout, options.signal)
   const { signal } = cut
   const isOwnLease = options.lease === undefined
