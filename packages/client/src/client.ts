@@ -102,6 +102,15 @@ export interface WriteOptions extends CommitOptions {
   readonly if?: op.Condition | undefined
 }
 
+/** An option that only `q.put` accepts, because a transaction cannot grant a lease. */
+export interface TTLOptions {
+  /**
+   * Deletes the key after this many seconds, unless it is overwritten first. The client grants a
+   * lease for the key and does not renew it. Cannot be combined with `lease`.
+   */
+  readonly ttl?: number | undefined
+}
+
 /**
  * Selects keys with a chained call, in the style of the `etcd3` package:
  * `q.getAll().prefix('flags/')`.
@@ -126,7 +135,7 @@ const WRITE = { ...COMMIT, if: CONDITION }
 const GET_OPTIONS = settings({ ...GET, ...READ })
 const GET_ALL_OPTIONS = settings({ ...GET_ALL, ...READ })
 const LIST_OPTIONS = settings({ ...GET, pageSize: integer(1), keysOnly: BOOLEAN, ...READ })
-const PUT_OPTIONS = settings({ ...PUT, ...WRITE })
+const PUT_OPTIONS = settings({ ...PUT, ttl: integer(1), ...WRITE })
 const DELETE_OPTIONS = settings({ ...DELETE, ...WRITE })
 const WATCH_OPTIONS = settings({
   signal: SIGNAL,
@@ -228,23 +237,32 @@ export class Client {
    *
    * ```ts
    * const { revision } = await q.put('flags/dark', 'on')
+   * await q.put('invites/42', 'pending', { ttl: 3600 }) // expires after an hour
    * ```
    */
-  put(key: Bytes, value: Bytes, options?: op.PutOptions & WriteOptions): Promise<op.PutResult>
+  put(
+    key: Bytes,
+    value: Bytes,
+    options?: op.PutOptions & TTLOptions & WriteOptions,
+  ): Promise<op.PutResult>
   put(key: Bytes): {
-    value(value: Bytes, options?: op.PutOptions & WriteOptions): Promise<op.PutResult>
+    value(value: Bytes, options?: op.PutOptions & TTLOptions & WriteOptions): Promise<op.PutResult>
   }
-  put(key: Bytes, value?: Bytes, options: op.PutOptions & WriteOptions = {}): unknown {
+  put(key: Bytes, value?: Bytes, options: op.PutOptions & TTLOptions & WriteOptions = {}): unknown {
     if (arguments.length === 1) {
       BYTES(key, 'put: key')
       return builder('put', {
         value: (value: Bytes, options?: object) => this.put(key, value, options),
       })
     }
-    return asPromise(() => {
+    return asPromise(async () => {
       check('put', arguments, { key: BYTES, value: BYTES, options: PUT_OPTIONS })
-      const { lease, previous } = options
-      return this.#write(op.put(key, value as Bytes, { lease, previous }), options)
+      const { lease, previous, ttl } = options
+      const write = (lease: op.LeaseLike | undefined, timeout: number | undefined) =>
+        this.#write(op.put(key, value as Bytes, { lease, previous }), { ...options, timeout })
+      if (ttl === undefined) return write(lease, options.timeout)
+      const { putWithTTL } = await import('./lazy.ts')
+      return putWithTTL(this.#caller, ttl, options, write)
     })
   }
 

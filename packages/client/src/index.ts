@@ -9,6 +9,7 @@ export type {
   Client,
   ConnectOptions,
   RangeBuilder,
+  TTLOptions,
   WriteOptions,
 } from './client.ts'
 export { connect } from './client.ts'

@@ -3,6 +3,7 @@
  * several small chunks would be larger in total.
  */
 export { callByBinding, openSession } from './binding-calls.ts'
+export { putWithTTL } from './grant.ts'
 export { observeLeader, readLeader } from './leader.ts'
 export { grantLease } from './lease.ts'
 export { acquire } from './lock.ts'

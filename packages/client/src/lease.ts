@@ -7,13 +7,15 @@ import { sleep, stopwatch } from './time.ts'
 /** The default time to live of a lease, in seconds. */
 const DEFAULT_TTL = 30
 
+/** Grants a lease and starts renewing it. If `id` is omitted, the cluster chooses the ID. */
 export async function grantLease(
   caller: Caller,
   ttl = DEFAULT_TTL,
   options?: CallOptions,
+  id?: bigint,
 ): Promise<Lease> {
   const age = stopwatch()
-  const { ID, TTL } = await caller.call(LeaseGrant, { TTL: BigInt(ttl) }, options)
+  const { ID, TTL } = await caller.call(LeaseGrant, { ID: id, TTL: BigInt(ttl) }, options)
   return new Lease(caller, ID, Number(TTL), age)
 }
 

@@ -7,11 +7,12 @@
 import type { Caller, CallOptions } from './caller.ts'
 import { BYTES, CALL_OPTIONS, check } from './check.ts'
 import { QuorateError, toError } from './errors.ts'
+import { CLEANUP_OPTIONS, randomLeaseId, writeDuringGrant } from './grant.ts'
 import { type Bytes, KeySpace, toBytes } from './keys.ts'
 import { grantLease, type Lease } from './lease.ts'
 import { type Condition, revisionOf } from './operations.ts'
 import { Txn } from './rpc.ts'
-import { backoff, createDeadline, sleep, stopwatch } from './time.ts'
+import { abortable, backoff, createDeadline, sleep, stopwatch } from './time.ts'
 import { Watcher } from './watch.ts'
 
 /** Options for `q.lock`, `q.tryLock` and `election.campaign`. */
@@ -38,8 +39,6 @@ export const OLDEST = {
   limit: 1n,
   keys_only: true,
 } as const
-/** Call options for leaving a queue. If the call times out, the key expires with its lease. */
-const LEAVE_OPTIONS = { timeout: 5000 } as const
 
 /**
  * A held lock or election leadership, returned by `q.lock`, `q.tryLock` and `election.campaign`.
@@ -80,7 +79,7 @@ export class LockHandle {
    * ```
    */
   guard(): Condition {
-    return () => ({ key: this.#key, target: 'CREATE', create_revision: this.fence })
+    return () => isCreatedAt(this.#key, this.fence)
   }
 
   /**
@@ -116,9 +115,7 @@ export class LockHandle {
   async release(options?: CallOptions): Promise<void> {
     check('release', arguments, { options: CALL_OPTIONS })
     if (this.#isOwnLease) return this.lease.revoke(options)
-    const remove = { request_delete_range: { key: this.#key } }
-    const request = { compare: [this.guard()(UNPREFIXED)], success: [remove] }
-    await this.#caller.call(Txn, request, options)
+    await dequeue(this.#caller, this.#key, this.fence, options)
   }
 
   /**
@@ -127,9 +124,19 @@ export class LockHandle {
    * retried until it succeeds or the lease ends.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    const release = () => this.release(LEAVE_OPTIONS)
+    const release = () => this.release(CLEANUP_OPTIONS)
     await (this.#isOwnLease ? release() : retryWhileLeased(this.lease, release)).catch(() => {})
   }
+}
+
+function isCreatedAt(key: Uint8Array, fence: bigint): ReturnType<Condition> {
+  return { key, target: 'CREATE', create_revision: fence }
+}
+
+/** Deletes a waiter's key, unless it has been deleted and created again since `fence`. */
+async function dequeue(caller: Caller, key: Uint8Array, fence: bigint, options?: CallOptions) {
+  const success = [{ request_delete_range: { key } }]
+  await caller.call(Txn, { compare: [isCreatedAt(key, fence)], success }, options)
 }
 
 /**
@@ -154,13 +161,29 @@ async function retryWhileLeased<T>(lease: Lease, attempt: () => Promise<T>): Pro
 /** The range of all waiters' keys, relative to the queue's key space. */
 export const ALL_WAITERS = { prefix: '/' } as const
 
+/** Returns the key of the waiter with this lease, relative to the queue's key space. */
+const waiterKey = (lease: bigint): string => `/${lease.toString(16)}`
+
 /** One waiter in a queue. */
 interface Waiter {
   readonly caller: Caller
-  readonly waiters: { readonly key: Uint8Array; readonly range_end?: Uint8Array }
-  /** This waiter's key. */
+  readonly queue: KeySpace
+  readonly leaseId: bigint
   readonly key: Uint8Array
+  readonly value: Uint8Array
+  readonly shouldWait: boolean
+  /** Aborted when the call is canceled or times out, or when the lease is lost. */
   readonly signal: AbortSignal
+}
+
+/** The result of an attempt to join a queue. */
+interface Position {
+  /** Whether this attempt created the waiter's key. False if the lease already had one. */
+  readonly isNew: boolean
+  /** The create revision of the waiter's key, or undefined if the waiter did not join. */
+  readonly fence: bigint | undefined
+  /** The create revision of the first key in the queue. */
+  readonly first: bigint | undefined
 }
 
 /**
@@ -174,68 +197,111 @@ export async function acquire(
   options: LockOptions,
   shouldWait: boolean,
 ): Promise<LockHandle | null> {
-  const { timeout = Number.POSITIVE_INFINITY, ttl } = options
-  const cut = createDeadline(timeout, options.signal)
-  const { signal } = cut
-  const isOwnLease = options.lease === undefined
-  const noop = async (): Promise<void> => {}
-  /** Cleans up on failure. An abandoned key would block all later waiters. */
-  let leave = noop
-  let removeListener = (): void => {}
-  try {
-    const lease = options.lease ?? (await grantLease(caller, ttl, { signal }))
-    if (isOwnLease) leave = () => lease.revoke(LEAVE_OPTIONS)
-    const { id, lost } = lease
-    const onLost = (): void => cut.abort(toError(lost.reason))
-    lost.addEventListener('abort', onLost)
-    removeListener = () => lost.removeEventListener('abort', onLost)
+  const { timeout = Number.POSITIVE_INFINITY, ttl, lease } = options
+  const { signal, abort, release } = createDeadline(timeout, options.signal)
+  const done = new AbortController()
+  const abortIfLost = ({ lost }: Lease): void => {
+    const onLost = (): void => abort(toError(lost.reason))
     if (lost.aborted) onLost()
+    else lost.addEventListener('abort', onLost, { signal: done.signal })
+  }
+  try {
+    if (lease !== undefined) abortIfLost(lease)
     signal.throwIfAborted()
-    const key = queue.key(`/${id.toString(16)}`)
-    const waiter = { caller, waiters: queue.range(ALL_WAITERS), key, signal }
-    // If the caller supplied the lease, it outlives this call and would keep an abandoned key in
-    // the queue. In that case, do not abort the join, and retry it if its outcome is unknown.
-    const joinOptions = isOwnLease ? { signal } : {}
-    const join = () => enqueue(waiter, toBytes(value), id, shouldWait, joinOptions)
-    const { revision: seenRevision } = caller
-    const { isNew, fence, first } = await join().catch(async (error: QuorateError) => {
-      if (isOwnLease || error.outcome !== 'unknown') throw error
-      const joined = await retryWhileLeased(lease, join)
-      return { ...joined, isNew: (joined.fence ?? 0n) > seenRevision }
-    })
-    if (fence === undefined) return null
-    const handle = new LockHandle(caller, key, fence, lease, isOwnLease)
-    if (isNew) leave = () => handle[Symbol.asyncDispose]()
-    signal.throwIfAborted()
-    if (fence !== first) {
-      if (!shouldWait) return null
-      await waitForTurn(waiter, fence)
-    }
-    leave = noop
-    return handle
+    const leaseId = lease?.id ?? randomLeaseId()
+    const key = queue.key(waiterKey(leaseId))
+    const waiter = { caller, queue, leaseId, key, value: toBytes(value), shouldWait, signal }
+    if (lease !== undefined) return await acquireWithLease(waiter, lease)
+    // Do not abort the grant, because the lease can only be revoked if its response arrives.
+    const grant = grantLease(caller, ttl, {}, leaseId)
+    grant.then(abortIfLost, () => {})
+    return await acquireDuringGrant(waiter, grant)
   } finally {
-    cut.release()
-    removeListener()
-    await leave().catch(() => {})
+    release()
+    done.abort()
   }
 }
 
-/**
- * Adds this waiter's key to the queue. In the result, `fence` is the create revision of that key,
- * or undefined if the waiter did not join. `first` is the create revision of the first key in the
- * queue. `isNew` is false if the lease already had a key in the queue.
- */
+/** Acquires a lock with a new lease, whose `grant` is still in flight. */
+async function acquireDuringGrant(
+  waiter: Waiter,
+  grant: Promise<Lease>,
+): Promise<LockHandle | null> {
+  const { caller, key, signal } = waiter
+  let isGrantPending = true
+  const onSettled = (): void => {
+    isGrantPending = false
+  }
+  grant.then(onSettled, onSettled)
+  let position: Position | undefined
+  /** Leaves the queue, because an abandoned key would block all later waiters. */
+  const leave = (): Promise<void> =>
+    grant
+      .then(
+        (lease) => lease.revoke(CLEANUP_OPTIONS),
+        async () => {
+          // The lease may belong to another client, so delete only the key that this call created.
+          const fence = position?.isNew && position.fence
+          if (fence) await dequeue(caller, key, fence, CLEANUP_OPTIONS)
+        },
+      )
+      .catch(() => {})
+  try {
+    position = await writeDuringGrant(grant, signal, () => enqueue(waiter, { signal }))
+    const { fence, first } = position
+    if (fence !== undefined) {
+      const lease = await abortable(signal, grant)
+      if (await reachFront(waiter, fence, first))
+        return new LockHandle(caller, key, fence, lease, true)
+    }
+  } catch (thrown) {
+    const leaving = leave()
+    // A pending grant can take much longer than this call's timeout.
+    if (!isGrantPending) await leaving
+    throw thrown
+  }
+  // The lease has no keys, so it blocks no other waiter, and the caller does not have to wait.
+  void leave()
+  return null
+}
+
+/** Acquires a lock with the caller's lease. */
+async function acquireWithLease(waiter: Waiter, lease: Lease): Promise<LockHandle | null> {
+  const { caller, key } = waiter
+  // The lease outlives this call and would keep an abandoned key in the queue. Therefore, do not
+  // abort the join, and retry it if its outcome is unknown.
+  const join = () => enqueue(waiter, {})
+  const { revision: seenRevision } = caller
+  const { isNew, fence, first } = await join().catch(async (error: QuorateError) => {
+    if (error.outcome !== 'unknown') throw error
+    const joined = await retryWhileLeased(lease, join)
+    return { ...joined, isNew: (joined.fence ?? 0n) > seenRevision }
+  })
+  if (fence === undefined) return null
+  const handle = new LockHandle(caller, key, fence, lease, false)
+  let isHeld = false
+  try {
+    isHeld = await reachFront(waiter, fence, first)
+    return isHeld ? handle : null
+  } finally {
+    if (isNew && !isHeld) await handle[Symbol.asyncDispose]()
+  }
+}
+
+/** Reports whether the waiter is at the front of the queue, after waiting if it should wait. */
+async function reachFront(waiter: Waiter, fence: bigint, first: bigint | undefined) {
+  waiter.signal.throwIfAborted()
+  if (fence === first) return true
+  if (waiter.shouldWait) await waitForTurn(waiter, fence)
+  return waiter.shouldWait
+}
+
+/** Adds the waiter's key to the queue. A waiter that should not wait joins only an empty queue. */
 async function enqueue(
-  { caller, waiters, key }: Waiter,
-  value: Uint8Array,
-  lease: bigint,
-  shouldWait: boolean,
+  { caller, queue, leaseId: lease, key, value, shouldWait }: Waiter,
   options: CallOptions,
-): Promise<{
-  readonly isNew: boolean
-  readonly fence: bigint | undefined
-  readonly first: bigint | undefined
-}> {
+): Promise<Position> {
+  const waiters = queue.range(ALL_WAITERS)
   const oldest = { request_range: { ...waiters, ...OLDEST } }
   const isAbsent = { ...(shouldWait ? { key } : waiters), target: 'CREATE' } as const
   const request = {
@@ -251,7 +317,8 @@ async function enqueue(
 }
 
 /** Resolves when all earlier waiters have left. Watches only the immediate predecessor. */
-async function waitForTurn({ caller, waiters, key, signal }: Waiter, fence: bigint): Promise<void> {
+async function waitForTurn({ caller, queue, key, signal }: Waiter, fence: bigint): Promise<void> {
+  const waiters = queue.range(ALL_WAITERS)
   const predecessor = { ...OLDEST, sort_order: 'DESCEND', max_create_revision: fence - 1n } as const
   const success = [{ request_range: { key } }, { request_range: { ...waiters, ...predecessor } }]
   for (;;) {

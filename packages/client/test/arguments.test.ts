@@ -165,7 +165,7 @@ test('numbers must have the right type and range', async () => {
       ...[() => q.getAll(range, { limit: bad }), () => q.list(range, { pageSize: bad })],
       ...[() => q.watch('k', { startRevision: bad }), () => q.compact(bad), () => q.lease(bad)],
       ...[() => q.lock('k', { ttl: bad }), () => op.compare('k', 'mod', '==', bad)],
-      () => testCluster({ members: bad }),
+      ...[() => q.put('k', 'v', { ttl: bad }), () => testCluster({ members: bad })],
     ])
       await expectInvalid(call)
   for (const bad of [Number.NaN, -1, '5', null, 5n].map(untyped))
@@ -190,7 +190,8 @@ test('conditions, operations and other settings are validated', async () => {
     ...[null, 'a', [op.get('a')]].map((value) => () => q.txn().then(untyped(value))),
     ...[() => q.txn().else(untyped(undefined)), () => loose.txn(op.put('k', 'v'))],
     ...[5, '5', null, {}].map((value) => () => q.put('k', 'v', { lease: untyped(value) })),
-    ...[() => q.put('k', 'v', untyped({ ttl: 5 })), () => loose.put('k', 'v', {}, {})],
+    ...[() => q.put('k', 'v', { ttl: 5, lease: 7n }), () => loose.put('k', 'v', {}, {})],
+    ...[() => q.put('k', 'v', { ttl: 0 }), () => op.put('k', 'v', untyped({ ttl: 5 }))],
     ...[() => q.put('k'), () => q.delete(), () => q.getAll(), () => q.watch()],
     ...[() => op.put('k', 'v', untyped({ if: condition })), () => q.get(untyped({ prefix: 'a' }))],
     ...[() => q.get('k', { consistency: untyped('strong') }), () => q.stm(untyped(undefined))],

@@ -97,3 +97,35 @@ test('is lost at once, and no longer renewed, when the client is closed', async 
   await advanceTo(60_000)
   expect(seen).toEqual({ keepalives: [3000], lostAt: 4000 })
 })
+
+/** A cluster with a free lock, which responds to each request after the given delay. */
+function slowCluster(delays: { readonly grant: number; readonly txn: number }) {
+  const fetch = async (url: string): Promise<Response> => {
+    if (url.endsWith('/grant')) return delay(delays.grant).then(granted)
+    if (!url.endsWith('/txn')) return silence()
+    await delay(delays.txn)
+    const key = { key: btoa('l/7'), lease: 7, create_revision: 2 }
+    const responses = [{ response_put: {} }, { response_range: { kvs: [key] } }]
+    return Response.json({ header: { revision: 2 }, succeeded: true, responses })
+  }
+  return connect({ url: 'http://etcd.test', session: false, fetch })
+}
+
+test('a lock takes one round trip, and is lost one TTL after it was requested', async () => {
+  const times: number[] = []
+  void slowCluster({ grant: 1500, txn: 1500 })
+    .lock('l', { ttl: 9 })
+    .then(({ lost }) => {
+      times.push(now())
+      lost.addEventListener('abort', () => times.push(now()))
+    })
+  await advanceTo(60_000)
+  expect(times).toEqual([1500, 9000])
+})
+
+test('a lock is not returned if its lease was lost before the response arrived', async () => {
+  const lock = slowCluster({ grant: 100, txn: 10_000 }).lock('l', { ttl: 9 })
+  const rejected = expect(lock).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' })
+  await advanceTo(60_000)
+  await rejected
+})
