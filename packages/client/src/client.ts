@@ -414,7 +414,8 @@ export class Client {
 
   /**
    * Acquires a distributed lock, waiting until it is available. Waiters acquire the lock in the
-   * order they requested it. Rejects with code `DEADLINE_EXCEEDED` if `timeout` passes first.
+   * order they requested it. Rejects with code `DEADLINE_EXCEEDED` if `timeout` passes first, and
+   * with reason `lockNameInUse` if a key under `name/` that is not a waiter would block the lock.
    *
    * A holder can lose the lock if its lease expires, so make writes conditional on `lock.guard()`.
    *

@@ -57,8 +57,8 @@ export class QuorateError extends Error {
   readonly code: Code
   /**
    * A stable identifier for the error, such as `'leaseNotFound'`. Match on this instead of
-   * `message`. Undefined if the error did not come from a server, and for most errors from etcd,
-   * which does not send reasons.
+   * `message`. Undefined for most errors that did not come from a server, and for most errors from
+   * etcd, which does not send reasons.
    */
   readonly reason: string | undefined
   /**

@@ -3,7 +3,7 @@ import type { Caller, CallOptions } from './caller.ts'
 import { Entry } from './entry.ts'
 import { toError } from './errors.ts'
 import type { KeySpace } from './keys.ts'
-import { ALL_WAITERS, OLDEST } from './lock.ts'
+import { ALL_WAITERS, assertWaiter, OLDEST } from './lock.ts'
 import { revisionOf } from './operations.ts'
 import { Range } from './rpc.ts'
 import { backoff, sleep } from './time.ts'
@@ -14,9 +14,10 @@ export async function readLeader(
   queue: KeySpace,
   options?: CallOptions,
 ): Promise<{ leader: Entry | null; revision: bigint }> {
-  const request = { ...queue.range(ALL_WAITERS), ...OLDEST, keys_only: false }
+  const request = { ...queue.range(ALL_WAITERS), ...OLDEST }
   const response = await caller.call(Range, request, options)
   const [kv] = response.kvs
+  assertWaiter(queue, kv)
   const leader = kv === undefined ? null : new Entry(queue, kv)
   return { leader, revision: revisionOf(response) }
 }

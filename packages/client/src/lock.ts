@@ -7,8 +7,9 @@
 import type { Caller, CallOptions } from './caller.ts'
 import { BYTES, CALL_OPTIONS, check } from './check.ts'
 import { QuorateError, toError } from './errors.ts'
+import type { KeyValue } from './generated/messages.ts'
 import { CLEANUP_OPTIONS, randomLeaseId, writeDuringGrant } from './grant.ts'
-import { type Bytes, KeySpace, toBytes } from './keys.ts'
+import { type Bytes, KeySpace, toBytes, toText } from './keys.ts'
 import { grantLease, type Lease } from './lease.ts'
 import { type Condition, revisionOf } from './operations.ts'
 import { Txn } from './rpc.ts'
@@ -32,13 +33,8 @@ export interface LockOptions {
 
 /** The key space without a prefix. */
 const UNPREFIXED = new KeySpace(new Uint8Array(0))
-/** Range options that select the first key in a queue. */
-export const OLDEST = {
-  sort_target: 'CREATE',
-  sort_order: 'ASCEND',
-  limit: 1n,
-  keys_only: true,
-} as const
+/** Range options that select the first key in a queue. `keys_only` would omit the key's lease. */
+export const OLDEST = { sort_target: 'CREATE', sort_order: 'ASCEND', limit: 1n } as const
 
 /**
  * A held lock or election leadership, returned by `q.lock`, `q.tryLock` and `election.campaign`.
@@ -164,6 +160,23 @@ export const ALL_WAITERS = { prefix: '/' } as const
 /** Returns the key of the waiter with this lease, relative to the queue's key space. */
 const waiterKey = (lease: bigint): string => `/${lease.toString(16)}`
 
+/**
+ * Throws if `kv`, a key in the queue's range, is not one of its waiters. It is then ordinary data or
+ * belongs to a nested lock, and may never be deleted. Skipping such keys is not an option, because
+ * the cluster cannot filter them out and etcd's clients would still wait for them.
+ */
+export function assertWaiter(queue: KeySpace, kv: KeyValue | undefined): void {
+  if (kv === undefined || (kv.lease !== 0n && toText(queue.strip(kv.key)) === waiterKey(kv.lease)))
+    return
+  const [name, key] = [queue.key(''), kv.key].map((bytes) => toText(bytes.subarray(0, 200)))
+  throw new QuorateError(
+    'FAILED_PRECONDITION',
+    `cannot use ${JSON.stringify(name)} for a lock or election, because the key ` +
+      `${JSON.stringify(key)} exists under it. Choose a name that has no other keys or locks under it`,
+    { reason: 'lockNameInUse' },
+  )
+}
+
 /** One waiter in a queue. */
 interface Waiter {
   readonly caller: Caller
@@ -182,8 +195,8 @@ interface Position {
   readonly isNew: boolean
   /** The create revision of the waiter's key, or undefined if the waiter did not join. */
   readonly fence: bigint | undefined
-  /** The create revision of the first key in the queue. */
-  readonly first: bigint | undefined
+  /** The first key in the queue. */
+  readonly first: KeyValue | undefined
 }
 
 /**
@@ -249,7 +262,8 @@ async function acquireDuringGrant(
   try {
     position = await writeDuringGrant(grant, signal, () => enqueue(waiter, { signal }))
     const { fence, first } = position
-    if (fence !== undefined) {
+    if (fence === undefined) assertWaiter(waiter.queue, first)
+    else {
       const lease = await abortable(signal, grant)
       if (await reachFront(waiter, fence, first))
         return new LockHandle(caller, key, fence, lease, true)
@@ -277,7 +291,10 @@ async function acquireWithLease(waiter: Waiter, lease: Lease): Promise<LockHandl
     const joined = await retryWhileLeased(lease, join)
     return { ...joined, isNew: (joined.fence ?? 0n) > seenRevision }
   })
-  if (fence === undefined) return null
+  if (fence === undefined) {
+    assertWaiter(waiter.queue, first)
+    return null
+  }
   const handle = new LockHandle(caller, key, fence, lease, false)
   let isHeld = false
   try {
@@ -289,9 +306,10 @@ async function acquireWithLease(waiter: Waiter, lease: Lease): Promise<LockHandl
 }
 
 /** Reports whether the waiter is at the front of the queue, after waiting if it should wait. */
-async function reachFront(waiter: Waiter, fence: bigint, first: bigint | undefined) {
+async function reachFront(waiter: Waiter, fence: bigint, first: KeyValue | undefined) {
   waiter.signal.throwIfAborted()
-  if (fence === first) return true
+  if (fence === first?.create_revision) return true
+  assertWaiter(waiter.queue, first)
   if (waiter.shouldWait) await waitForTurn(waiter, fence)
   return waiter.shouldWait
 }
@@ -313,7 +331,7 @@ async function enqueue(
   const [own, first] = response.responses.map(({ response_range }) => response_range?.kvs[0])
   const isNew = response.succeeded
   const fence = isNew ? revisionOf(response) : own?.create_revision
-  return { isNew, fence, first: first?.create_revision }
+  return { isNew, fence, first }
 }
 
 /** Resolves when all earlier waiters have left. Watches only the immediate predecessor. */
@@ -327,6 +345,7 @@ async function waitForTurn({ caller, queue, key, signal }: Waiter, fence: bigint
     if (own?.create_revision !== fence)
       throw new QuorateError('NOT_FOUND', 'lease expired while waiting')
     if (next === undefined) return
+    assertWaiter(queue, next)
     const options = { signal, startRevision: revisionOf(response) + 1n, only: 'delete' } as const
     try {
       for await (const _ of new Watcher(caller, UNPREFIXED, next.key, options)) break

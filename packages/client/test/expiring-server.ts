@@ -81,9 +81,10 @@ export class ExpiringServer {
     return connect({ url: 'http://quorate.test', fetch: this.fetch, WebSocket, session })
   }
 
+  /** Attaches every key to lease 1, so that a key such as `e/1` is an election's candidate. */
   put(key: string, value: string): void {
     const mod_revision = this.#header.revision + 1n
-    const kv = { key: encoder.encode(key), value: encoder.encode(value), mod_revision }
+    const kv = { key: encoder.encode(key), value: encoder.encode(value), mod_revision, lease: 1n }
     this.#history.push(kv)
     for (const watcher of this.#watchers) watcher.send({ header: this.#header, events: [{ kv }] })
   }

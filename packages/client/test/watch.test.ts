@@ -67,7 +67,7 @@ test('an election observer resumes if history was compacted while it was disconn
     { header, created: true },
     { header, canceled: true, compact_revision: 500 },
   ]
-  const kvs = [{ key: b64('job/9'), value: b64('ann'), create_revision: 5, mod_revision: 5 }]
+  const kvs = [{ key: b64('job/9'), value: b64('ann'), lease: 9, mod_revision: 5 }]
   const fetch = async (url: string): Promise<Response> =>
     Response.json(url.endsWith('/watch') ? { result: streams.shift() } : { header, kvs })
   const q = connect({ ...VIA_POST, fetch })

@@ -126,6 +126,46 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
       expect(lock.fence).toBeGreaterThan(0n)
     })
 
+    const inUse = (key: string) => ({
+      code: 'FAILED_PRECONDITION',
+      reason: 'lockNameInUse',
+      message: expect.stringContaining(`"${key}`),
+    })
+
+    test.each([
+      ['tenants/acme', 'limits', {}],
+      // These keys look like a waiter's, but are not named after their lease.
+      ['tenants/zero', '0', {}],
+      ['tenants/leased', '12', { ttl: 3600 }],
+    ])('named %s fails if the key %s exists under it', async (name, child, putOptions) => {
+      const key = `${name}/${child}`
+      await q.put(key, '', putOptions)
+      await using lease = await q.lease(30)
+      const election = q.election(name)
+      for (const call of [
+        ...[() => q.lock(name), () => q.lock(name, { lease }), () => election.campaign('me')],
+        ...[() => q.tryLock(name), () => q.tryLock(name, { lease })],
+        ...[() => election.leader(), () => election.observe().next()],
+      ])
+        await expect(call()).rejects.toMatchObject(inUse(key))
+      expect((await q.getAll({ prefix: `${name}/` })).map(({ key }) => key)).toEqual([key])
+    })
+
+    test('fails if an ordinary key was written behind the holder', async () => {
+      await using _ = await q.lock('behind')
+      await q.put('behind/data', '')
+      await expect(q.lock('behind')).rejects.toMatchObject(inUse('behind/data'))
+    })
+
+    test('fails while a nested lock is held, but does not block that lock', async () => {
+      const inner = await q.lock('outer/inner')
+      await expect(q.lock('outer')).rejects.toMatchObject(inUse('outer/inner/'))
+      await inner.release()
+      await using outer = await q.lock('outer')
+      await using again = await q.lock('outer/inner')
+      expect(again.fence).toBeGreaterThan(outer.fence)
+    })
+
     test('can use the caller’s lease, is reentrant for that lease, and does not revoke it', async () => {
       await using lease = await q.lease(10)
       const lock = await q.lock('own-lease', { lease })

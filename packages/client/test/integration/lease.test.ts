@@ -102,7 +102,7 @@ describe.concurrent.each(targets)('$name via $transport', ({ start, options }) =
     const read = async (changes: AsyncIterable<unknown>) => {
       for await (const _ of changes);
     }
-    const ends = [read(watcher), read(closing.election('closing').observe())]
+    const ends = [read(watcher), read(closing.election('closing/leader').observe())]
     const contended = q.lock('closing/lock').then(async (lock) => {
       const next = closing.lock('closing/lock')
       next.catch(() => {})
