@@ -1,5 +1,16 @@
 import type { KeyValue } from './generated/messages.ts'
 import { type KeySpace, toText } from './keys.ts'
+import { type BytesJSON, jsonOfFields } from './stringify.ts'
+
+/** An `Entry` in JSON. The revisions and the lease ID are decimal strings. */
+export type EntryJSON = {
+  readonly key: BytesJSON
+  readonly value: BytesJSON
+  readonly revision: string
+  readonly createRevision: string
+  readonly version: number
+  readonly lease: string
+}
 
 /** A key and its value at a particular revision. */
 export class Entry {
@@ -56,6 +67,18 @@ export class Entry {
     } catch (cause) {
       throw new SyntaxError(`the value of key ${JSON.stringify(this.key)} is not JSON`, { cause })
     }
+  }
+
+  /**
+   * Returns the whole entry in the form that `JSON.stringify` writes. To parse the value, use
+   * `json()`.
+   *
+   * ```ts
+   * JSON.stringify(await q.get('flags/dark')) // {"key":"flags/dark","value":"on","revision":"7",...
+   * ```
+   */
+  toJSON(): EntryJSON {
+    return jsonOfFields(this) as EntryJSON
   }
 }
 

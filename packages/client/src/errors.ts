@@ -1,4 +1,5 @@
 import { reasonOfEtcdText } from './etcd-texts.ts'
+import { jsonOfFields } from './stringify.ts'
 
 /** The gRPC status codes, indexed by number. */
 const CODES = [
@@ -83,6 +84,17 @@ export class QuorateError extends Error {
     this.outcome = details.outcome ?? 'not done'
     this.retryable = details.retryable ?? code === 'UNAVAILABLE'
     this.compactRevision = details.compactRevision
+  }
+
+  /**
+   * Returns the error's properties and message for `JSON.stringify`, without its stack or cause.
+   *
+   * ```ts
+   * await q.put('jobs/7', 'done').catch((error) => console.log(JSON.stringify(error)))
+   * ```
+   */
+  toJSON(): Record<string, unknown> {
+    return jsonOfFields({ ...this, message: this.message })
   }
 }
 

@@ -1,22 +1,10 @@
 /** Converts messages to and from the JSON format of etcd's gateway. */
-import { isBytes } from './keys.ts'
+import { isBytes, toBase64 } from './keys.ts'
 import { defaultValue, type Field, type Fields, type Message } from './wire.ts'
 
-// Newer runtimes have native base64 methods, which are much faster.
+/** Newer runtimes have a native method, which is much faster. */
 interface NativeBase64Decoder {
   readonly fromBase64?: (text: string) => Uint8Array
-}
-interface NativeBase64Encoder {
-  readonly toBase64?: () => string
-}
-
-function toBase64(bytes: Uint8Array & NativeBase64Encoder): string {
-  if (bytes.toBase64) return bytes.toBase64()
-  let text = ''
-  // Convert in chunks, because engines limit the number of arguments.
-  for (let i = 0; i < bytes.length; i += 8192)
-    text += String.fromCharCode(...bytes.subarray(i, i + 8192))
-  return btoa(text)
 }
 
 function fromBase64(text: string): Uint8Array {

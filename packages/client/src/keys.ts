@@ -35,6 +35,16 @@ export function toText(bytes: Uint8Array): string {
   return decoder.decode(bytes)
 }
 
+export function toBase64(bytes: Uint8Array & { readonly toBase64?: () => string }): string {
+  // Newer runtimes have a native method, which is much faster.
+  if (bytes.toBase64) return bytes.toBase64()
+  let text = ''
+  // Convert in chunks, because engines limit the number of arguments.
+  for (let i = 0; i < bytes.length; i += 8192)
+    text += String.fromCharCode(...bytes.subarray(i, i + 8192))
+  return btoa(text)
+}
+
 /**
  * Returns the exclusive upper bound of the keys that start with `prefix`. If there is no such
  * bound, returns a zero byte, which etcd treats as the end of the key space.

@@ -75,6 +75,17 @@ export class Lease {
   }
 
   /**
+   * Returns the lease's TTL, and its ID as a decimal string, for `JSON.stringify`.
+   *
+   * ```ts
+   * JSON.stringify(await q.lease(10)) // {"id":"7587869165532041223","ttl":10}
+   * ```
+   */
+  toJSON(): { readonly id: string; readonly ttl: number } {
+    return { id: String(this.id), ttl: this.ttl }
+  }
+
+  /**
    * Like `revoke`, but ignores errors. If the cluster is unreachable, the lease expires instead.
    */
   async [Symbol.asyncDispose](): Promise<void> {

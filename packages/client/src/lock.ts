@@ -115,6 +115,18 @@ export class LockHandle {
   }
 
   /**
+   * Returns the lock's lease, and its fencing token as a decimal string, for `JSON.stringify`.
+   *
+   * ```ts
+   * await using lock = await q.lock('report')
+   * JSON.stringify(lock) // {"fence":"42","lease":{"id":"7587869165532041223","ttl":30}}
+   * ```
+   */
+  toJSON(): { readonly fence: string; readonly lease: ReturnType<Lease['toJSON']> } {
+    return { fence: String(this.fence), lease: this.lease.toJSON() }
+  }
+
+  /**
    * Like `release`, but ignores errors. If the cluster is unreachable, the lock expires with its
    * lease. If the caller supplied the lease, that lease keeps being renewed, so the release is
    * retried until it succeeds or the lease ends.

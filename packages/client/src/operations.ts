@@ -36,6 +36,7 @@ import type {
   SortTarget,
 } from './generated/messages.ts'
 import { type Bytes, coversAll, type KeySpace, type Range, toBytes } from './keys.ts'
+import { withJSON } from './stringify.ts'
 import type { Input } from './wire.ts'
 
 /**
@@ -167,10 +168,11 @@ export function put(key: Bytes, value: Bytes, options: PutOptions = {}): Operati
       lease: idOf(lease),
       prev_kv: previous,
     }),
-    result: (space, response: PutResponse) => ({
-      revision: revisionOf(response),
-      previous: entryOf(space, response.prev_kv),
-    }),
+    result: (space, response: PutResponse) =>
+      withJSON({
+        revision: revisionOf(response),
+        previous: entryOf(space, response.prev_kv),
+      }),
   }
 }
 
@@ -251,11 +253,12 @@ function remove(keys: Bytes | Range, options: DeleteOptions = {}): Operation<Del
   return {
     kind: 'delete_range',
     request: (space) => ({ ...space.range(range), prev_kv: previous }),
-    result: (space, response: DeleteRangeResponse) => ({
-      revision: revisionOf(response),
-      deleted: Number(response.deleted),
-      previous: response.prev_kvs.map((kv) => new Entry(space, kv)),
-    }),
+    result: (space, response: DeleteRangeResponse) =>
+      withJSON({
+        revision: revisionOf(response),
+        deleted: Number(response.deleted),
+        previous: response.prev_kvs.map((kv) => new Entry(space, kv)),
+      }),
   }
 }
 

@@ -3,6 +3,7 @@ import type { RequestOp, ResponseOp, TxnRequest, TxnResponse } from './generated
 import { isBytes, KeySpace } from './keys.ts'
 import { type Condition, compare, type Operation, revisionOf } from './operations.ts'
 import type { CommitOptions } from './settle.ts'
+import { withJSON } from './stringify.ts'
 import type { Input } from './wire.ts'
 
 type Operations = readonly Operation<unknown>[]
@@ -123,7 +124,8 @@ export class Transaction<Then extends Operations = [], Else extends Operations =
         responses[i]?.[`response_${operation.kind}` as keyof ResponseOp] as never,
       ),
     )
-    return { succeeded, revision: revisionOf(response), results } as TransactionResult<Then, Else>
+    const result = { succeeded, revision: revisionOf(response), results }
+    return withJSON(result) as TransactionResult<Then, Else>
   }
 }
 

@@ -12,6 +12,7 @@ import type {
 import type { Bytes, KeySpace, Range } from './keys.ts'
 import { revisionOf } from './operations.ts'
 import { Watch } from './rpc.ts'
+import { withJSON } from './stringify.ts'
 import { abortable, backoff, sleep, stopwatch } from './time.ts'
 import type { Listener } from './transport.ts'
 import type { Input } from './wire.ts'
@@ -268,7 +269,7 @@ export class Watcher implements AsyncIterable<Change> {
         this.#next.catch(() => {})
         const changes = value.events.map((event) => toChange(this.#space, event))
         const { revision, header } = value
-        yield { revision, changes, header }
+        yield withJSON({ revision, changes, header })
       }
     } finally {
       this.close()
@@ -297,7 +298,7 @@ function toChange(space: KeySpace, { type, kv, prev_kv }: Event): Change {
   const previous = prev_kv === undefined ? null : new Entry(space, prev_kv)
   const { key, keyBytes, revision } = entry
   const common = { key, keyBytes, revision, previous }
-  return type === 'PUT'
-    ? { ...common, type: 'put', entry }
-    : { ...common, type: 'delete', entry: null }
+  return withJSON<Change>(
+    type === 'PUT' ? { ...common, type: 'put', entry } : { ...common, type: 'delete', entry: null },
+  )
 }
