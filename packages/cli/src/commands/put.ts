@@ -1,5 +1,13 @@
-import { type Input, Put, type PutRequest, PutResponse } from '@quorate/client/rpc'
-import type { Command } from 'commander'
+import { type Client, QuorateError } from '@quorate/client'
+import {
+  type Input,
+  LeaseGrant,
+  LeaseRevoke,
+  Put,
+  type PutRequest,
+  PutResponse,
+} from '@quorate/client/rpc'
+import { type Command, Option } from 'commander'
 import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
@@ -7,11 +15,12 @@ import { readAll } from '../input.ts'
 import { headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
-import { parseHexId, usageError } from '../ranges.ts'
+import { parseHexId, parseInteger, usageError } from '../ranges.ts'
 import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 
 interface PutOptions extends SettleOption {
   readonly lease: string
+  readonly ttl?: bigint
   readonly prevKv?: boolean
   readonly ignoreValue?: boolean
   readonly ignoreLease?: boolean
@@ -20,14 +29,21 @@ interface PutOptions extends SettleOption {
 export function register(program: Command): void {
   const command = addSettleOption(definePut(program.command('put')))
     .description('Set the value of a key. Reads the value from stdin if it is omitted.')
+    .addOption(
+      new Option('--ttl <seconds>', 'delete the key after this long, using a new lease')
+        .argParser(parseInteger)
+        .conflicts(['lease', 'ignoreLease']),
+    )
     .action(async (key: string, value: string | undefined, options: PutOptions) => {
+      if (options.ttl !== undefined && options.ttl < 1n)
+        throw usageError('--ttl must be at least 1')
       if (options.ignoreValue && value !== undefined)
         throw usageError('--ignore-value cannot be used with a value')
       const bytes = value ?? (options.ignoreValue ? '' : await readAll())
       if (value === undefined && bytes.length === 0 && !options.ignoreValue)
         throw usageError('put requires a value, as an argument or on stdin')
       const client = await connect(command)
-      const response = await client.call(Put, putRequest(key, bytes, options))
+      const response = await put(client, putRequest(key, bytes, options), options.ttl)
       const { hex } = globalsOf(command)
       reply(command, PutResponse, response, {
         simple: () => putLines(response, hex),
@@ -35,7 +51,30 @@ export function register(program: Command): void {
       })
       await settleIfRequested(client, options, response)
     })
-  example(command, 'quorate put foo bar', 'quorate put foo < file', 'quorate put foo -- -1')
+  example(
+    command,
+    'quorate put foo bar',
+    'quorate put foo < file',
+    'quorate put foo -- -1',
+    'quorate put foo bar --ttl 60',
+  )
+}
+
+/**
+ * Sends `request`, with a new lease if `ttl` is set. `client.put` cannot be used here, because it
+ * lacks `--ignore-value` and the response header.
+ */
+async function put(client: Client, request: Input<PutRequest>, ttl?: bigint): Promise<PutResponse> {
+  if (ttl === undefined) return client.call(Put, request)
+  const { ID } = await client.call(LeaseGrant, { TTL: ttl })
+  try {
+    return await client.call(Put, { ...request, lease: ID })
+  } catch (error) {
+    // If the put may have been applied, revoking the lease would delete the key.
+    if (error instanceof QuorateError && error.outcome === 'not done')
+      await client.call(LeaseRevoke, { ID }).catch(() => {})
+    throw error
+  }
 }
 
 /** Adds the arguments and options of `put`. `txn` uses them too. */

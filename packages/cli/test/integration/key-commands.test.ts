@@ -72,3 +72,13 @@ test('tail prints changes as they happen, with control characters escaped', asyn
     child.kill()
   }
 })
+
+test('put --ttl attaches the key to a new lease, which it revokes if the put fails', async () => {
+  expect(await quorate(['put', 'invite', 'pending', '--ttl', '3600'])).toBe('OK\n')
+  expect(await quorate(['put', 'missing', '--ignore-value', '--ttl', '60'])).toContain('not found')
+  const [count, id = ''] = (await quorate(['lease', 'list'])).split('\n')
+  expect(count).toBe('found 1 leases')
+  expect(await quorate(['lease', 'timetolive', id, '--keys'])).toMatch(/TTL\(3600s\).*\[invite\]/)
+  expect(await quorate(['put', 'a', '1', '--ttl', '60', '--lease', id])).toContain('cannot be used')
+  expect(await quorate(['put', 'a', '1', '--ttl', '0'])).toContain('--ttl must be at least 1')
+})
