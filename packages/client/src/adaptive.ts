@@ -68,7 +68,7 @@ export class AdaptiveTransport implements Transport {
     first: Input<Request>,
     context: Pick<CallContext, 'token'>,
     listener: Listener<Response>,
-  ): Stream<Request> {
+  ): Stream<Request> | Promise<Stream<Request>> {
     void this.#ensureSession(context.token)
     const transport = this.#session?.isReady ? this.#session : this.#http
     return transport.open(rpc, first, context, listener)

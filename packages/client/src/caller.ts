@@ -231,6 +231,7 @@ export class Caller {
     signal: AbortSignal,
     listener: Listener<Response>,
   ): Promise<OpenStream<Request>> {
+    const { closeCount } = this
     const transport = this.#transport
     let token: string | undefined
     const shouldRetry = (error: QuorateError): boolean => this.#shouldRetry(error, transport, token)
@@ -241,7 +242,7 @@ export class Caller {
       listener.onEnd(signal.aborted ? cancellationError(signal.reason) : toError(thrown))
       return { send: undefined, close: () => {}, shouldRetry }
     }
-    const stream = transport.open(rpc, first, { token }, listener)
+    const stream = await transport.open(rpc, first, { token }, listener)
     // Close the stream directly on abort or client close. Its consumer cannot be relied on to do
     // so, because it may be busy or may have stopped reading.
     const close = (): void => {
@@ -251,6 +252,8 @@ export class Caller {
     }
     const unregister = this.onClose(close)
     signal.addEventListener('abort', close)
+    // The transport may have had to load its code first.
+    if (signal.aborted || this.closeCount > closeCount) close()
     return { ...stream, close, shouldRetry }
   }
 

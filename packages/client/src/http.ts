@@ -8,7 +8,7 @@ import {
   parseBody,
 } from './gateway-response.ts'
 import { fromJSON, toJSON } from './json.ts'
-import { type ChannelOptions, openPost, openSocket, type Platform } from './streams.ts'
+import type { Platform } from './streams.ts'
 import type { CallContext, Listener, Stream, Transport } from './transport.ts'
 import type { Input, Rpc } from './wire.ts'
 
@@ -18,9 +18,6 @@ import type { Input, Rpc } from './wire.ts'
  */
 const NEVER_SENT =
   /ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|connect timeout|unable to connect|tcp connect error|dns error/i
-
-/** A watch request that etcd replies to immediately, used as a ping. */
-const PROGRESS_REQUEST = '{"progress_request":{}}'
 
 /**
  * Status codes that leave the outcome of a write unknown: etcd may have applied it, or may still
@@ -70,40 +67,25 @@ export class HTTPTransport implements Transport {
     throw this.#withOutcome(error, body, response.headers.get('quorate-outcome'))
   }
 
-  open<Request, Response>(
+  async open<Request, Response>(
     rpc: Rpc<Request, Response>,
     first: Input<Request>,
     { token }: Pick<CallContext, 'token'>,
     listener: Listener<Response>,
-  ): Stream<Request> {
+  ): Promise<Stream<Request>> {
+    const { openStream } = await import('./lazy.ts')
     const headers = buildHeaders({ token }, false)
     // Require a leader. Otherwise a member that has lost its leader would keep the stream open
     // without sending any events.
     if (!this.#isCrossOrigin()) headers['grpc-metadata-hasleader'] = 'true'
-    const options: ChannelOptions = {
+    return openStream(rpc, first, listener, {
       url: `${this.#base}/v3/${rpc.path}`,
       platform: this.#platform,
       token,
       headers,
-      first: toJSON(first),
       heartbeat: this.#heartbeat,
-      pingMessage: async () =>
-        (await this.supportsRequestIds(AbortSignal.timeout(this.#heartbeat)))
-          ? 'ping'
-          : PROGRESS_REQUEST,
-      onText: (text) => {
-        const response = parseBody(text)
-        if (response?.result !== undefined)
-          return listener.onMessage(fromJSON(rpc.response, response.result))
-        channel.close()
-        listener.onEnd(errorFromBody(response))
-      },
-      onEnd: (error) => listener.onEnd(error),
-    }
-    // etcd supports WebSockets for all streams, but only a watch can be pinged.
-    const channel = rpc.path === 'watch' ? openSocket(options) : openPost(options)
-    const { send, close } = channel
-    return { send: send && ((request) => send(toJSON(request))), close }
+      isQuorate: (signal) => this.supportsRequestIds(signal),
+    })
   }
 
   /** Returns the WebSocket URL for `path`. */

@@ -5,8 +5,9 @@
 import { codeOf, QuorateError, serverError } from './errors.ts'
 import * as wire from './generated/session.ts'
 import { decode, encode } from './protobuf.ts'
-import { after, startWatchdog } from './time.ts'
+import { after } from './time.ts'
 import type { CallContext, Listener, Stream } from './transport.ts'
+import { startWatchdog } from './watchdog.ts'
 import type { Input, Message, Rpc } from './wire.ts'
 
 /** The maximum message size in bytes, until the server announces its own limit. */

@@ -1,11 +1,17 @@
 /**
  * Streams of text messages over a WebSocket or a streaming POST response. A heartbeat ends the
- * stream if the server disappears without closing it.
+ * stream if the server disappears without closing it. Loaded when the first stream is opened.
  */
 
 import { QuorateError, toError } from './errors.ts'
 import { errorFromBody, parseBody } from './gateway-response.ts'
-import { startWatchdog } from './time.ts'
+import { fromJSON, toJSON } from './json.ts'
+import type { Listener, Stream } from './transport.ts'
+import { startWatchdog } from './watchdog.ts'
+import type { Input, Rpc } from './wire.ts'
+
+/** A watch request that etcd replies to immediately, used as a ping. */
+const PROGRESS_REQUEST = '{"progress_request":{}}'
 
 /** Optional replacements for the global `fetch` and `WebSocket`. */
 export interface Platform {
@@ -13,26 +19,52 @@ export interface Platform {
   readonly WebSocket?: (new (url: string, protocols: string[]) => WebSocket) | undefined
 }
 
-/** The destination of a stream, and the callbacks that receive it. */
-export interface ChannelOptions {
+/** The destination of a stream. */
+interface Destination {
   readonly url: string
   readonly platform: Platform
   readonly token: string | undefined
   readonly headers: Readonly<Record<string, string>>
-  /** The first request. */
-  readonly first: string
   /** How long the stream may be silent before the server is pinged, in milliseconds. */
   readonly heartbeat: number
-  /** Returns the ping message to send. */
-  readonly pingMessage: () => Promise<string>
+  readonly isQuorate: (signal: AbortSignal) => Promise<boolean>
+}
+
+interface ChannelOptions extends Destination {
+  /** The first request. */
+  readonly first: string
   readonly onText: (text: string) => void
   readonly onEnd: (error: QuorateError) => void
 }
 
-export interface Channel {
+interface Channel {
   /** Undefined if the channel can carry only the first request. */
   readonly send: ((text: string) => void) | undefined
   readonly close: () => void
+}
+
+/** Opens a streaming RPC in the JSON format of etcd's gateway. */
+export function openStream<Request, Response>(
+  rpc: Rpc<Request, Response>,
+  first: Input<Request>,
+  listener: Listener<Response>,
+  destination: Destination,
+): Stream<Request> {
+  const options: ChannelOptions = {
+    ...destination,
+    first: toJSON(first),
+    onText: (text) => {
+      const response = parseBody(text)
+      if (response?.result !== undefined)
+        return listener.onMessage(fromJSON(rpc.response, response.result))
+      close()
+      listener.onEnd(errorFromBody(response))
+    },
+    onEnd: (error) => listener.onEnd(error),
+  }
+  // etcd supports WebSockets for all streams, but only a watch can be pinged.
+  const { send, close } = rpc.path === 'watch' ? openSocket(options) : openPost(options)
+  return { send: send && ((request) => send(toJSON(request))), close }
 }
 
 function unavailable(error: string): QuorateError {
@@ -44,8 +76,8 @@ function unavailable(error: string): QuorateError {
  * report why it failed, but a POST does. A POST also works when WebSockets are blocked, either by a
  * proxy or by etcd versions before 3.5.32 with authentication enabled.
  */
-export function openSocket(options: ChannelOptions): Channel {
-  const { platform, token, first, heartbeat, pingMessage, onText, onEnd } = options
+function openSocket(options: ChannelOptions): Channel {
+  const { platform, token, first, heartbeat, isQuorate, onText, onEnd } = options
   const WebSocketClass = platform.WebSocket ?? globalThis.WebSocket
   if (WebSocketClass === undefined) return openPost(options)
   const protocols = token === undefined ? [] : ['Bearer', token]
@@ -72,8 +104,8 @@ export function openSocket(options: ChannelOptions): Channel {
     }
   }
   const ping = (): void => {
-    pingMessage().then(
-      (text) => isClosed || socket.send(text),
+    isQuorate(AbortSignal.timeout(heartbeat)).then(
+      (supportsPing) => isClosed || socket.send(supportsPing ? 'ping' : PROGRESS_REQUEST),
       () => {},
     )
   }
@@ -103,7 +135,7 @@ export function openSocket(options: ChannelOptions): Channel {
  * Sends a POST and streams its response. There is no way to ping the server on such a stream, so it
  * ends if no data arrives for `heartbeat` milliseconds.
  */
-export function openPost(options: ChannelOptions): Channel {
+function openPost(options: ChannelOptions): Channel {
   const { platform, url, headers, first, heartbeat, onText, onEnd } = options
   const controller = new AbortController()
   const { signal } = controller

@@ -98,22 +98,3 @@ export function stopwatch(): () => number {
   const [wall, monotonic] = [Date.now(), performance.now()]
   return () => Math.max(Date.now() - wall, performance.now() - monotonic)
 }
-
-/**
- * Starts a watchdog timer. If `reset` is not called for `ms` milliseconds, it calls `onSilence`. If
- * another third of that time passes, it calls `onDead`. Until the first `reset`, it skips
- * `onSilence` and calls `onDead` after `ms`.
- */
-export function startWatchdog(ms: number, onSilence: () => void, onDead: () => void) {
-  let stop = after(ms, onDead)
-  return {
-    reset: (): void => {
-      stop()
-      stop = after(ms, () => {
-        stop = after(ms / 3, onDead)
-        onSilence()
-      })
-    },
-    stop: (): void => stop(),
-  }
-}

@@ -49,13 +49,13 @@ export interface Transport {
     context: CallContext,
   ): Promise<Response>
 
-  /** Opens a stream. Returns immediately, and reports errors to the listener. */
+  /** Opens a stream without waiting for the server. Reports the stream's errors to the listener. */
   open<Request, Response>(
     rpc: Rpc<Request, Response>,
     first: Input<Request>,
     context: Pick<CallContext, 'token'>,
     listener: Listener<Response>,
-  ): Stream<Request>
+  ): Stream<Request> | Promise<Stream<Request>>
 
   /**
    * Reports whether the server deduplicates writes by request ID, which makes them safe to retry.
