@@ -74,7 +74,7 @@ export class Entry {
    * `json()`.
    *
    * ```ts
-   * JSON.stringify(await q.get('flags/dark')) // {"key":"flags/dark","value":"on","revision":"7",...
+   * JSON.stringify(await q.get('flags/dark')) // {"key":"flags/dark","value":"on",...}
    * ```
    */
   toJSON(): EntryJSON {

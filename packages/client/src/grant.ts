@@ -1,6 +1,6 @@
 /**
- * Writes a key with a new lease in one round trip. The client chooses the lease's ID, so it can send
- * the write without waiting for the response to the grant.
+ * Writes a key with a new lease in one round trip. The client chooses the lease's ID, so it can
+ * send the write without waiting for the response to the grant.
  *
  * The ID has 63 random bits and cannot be predicted. If it is taken nevertheless, the grant fails,
  * and so does the call. A lease is renewed or revoked only after its grant has succeeded.

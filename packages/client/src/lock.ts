@@ -173,9 +173,9 @@ export const ALL_WAITERS = { prefix: '/' } as const
 const waiterKey = (lease: bigint): string => `/${lease.toString(16)}`
 
 /**
- * Throws if `kv`, a key in the queue's range, is not one of its waiters. It is then ordinary data or
- * belongs to a nested lock, and may never be deleted. Skipping such keys is not an option, because
- * the cluster cannot filter them out and etcd's clients would still wait for them.
+ * Throws if `kv`, a key in the queue's range, is not one of its waiters. Such a key is data or
+ * belongs to a nested lock, and may never be deleted. It cannot be skipped, because the cluster
+ * cannot filter it out and etcd's clients would still wait for it.
  */
 export function assertWaiter(queue: KeySpace, kv: KeyValue | undefined): void {
   if (kv === undefined || (kv.lease !== 0n && toText(queue.strip(kv.key)) === waiterKey(kv.lease)))

@@ -269,17 +269,10 @@ test('the bundle has the size stated in the README, and unused code is tree-shak
   expect(stated.map(([, part]) => part)).toEqual([
     '`connect` (total)',
     'Included: watches, caching',
-    'Included: leases, locks, elections',
     '`QuorateError` alone',
-    'Loaded on demand: bindings, sessions, mirrors, `stm`',
+    'Loaded on demand: bindings, streams, sessions, leases, locks, elections, mirrors, `stm`',
   ])
-  const measured = [
-    first,
-    sizeOf('watch', 'streams', 'cached'),
-    sizeOf('lease', 'lock', 'election'),
-    error.first,
-    later,
-  ]
+  const measured = [first, sizeOf('watch', 'cached'), error.first, later]
   stated.forEach(([line, , kB], i) => {
     expect(Math.abs(Number(kB) - (measured[i] ?? 0)), `${line} ${measured[i]}`).toBeLessThan(0.2)
   })
