@@ -175,6 +175,8 @@ export type TransportResult =
 export interface PeerAddress {
   readonly object: string
   readonly region: string
+  /** True for a read replica. Requests to it may be aborted in favor of requests to other peers. */
+  readonly replica?: boolean
 }
 
 export interface PeerStream {

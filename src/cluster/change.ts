@@ -3,13 +3,18 @@
  * ValidateConfigurationChange) and compute the new membership. Every member gets the same result.
  */
 import { type ErrorFor, Errors } from '../errors.ts'
-import { MAX_LEARNERS } from '../limits.ts'
 import type { LogIndex, MemberId } from '../types.ts'
-import type { MemberInfo, Membership } from './membership.ts'
+import { asVoter, type MemberInfo, type Membership } from './membership.ts'
 
 /** A change to the membership, carried by one log entry. */
 export type MemberChange =
-  | { readonly kind: 'add'; readonly id: MemberId; readonly member: MemberInfo }
+  | {
+      readonly kind: 'add'
+      readonly id: MemberId
+      readonly member: MemberInfo
+      /** The proposer's learner limit. It is in the entry so that every member applies the same. */
+      readonly maxLearners: number
+    }
   | { readonly kind: 'promote'; readonly id: MemberId }
   | { readonly kind: 'update'; readonly id: MemberId; readonly peerURLs: readonly string[] }
   | { readonly kind: 'remove'; readonly id: MemberId }
@@ -75,11 +80,12 @@ export function checkChange(
   if (change.kind === 'add') {
     if (membership.removed.includes(change.id)) return Errors.memberNotFound()
     if (member !== undefined) return Errors.memberExists()
-    const { name, peerURLs, learner } = change.member
+    const { name, peerURLs, learner, replica } = change.member
     if (membership.members.some((other) => other.name === name)) return Errors.peerURLExists()
     if (hasPeerURLConflict(membership, change.id, peerURLs)) return Errors.peerURLExists()
-    const learners = membership.members.filter((other) => other.learner).length
-    return learner && learners >= MAX_LEARNERS ? Errors.tooManyLearners() : null
+    // Replicas do not count, so that a cluster with replicas can still add a voter as a learner.
+    const learners = membership.members.filter((other) => other.learner && !other.replica).length
+    return learner && !replica && learners >= change.maxLearners ? Errors.tooManyLearners() : null
   }
   if (member === undefined) return Errors.memberNotFound()
   if (change.kind === 'promote' && !member.learner) return Errors.notLearner()
@@ -124,7 +130,11 @@ export function applyMemberChange(
         version: index,
       }
     case 'promote':
-      return edit({ learner: false })
+      return {
+        ...membership,
+        members: membership.members.map((m) => (m.id === change.id ? asVoter(m) : m)),
+        version: index,
+      }
     case 'update':
       return edit({ peerURLs: change.peerURLs })
     case 'publish':

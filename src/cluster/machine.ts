@@ -14,6 +14,8 @@ export interface Machine {
   readonly maxTxnOps: number
   /** etcd's --max-request-bytes, at most MAX_REQUEST_BYTES. */
   readonly maxRequestBytes?: number
+  /** etcd's --max-learners. */
+  readonly maxLearners?: number
   /** etcd's --auth-token-ttl, in milliseconds. */
   readonly tokenTtlMs?: number
   /**

@@ -33,6 +33,8 @@ export interface MemberInfo {
   readonly incarnation: bigint
   /** The display name, if it differs from `name`. See cluster/machine.ts. */
   readonly label?: string
+  /** True if the member is a learner that was added as a read replica. See cluster/replicas.ts. */
+  readonly replica?: true
 }
 
 export interface Membership {
@@ -60,6 +62,11 @@ export function membersVersion(m: Membership): number {
 /** Returns the jurisdiction that all members share, or an empty string if there is none. */
 export function clusterJurisdiction({ members }: Membership): string {
   return jurisdictionOf(members[0]?.object ?? '')
+}
+
+/** Returns the member as a voter, which is no longer a read replica. */
+export function asVoter({ replica: _, ...member }: MemberInfo): MemberInfo {
+  return { ...member, learner: false }
 }
 
 export function membershipToWire(m: Membership): quorate.member.IMembership {
@@ -98,6 +105,7 @@ export function memberToWire(m: MemberInfo): quorate.member.IMember {
     joining: m.joining,
     incarnation: fromU64(m.incarnation),
     ...labelField(m.label),
+    ...(m.replica && { replica: true }),
   }
 }
 
@@ -122,6 +130,7 @@ export function memberFromWire(wire: quorate.member.IMember): MemberInfo {
     joining: wire.joining ?? false,
     incarnation: toU64(wire.incarnation),
     ...labelField(wire.label),
+    ...(wire.replica && { replica: true }),
   }
 }
 

@@ -29,6 +29,21 @@ export function objectName(prefix: string, jurisdiction: string, member: string)
   return jurisdiction === '' ? `${prefix}/${member}` : `${prefix}@${jurisdiction}/${member}`
 }
 
+/** Returns a member ID as 16 hexadecimal digits. */
+export function hexId(id: bigint): string {
+  return id.toString(16).padStart(16, '0')
+}
+
+/** Like {@link objectName}, but for a member that was added after the cluster was created. */
+export function addedObjectName(
+  prefix: string,
+  jurisdiction: string,
+  member: string,
+  id: bigint,
+): string {
+  return objectName(prefix, jurisdiction, `${member}.${hexId(id)}`)
+}
+
 /** Returns the jurisdiction in an object's name, or an empty string if it has none. */
 export function jurisdictionOf(object: string): string {
   return /^[^/@]*@([^/]*)/.exec(object)?.[1] ?? ''

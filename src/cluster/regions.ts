@@ -109,6 +109,8 @@ export interface PlacementEnv {
   readonly QUORATE_MEMBERS?: string
   readonly QUORATE_REGIONS?: string
   readonly QUORATE_JURISDICTION?: string
+  /** The read replicas of the default cluster only. See cluster/replicas.ts. */
+  readonly QUORATE_REPLICAS?: string
 }
 
 const DEFAULT_REGIONS = ['wnam', 'weur', 'apac']

@@ -32,11 +32,11 @@ export function durableLocator(url: string, limiter: ConnectionLimiter): Locator
         done(null)
         return
       }
-      limiter.acquire(() => {
+      limiter.acquire((release) => {
         fetchColo(url, COLO_TIMEOUT_MS)
           .catch(() => null)
           .then((colo) => {
-            limiter.release()
+            release()
             done(colo)
           })
           // `done` throws only if the member has already aborted.

@@ -53,14 +53,19 @@ class DurableTransport implements Transport {
    * Calls `send` with a connection slot. A request to an overloaded peer waits first. Raft cannot
    * stop sending to a peer, but its messages accumulate in the meantime and share one request.
    */
-  #acquire({ object }: PeerAddress, send: () => void): void {
+  #acquire(
+    { object, replica }: PeerAddress,
+    call: AbortController,
+    send: (release: () => void) => void,
+  ): void {
+    const acquire = () => this.#limiter.acquire(send, replica ? () => call.abort() : undefined)
     const ms = (this.#pausedUntil.get(object) ?? 0) - Date.now()
     if (ms > 0) {
-      setTimeout(() => this.#limiter.acquire(send), Math.min(ms, 2 * OVERLOADED_PEER_PAUSE_MS))
+      setTimeout(acquire, Math.min(ms, 2 * OVERLOADED_PEER_PAUSE_MS))
       return
     }
     this.#pausedUntil.delete(object)
-    this.#limiter.acquire(send)
+    acquire()
   }
 
   /** Handles a failed request, and returns the reason for the failure. */
@@ -77,7 +82,6 @@ class DurableTransport implements Transport {
     timeoutMs: number,
     done: (result: TransportResult) => void,
   ): void {
-    const limiter = this.#limiter
     const call = new AbortController()
     let settled = false
     const end = (result: TransportResult): void => {
@@ -90,13 +94,13 @@ class DurableTransport implements Transport {
       call.abort()
       end({ ok: false, reason: TIMED_OUT })
     }, timeoutMs)
-    this.#acquire(to, () => {
+    this.#acquire(to, call, (release) => {
       if (settled) {
-        limiter.release()
+        release()
         return
       }
       this.#fetch(to, { method: 'POST', body, signal: call.signal })
-        .finally(() => limiter.release())
+        .finally(release)
         .then(async (response) => {
           const bytes = new Uint8Array(await response.arrayBuffer())
           return response.status === 200
@@ -111,7 +115,6 @@ class DurableTransport implements Transport {
   }
 
   stream(to: PeerAddress, events: StreamEvents): PeerStream {
-    const limiter = this.#limiter
     const call = new AbortController()
     let socket: WebSocket | null = null
     let closed = false
@@ -131,14 +134,14 @@ class DurableTransport implements Transport {
       events.close(stream, reason)
     }
     const timer = setTimeout(() => end(TIMED_OUT), STREAM_OPEN_MS)
-    this.#acquire(to, () => {
+    this.#acquire(to, call, (release) => {
       if (closed) {
-        limiter.release()
+        release()
         return
       }
       const { signal } = call
       this.#fetch(to, { headers: { Upgrade: 'websocket' }, signal })
-        .finally(() => limiter.release())
+        .finally(release)
         .then((response) => {
           if (response.webSocket === null) {
             end(`WebSocket upgrade failed with status ${response.status}`)

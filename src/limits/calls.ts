@@ -46,7 +46,8 @@ export const MAX_WAITING_CALLS = 10_000
 
 /**
  * The maximum number of a member's outbound requests that are waiting for response headers. The
- * platform allows six. If exceeded: further requests are queued.
+ * platform allows six. If exceeded: further requests are queued, and a request to a read replica
+ * gives up its place to any other.
  */
 export const MAX_CALLS_IN_FLIGHT = 5
 

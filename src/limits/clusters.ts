@@ -2,14 +2,15 @@
 import { KiB } from './units.ts'
 
 /**
- * The maximum number of learners per cluster (etcd's --max-learners). If exceeded:
- * `tooManyLearners`. Test: `test/member/membership/membership.test.ts: too many learner`
+ * The default maximum number of learners per cluster (etcd's --max-learners). Read replicas do not
+ * count. If exceeded: `tooManyLearners`. Test:
+ * `test/member/membership/membership.test.ts: too many learner`
  */
 export const MAX_LEARNERS = 1
 
 /**
- * The maximum number of members per cluster, including learners. Each member stores, and is billed
- * for, a full copy of the data. If exceeded: `tooManyMembers`. Test:
+ * The maximum number of members per cluster, including learners and read replicas. Each member
+ * stores, and is billed for, a full copy of the data. If exceeded: `tooManyMembers`. Test:
  * `test/member/membership/membership.test.ts`
  */
 export const MAX_MEMBERS = 9

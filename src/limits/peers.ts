@@ -3,7 +3,8 @@ import { MiB } from './units.ts'
 
 /**
  * The maximum size of the messages queued for one peer, or the free memory budget if that is
- * smaller. If exceeded: appends are dropped and resent later.
+ * smaller. All read replicas together share one such limit. If exceeded: appends are dropped and
+ * resent later.
  */
 export const MAX_PEER_BYTES = 16 * MiB
 

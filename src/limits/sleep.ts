@@ -57,6 +57,12 @@ export const FIRST_PROBE_MS = 10_000
 /** The maximum interval between probes of unreachable members. */
 export const MAX_PROBE_INTERVAL_MS = 600_000
 
+/**
+ * The maximum interval between probes if only read replicas are unreachable. If exceeded: the
+ * leader stops probing until the cluster next wakes.
+ */
+export const MAX_REPLICA_PROBE_INTERVAL_MS = 86_400_000
+
 /** The interval between leader placement checks. */
 export const PLACEMENT_CHECK_TICKS = 10
 

@@ -47,6 +47,7 @@ import {
   membersVersionOf,
   rejectionOf,
   unavailableError,
+  watchRejectionOf,
 } from './state.ts'
 import { isUninitialized, loadRemovedMember, NewerDataError } from './storage/member-table.ts'
 import { decodePeerBatch, PeerResponse, WIRE_VERSION } from './storage/peer-codec.ts'
@@ -337,7 +338,7 @@ export class Member {
 
   /** The error that this object rejects watches with, or null if it serves them. */
   get watchRejection(): EtcdError | null {
-    return this.replica?.safeMode.isActive ? this.replica.safeMode.error(false) : this.rejection
+    return watchRejectionOf(this.#state)
   }
 
   /** Registers a newly accepted watch socket. */

@@ -57,6 +57,15 @@ export function rejectionOf(state: MemberState): EtcdError | null {
   return state.kind === 'active' ? null : unavailableError(state)
 }
 
+/** Returns the error that the object rejects watches with, or null if it serves them. */
+export function watchRejectionOf(state: MemberState): EtcdError | null {
+  if (state.kind !== 'active') return rejectionOf(state)
+  const { safeMode, self, store, isCurrent } = state.replica
+  if (safeMode.isActive) return safeMode.error(false)
+  // The edge can fail over only before a member has accepted the socket.
+  return self?.replica && (store.restoring || !isCurrent) ? Errors.catchingUp() : null
+}
+
 /** Returns the version of the object's member address list. */
 export function membersVersionOf(state: MemberState): number {
   if (state.kind === 'active') return membersVersion(state.replica.membership)

@@ -2,7 +2,7 @@
 import { type LogIndex, NO_MEMBER } from '../types.ts'
 import { type Core, send } from './core.ts'
 import { isConfirmedBy } from './one-round.ts'
-import { broadcastHeartbeat } from './replicate.ts'
+import { heartbeatVoters } from './replicate.ts'
 import { type Message, MessageType, ReadOnlyOption } from './types.ts'
 
 /** Handles a ReadIndex request on the leader, from its own host or from a follower. */
@@ -44,7 +44,7 @@ function serve(r: Core, requests: readonly Message[]): void {
   }
   if (!needsRound) return
   r.readOnly.ackSelf(r.id)
-  broadcastHeartbeat(r)
+  heartbeatVoters(r)
 }
 
 /** Handles a heartbeat response that carries a nonce. */

@@ -140,6 +140,13 @@ export function broadcastHeartbeat(r: Core): void {
   for (const id of r.tracker.ids) if (id !== r.id) sendHeartbeat(r, id, context)
 }
 
+/** Starts a ReadIndex round. Learners are skipped, because their responses do not count. */
+export function heartbeatVoters(r: Core): void {
+  const context = r.readOnly.nonce() ?? NO_CONTEXT
+  for (const id of r.tracker.ids)
+    if (id !== r.id && !r.tracker.progress.get(id)?.isLearner) sendHeartbeat(r, id, context)
+}
+
 function sendHeartbeat(r: Core, to: MemberId, context: Uint8Array): void {
   const pr = r.tracker.progress.get(to)
   if (pr === undefined) return

@@ -67,9 +67,10 @@ test('times out if the server never responds, and releases the connection slot',
   expect(COLO_TIMEOUT_MS).toBeGreaterThan(1500)
   deadline.abort()
   expect(await colo).toBeNull()
-  let started = 0
-  for (let n = 0; n < MAX_CALLS_IN_FLIGHT + 1; n++) slots.acquire(() => started++)
-  expect(started).toBe(MAX_CALLS_IN_FLIGHT)
-  slots.release()
-  expect(started).toBe(MAX_CALLS_IN_FLIGHT + 1)
+  const started: (() => void)[] = []
+  for (let n = 0; n < MAX_CALLS_IN_FLIGHT + 1; n++)
+    slots.acquire((release) => started.push(release))
+  expect(started).toHaveLength(MAX_CALLS_IN_FLIGHT)
+  started[0]?.()
+  expect(started).toHaveLength(MAX_CALLS_IN_FLIGHT + 1)
 })

@@ -1,7 +1,11 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { ConnectionLimiter } from '../../src/durable/connection-limiter.ts'
 import { durableTransport } from '../../src/durable/transport.ts'
-import { OVERLOADED_PEER_PAUSE_MS, PIPELINE_TIMEOUT_MS } from '../../src/limits.ts'
+import {
+  MAX_CALLS_IN_FLIGHT,
+  OVERLOADED_PEER_PAUSE_MS,
+  PIPELINE_TIMEOUT_MS,
+} from '../../src/limits.ts'
 
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
@@ -34,6 +38,33 @@ test.each(['request', 'stream'] as const)(
     expect(peers.called).toEqual(['m2', 'm3'])
     await vi.advanceTimersByTimeAsync(OVERLOADED_PEER_PAUSE_MS + 1)
     expect(peers.called).toEqual(['m2', 'm3', 'm2'])
+  },
+)
+
+test.each(['request', 'stream'] as const)(
+  'a hanging %s to a read replica gives up its connection slot to a voter',
+  async (kind) => {
+    const called: string[] = []
+    const hang =
+      (object: string) =>
+      (_: string, { signal }: { signal: AbortSignal }) => {
+        called.push(object)
+        return new Promise((_, reject) => signal.addEventListener('abort', reject))
+      }
+    const namespace = { idFromName: String, get: (object: string) => ({ fetch: hang(object) }) }
+    const transport = durableTransport(namespace as never, new ConnectionLimiter())
+    const failed: string[] = []
+    const call = (object: string, replica: boolean): void => {
+      const [to, close] = [{ object, region: '', replica }, () => void failed.push(object)]
+      if (kind === 'stream') transport.stream(to, { open() {}, message() {}, close })
+      else transport.request(to, new Uint8Array(0), PIPELINE_TIMEOUT_MS, close)
+    }
+    for (let i = 0; i <= MAX_CALLS_IN_FLIGHT; i++) call(`r${i}`, true)
+    call('m2', false)
+    call('m3', false)
+    await vi.advanceTimersByTimeAsync(0)
+    expect(called.slice(MAX_CALLS_IN_FLIGHT)).toEqual(['m2', 'm3'])
+    expect(failed).toEqual(['r0', 'r1'])
   },
 )
 

@@ -1,4 +1,5 @@
 /** An in-process cluster on virtual time, for scripted test scenarios and cost measurements. */
+import { replicaName, replicaPeerURL } from '../../src/cluster/replicas.ts'
 import { Errors } from '../../src/errors.ts'
 import { Member } from '../../src/member/index.ts'
 import type { ReplicaOptions } from '../../src/member/replica/options.ts'
@@ -417,6 +418,16 @@ export class Cluster {
       this.callWithFailover(requests.memberAdd(`http://${name}.weur:2380`, learner), at),
     )
     return toU64(etcd.MemberAddResponse.decode(body ?? new Uint8Array(0)).member?.ID)
+  }
+
+  /** Adds a read replica, and returns it once it has started. */
+  addReplica(region: string): ClusterMember {
+    const { body } = requireOk(
+      this.callWithFailover(requests.memberAdd(replicaPeerURL(region), true)),
+    )
+    const id = toU64(etcd.MemberAddResponse.decode(body ?? new Uint8Array(0)).member?.ID)
+    this.until(() => this.members.some((m) => m.id === id && m.replica?.joining.started))
+    return this.member(replicaName(region))
   }
 
   promote(id: bigint, at?: readonly ClusterMember[]): void {

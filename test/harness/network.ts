@@ -166,7 +166,7 @@ export class Network {
     return {
       request: (to, body, timeoutMs, done) => this.request(node, to, body, timeoutMs, done),
       stream: (to, events) => {
-        const stream = new SimStream(this, node, to.object, events)
+        const stream = new SimStream(this, node, to, events)
         this.streams.add(stream)
         return stream.near
       },
@@ -184,18 +184,20 @@ export class Network {
     if (incarnation === null) return
     const slots = this.slotsOf(incarnation)
     let state: 'queued' | 'out' | 'done' = 'queued'
+    let release = (): void => {}
     const finish = (result: TransportResult) => {
       if (state === 'done') return
-      if (state === 'out') slots.release()
+      if (state === 'out') release()
       state = 'done'
       this.loop.cancel(timeout)
       if (from.incarnation === incarnation)
         from.eventFor(incarnation, result.ok ? 'answered' : 'failed', () => done(result))
     }
     const timeout = this.loop.after(timeoutMs, () => finish({ ok: false, reason: TIMED_OUT }))
-    const depart = () => {
+    const depart = (releaseSlot: () => void) => {
+      release = releaseSlot
       if (state === 'done') {
-        slots.release()
+        release()
         return
       }
       if (from.incarnation !== incarnation) return
@@ -205,7 +207,8 @@ export class Network {
       this.tap?.onSend(from, to.object, body, 'request')
       this.send(from, to, body, finish)
     }
-    from.whenDurable(incarnation, () => slots.acquire(depart))
+    const preempt = () => this.loop.after(0, () => finish({ ok: false, reason: 'preempted' }))
+    from.whenDurable(incarnation, () => slots.acquire(depart, to.replica ? preempt : undefined))
   }
 
   /**

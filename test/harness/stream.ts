@@ -2,7 +2,7 @@
  * A simulated stream between two objects. It delivers messages once and in order until it is cut.
  */
 import { STREAM_OPEN_MS } from '../../src/limits.ts'
-import { type PeerStream, type StreamEvents, TIMED_OUT } from '../../src/ports.ts'
+import { type PeerAddress, type PeerStream, type StreamEvents, TIMED_OUT } from '../../src/ports.ts'
 import { violated } from './faults.ts'
 import type { Network } from './network.ts'
 import type { SimNode } from './node.ts'
@@ -45,11 +45,11 @@ export class SimStream {
   private readonly onNearTerminated: () => void
   private readonly onFarTerminated: () => void
 
-  constructor(net: Network, node: SimNode, to: string, events: StreamEvents) {
+  constructor(net: Network, node: SimNode, to: PeerAddress, events: StreamEvents) {
     this.net = net
     this.node = node
     this.fromObject = node.object
-    this.toObject = to
+    this.toObject = to.object
     this.nearEvents = events
     if (node.incarnation === null)
       throw new Error('cannot open a stream from a node that is not running')
@@ -61,15 +61,21 @@ export class SimStream {
     this.nearIncarnation.terminationListeners.add(this.onNearTerminated)
     const timeout = net.loop.after(STREAM_OPEN_MS, () => this.closeNear(TIMED_OUT))
     const slots = net.slotsOf(this.nearIncarnation)
+    const start = (release: () => void) => {
+      this.finishOpening = () => {
+        this.finishOpening = () => {}
+        net.loop.cancel(timeout)
+        release()
+      }
+      this.connect()
+    }
+    const preempt = () =>
+      net.loop.after(0, () => {
+        this.finishOpening()
+        this.closeNear('preempted')
+      })
     node.whenDurable(this.nearIncarnation, () =>
-      slots.acquire(() => {
-        this.finishOpening = () => {
-          this.finishOpening = () => {}
-          net.loop.cancel(timeout)
-          slots.release()
-        }
-        this.connect()
-      }),
+      slots.acquire(start, to.replica ? preempt : undefined),
     )
   }
 

@@ -21,10 +21,11 @@ const OVERDRAFT = {
   APPLY_BACKLOG_BYTES: limits.APPLY_BACKLOG_BYTES,
   UNWRITTEN_BYTES: storeLimits.UNWRITTEN_BYTES + limits.MAX_REQUEST_BYTES,
   REQUEST_WINDOW_ENTRIES: 2 * limits.REQUEST_WINDOW_ENTRIES * storeLimits.REQUEST_ENTRY_BYTES,
-  // A candidate keeps forwarded writes, and a leader queues appends. No member is both.
+  // A candidate keeps forwarded writes, and a leader queues appends. No member is both. The last
+  // term is for all read replicas together.
   MAX_APPEND_BYTES: Math.max(
     limits.FORWARD_BYTES,
-    2 * (limits.MAX_APPEND_BYTES + limits.MAX_REQUEST_BYTES),
+    2 * (limits.MAX_APPEND_BYTES + limits.MAX_REQUEST_BYTES) + limits.MAX_APPEND_BYTES,
   ),
 } satisfies Partial<Record<Name, number>>
 

@@ -125,8 +125,10 @@ export class CallDispatcher {
       if (this.#handleContinuation(call, reply)) return
       if (call.requireLeader && !this.#replica.mayHaveLeader) throw Errors.noLeader()
       // Another member may have just issued the token. A ReadIndex round makes it visible here.
-      if (!access.isBehind(call) || this.#replica.isLearner || !access.mayConfirmToken(call))
-        this.#admit(call, reply)
+      const mustConfirm = access.isBehind(call) && access.mayConfirmToken(call)
+      // A read replica runs no rounds. The edge fails over to a member that knows the token.
+      if (mustConfirm && this.#replica.self?.replica) throw Errors.catchingUp()
+      if (!mustConfirm || this.#replica.isLearner) this.#admit(call, reply)
       else
         this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, reply, () =>
           this.#admit(call, reply),

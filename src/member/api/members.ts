@@ -2,9 +2,10 @@
 
 import { parseAddress, parsePeerURLs } from '../../cluster/address.ts'
 import type { MemberChange } from '../../cluster/change.ts'
-import { clusterJurisdiction, type MemberInfo } from '../../cluster/membership.ts'
-import { objectName } from '../../cluster/names.ts'
+import { clusterJurisdiction, type MemberInfo, type Membership } from '../../cluster/membership.ts'
+import { addedObjectName, hexId } from '../../cluster/names.ts'
 import { jurisdictionError } from '../../cluster/regions.ts'
+import { firstReplicaId, replicaName } from '../../cluster/replicas.ts'
 import { Errors, type EtcdError } from '../../errors.ts'
 import {
   decodeMemberAdd,
@@ -12,9 +13,10 @@ import {
   encodeMemberChangeResponse,
 } from '../../etcd/cluster.ts'
 import type { EtcdMember, Header } from '../../etcd/convert.ts'
-import { MEMBER_CHANGE_BYTES } from '../../limits.ts'
+import { MAX_LEARNERS, MEMBER_CHANGE_BYTES } from '../../limits.ts'
 import { quorate } from '../../proto/generated/member.js'
-import type { MemberId, RequestId } from '../../types.ts'
+import { type MemberId, memberId, type RequestId } from '../../types.ts'
+import { CONFIG_FORMAT } from '../../version.ts'
 import type { PendingChange } from '../membership/conf-changes.ts'
 import type { Replica } from '../replica/replica.ts'
 import { deriveMemberId } from '../storage/conf-entry.ts'
@@ -76,30 +78,7 @@ function parseMemberChange(
   body: Uint8Array,
   request: RequestId,
 ): MemberChange {
-  if (method === Method.MEMBER_ADD) {
-    const { peerURLs: urls, learner } = decodeMemberAdd(body)
-    const id = deriveMemberId(request)
-    // A self-hosted member is added by its URLs alone, and publishes its name after it joins.
-    const { name, region, peerURLs } = replica.selfHosted.enabled
-      ? { name: hex(id), region: '', peerURLs: parsePeerURLs(urls) }
-      : parseAddress(urls)
-    const jurisdiction = clusterJurisdiction(replica.membership)
-    const outside = jurisdictionError(jurisdiction, [region])
-    if (outside !== null) throw outside
-    const object = objectName(replica.key, jurisdiction, `${name}.${hex(id)}`)
-    const member = {
-      id,
-      name,
-      object,
-      region,
-      peerURLs,
-      clientURLs: [],
-      learner,
-      joining: true,
-      incarnation: 0n,
-    }
-    return { kind: 'add', id, member }
-  }
+  if (method === Method.MEMBER_ADD) return parseAddition(replica, body, request)
   const { id, peerURLs } = decodeMemberChange(body)
   switch (method) {
     case Method.MEMBER_PROMOTE:
@@ -111,6 +90,47 @@ function parseMemberChange(
   }
 }
 
-function hex(id: MemberId): string {
-  return id.toString(16).padStart(16, '0')
+function parseAddition(
+  { membership, selfHosted, flags, key }: Replica,
+  body: Uint8Array,
+  request: RequestId,
+): MemberChange {
+  const { peerURLs: urls, learner } = decodeMemberAdd(body)
+  const randomId = deriveMemberId(request)
+  // A self-hosted member is added by its URLs alone, and publishes its name after it joins.
+  const { name, region, peerURLs } = selfHosted.enabled
+    ? { name: hexId(randomId), region: '', peerURLs: parsePeerURLs(urls) }
+    : parseAddress(urls)
+  const jurisdiction = clusterJurisdiction(membership)
+  const outside = jurisdictionError(jurisdiction, [region])
+  if (outside !== null) throw outside
+  const isReplica = learner && region !== '' && name === replicaName(region)
+  const isFinalized = flags.format >= CONFIG_FORMAT
+  if (isReplica && !isFinalized) throw Errors.upgradeNotFinalized()
+  const id = (isReplica ? unusedFirstId(membership, region) : null) ?? randomId
+  const member: MemberInfo = {
+    id,
+    name,
+    object: addedObjectName(key, jurisdiction, name, id),
+    region,
+    peerURLs,
+    clientURLs: [],
+    learner,
+    joining: true,
+    incarnation: 0n,
+    ...(isReplica && { replica: true }),
+  }
+  // An older member would ignore the limit in the entry, and reach a different result.
+  const maxLearners = isFinalized ? selfHosted.maxLearners : MAX_LEARNERS
+  return { kind: 'add', id, member, maxLearners }
+}
+
+/**
+ * Returns the ID from which the edge derives the object name of a region's replica, or null if an
+ * earlier replica may have had it. A recovery can lose the record of such a replica. If this member
+ * has missed a removal, the change is rejected when it is applied.
+ */
+function unusedFirstId({ generation, removed }: Membership, region: string): MemberId | null {
+  const id = memberId(firstReplicaId(region))
+  return generation > 0 || removed.includes(id) ? null : id
 }

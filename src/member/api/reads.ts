@@ -75,8 +75,12 @@ export class ReadCalls {
   }
 
   #afterReadIndex(call: Call, linearizable: boolean, reply: Reply, serve: () => void): void {
-    if (this.#replica.isLearner)
-      throw linearizable ? Errors.learnerNotSupported() : Errors.catchingUp()
+    if (this.#replica.isLearner) {
+      if (linearizable) throw Errors.learnerNotSupported()
+      // The attempt to reach a leader at startup may have failed.
+      this.#replica.sleeper.wake('restartedLearner')
+      throw Errors.catchingUp()
+    }
     const { waits } = call
     this.#replica.reads.add({
       serve: () => {

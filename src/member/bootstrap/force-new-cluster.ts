@@ -11,6 +11,7 @@
  * then keeps a single row and redirects its callers here.
  */
 
+import { asVoter } from '../../cluster/membership.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import { PIPELINE_TIMEOUT_MS } from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
@@ -161,7 +162,7 @@ export function forceNewCluster(replica: Replica, ports: Ports, object: string):
   replica.flags.clearUnconfirmed()
   const next = {
     cluster,
-    members: [{ ...self, learner: false, joining: false, incarnation: identity.incarnation }],
+    members: [{ ...asVoter(self), joining: false, incarnation: identity.incarnation }],
     removed: [...membership.removed, ...others.map((m) => m.id)],
     version: store.appliedIndex,
     generation: membership.generation + 1,

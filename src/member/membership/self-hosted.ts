@@ -6,7 +6,7 @@
  */
 import type { Machine } from '../../cluster/machine.ts'
 import type { MemberInfo, Membership } from '../../cluster/membership.ts'
-import { PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
+import { MAX_LEARNERS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
 import type { Random } from '../../ports.ts'
 import { type MemberId, NO_MEMBER } from '../../types.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
@@ -41,6 +41,11 @@ export class SelfHosted {
   /** Whether the member is self-hosted. */
   get enabled(): boolean {
     return this.#machine !== null
+  }
+
+  /** The learner limit for the members that are added through this one. */
+  get maxLearners(): number {
+    return this.#machine?.maxLearners ?? MAX_LEARNERS
   }
 
   /** Whether the membership has this member's current name and client URLs. */

@@ -51,6 +51,8 @@ export interface ChannelHost {
   readonly streams: Set<PeerStream>
   /** Totals of the traffic sent to all peers. */
   readonly sent: SentCounts
+  /** Returns the bytes queued for all read replicas. */
+  replicaBytes(): number
   /** Returns the fields that every batch carries. */
   envelope(to: MemberId): PeerBatch
   /** Returns the pending lease message, if any. */
@@ -88,6 +90,8 @@ export class Channel {
   /** True if a batch must be sent even if the outbox is empty. */
   #isTouched = false
   #inFlight = false
+  /** The size of the latest pipeline request. */
+  #requestBytes = 0
   #stream: PeerStream | null = null
   /** When the current stream was adopted, in milliseconds since the epoch. */
   #streamSince = 0
@@ -120,9 +124,12 @@ export class Channel {
     return this.#outbox.length > 0
   }
 
-  /** The bytes queued for sending. */
+  /**
+   * The bytes queued for sending. For a read replica, this includes the request in flight, which
+   * may be waiting for a connection slot.
+   */
   get waitingBytes(): number {
-    return this.#bytes
+    return this.#bytes + (this.#inFlight && this.info.replica ? this.#requestBytes : 0)
   }
 
   /**
@@ -132,15 +139,21 @@ export class Channel {
   add(m: Message): boolean {
     let bytes = 64
     for (const e of m.entries) bytes += e.data.length + 16
-    const { limit, used } = this.#host.memory
-    // Always allow one full append, so that memory pressure from clients cannot stop replication.
-    const isFull =
-      this.#bytes >= MAX_APPEND_BYTES &&
-      this.#bytes + bytes > Math.min(MAX_PEER_BYTES, limit - used)
-    if (isFull && (m.type === MessageType.App || m.type === MessageType.Prop)) return false
+    const mayDrop = m.type === MessageType.App || m.type === MessageType.Prop
+    if (mayDrop && !this.#hasCapacity(bytes)) return false
     this.#outbox.push(m)
     this.#bytes += bytes
     return true
+  }
+
+  #hasCapacity(bytes: number): boolean {
+    const { limit, used } = this.#host.memory
+    const capacity = Math.min(MAX_PEER_BYTES, limit - used)
+    // Read replicas share one limit, so that their number does not multiply the leader's memory.
+    if (this.info.replica)
+      return this.#host.replicaBytes() + bytes <= Math.max(capacity, MAX_APPEND_BYTES)
+    // Always allow one full append, so that memory pressure from clients cannot stop replication.
+    return this.#bytes < MAX_APPEND_BYTES || this.#bytes + bytes <= capacity
   }
 
   /** Forces a batch to be sent even if there are no messages. */
@@ -244,6 +257,7 @@ export class Channel {
     host.sent.requests++
     const { id } = this.info
     const body = this.#encodeBatch(messages)
+    this.#requestBytes = body.length
     const onResult = this.#countRequest(body)
     host.transport.request(this.info, body, PIPELINE_TIMEOUT_MS, (result: TransportResult) => {
       this.#inFlight = false

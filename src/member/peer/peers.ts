@@ -91,6 +91,7 @@ export class Peers implements Part {
       get isInactive() {
         return owner.asleep || self.#isStopped
       },
+      replicaBytes: () => this.#replicaBytes(),
       envelope: (to) => this.envelope(to),
       leaseMessage: (to) => owner.leaseMessage(to),
       deliverLater: (channel) => this.#dirty.add(channel),
@@ -108,7 +109,7 @@ export class Peers implements Part {
       present.add(info.id)
       const channel = this.#channels.get(info.id)
       if (channel === undefined) this.#channels.set(info.id, new Channel(info, this.#host))
-      else if (channel.isUnknown) channel.info = info
+      else if (channel.isUnknown || channel.info.replica) channel.info = info
     }
     for (const [id, channel] of this.#channels) {
       if (present.has(id)) continue
@@ -122,6 +123,13 @@ export class Peers implements Part {
   get heldBytes(): number {
     let bytes = 0
     for (const channel of this.#channels.values()) bytes += channel.waitingBytes
+    return bytes
+  }
+
+  #replicaBytes(): number {
+    let bytes = 0
+    for (const { info, waitingBytes } of this.#channels.values())
+      if (info.replica) bytes += waitingBytes
     return bytes
   }
 
@@ -217,7 +225,9 @@ export class Peers implements Part {
   /** Sends everything that is ready. Called after the turn's transaction. */
   flush(): void {
     if (this.#dirty.size === 0) return
-    for (const channel of this.#dirty) channel.deliver()
+    // Read replicas go last, because no commit waits for them.
+    for (const channel of this.#dirty) if (!channel.info.replica) channel.deliver()
+    for (const channel of this.#dirty) if (channel.info.replica) channel.deliver()
     this.#dirty.clear()
   }
 

@@ -70,6 +70,9 @@ export function resume(replica: Replica): void {
   }
   if (replica.safeMode.isActive) return
   replica.watches.wake()
+  // A learner runs no ReadIndex rounds, so it gets the commit index by waking the leader.
+  if (replica.isLearner && !replica.isCurrent && !store.restoring)
+    replica.sleeper.wake('restartedLearner')
 }
 
 /**

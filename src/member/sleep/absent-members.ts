@@ -5,14 +5,21 @@
  * that goes to sleep while a member is behind wakes up periodically to probe it, with exponential
  * backoff.
  */
-import { FIRST_PROBE_MS, MAX_PROBE_INTERVAL_MS } from '../../limits.ts'
+import {
+  FIRST_PROBE_MS,
+  MAX_PROBE_INTERVAL_MS,
+  MAX_REPLICA_PROBE_INTERVAL_MS,
+} from '../../limits.ts'
 import type { Ports } from '../../ports.ts'
 import { type Raft, Role } from '../../raft/index.ts'
 import { type LogIndex, type MemberId, NO_MEMBER } from '../../types.ts'
+import type { Roster } from '../apply/roster.ts'
 import { ALIVE_TICKS } from '../peer/liveness.ts'
 import { type AbsenceState, loadAbsence, saveAbsence } from '../storage/member-table.ts'
 import type { WakeReason } from '../turn/awake-reason.ts'
 import type { Deadlines } from '../turn/deadlines.ts'
+
+const NO_ABSENCE: AbsenceState = { due: 0, wait: 0, members: [] }
 
 /** The parts of the member that probing depends on. */
 export interface AbsentMembersHost {
@@ -20,6 +27,7 @@ export interface AbsentMembersHost {
   readonly role: Role
   readonly leader: MemberId
   readonly liveness: { hasRecentContact(id: MemberId): boolean }
+  readonly roster: Pick<Roster, 'get'>
   readonly raft: Raft
   readonly log: { lastIndex(): LogIndex }
   readonly deadlines: Deadlines
@@ -62,39 +70,49 @@ export class AbsentMembers {
    * each probe.
    */
   beforeSleep(): void {
-    const { deadlines, leader } = this.#host
+    const { deadlines, leader, roster } = this.#host
     const now = this.#ports.clock.now()
-    const { due, wait } = this.#state
-    if (!this.#isAnyBehind()) {
-      if (wait > 0) this.#set({ due: 0, wait: 0 })
+    // Without a leader, assume that some member is behind.
+    const isLeaderless = leader === NO_MEMBER
+    const behind = this.#behind()
+    if (!isLeaderless && behind.length === 0) {
+      if (this.#state.wait > 0) this.#set(NO_ABSENCE)
       return
     }
+    const replicas = behind.filter((id) => roster.get(id)?.replica)
+    const members = replicas.length > 0 ? behind : []
+    const onlyReplicas = !isLeaderless && replicas.length === behind.length
+    const maxWait = onlyReplicas ? MAX_REPLICA_PROBE_INTERVAL_MS : MAX_PROBE_INTERVAL_MS
+    // The long backoff for a lost replica must not apply to a member that has just fallen behind.
+    const isNew =
+      this.#state.wait > maxWait || members.some((id) => !this.#state.members.includes(id))
+    const { due, wait } = isNew ? NO_ABSENCE : this.#state
     // Keep the scheduled probe, unless it is more than one interval away, which means that the
     // clock was set back.
-    if (deadlines.get('absence') !== null && due <= now + wait) return
-    const isLeaderless = leader === NO_MEMBER
-    if (isLeaderless && wait >= MAX_PROBE_INTERVAL_MS) {
-      // A member without a quorum eventually stops probing.
-      if (due > 0) this.#set({ due: 0, wait })
+    if (!isNew && deadlines.get('absence') !== null && due <= now + wait) return
+    const isFirst = wait === 0 || (due === 0 && !isLeaderless)
+    if (!isFirst && wait >= maxWait && (isLeaderless || onlyReplicas)) {
+      // Probing eventually stops if there is no quorum, or if only read replicas are missing.
+      if (due > 0) this.#set({ due: 0, wait, members })
       return
     }
-    const isFirst = wait === 0 || (due === 0 && !isLeaderless)
-    const next = isFirst ? FIRST_PROBE_MS : Math.min(2 * wait, MAX_PROBE_INTERVAL_MS)
-    this.#set({ due: now + next, wait: next })
+    const next = isFirst ? FIRST_PROBE_MS : Math.min(2 * wait, maxWait)
+    this.#set({ due: now + next, wait: next, members })
   }
 
   /**
-   * Reports whether any member may be behind. An unresponsive member always counts as behind,
+   * Returns the members that may be behind this leader. An unresponsive member always counts,
    * because even if it has the whole log, it may not have received the latest commit index.
    */
-  #isAnyBehind(): boolean {
-    const { role, leader, raft, log, liveness, identity } = this.#host
-    // Without a leader, assume that some member is behind.
-    if (role !== Role.Leader) return leader === NO_MEMBER
+  #behind(): MemberId[] {
+    const { role, raft, log, liveness, identity } = this.#host
+    if (role !== Role.Leader) return []
     const last = log.lastIndex()
-    for (const [id, { match }] of raft.status().progress)
-      if (id !== identity.id && (match < last || !liveness.hasRecentContact(id))) return true
-    return false
+    return [...raft.status().progress]
+      .filter(
+        ([id, { match }]) => id !== identity.id && (match < last || !liveness.hasRecentContact(id)),
+      )
+      .map(([id]) => id)
   }
 
   #set(state: AbsenceState): void {

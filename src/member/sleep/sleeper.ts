@@ -262,15 +262,20 @@ export class Sleeper {
   /**
    * Returns the live peers, farthest first. An object can have only a few calls in flight
    * (MAX_CALLS_IN_FLIGHT). If some calls must wait, the total delay is lowest when those are the
-   * calls to nearby peers.
+   * calls to nearby peers. Read replicas come last, or their calls would be preempted.
    */
   #alivePeers(): readonly MemberId[] {
     const { peers, liveness } = this.#host
     const distance = (id: MemberId): number => peers.countsOf(id)?.shortestRoundTripMs ?? 0
+    const rank = (id: MemberId): number => (this.#isReplica(id) ? 1 : 0)
     return peers
       .ids()
       .filter((id) => liveness.hasRecentContact(id))
-      .sort((a, b) => distance(b) - distance(a))
+      .sort((a, b) => rank(a) - rank(b) || distance(b) - distance(a))
+  }
+
+  #isReplica(id: MemberId): boolean {
+    return this.#host.peers.address(id)?.replica === true
   }
 
   get #ticksSinceLeader(): number {
@@ -313,8 +318,10 @@ export class Sleeper {
   ): void {
     this.#host.peers.request(peer, { sleep: logEnd }, timeoutMs, (response) =>
       this.#host.turn(() => {
-        // A member that timed out may still be awake.
-        if (typeof response === 'string') done(response === TIMED_OUT ? 'awake' : 'gone')
+        // A member that timed out may still be awake, and would start an election. A read replica
+        // cannot, and eventually sleeps by itself.
+        const mayCampaign = response === TIMED_OUT && !this.#isReplica(peer)
+        if (typeof response === 'string') done(mayCampaign ? 'awake' : 'gone')
         else if (response.rejection || response.uninitialized) done('gone')
         else done(response.asleep ? 'asleep' : 'awake')
       }),

@@ -7,6 +7,7 @@ import { bytesOfHex } from '../../base/hex.ts'
 import { invariant } from '../../base/invariant.ts'
 import type { MemberChange } from '../../cluster/change.ts'
 import { memberFromWire, memberToWire } from '../../cluster/membership.ts'
+import { MAX_LEARNERS } from '../../limits.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { fromU64 } from '../../proto/int64.ts'
@@ -30,7 +31,10 @@ export function changeToEntry(id: RequestId, change: MemberChange): ConfChange {
       return singleChange(
         ConfChangeType.AddLearner,
         change.id,
-        context({ member: memberToWire(change.member) }),
+        context({
+          member: memberToWire(change.member),
+          ...(change.maxLearners !== MAX_LEARNERS && { maxLearners: change.maxLearners }),
+        }),
       )
     case 'promote':
       return singleChange(ConfChangeType.AddNode, change.id, context({ promote: true }))
@@ -107,7 +111,7 @@ function decodeChange(
     default:
       if (wire.promote) return { kind: 'promote', id }
       invariant(member.id === id, 'an added member must have the ID in the ConfChange')
-      return { kind: 'add', id, member }
+      return { kind: 'add', id, member, maxLearners: wire.maxLearners ?? MAX_LEARNERS }
   }
 }
 

@@ -450,19 +450,26 @@ export interface AbsenceState {
   readonly due: number
   /** The delay from going to sleep until `due`, in milliseconds. */
   readonly wait: number
+  /** The members that were behind, if a read replica was among them. */
+  readonly members: readonly MemberId[]
 }
 
 /** @throws NewerDataError */
 export function loadAbsence(sql: Sql): AbsenceState {
   const bytes = read(sql, 'absence')
-  if (bytes === null) return { due: 0, wait: 0 }
-  const { version, due, wait } = quorate.member.AbsenceState.decode(bytes)
+  if (bytes === null) return { due: 0, wait: 0, members: [] }
+  const { version, due, wait, members } = quorate.member.AbsenceState.decode(bytes)
   if (version > STORAGE_FORMAT) throw new NewerDataError(version)
-  return { due: toNumber(due), wait: toNumber(wait) }
+  const ids = members.map((id) => memberId(toU64(id)))
+  return { due: toNumber(due), wait: toNumber(wait), members: ids }
 }
 
 export function saveAbsence(sql: Sql, state: AbsenceState): void {
-  const wire = { version: STORAGE_FORMAT, ...state }
+  const wire = {
+    version: STORAGE_FORMAT,
+    ...state,
+    members: state.members.map((id) => fromU64(id)),
+  }
   write(sql, 'absence', quorate.member.AbsenceState.encode(wire).finish())
 }
 

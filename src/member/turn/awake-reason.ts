@@ -19,6 +19,7 @@ export type WakeReason =
   | 'watchLag'
   | 'hashComparison'
   | 'absentMember'
+  | 'restartedLearner'
   | 'compactionDue'
   | 'selfHosted'
 
@@ -54,6 +55,7 @@ export const WAKE_LABELS: Readonly<Record<WakeReason, string>> = {
   watchLag: 'slow watcher',
   hashComparison: 'corruption check',
   absentMember: 'unreachable member',
+  restartedLearner: 'restarted learner',
   compactionDue: 'compaction',
   selfHosted: 'self-hosted',
 }

@@ -4860,6 +4860,9 @@ export namespace quorate {
             /** Member label. */
             label: string;
 
+            /** Member replica. */
+            replica: boolean;
+
             /**
              * Encodes the specified Member message. Does not implicitly {@link quorate.member.Member.verify|verify} messages.
              * @param message Member message or plain object to encode
@@ -4913,6 +4916,9 @@ export namespace quorate {
 
                 /** Member label */
                 label?: (string|null);
+
+                /** Member replica */
+                replica?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -5964,6 +5970,9 @@ export namespace quorate {
             /** AbsenceState wait. */
             wait: (number|Long);
 
+            /** AbsenceState members. */
+            members: (number|Long)[];
+
             /**
              * Encodes the specified AbsenceState message. Does not implicitly {@link quorate.member.AbsenceState.verify|verify} messages.
              * @param message AbsenceState message or plain object to encode
@@ -5996,6 +6005,9 @@ export namespace quorate {
 
                 /** AbsenceState wait */
                 wait?: (number|Long|null);
+
+                /** AbsenceState members */
+                members?: ((number|Long)[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -6613,6 +6625,9 @@ export namespace quorate {
             /** ConfChangeContext describe. */
             describe: boolean;
 
+            /** ConfChangeContext maxLearners. */
+            maxLearners?: (number|null);
+
             /**
              * Encodes the specified ConfChangeContext message. Does not implicitly {@link quorate.member.ConfChangeContext.verify|verify} messages.
              * @param message ConfChangeContext message or plain object to encode
@@ -6654,6 +6669,9 @@ export namespace quorate {
 
                 /** ConfChangeContext describe */
                 describe?: (boolean|null);
+
+                /** ConfChangeContext maxLearners */
+                maxLearners?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

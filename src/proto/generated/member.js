@@ -12542,6 +12542,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [joining] Member joining
              * @property {number|Long|null} [incarnation] Member incarnation
              * @property {string|null} [label] Member label
+             * @property {boolean|null} [replica] Member replica
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -12656,6 +12657,14 @@ export const quorate = $root.quorate = (() => {
             Member.prototype.label = "";
 
             /**
+             * Member replica.
+             * @member {boolean} replica
+             * @memberof quorate.member.Member
+             * @instance
+             */
+            Member.prototype.replica = false;
+
+            /**
              * Encodes the specified Member message. Does not implicitly {@link quorate.member.Member.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.Member
@@ -12693,6 +12702,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 21, wireType 1 =*/169).fixed64(message.incarnation);
                 if (message.label != null && $Object.hasOwnProperty.call(message, "label") && message.label !== "")
                     writer.uint32(/* id 22, wireType 2 =*/178).string(message.label);
+                if (message.replica != null && $Object.hasOwnProperty.call(message, "replica") && message.replica !== false)
+                    writer.uint32(/* id 260, wireType 0 =*/2080).bool(message.replica);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12823,6 +12834,15 @@ export const quorate = $root.quorate = (() => {
                                 message.label = value;
                             else
                                 delete message.label;
+                            continue;
+                        }
+                    case 260: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.replica = value;
+                            else
+                                delete message.replica;
                             continue;
                         }
                     }
@@ -15575,6 +15595,7 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [version] AbsenceState version
              * @property {number|Long|null} [due] AbsenceState due
              * @property {number|Long|null} [wait] AbsenceState wait
+             * @property {Array.<number|Long>|null} [members] AbsenceState members
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -15600,6 +15621,7 @@ export const quorate = $root.quorate = (() => {
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
             const AbsenceState = function (properties) {
+                this.members = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -15631,6 +15653,14 @@ export const quorate = $root.quorate = (() => {
             AbsenceState.prototype.wait = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * AbsenceState members.
+             * @member {Array.<number|Long>} members
+             * @memberof quorate.member.AbsenceState
+             * @instance
+             */
+            AbsenceState.prototype.members = $util.emptyArray;
+
+            /**
              * Encodes the specified AbsenceState message. Does not implicitly {@link quorate.member.AbsenceState.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.AbsenceState
@@ -15652,6 +15682,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.due);
                 if (message.wait != null && $Object.hasOwnProperty.call(message, "wait") && (typeof message.wait === "object" ? message.wait.low || message.wait.high : message.wait !== 0))
                     writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.wait);
+                if (message.members != null && message.members.length)
+                    writer.uint32(/* id 260, wireType 2 =*/2082).fixed64s(message.members);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15721,6 +15753,20 @@ export const quorate = $root.quorate = (() => {
                                 message.wait = value;
                             else
                                 delete message.wait;
+                            continue;
+                        }
+                    case 260: {
+                            if (wireType === 2) {
+                                if (!(message.members && message.members.length))
+                                    message.members = [];
+                                reader.fixed64s(message.members);
+                                continue;
+                            }
+                            if (wireType !== 1)
+                                break;
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push(reader.fixed64());
                             continue;
                         }
                     }
@@ -17207,6 +17253,7 @@ export const quorate = $root.quorate = (() => {
              * @property {boolean|null} [publish] ConfChangeContext publish
              * @property {number|null} [rejection] ConfChangeContext rejection
              * @property {boolean|null} [describe] ConfChangeContext describe
+             * @property {number|null} [maxLearners] ConfChangeContext maxLearners
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -17287,6 +17334,23 @@ export const quorate = $root.quorate = (() => {
             ConfChangeContext.prototype.describe = false;
 
             /**
+             * ConfChangeContext maxLearners.
+             * @member {number|null|undefined} maxLearners
+             * @memberof quorate.member.ConfChangeContext
+             * @instance
+             */
+            ConfChangeContext.prototype.maxLearners = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ConfChangeContext.prototype, "_maxLearners", {
+                get: $util.oneOfGetter($oneOfFields = ["maxLearners"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
              * Encodes the specified ConfChangeContext message. Does not implicitly {@link quorate.member.ConfChangeContext.verify|verify} messages.
              * @function encode
              * @memberof quorate.member.ConfChangeContext
@@ -17314,6 +17378,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.rejection);
                 if (message.describe != null && $Object.hasOwnProperty.call(message, "describe") && message.describe !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.describe);
+                if (message.maxLearners != null && $Object.hasOwnProperty.call(message, "maxLearners"))
+                    writer.uint32(/* id 260, wireType 0 =*/2080).uint32(message.maxLearners);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17407,6 +17473,13 @@ export const quorate = $root.quorate = (() => {
                                 message.describe = value;
                             else
                                 delete message.describe;
+                            continue;
+                        }
+                    case 260: {
+                            if (wireType !== 0)
+                                break;
+                            message.maxLearners = reader.uint32();
+                            message._maxLearners = "maxLearners";
                             continue;
                         }
                     }

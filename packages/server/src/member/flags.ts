@@ -61,6 +61,7 @@ const SUPPORTED = {
   'auto-compaction-mode': 'periodic',
   'auto-compaction-retention': '0',
   'corrupt-check-time': '0s',
+  'max-learners': '1',
   'max-txn-ops': '128',
   'max-request-bytes': '1572864',
   'heartbeat-interval': '100',
@@ -129,7 +130,6 @@ const IGNORED: Fixed = {
   'wal-dir': { value: '', why: 'the log and the keys are in one database in --data-dir' },
   'unsafe-no-fsync': { value: 'false', why: 'acknowledged writes are always on disk' },
   'pre-vote': { value: 'true', why: 'elections always start with a pre-vote' },
-  'max-learners': { value: '1', why: 'a cluster can have only one learner at a time' },
   'enable-v2': { value: 'false', why: 'the v2 API is not supported' },
   'enable-distributed-tracing': {
     value: 'false',

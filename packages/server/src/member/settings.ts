@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import type { Machine } from '../../../../src/cluster/machine.ts'
 import {
   LOCAL_SUBREQUEST_LIMIT,
+  MAX_MEMBERS,
   MAX_REQUEST_BYTES,
   MIN_ROOT_PASSWORD_CHARS,
   MIN_SECRET_CHARS,
@@ -51,6 +52,7 @@ export function buildSettings(
     peerURLs: Object.fromEntries(initialMembers.map(({ key, peerURLs }) => [key, peerURLs])),
     tickMs: parseTickMs(flags),
     maxTxnOps: parseNumber(flags, 'max-txn-ops'),
+    maxLearners: Math.min(parseNumber(flags, 'max-learners'), MAX_MEMBERS),
     // As in etcd, a TTL of 0 means the default.
     tokenTtlMs: parseNumber(flags, 'auth-token-ttl') * 1000 || TOKEN_TTL_MS,
     maxRequestBytes: Math.min(
@@ -102,6 +104,7 @@ function parseNumber(
   name:
     | 'heartbeat-interval'
     | 'election-timeout'
+    | 'max-learners'
     | 'max-txn-ops'
     | 'max-request-bytes'
     | 'auth-token-ttl',

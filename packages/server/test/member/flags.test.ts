@@ -27,6 +27,7 @@ test.each([
   ['--max-request-bytes 33554432', { maxRequestBytes: 1_572_864 }],
   ['--auth-token-ttl 10', { tokenTtlMs: 10_000 }],
   ['--auth-token-ttl 0', { tokenTtlMs: 300_000 }],
+  ['--max-learners 3', { maxLearners: 3 }],
   ['--max-txn-ops 10240000', { maxTxnOps: 10_240_000 }],
 ])('%s reaches the member', (line, machine) => {
   expect(read(line).machine).toMatchObject(machine)
@@ -37,7 +38,6 @@ test.each([
   '--unsafe-no-fsync',
   '--wal-dir=/wal',
   '--pre-vote=false',
-  '--max-learners=3',
   '--enable-v2=true',
   '--enable-distributed-tracing',
   '--bcrypt-cost=4',

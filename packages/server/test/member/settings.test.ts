@@ -93,7 +93,7 @@ test('accepts the settings of etcd’s sample configuration file, and drops no s
 
 test('warns about etcd tuning flags, and rejects invalid or unsupported flags', () => {
   const notes: string[] = []
-  readFlags(['--snapshot-count', '5', '--max-learners=1'], {}, (note) => notes.push(note))
+  readFlags(['--snapshot-count', '5', '--pre-vote=true'], {}, (note) => notes.push(note))
   expect(notes).toEqual(['--snapshot-count has no effect'])
   const invalid: readonly (readonly [string, string, number])[] = [
     ['--nonsense', 'flag provided but not defined: -nonsense', 2],
