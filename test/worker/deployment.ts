@@ -122,7 +122,7 @@ export class Deployment {
     const callerOf = (scope: RequestScope): RoutingScope => ({
       ...scope,
       env: members,
-      cf: undefined,
+      cf: this.cf,
       waitUntil: () => {},
     })
     this.#callerOf = callerOf

@@ -11,7 +11,7 @@ import { laneOf } from '../transport/lanes.ts'
 import type { RoutingScope } from './caller.ts'
 import type { ClusterLocation } from './cluster-locations.ts'
 import { backoffMs, failOver, type MemberAttempt, type RetryPolicy } from './failover.ts'
-import type { MemberAddress } from './member-addresses.ts'
+import { decisiveMembers, type MemberAddress } from './member-addresses.ts'
 import { MIN_ATTEMPT_MS, sendToMember } from './member-call.ts'
 
 const RETRIES: RetryPolicy = { maxAttempts: 4, pauseMs: backoffMs }
@@ -26,9 +26,9 @@ const UNKNOWN: FailoverResult = { response: { ...TIMEOUT, unknown: true } }
 export interface FailoverResult {
   readonly response: CallResponse
   readonly address?: MemberAddress
-  /** Whether every member reported that it is uninitialized. */
+  /** Whether every voter reported that it is uninitialized. */
   readonly notCreated?: boolean
-  /** Whether every member that was tried reported that it has stopped. */
+  /** Whether every voter that was tried reported that it has stopped. */
   readonly allStopped?: boolean
   /** Whether an earlier attempt may have been applied. */
   readonly maybeApplied?: boolean
@@ -46,7 +46,7 @@ export async function callWithFailover(
   caller: RoutingScope,
   firstSentAt = Date.now(),
 ): Promise<FailoverResult> {
-  const attempts = new CallAttempts(call, firstSentAt)
+  const attempts = new CallAttempts(call, addresses, firstSentAt)
   // Other calls must not be able to use up the retries that keep leases alive.
   const time = { deadline, caller, budgetKey: laneOf(call) === 'keepalives' ? null : location.key }
   const result = await failOver(addresses, RETRIES, time, async (attempt) => {
@@ -69,7 +69,7 @@ export async function callWithFailover(
     }
     return attempts.onOutcome(outcome, address)
   })
-  return result ?? attempts.finalResult(addresses.length)
+  return result ?? attempts.finalResult()
 }
 
 /**
@@ -87,6 +87,7 @@ function attemptTimeout({ remainingMs, membersLeft }: MemberAttempt): number {
 /** Tracks the attempts of one call and decides whether to fail over. */
 class CallAttempts {
   readonly #call: Call
+  readonly #addresses: readonly MemberAddress[]
   readonly #firstSentAt: number
   readonly #isWrite: boolean
   #uninitialized = 0
@@ -98,8 +99,9 @@ class CallAttempts {
   #tooOldAt: readonly MemberAddress[] = []
   #attempts = 0
 
-  constructor(call: Call, firstSentAt: number) {
+  constructor(call: Call, addresses: readonly MemberAddress[], firstSentAt: number) {
     this.#call = call
+    this.#addresses = addresses
     this.#firstSentAt = firstSentAt
     this.#isWrite = (call.requestId?.length ?? 0) > 0
   }
@@ -158,6 +160,7 @@ class CallAttempts {
     // Passing an overloaded member's calls on to the others would multiply the load.
     else if (response.code !== Code.Unavailable || reason === 'tooManyRequests')
       return { response, address, maybeApplied: this.#maybeApplied }
+    else if (!decisiveMembers(this.#addresses).includes(address)) return 'next'
     else if (reason === 'uninitialized') this.#uninitialized++
     if (reason === 'stopped') this.#stopped++
     if (!response.unknown) this.#rejection = response
@@ -178,10 +181,9 @@ class CallAttempts {
     return 'lost'
   }
 
-  /**
-   * Returns the result to report when none of the `memberCount` members returned a definite result.
-   */
-  finalResult(memberCount: number): FailoverResult {
+  /** Returns the result to report when no member returned a definite result. */
+  finalResult(): FailoverResult {
+    const memberCount = decisiveMembers(this.#addresses).length
     const allStopped = this.#stopped === memberCount
     if (this.#tooOld !== undefined) return { response: this.#tooOld, maybeApplied: true }
     if (this.#isWrite && this.#maybeApplied) return { ...UNKNOWN, allStopped }

@@ -43,6 +43,7 @@ import {
 import { eligibleMembers, knownVersion, type MemberAddress } from './member-addresses.ts'
 import {
   currentMembers,
+  likelyMembers,
   MIN_ATTEMPT_MS,
   preloadPeers,
   rankMembers,
@@ -446,8 +447,14 @@ export async function resolveMembers(
   caller: RoutingScope,
   isLocal: boolean,
 ): Promise<readonly MemberAddress[]> {
+  if (member === null)
+    return eligibleMembers(
+      isLocal ? likelyMembers(location, caller) : currentMembers(location),
+      null,
+      isLocal,
+    )
   const addresses = eligibleMembers(currentMembers(location), member, isLocal)
-  if (addresses.length > 0 || member === null) return addresses
+  if (addresses.length > 0) return addresses
   await refreshMembers(location, currentMembers(location), caller)
   return eligibleMembers(currentMembers(location), member, isLocal)
 }

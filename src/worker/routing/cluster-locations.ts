@@ -7,7 +7,7 @@
 
 import { parseClientURLs } from '../../cluster/address.ts'
 import type { ClusterRecord } from '../../cluster/list.ts'
-import { DEFAULT_CLUSTER, objectName, objectPrefix } from '../../cluster/names.ts'
+import { addedObjectName, DEFAULT_CLUSTER, objectName, objectPrefix } from '../../cluster/names.ts'
 import {
   AUTO_REGION,
   configuredJurisdiction,
@@ -15,6 +15,7 @@ import {
   configuredRegions,
   type PlacementEnv,
 } from '../../cluster/regions.ts'
+import { parseReplicas, replicaName } from '../../cluster/replicas.ts'
 import { ABSENT_CLUSTER_MS } from '../../limits.ts'
 import { clusterId } from '../../types.ts'
 import type { MemberAddress } from './member-addresses.ts'
@@ -120,6 +121,22 @@ export function defaultRecord(env: InitialMembersEnv): ClusterRecord {
     jurisdiction: configuredJurisdiction(env),
     initialMembers,
   }
+}
+
+/**
+ * Returns the read replicas that an isolate tries before it knows the membership. They are only a
+ * hint: an object may not have joined yet, or may have been removed.
+ */
+export function configuredReplicas(
+  { cluster, key, jurisdiction }: ClusterLocation,
+  env: InitialMembersEnv,
+): readonly MemberAddress[] {
+  if (cluster !== DEFAULT_CLUSTER || !env.QUORATE_REPLICAS) return []
+  return parseReplicas(env.QUORATE_REPLICAS).map(({ region, id }) => {
+    const name = replicaName(region)
+    const object = addedObjectName(key, jurisdiction, name, id)
+    return { name, object, region, learner: true, joining: false }
+  })
 }
 
 export function locationOfRecord({

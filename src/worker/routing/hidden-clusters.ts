@@ -21,7 +21,14 @@ import {
   rememberLocation,
 } from './cluster-locations.ts'
 import { findSuccessor } from './default-generation.ts'
-import { currentMembers, MIN_ATTEMPT_MS, rankMembers, sendToMember } from './member-call.ts'
+import { eligibleMembers } from './member-addresses.ts'
+import {
+  currentMembers,
+  likelyMembers,
+  MIN_ATTEMPT_MS,
+  rankMembers,
+  sendToMember,
+} from './member-call.ts'
 import { callerPoint } from './proximity.ts'
 
 const { Method } = quorate.member
@@ -65,7 +72,7 @@ export async function findWithoutQuorum(
   let hasResponse = false
   let lastError = 'etcdserver: request timed out'
   for (const address of rankMembers(
-    currentMembers(defaultCluster),
+    likelyMembers(defaultCluster, caller),
     defaultCluster.key,
     callerPoint(caller.cf),
     'local',
@@ -137,7 +144,7 @@ export async function admissionError(
   }
   if (verified) call.verified = verifiedAt(location, verified)
   const [nearest] = rankMembers(
-    currentMembers(location),
+    eligibleMembers(currentMembers(location), null, false),
     location.key,
     callerPoint(caller.cf),
     laneOf(call),
@@ -173,7 +180,7 @@ export async function decoyResponse(
     defaultCluster === null
       ? []
       : rankMembers(
-          currentMembers(defaultCluster),
+          eligibleMembers(currentMembers(defaultCluster), null, false),
           defaultCluster.key,
           callerPoint(caller.cf),
           laneOf(call),

@@ -54,6 +54,15 @@ export function learnMembers(key: string, body: Uint8Array): boolean {
 }
 
 /**
+ * Returns the members whose errors describe the state of the cluster: the voters, or all of
+ * `addresses` if there are none. A configured replica can be uninitialized in a healthy cluster.
+ */
+export function decisiveMembers(addresses: readonly MemberAddress[]): readonly MemberAddress[] {
+  const voters = addresses.filter(({ learner }) => !learner)
+  return voters.length > 0 ? voters : addresses
+}
+
+/**
  * Returns the members that may serve a call: the one called `name` if given, or else all voters.
  * Learners are included for calls that need no quorum (`isLocal`).
  */

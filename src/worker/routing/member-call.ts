@@ -21,7 +21,11 @@ import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-cou
 import { type Lane, laneOf, needsQuorum } from '../transport/lanes.ts'
 import type { RoutingScope } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
-import { type ClusterLocation, rememberDefaultGeneration } from './cluster-locations.ts'
+import {
+  type ClusterLocation,
+  configuredReplicas,
+  rememberDefaultGeneration,
+} from './cluster-locations.ts'
 import { knownMembers, knownVersion, learnMembers, type MemberAddress } from './member-addresses.ts'
 import { type callerPoint, distance } from './proximity.ts'
 import { remember } from './remember.ts'
@@ -153,7 +157,8 @@ export function preloadPeers(
   const signal = AbortSignal.timeout(MIN_ATTEMPT_MS)
   const preload = (peer: MemberAddress) =>
     new RequestSender(peer, cluster, caller, call).post(new Uint8Array(0), signal)
-  caller.waitUntil(Promise.allSettled(peers.slice(0, MAX_PRELOADS).map(preload)))
+  const voters = peers.filter(({ learner }) => !learner)
+  caller.waitUntil(Promise.allSettled(voters.slice(0, MAX_PRELOADS).map(preload)))
 }
 
 /**
@@ -178,6 +183,11 @@ function recordHealth(
   } else if (outcome.kind === 'overloaded') {
     breaker.onFailure(laneKey(address.object, 'keepalives'), now)
   } else if (outcome.kind === 'responded') {
+    if (address.learner && outcome.response.reason === 'uninitialized') {
+      // A configured replica that has not been added would otherwise be tried by every read.
+      breaker.onFailure(address.object, now)
+      return
+    }
     breaker.onSuccess(address.object)
     // A partitioned member waits for its peers until the timeout, and then reports an error.
     const isUnavailable = outcome.response.unknown || outcome.response.code === Code.Unavailable
@@ -268,6 +278,16 @@ class RequestSender implements BatchSender {
 /** Returns the cached membership, or the initial members if there is none. */
 export function currentMembers({ key, initialMembers }: ClusterLocation): readonly MemberAddress[] {
   return knownMembers(key) ?? initialMembers
+}
+
+/** Like `currentMembers`, but adds the configured read replicas until the membership is known. */
+export function likelyMembers(
+  location: ClusterLocation,
+  { env }: RoutingScope,
+): readonly MemberAddress[] {
+  return (
+    knownMembers(location.key) ?? [...location.initialMembers, ...configuredReplicas(location, env)]
+  )
 }
 
 /** Fetches the membership from the first of `addresses` that responds. */

@@ -29,7 +29,7 @@ import { type ClusterLocation, forgetLocation, knownLocation } from './cluster-l
 import { findSuccessor, knownSuccessor } from './default-generation.ts'
 import { failOver, type RetryPolicy } from './failover.ts'
 import { findWithoutQuorum, maskError, verifiedAt } from './hidden-clusters.ts'
-import type { MemberAddress } from './member-addresses.ts'
+import { decisiveMembers, type MemberAddress } from './member-addresses.ts'
 import { markDown, rankMembers } from './member-call.ts'
 import { callerPoint } from './proximity.ts'
 
@@ -115,7 +115,7 @@ async function checkAdmission(
 
 /**
  * Returns a socket to the first member that accepts the stream, or else the last error. The error
- * is `uninitialized` only if every member is uninitialized.
+ * is `uninitialized` only if every voter is uninitialized.
  */
 async function openWithFailover(
   location: ClusterLocation,
@@ -126,6 +126,7 @@ async function openWithFailover(
 ): Promise<MemberSocket | EtcdError> {
   let uninitialized: EtcdError | null = null
   let uninitializedCount = 0
+  const decisive = decisiveMembers(addresses)
   let rejection: EtcdError | null = null
   const time = { deadline, caller, budgetKey: location.key }
   const result = await failOver(
@@ -141,16 +142,17 @@ async function openWithFailover(
       }
       const { error } = opened
       if (error.reason === 'clusterReplacing') return error
+      if (error.code !== Code.Unavailable || error.reason === 'overloaded') return error
+      if (!decisive.includes(address)) return 'next'
       if (error.reason === 'uninitialized') {
         uninitialized = error
         uninitializedCount++
-      } else if (error.code === Code.Unavailable && error.reason !== 'overloaded') rejection = error
-      else return error
+      } else rejection = error
       return 'next'
     },
   )
   if (result !== null) return result
-  if (uninitialized !== null && uninitializedCount === addresses.length) return uninitialized
+  if (uninitialized !== null && uninitializedCount === decisive.length) return uninitialized
   return rejection ?? Errors.timeout()
 }
 

@@ -82,5 +82,8 @@ export function isServedLocally(call: Call): boolean {
     call.method === Method.CLUSTER_FIND
   )
     return true
-  return call.method === Method.RANGE && ['local', 'localRanges'].includes(laneOf(call))
+  // The admission check before a watch needs no quorum, unlike the check for root.
+  if (call.method === Method.AUTH_ADMIT) return !call.body?.length
+  // A range is in the slow lane if it has a minimum revision, which replaces the ReadIndex round.
+  return call.method === Method.RANGE && !needsQuorum(laneOf(call))
 }
