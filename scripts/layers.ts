@@ -152,6 +152,7 @@ const SHARED = [
   'src/base/vitals.ts',
   'src/cluster/names.ts',
   'src/cluster/regions.ts',
+  'src/cluster/replicas.ts',
   'src/worker/http/loopback.ts',
 ]
 

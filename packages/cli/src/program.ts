@@ -56,6 +56,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
   'Clusters:': {
     clusters: () => import('./commands/clusters.ts'),
     member: () => import('./commands/member.ts'),
+    replicas: () => import('./commands/replicas.ts'),
     endpoint: () => import('./commands/endpoint.ts'),
     top: () => import('./commands/top.ts'),
     'move-leader': () => import('./commands/move-leader.ts'),

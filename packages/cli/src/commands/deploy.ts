@@ -14,9 +14,11 @@ import {
   REGIONS,
   storedJurisdiction,
 } from '../../../../src/cluster/regions.ts'
+import { splitReplicaRegions } from '../../../../src/cluster/replicas.ts'
 import { AdminError, adminRequestWith } from '../admin-api.ts'
 import { clientTo, endpointUrls } from '../connect.ts'
-import { createAppUser } from '../deploy/app-user.ts'
+import { setUpAppUser } from '../deploy/app-user.ts'
+import { deployReplicas, expectedReplicas } from '../deploy/replicas.ts'
 import {
   createArguments,
   createWorker,
@@ -37,9 +39,11 @@ import { APP_USER, serviceEntry } from '../project/binding.ts'
 import { snippetFor } from '../project/config.ts'
 import { runWrangler } from '../project/wrangler.ts'
 import { usageError } from '../ranges.ts'
+import { checkReplicaRegions } from '../replicas.ts'
 
 interface DeployOptions {
   readonly regions?: readonly string[]
+  readonly replicas?: readonly string[]
   readonly jurisdiction?: string
   readonly name: string
   readonly appUser?: string | true
@@ -52,6 +56,7 @@ interface Plan {
   readonly name: string
   readonly cluster: string
   readonly regions: readonly string[] | undefined
+  readonly replicas: readonly string[] | undefined
   readonly jurisdiction: string | undefined
   readonly password: string | undefined
   /** The address of an existing deployment. */
@@ -91,6 +96,11 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
       `comma-separated regions, one per member (default: ${configuredRegions({})})`,
       splitList,
     )
+    .option(
+      '--replicas <regions>',
+      'comma-separated regions that get a read replica, or "none". Other replicas are removed',
+      splitReplicaRegions,
+    )
     .addOption(jurisdictionOption())
     .option('--name <name>', 'name of the Worker', 'quorate')
     .option(
@@ -117,6 +127,7 @@ and all users. To also create a missing cluster or user, pass --endpoints and --
   example(
     command,
     'quorate deploy --regions weur,enam,apac',
+    'quorate deploy --regions weur,enam,apac --replicas wnam,oc',
     'quorate deploy --name config --dry-run',
   )
 }
@@ -127,7 +138,7 @@ function splitList(text: string): string[] {
 
 function buildPlan(
   command: Command,
-  { name, regions, jurisdiction, appUser }: DeployOptions,
+  { name, regions, replicas, jurisdiction, appUser }: DeployOptions,
 ): Plan {
   const globals = globalsOf(command)
   const { clusterName: cluster = DEFAULT_CLUSTER } = globals
@@ -136,6 +147,7 @@ function buildPlan(
   if (unknown !== undefined)
     throw usageError(`unknown region "${unknown}". Valid regions: ${REGIONS.join(', ')}`)
   checkJurisdiction(storedJurisdiction(jurisdiction ?? ''), regions)
+  checkReplicaRegions(replicas ?? [], storedJurisdiction(jurisdiction ?? ''))
   if (!/^\w[\w-]*$/.test(name))
     throw usageError(`invalid Worker name "${name}". Use letters, digits, "_" and "-".`)
   // Reject trailing whitespace, because wrangler would trim it from the secret.
@@ -152,7 +164,8 @@ function buildPlan(
     (hostname.startsWith(`${name}.`) && hostname.endsWith('.workers.dev'))
   const url = isOwn ? endpoint.replace(/\/$/, '') : undefined
   const wantsUser = appUser !== undefined
-  return { globals, name, cluster, regions, jurisdiction, password, url, binding, wantsUser }
+  const placement = { regions, replicas, jurisdiction }
+  return { globals, name, cluster, ...placement, password, url, binding, wantsUser }
 }
 
 function checkJurisdiction(jurisdiction: string, regions: readonly string[] | undefined): void {
@@ -165,18 +178,27 @@ function initialVariables(plan: Plan): Record<string, string> {
   const pin = jurisdiction === '' ? {} : { QUORATE_JURISDICTION: jurisdiction }
   const regions = plan.regions ?? configuredRegions(pin)
   const members = regions.map((_, i) => `m${i + 1}`)
-  return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join(), ...pin }
+  const replicas = replicaVariables(plan)
+  return { QUORATE_MEMBERS: members.join(), QUORATE_REGIONS: regions.join(), ...pin, ...replicas }
+}
+
+/** Returns the variable that `--replicas` sets. It applies only to the default cluster. */
+function replicaVariables({ cluster, replicas }: Plan, current = ''): Record<string, string> {
+  if (cluster !== DEFAULT_CLUSTER || replicas === undefined) return {}
+  const value = expectedReplicas(replicas, current)
+  return value === current ? {} : { QUORATE_REPLICAS: value }
 }
 
 function formatSteps(plan: Plan): string {
-  const { name, cluster, password, binding } = plan
+  const { name, cluster, password, binding, replicas = [] } = plan
+  const addReplicas = replicas.length > 0 ? `quorate replicas add ${replicas.join(' ')}\n` : ''
   return `wrangler deployments status --name ${name}
 # If the Worker does not exist:
 wrangler ${createArguments(name, initialVariables(plan)).join(' ')}
 wrangler secret put ${SECRET} --name ${name}   # ${password === undefined ? 'a random password' : 'your password'}
 quorate --endpoints https://${name}.<you>.workers.dev --user root clusters create ${cluster}
 quorate user add ${binding.props.user} --no-password   # with a role that may read and write all keys
-# If it exists:
+${addReplicas}# If it exists:
 wrangler versions upload --name ${name}   # with the bindings of the deployed version
 wrangler versions deploy <version>@100% --name ${name}
 `
@@ -194,7 +216,7 @@ async function create(worker: Worker, plan: Plan): Promise<DeployResult> {
     return {
       url,
       password,
-      notes: await setUp({ ...plan, wantsUser: true }, url, password, PROPAGATION_MS),
+      notes: await setUp(worker, { ...plan, wantsUser: true }, url, password, PROPAGATION_MS),
     }
   } catch (error) {
     throw setupError(error, { ...plan, wantsUser: true }, url, password)
@@ -202,14 +224,17 @@ async function create(worker: Worker, plan: Plan): Promise<DeployResult> {
 }
 
 async function update(worker: Worker, deployed: Version, plan: Plan): Promise<DeployResult> {
-  const { url, password, wantsUser } = plan
+  const { url, password, wantsUser, replicas } = plan
   const canSetUp = url !== undefined && password !== undefined
-  if (wantsUser && !canSetUp)
+  if ((wantsUser || replicas !== undefined) && !canSetUp)
     throw usageError(
-      '--app-user needs --endpoints and --password, because the Worker already exists',
+      `${wantsUser ? '--app-user' : '--replicas'} needs --endpoints and --password, because the Worker already exists`,
     )
   const env = placementEnv(Object.fromEntries(deployed.bindings.map((b) => [b.name, b.text])))
-  const variables = changedVariables(env, plan)
+  const variables = {
+    ...changedVariables(env, plan),
+    ...replicaVariables(plan, env.QUORATE_REPLICAS),
+  }
   warnAboutRegions(configuredRegions({ ...env, ...variables }))
   warn('Updating the code. Bindings, crons and routes are kept, even if wrangler warns below.\n')
   await updateWorker(worker, deployed, variables)
@@ -222,7 +247,8 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
     notes.push('The Worker has no root password. To set one, run this again with --password.')
   try {
     if (isUnset && password !== undefined) await setPassword(worker, password)
-    if (canSetUp) notes.push(...(await setUp(plan, url, password, isUnset ? PROPAGATION_MS : 0)))
+    if (canSetUp)
+      notes.push(...(await setUp(worker, plan, url, password, isUnset ? PROPAGATION_MS : 0)))
     else notes.push('Clusters and users were not checked: that needs --endpoints and --password.')
   } catch (error) {
     throw setupError(error, plan, url, password)
@@ -236,7 +262,7 @@ async function update(worker: Worker, deployed: Version, plan: Plan): Promise<De
  */
 function changedVariables(
   env: PlacementEnv,
-  { cluster, regions, jurisdiction }: Plan,
+  { cluster, regions, replicas, jurisdiction }: Plan,
 ): Record<string, string> {
   if (cluster !== DEFAULT_CLUSTER) return {}
   const current = configuredJurisdiction(env)
@@ -244,6 +270,7 @@ function changedVariables(
     throw usageError(
       `the default cluster's jurisdiction is ${current || NO_JURISDICTION} and cannot be changed. Create another cluster with --cluster-name, or another Worker with --name.`,
     )
+  checkReplicaRegions(replicas ?? [], current)
   if (regions === undefined) return {}
   checkJurisdiction(current, regions)
   // The edge uses the member names to find the default cluster, so they must not change.
@@ -260,11 +287,17 @@ async function setPassword({ name, folder }: Worker, password: string): Promise<
 }
 
 /**
- * Creates the cluster and the binding's user if they are missing. Returns notes for the output.
- * `waitMs` is how long a new address or password may take to start working.
+ * Creates the cluster and the binding's user if they are missing, and applies `--replicas`. Returns
+ * notes for the output. `waitMs` is how long a new address or password may take to start working.
  */
-async function setUp(plan: Plan, url: string, password: string, waitMs: number): Promise<string[]> {
-  const { cluster, regions, jurisdiction, wantsUser, binding } = plan
+async function setUp(
+  worker: Worker,
+  plan: Plan,
+  url: string,
+  password: string,
+  waitMs: number,
+): Promise<string[]> {
+  const { cluster, regions, replicas, jurisdiction, wantsUser, binding } = plan
   const { authJwtToken: _, ...globals } = plan.globals
   const admin = {
     ...globals,
@@ -280,11 +313,10 @@ async function setUp(plan: Plan, url: string, password: string, waitMs: number):
     cluster !== DEFAULT_CLUSTER &&
     (await createCluster(admin, cluster, waitMs, { regions, jurisdiction }))
   // The owner may have deleted the user of an existing cluster on purpose.
-  if (!isNew && !wantsUser) return []
-  const { user } = binding.props
-  return (await createAppUser(await clientTo([url], admin), user))
-    ? [`Created the user ${user} for bindings. To see its permissions: quorate role get ${user}`]
-    : [`The user ${user} already exists. Its permissions were not changed.`]
+  const notes =
+    isNew || wantsUser ? [await setUpAppUser(await clientTo([url], admin), binding.props.user)] : []
+  if (replicas === undefined) return notes
+  return [...notes, await deployReplicas(worker, await clientTo([url], admin), cluster, replicas)]
 }
 
 /**
@@ -342,6 +374,7 @@ function setupError(error: unknown, plan: Plan, url = '<url>', password?: string
     `quorate --endpoints ${url} --cluster-name ${plan.cluster}`,
     `--password=${plan.password === undefined ? password : '<password>'} deploy --name ${plan.name}`,
     ...(plan.regions ? [`--regions ${plan.regions}`] : []),
+    ...(plan.replicas ? [`--replicas ${plan.replicas.join() || 'none'}`] : []),
     ...(plan.jurisdiction ? [`--jurisdiction ${plan.jurisdiction}`] : []),
     ...(plan.wantsUser ? [`--app-user ${plan.binding.props.user}`] : []),
   ]

@@ -5,12 +5,19 @@ import { RoleAdd, RoleGrantPermission, UserAdd, UserGrantRole, UserList } from '
 /** The key and range end that together mean "all keys". */
 const ALL = Uint8Array.of(0)
 
+/** Creates the user if it is missing. Returns a note for the output. */
+export async function setUpAppUser(client: Client, user: string): Promise<string> {
+  return (await createAppUser(client, user))
+    ? `Created the user ${user} for bindings. To see its permissions: quorate role get ${user}`
+    : `The user ${user} already exists. Its permissions were not changed.`
+}
+
 /**
  * Creates a user without a password, and a role of the same name that may read and write all keys.
  * An existing user or role is never changed, because the owner may have restricted it. Returns
  * whether the user was created.
  */
-export async function createAppUser(client: Client, name: string): Promise<boolean> {
+async function createAppUser(client: Client, name: string): Promise<boolean> {
   if ((await client.call(UserList, {})).users.includes(name)) return false
   if (await isCreated(client.call(RoleAdd, { name })))
     await client.call(RoleGrantPermission, {

@@ -3,6 +3,7 @@
 import type { Client } from '@quorate/client'
 import { Alarm, MemberList, Range, Status } from '@quorate/client/rpc'
 import type { Command } from 'commander'
+import { replicaName, replicaRegion } from '../../../../src/cluster/replicas.ts'
 import { SAFE_MODE } from '../../../../src/errors.ts'
 import { isLoopback } from '../../../../src/worker/http/loopback.ts'
 import { clusterPath } from '../admin-api.ts'
@@ -196,11 +197,21 @@ async function membersFindings(
   const versions = new Set(statuses.flatMap((status) => (status ? [status.version] : [])))
   const regions = voterRegions(endpointUrls(globals)[0] ?? '', members)
   return [
-    ...members.flatMap(({ name, ID }, i): Finding[] => {
+    ...members.flatMap((member, i): Finding[] => {
+      const { name, ID } = member
       const status = statuses[i]
       const safeMode =
         safeModeErrors.get(name) ?? status?.errors.find((text) => text.startsWith(SAFE_MODE))
       if (safeMode !== undefined) return [failure(`${name}: ${safeMode}`, SAFE_MODE_ADVICE)]
+      const region = replicaRegion(member)
+      // Reads fail over to other members, so a missing replica only adds latency.
+      if (region !== null && (status == null || name === ''))
+        return [
+          warning(
+            `The read replica ${replicaName(region)} ${name === '' ? 'has not started' : 'is unreachable'}`,
+            `If this persists, run "quorate replicas remove ${region}", then "quorate replicas add ${region}".`,
+          ),
+        ]
       if (status == null)
         return [
           failure(

@@ -11,6 +11,7 @@ import {
   type PlacementEnv,
   REGIONS,
 } from '../../../../src/cluster/regions.ts'
+import { parseReplica } from '../../../../src/cluster/replicas.ts'
 import { placementEnv } from '../placement.ts'
 import {
   type Config,
@@ -136,6 +137,14 @@ function placementFindings(env: PlacementEnv): Finding[] {
   const unknown = listed.find((item) => !isRegion(item) && item !== AUTO_REGION)
   if (unknown !== undefined)
     return [failure(`unknown region "${unknown}"`, `Valid regions: ${REGIONS.join(', ')}`)]
+  const invalid = splitCommaList(env.QUORATE_REPLICAS ?? '').find((item) => !parseReplica(item))
+  if (invalid !== undefined)
+    return [
+      failure(
+        `QUORATE_REPLICAS has the invalid item "${invalid}"`,
+        `Valid regions: ${REGIONS.join(', ')}`,
+      ),
+    ]
   const regions = configuredRegions(env)
   if (env.QUORATE_MEMBERS !== undefined && listed.length > 0 && listed.length !== regions.length)
     return [

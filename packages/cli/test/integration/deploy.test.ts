@@ -103,6 +103,36 @@ test('the first deploy creates the Worker, a password, and the user that init bi
   expect((await asRoot('doctor')).out).toContain('✓ wrangler.toml is configured correctly')
 })
 
+test('--replicas adds and removes read replicas, and keeps QUORATE_REPLICAS current', async () => {
+  const { account, quorate, asRoot } = await setUp()
+  const configured = () =>
+    account()
+      .versions.at(-1)
+      ?.bindings.find(({ name }) => name === 'QUORATE_REPLICAS')?.text
+  const listed = async (prefix = '') =>
+    JSON.parse((await asRoot(`${prefix}replicas list -w json`)).out) as {
+      region: string
+      ID: string
+    }[]
+  expect((await quorate('deploy', '--replicas', 'wnam,oc')).out).toContain('Read replicas: oc')
+  expect([configured(), account().versions.length]).toEqual(['oc,wnam', 1])
+  expect((await quorate('deploy', '--replicas', 'oc')).err).toContain(
+    '--replicas needs --endpoints',
+  )
+
+  expect((await asRoot('replicas remove oc')).err).toContain('QUORATE_REPLICAS="wnam"')
+  await asRoot('deploy --replicas oc')
+  const [second, ...others] = await listed()
+  expect([second?.region, others]).toEqual(['oc', []])
+  expect(configured()).toBe(`oc.${second?.ID}`)
+
+  await asRoot('--cluster-name other deploy --replicas enam')
+  expect(await listed('--cluster-name other ')).toMatchObject([{ region: 'enam' }])
+  expect(configured()).toBe(`oc.${second?.ID}`)
+  await asRoot('deploy --replicas none')
+  expect([configured(), await listed()]).toEqual(['', []])
+})
+
 test('doctor reports bindings whose calls the deployment would reject', async () => {
   const { dir, asRoot } = await setUp(deployed(SECRET))
   await asRoot('clusters create default')
