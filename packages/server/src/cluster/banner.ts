@@ -3,13 +3,13 @@
 import { join } from 'node:path'
 import { QUORATE_VERSION } from '../../../../src/version.ts'
 import { TLS_DIR } from '../runtime/data-dir.ts'
-import type { DataDir } from './data.ts'
+import { allMembers, type DataDir } from './data.ts'
 import type { Options } from './options.ts'
 import { type Ports, urlAt } from './ports.ts'
 
 const COLUMNS = 80
 
-type Cluster = Pick<DataDir, 'initialMembers' | 'separate'>
+type Cluster = Pick<DataDir, 'initialMembers' | 'replicas' | 'separate'>
 
 interface Mode extends Pick<Options, 'rtt' | 'tls' | 'strict'> {
   /** True if QUORATE_ROOT_PASSWORD is set, so clients must authenticate. */
@@ -46,16 +46,18 @@ Press Ctrl-C to stop. Your data is kept.
 `
 }
 
-function memberTable(
-  { initialMembers, separate }: Cluster,
-  ports: Ports,
-  pids: ReadonlyMap<string, number>,
-): string[] {
+/** Returns the width of a table column that holds the members' names. */
+export function nameWidth(members: readonly { readonly name: string }[]): number {
+  return Math.max(8, ...members.map(({ name }) => name.length + 2))
+}
+
+function memberTable(cluster: Cluster, ports: Ports, pids: ReadonlyMap<string, number>): string[] {
+  const members = allMembers(cluster)
   const row = (name: string, region: string, url: string, pid: unknown) =>
-    `${name.padEnd(8)}${region.padEnd(10)}${separate ? `${url.padEnd(26)}${pid}` : url}`
-  const rows = initialMembers.map(({ name, region }) => {
+    `${name.padEnd(nameWidth(members))}${region.padEnd(10)}${cluster.separate ? `${url.padEnd(26)}${pid}` : url}`
+  const rows = members.map(({ name, region }) => {
     const port = ports.members.find((member) => member.name === name)?.port
-    return row(name, region, urlAt(ports, port), pids.get(name))
+    return row(name, region, port === undefined ? '-' : urlAt(ports, port), pids.get(name))
   })
   return [row('Member', 'Region', 'URL', 'PID'), ...rows]
 }

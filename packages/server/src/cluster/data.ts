@@ -3,6 +3,7 @@
  */
 import { renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { replicaName, replicaRegionsProblem } from '../../../../src/cluster/replicas.ts'
 import {
   BOOTSTRAP_FILE,
   DataDirError,
@@ -16,7 +17,13 @@ import {
   TLS_DIR,
   writeBootstrapFile,
 } from '../runtime/data-dir.ts'
-import { DEFAULT_MEMBERS, DEFAULT_REGIONS, OptionError, type Options } from './options.ts'
+import {
+  DEFAULT_MEMBERS,
+  DEFAULT_REGIONS,
+  MAX_MEMBERS,
+  OptionError,
+  type Options,
+} from './options.ts'
 
 /**
  * The supported data directory formats. FORMAT has one store for all members, and SEPARATE_FORMAT
@@ -34,9 +41,13 @@ export interface InitialMember {
 /** The settings that are fixed when a cluster is bootstrapped. */
 interface ClusterLayout {
   readonly initialMembers: readonly InitialMember[]
+  /** The regions of the read replicas, sorted. */
+  readonly replicas: readonly string[]
   /** Whether each member has its own process and storage. */
   readonly separate: boolean
 }
+
+type LayoutOptions = Pick<Options, 'members' | 'regions' | 'replicas' | 'separate'>
 
 export interface DataDir extends ClusterLayout {
   readonly path: string
@@ -49,19 +60,30 @@ export interface DataDir extends ClusterLayout {
 /** Opens and locks the directory, creating it if necessary. */
 export async function openDataDir(
   path: string,
-  { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
+  { members, regions, replicas, separate }: LayoutOptions,
 ): Promise<DataDir> {
   const lock = await lockDir(path, 'npm start')
   const existing = readLayout(path)
-  if (existing) checkUnchanged(path, existing, { members, regions, separate })
+  if (existing) checkUnchanged(path, existing, { members, regions, replicas, separate })
   const record = existing ?? {
     initialMembers: createInitialMembers(
       members ?? regions?.length ?? DEFAULT_MEMBERS,
       regions ?? DEFAULT_REGIONS,
     ),
+    replicas: replicas ?? [],
     separate: separate ?? false,
   }
+  if (allMembers(record).length > MAX_MEMBERS)
+    throw new OptionError(`a cluster can have at most ${MAX_MEMBERS} members, including replicas`)
   return { path, ...record, hadCluster: existing !== undefined, lock }
+}
+
+/** Returns the initial members, followed by the read replicas. */
+export function allMembers({
+  initialMembers,
+  replicas,
+}: Pick<ClusterLayout, 'initialMembers' | 'replicas'>): readonly InitialMember[] {
+  return [...initialMembers, ...replicas.map((region) => ({ name: replicaName(region), region }))]
 }
 
 /** Returns the storage directory of a member's process, or of the shared process if null. */
@@ -73,21 +95,29 @@ export function objectsDir({ path }: DataDir, member: string | null): string {
  * Writes the bootstrap record. Nothing else is written before this record. If a start is rejected
  * earlier, the user can therefore still start again with different settings.
  */
-export function initDataDir({ path, initialMembers, separate, hadCluster }: DataDir): void {
+export function initDataDir({
+  path,
+  initialMembers,
+  replicas,
+  separate,
+  hadCluster,
+}: DataDir): void {
   if (hadCluster) return
   writeBootstrapFile(path, {
     format: separate ? SEPARATE_FORMAT : FORMAT,
     initialMembers,
+    ...(replicas.length > 0 && { replicas }),
   })
   // The directory may be inside an app's repository, and should not be committed.
   writeFileSync(join(path, GITIGNORE), '*\n', { mode: PRIVATE_FILE_MODE })
 }
 
 /** Undoes `initDataDir` after a failed start, unless a member has already stored data. */
-export function rollBackDataDir({ path, initialMembers, separate, hadCluster }: DataDir): void {
+export function rollBackDataDir(data: DataDir): void {
+  const { path, separate, hadCluster } = data
   if (hadCluster) return
   const memberDirs = separate
-    ? [...initialMembers.map(({ name }) => join('members', name)), 'members']
+    ? [...allMembers(data).map(({ name }) => join('members', name)), 'members']
     : []
   try {
     for (const name of ['run', TLS_DIR]) rmSync(join(path, name), { recursive: true, force: true })
@@ -107,8 +137,8 @@ function createInitialMembers(count: number, regions: readonly string[]): Initia
 
 function checkUnchanged(
   path: string,
-  { initialMembers, separate: wasSeparate }: ClusterLayout,
-  { members, regions, separate }: Pick<Options, 'members' | 'regions' | 'separate'>,
+  { initialMembers, replicas: recordedReplicas, separate: wasSeparate }: ClusterLayout,
+  { members, regions, replicas, separate }: LayoutOptions,
 ): void {
   const recordedRegions = initialMembers.map((initialMember) => initialMember.region).join(',')
   if (members !== undefined && members !== initialMembers.length) {
@@ -119,6 +149,11 @@ function checkUnchanged(
   if (regions !== undefined && regions.join(',') !== recordedRegions) {
     throw new OptionError(
       `${path} has a cluster that was created in ${recordedRegions}, not ${regions.join(',')}. Use a different --data-dir for a new cluster.`,
+    )
+  }
+  if (replicas !== undefined && replicas.join() !== recordedReplicas.join()) {
+    throw new OptionError(
+      `${path} has a cluster that was created with --replicas ${recordedReplicas.join() || 'none'}. Omit the option and use "quorate replicas", or use a different --data-dir for a new cluster.`,
     )
   }
   if (separate === true && !wasSeparate) {
@@ -157,7 +192,9 @@ function readLayout(path: string): ClusterLayout | undefined {
       throw damagedError
     return { name: initialMember.name, region: initialMember.region }
   })
-  return { initialMembers, separate: record.format === SEPARATE_FORMAT }
+  const replicas = 'replicas' in record ? record.replicas : []
+  if (!Array.isArray(replicas) || replicaRegionsProblem(replicas) !== null) throw damagedError
+  return { initialMembers, replicas, separate: record.format === SEPARATE_FORMAT }
 }
 
 /**

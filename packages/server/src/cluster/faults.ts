@@ -3,6 +3,7 @@ import { request } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { insideSocket, UNIX } from '../runtime/config.ts'
 import type { Runtime } from '../runtime/runtime.ts'
+import { nameWidth } from './banner.ts'
 import type { InitialMember } from './data.ts'
 import { PRODUCTION_RULES, type ProcessFaults, type Rules } from './rules.ts'
 
@@ -82,11 +83,12 @@ export class Faults {
 
   /** Returns one line per member, with its faults. */
   describe(): string {
+    const width = nameWidth(this.members)
     const lines = this.members.map(({ name, region }) => {
       const outage = this.#outages.get(name)
       const rules = Object.entries(this.#overrides.get(name) ?? {}).map((rule) => rule.join('='))
       const state = [outage ? OUTAGES[outage] : 'up', ...rules].join(' ')
-      return `  ${name.padEnd(8)}${region.padEnd(10)}${state}\n`
+      return `  ${name.padEnd(width)}${region.padEnd(10)}${state}\n`
     })
     return lines.join('')
   }
@@ -205,16 +207,26 @@ export function callProcess(
   return httpCall(`${UNIX}${insideSocket(name)}`, `/?${action}`, body)
 }
 
-export function httpCall(address: string, path: string, body?: unknown): Promise<string> {
+export function httpCall(
+  address: string,
+  path: string,
+  body?: unknown,
+  {
+    headers = {},
+    timeoutMs = REQUEST_TIMEOUT_MS,
+  }: { headers?: Record<string, string>; timeoutMs?: number } = {},
+): Promise<string> {
   const [host, port] = address.split(':')
   const target = address.startsWith(UNIX)
     ? { socketPath: address.slice(UNIX.length) }
     : { host, port }
   const method = body === undefined ? 'GET' : 'POST'
   // Use a new connection, because workerd may be closing an idle one.
-  const connection = { ...target, agent: false, signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) }
+  const connection = { ...target, agent: false, signal: AbortSignal.timeout(timeoutMs) }
   return new Promise((resolve, reject) => {
-    request({ ...connection, path, method }, (response) => text(response).then(resolve, reject))
+    request({ ...connection, path, method, headers }, (response) =>
+      text(response).then(resolve, reject),
+    )
       .on('error', reject)
       .end(body && JSON.stringify(body))
   })

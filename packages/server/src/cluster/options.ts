@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { isRegion, REGIONS } from '../../../../src/cluster/regions.ts'
+import { replicaRegionsProblem, splitReplicaRegions } from '../../../../src/cluster/replicas.ts'
 import {
   MEMORY_BUDGET_BYTES,
   MIN_MEMORY_BUDGET_BYTES,
@@ -28,6 +29,8 @@ export interface Options {
    */
   readonly members: number | undefined
   readonly regions: readonly string[] | undefined
+  /** The regions of the default cluster's read replicas. */
+  readonly replicas: readonly string[] | undefined
   /** etcd's --auto-compaction-mode and --auto-compaction-retention, passed on to the members. */
   readonly compaction: { readonly mode: string; readonly retention: string }
   /** etcd's --quota-backend-bytes. */
@@ -102,6 +105,8 @@ Cluster:
   --members N                    Number of members, 1 to ${MAX_MEMBERS} (default: ${DEFAULT_MEMBERS}) [MEMBERS]
   --regions A,B,...              Region of each member (default: wnam,weur,apac,...) [REGIONS]
                                  Valid: ${REGIONS.join(' ')}
+  --replicas A,B,...             Regions that get a read replica (default: none)
+                                 [QUORATE_REPLICAS]
   --leaders A,B,...              Members or regions to prefer as leader, best first, or "off"
                                  to never move it (default: follow the writes) [QUORATE_LEADERS]
 
@@ -150,8 +155,9 @@ Testing and debugging:
   --verbose                      Show all member logs, not only warnings and errors
   --help                         Show this help
 
-Flags override the environment variables in brackets. --members, --regions and --separate are
-fixed when the cluster is created, and must match if given for an existing data directory.
+Flags override the environment variables in brackets. --members, --regions, --replicas and
+--separate are fixed when the cluster is created, and must match if given for an existing data
+directory.
 `
 
 /** An invalid option. The message is shown to the user. */
@@ -175,6 +181,7 @@ export function parseOptions(
   const members = pick('members', 'MEMBERS')
   const count = members && integer(members, 1, MAX_MEMBERS)
   const regions = pick('regions', 'REGIONS')
+  const replicas = pick('replicas', 'QUORATE_REPLICAS')
   const mode = pick('auto-compaction-mode', 'QUORATE_AUTO_COMPACTION_MODE')
   const retention = pick('auto-compaction-retention', 'QUORATE_AUTO_COMPACTION_RETENTION')
   const quota = pick('quota-backend-bytes', 'QUORATE_QUOTA_BACKEND_BYTES')
@@ -201,6 +208,7 @@ export function parseOptions(
     dataDir: resolve(dataDir?.text ?? '.quorate'),
     members: count,
     regions: regions && regionList(regions, count),
+    replicas: replicas && replicaList(replicas),
     front: !(flags['no-grpc'] ?? false),
     tls: tlsFlags(flags),
     entry: flags.entry === undefined ? WORKER : resolve(flags.entry),
@@ -227,6 +235,7 @@ function readFlags(argv: readonly string[]) {
         'data-dir': string,
         members: string,
         regions: string,
+        replicas: string,
         'auto-compaction-mode': string,
         'auto-compaction-retention': string,
         'quota-backend-bytes': string,
@@ -326,6 +335,13 @@ function leaderList(option: OptionValue | undefined): string {
       )
   }
   return names.join(',')
+}
+
+function replicaList({ text, from }: OptionValue): string[] {
+  const regions = splitReplicaRegions(text)
+  const problem = replicaRegionsProblem(regions)
+  if (problem !== null) throw new OptionError(`${from}: ${problem}`)
+  return regions.sort()
 }
 
 function regionList({ text, from }: OptionValue, members: number | undefined): string[] {

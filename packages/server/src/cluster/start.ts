@@ -3,6 +3,7 @@
 import { randomBytes } from 'node:crypto'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { replicaName } from '../../../../src/cluster/replicas.ts'
 import { LOCAL_SUBREQUEST_LIMIT } from '../../../../src/limits.ts'
 import { bundle, compatibility } from '../runtime/bundle.ts'
 import {
@@ -21,6 +22,7 @@ import { tlsOptions } from '../runtime/tls.ts'
 import { watchNpm } from './ancestors.ts'
 import { banner } from './banner.ts'
 import {
+  allMembers,
   type DataDir,
   initDataDir,
   objectsDir,
@@ -37,6 +39,7 @@ import { OptionError, type Options } from './options.ts'
 import { choosePorts, HOST, type Ports, urlAt } from './ports.ts'
 import { apiOf, EDGE, EXTRA_EDGES } from './processes.ts'
 import { createProxies, listen, type Proxies } from './proxies.ts'
+import { addReplicas } from './replicas.ts'
 import { readDistances } from './rtt.ts'
 import { PRODUCTION_RULES } from './rules.ts'
 
@@ -94,6 +97,10 @@ export async function startCluster(options: Options): Promise<void> {
   const faults = data.separate
     ? await superviseProcesses(options, data, ports, pids, runtimes)
     : null
+  if (options.replicas?.length && !stopping) {
+    const address = processesOf(data, ports, options)[0]?.sockets[0]?.address ?? ''
+    await addReplicas(address, options.replicas, env.QUORATE_ROOT_PASSWORD)
+  }
   if (stopping) return
   const authRequired = 'QUORATE_ROOT_PASSWORD' in env
   process.stdout.write(banner(data, ports, pids, relativeDir, { ...options, authRequired }))
@@ -115,9 +122,9 @@ async function superviseProcesses(
     if (address === undefined || runtime === undefined) return []
     return [{ name, address, runtime, pid: () => pids.get(name) }]
   })
-  const members = data.initialMembers.flatMap((initialMember) => {
-    const own = processes.find(({ name }) => name === initialMember.name)
-    return own === undefined ? [] : [{ ...initialMember, ...own }]
+  const members = allMembers(data).flatMap((member) => {
+    const own = processes.find(({ name }) => name === member.name)
+    return own === undefined ? [] : [{ ...member, ...own }]
   })
   const names = processes.map(({ name }) => name)
   const faults = new Faults(members, names, options.strict)
@@ -157,10 +164,11 @@ interface Process {
 
 /**
  * Returns the workerd processes to run. By default there is only one. If --separate is set, the
- * edge and each initial member get their own process. Strict mode adds more edge processes.
+ * edge, each initial member and each read replica get their own process. Strict mode adds more edge
+ * processes.
  */
 function processesOf(
-  { initialMembers, separate }: DataDir,
+  { initialMembers, replicas, separate }: DataDir,
   ports: Ports,
   { front, strict }: Options,
 ): readonly Process[] {
@@ -187,6 +195,7 @@ function processesOf(
         const { name } = socket
         return { name, sockets: [socket, inside(name), ...watch], member: name }
       }),
+    ...replicas.map(replicaName).map((name) => ({ name, sockets: [inside(name)], member: name })),
     ...(strict ? EXTRA_EDGES : []).map((name) => {
       const api = { name: 'api', address: `${UNIX}${insideSocket(apiOf(name))}` }
       return { name, sockets: [api, inside(name)], member: null }
@@ -202,7 +211,7 @@ function prepare(
   env: Readonly<Record<string, string>>,
   pids: Map<string, number>,
 ): RuntimeOptions[] {
-  const regions = data.initialMembers.map((initialMember) => initialMember.region)
+  const regions = allMembers(data).map(({ region }) => region)
   const distances = options.rtt === undefined ? null : readDistances(options.rtt, regions)
   const entry =
     distances === null
@@ -222,6 +231,7 @@ function prepare(
       vars: {
         QUORATE_MEMBERS: data.initialMembers.map((initialMember) => initialMember.name).join(','),
         QUORATE_REGIONS: data.initialMembers.map((initialMember) => initialMember.region).join(','),
+        QUORATE_REPLICAS: data.replicas.join(),
         QUORATE_AUTO_COMPACTION_MODE: options.compaction.mode,
         QUORATE_AUTO_COMPACTION_RETENTION: options.compaction.retention,
         ...(distances === null ? {} : { QUORATE_RTT: JSON.stringify(distances) }),
@@ -285,13 +295,13 @@ function prepare(
 
 /** Returns the contents of members.json. */
 function describeMembers(data: DataDir, ports: Ports, pids: ReadonlyMap<string, number>): object[] {
-  return data.initialMembers.map(({ name, region }) => ({
-    name,
-    region,
-    pid: pids.get(name) ?? null,
-    url: urlAt(ports, ports.members.find((member) => member.name === name)?.port),
-    directory: objectsDir(data, name),
-  }))
+  return allMembers(data).map(({ name, region }) => {
+    const port = ports.members.find((member) => member.name === name)?.port
+    // A read replica has no port of its own.
+    const url =
+      port === undefined ? `${urlAt(ports, ports.common)}/members/${name}` : urlAt(ports, port)
+    return { name, region, pid: pids.get(name) ?? null, url, directory: objectsDir(data, name) }
+  })
 }
 
 /**

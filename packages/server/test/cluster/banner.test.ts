@@ -13,7 +13,7 @@ function bannerFor(flags: string, authRequired = false, dir = '.quorate'): strin
     port: port + 2 + i,
   }))
   return banner(
-    { initialMembers: members.slice(0, count), separate },
+    { initialMembers: members.slice(0, count), replicas: [], separate },
     { scheme: tls === undefined ? 'http' : 'https', common: port, members },
     new Map(members.map(({ name }) => [name, 4_194_304])),
     dir,

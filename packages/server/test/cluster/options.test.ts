@@ -10,6 +10,7 @@ const defaults = {
   dataDir: resolve('.quorate'),
   members: undefined,
   regions: undefined,
+  replicas: undefined,
   front: true,
   entry,
   compaction: { mode: 'periodic', retention: '0' },
@@ -139,6 +140,8 @@ test.each([
   [['--auto-tls', '--self-signed-cert-validity', '0'], {}, '"0" is not a whole number from 1 to'],
   [['--prot', '1'], {}, '--prot'],
   [['word'], {}, 'word'],
+  [['--replicas', 'oc,moon'], {}, 'unknown region "moon"'],
+  [['--replicas', 'oc,oc'], {}, 'oc is listed twice'],
 ])('rejects %j %j: %s', (argv, env, message) => {
   expect(() => parseOptions(argv, env)).toThrow(OptionError)
   expect(() => parseOptions(argv, env)).toThrow(message)
