@@ -1,9 +1,10 @@
 /**
- * Changes the membership during a run. Voters and learners are added, promoted, updated and
- * removed, including the leader, and a member that lost its storage is replaced. As at the edge, a
- * failed request is retried on other members.
+ * Changes the membership during a run. Voters, learners and read replicas are added, promoted,
+ * updated and removed, including the leader, and a member that lost its storage is replaced. As at
+ * the edge, a failed request is retried on other members.
  */
 
+import { replicaPeerURL } from '../../src/cluster/replicas.ts'
 import { quorate } from '../../src/proto/generated/member.js'
 import { fromU64, toU64 } from '../../src/proto/int64.ts'
 import { violated } from '../harness/faults.ts'
@@ -29,11 +30,17 @@ const MAX_POLLS = 100
 const POLL_MS = 20
 /** The maximum number of voters. A larger cluster would dominate the cost of the run. */
 const MAX_VOTERS = 7
+/** Few regions, so that replicas are often added where one exists or was removed. */
+const REPLICA_REGIONS = ['oc', 'enam', 'eeur', 'apac-ne']
 
 interface ListedMember {
   readonly id: bigint
   readonly name: string
   readonly learner: boolean
+}
+
+function peerURLOf(name: string): string {
+  return `http://${name}.weur:2380`
 }
 
 /** Requests membership changes and checks that acknowledged ones took effect. */
@@ -43,6 +50,8 @@ export class MemberChanges {
   private readonly prng: Prng
   private readonly meanMs: number
   private readonly replaces: boolean
+  /** Whether most new members are read replicas, so that the cluster has several learners. */
+  private readonly addsReplicas: boolean
   /** The virtual time that the changes need, in seconds. */
   readonly minSeconds: number
   private stopped = false
@@ -66,6 +75,7 @@ export class MemberChanges {
     this.nameCounter = world.nodes.length
     this.meanMs = prng.pick([500, 1500, 5000])
     this.replaces = replaces
+    this.addsReplicas = prng.chance(0.4)
     this.minSeconds = replaces ? 30 : 0
   }
 
@@ -99,7 +109,10 @@ export class MemberChanges {
     const { prng } = this
     const voters = this.voters
     const roll = prng.int(10)
-    if (roll < 3 && voters.length < MAX_VOTERS) this.add(`m${++this.nameCounter}`, prng.chance(0.4))
+    if (roll < 4 && this.addsReplicas && prng.chance(0.8))
+      this.add(replicaPeerURL(prng.pick(REPLICA_REGIONS)), true)
+    else if (roll < 3 && voters.length < MAX_VOTERS)
+      this.add(peerURLOf(`m${++this.nameCounter}`), prng.chance(0.4))
     else if (roll < 5)
       this.request(
         Method.MEMBER_PROMOTE,
@@ -123,9 +136,9 @@ export class MemberChanges {
       )
   }
 
-  private add(name: string, learner: boolean): void {
+  private add(peerURL: string, learner: boolean): void {
     const body = etcd.MemberAddRequest.encode({
-      peerURLs: [`http://${name}.weur:2380`],
+      peerURLs: [peerURL],
       isLearner: learner,
     }).finish()
     this.request(Method.MEMBER_ADD, body, (response) => {
@@ -194,7 +207,7 @@ export class MemberChanges {
       world.loop.after(3000, retryRemove)
     }
     retryRemove()
-    this.add(victim.object.replace(/^default\//, '').replace(/\..*/, ''), false)
+    this.add(peerURLOf(victim.object.replace(/^default\//, '').replace(/\..*/, '')), false)
   }
 
   /** Reports whether the node appears to have no unapplied membership change. */
