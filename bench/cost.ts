@@ -71,7 +71,17 @@ function putEveryMinute(bill: Bill): void {
   every(MINUTE_MS, HOUR_MS, (at) => bill.at(at, 'm2', put('k', VALUE)))
 }
 
-const HOURS: readonly Scenario[] = [
+/** Returns the scenario with a read replica, whose cost is the difference between the two. */
+function withReplica(scenario: Scenario): Scenario {
+  const setup = (bill: Bill): number => {
+    bill.cluster.addReplica('oc')
+    bill.cluster.disableLateAlarms()
+    return MINUTE_MS
+  }
+  return { ...scenario, name: `${scenario.name}, with one read replica`, setup }
+}
+
+const PUTS: readonly Scenario[] = [
   { name: 'Idle', plan: () => {} },
   { name: 'One put per minute', plan: putEveryMinute },
   {
@@ -83,6 +93,11 @@ const HOURS: readonly Scenario[] = [
     plan: (bill) =>
       every(1000, HOUR_MS, (at) => bill.at(at, 'm2', put(`k${(at / 1000) % 100}`, VALUE))),
   },
+]
+
+const HOURS: readonly Scenario[] = [
+  ...PUTS,
+  ...PUTS.map(withReplica),
   { name: `${WATCHERS} idle watchers`, setup: openWatchers, plan: () => {}, expectedResponses: 1 },
   {
     name: `One put per minute, with ${WATCHERS} watchers`,
@@ -113,6 +128,7 @@ const HOURS: readonly Scenario[] = [
 const WAKES: readonly Scenario[] = [
   { name: 'Put', plan: (bill) => bill.at(0, 'm2', put('k', VALUE)) },
   { name: 'Linearizable get', plan: (bill) => bill.at(0, 'm2', get('k')) },
+  withReplica({ name: 'Linearizable get', plan: (bill) => bill.at(0, 'm2', get('k')) }),
   { name: 'Lease with one key, from grant to expiry', plan: (bill) => grantExpiringLease(bill) },
   {
     name: 'Keepalive',
