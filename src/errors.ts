@@ -182,10 +182,6 @@ const FIXED = {
   ],
   // A truncated body or message. The text comes from Go's encoding/json.
   unexpectedEOF: [Code.InvalidArgument, 'unexpected EOF'],
-  upgradeNotFinalized: [
-    Code.FailedPrecondition,
-    'quorate: this request needs a newer cluster format: run `quorate upgrade finalize`',
-  ],
   learnerNotSupported: [Code.FailedPrecondition, 'etcdserver: rpc not supported for learner'],
   // The stream is close to the platform's limit of subrequests per request.
   streamExpired: [Code.Unavailable, 'quorate: the stream has expired: open a new one to continue'],

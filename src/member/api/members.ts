@@ -106,7 +106,7 @@ function parseAddition(
   if (outside !== null) throw outside
   const isReplica = learner && region !== '' && name === replicaName(region)
   const isFinalized = flags.format >= CONFIG_FORMAT
-  if (isReplica && !isFinalized) throw Errors.upgradeNotFinalized()
+  if (isReplica && !isFinalized) throw Errors.upgradeNotFinalized('adding a read replica')
   const id = (isReplica ? unusedFirstId(membership, region) : null) ?? randomId
   const member: MemberInfo = {
     id,
