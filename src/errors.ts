@@ -3,7 +3,13 @@
  * api/v3rpc/rpctypes/error.go in etcd). Every error has a reason, a stable name that identifies it.
  * Reasons are public API and are listed in docs/reference/errors.md.
  */
-import { MAX_MEMBERS, MAX_REMOVED_MEMBERS } from './limits.ts'
+import {
+  MAX_MEMBERS,
+  MAX_REMOVED_MEMBERS,
+  MAX_REVISION_MESSAGE_BYTES,
+  MAX_ROLLBACK_BYTES,
+  MAX_ROLLBACK_KEYS,
+} from './limits.ts'
 
 /** gRPC status codes. */
 export const Code = {
@@ -164,6 +170,22 @@ const FIXED = {
   downgradeUnsupported: [
     Code.FailedPrecondition,
     'quorate: downgrading to another etcd version is not supported: to undo an upgrade of Quorate, deploy the previous release before you finalize',
+  ],
+  invalidMessage: [
+    Code.InvalidArgument,
+    `quorate: a message must be valid UTF-8 of at most ${MAX_REVISION_MESSAGE_BYTES} bytes, and cannot be set on an operation inside a transaction`,
+  ],
+  revisionRequired: [
+    Code.InvalidArgument,
+    'quorate: a rollback needs the revision to restore, which must be at least 1',
+  ],
+  rollbackTooLarge: [
+    Code.FailedPrecondition,
+    `quorate: cannot roll back more than ${MAX_ROLLBACK_KEYS} changed keys or ${MAX_ROLLBACK_BYTES} bytes at once: roll back a smaller range`,
+  ],
+  rollbackNeedsLease: [
+    Code.FailedPrecondition,
+    'quorate: cannot roll back a key that had a lease and is no longer attached to it: choose another revision, or a range without that key',
   ],
   // Internal to logins. The edge verifies the password again.
   userChanged: [Code.Aborted, 'quorate: the user was modified during authentication: retry'],

@@ -17,6 +17,7 @@ export const TAGS: Readonly<Record<string, string>> = {
 /** Maps service names to tags. A service that is not listed uses its own name as the tag. */
 export const SERVICE_TAGS: Readonly<Record<string, string>> = {
   KV: 'Keys',
+  Revisions: 'Keys',
   Watch: 'Watches',
   Lease: 'Leases',
   Lock: 'Locks and elections',
@@ -51,6 +52,26 @@ export const FIELDS: Readonly<Record<string, string>> = {
   'PutRequest.prev_kv': 'Return the previous key-value pair.',
   'PutRequest.ignore_value': 'Keep the current value and update only the lease.',
   'PutRequest.ignore_lease': 'Keep the current lease and update only the value.',
+  quorate_message:
+    'A message to store with the revision, up to 1,024 bytes. In a transaction, set it only at the top level. Not part of etcd’s API.',
+  'HistoryRequest.max_revision':
+    'The newest revision to return. If 0, the latest revision is used.',
+  'HistoryRequest.limit': 'The maximum number of revisions to return. If 0, the limit is 100.',
+  'HistoryRequest.keys_only': 'Omit values and previous key-value pairs.',
+  'HistoryResponse.next_revision':
+    'The `max_revision` of the next page, or 0 after the last page. A page can be short or empty even if more follow.',
+  'HistoryResponse.compact_revision':
+    'The history is complete only after this revision. Up to it, only the puts that were still current at this revision are listed, without `prev_kv`.',
+  'RevisionChanges.time':
+    'Milliseconds since the epoch, on the clock of the member that received the write. 0 if it was not recorded.',
+  'RevisionChanges.user': 'The user who made the change. Empty if auth was disabled.',
+  'RevisionChanges.restored_revision': 'For a rollback, the revision that it restored.',
+  'RevisionChanges.truncated':
+    'Whether some events were omitted because they do not fit in a page. Request a smaller range to see them.',
+  'RollbackRequest.revision': 'The revision to restore.',
+  'RollbackRequest.dry_run': 'Return the changes in `events` without making them.',
+  'RollbackResponse.changed':
+    'Whether the range differed from its content at that revision. If not, no revision is created.',
   'CompactionRequest.physical':
     'Wait until the compacted revisions have been removed from storage.',
   'LeaseGrantRequest.TTL': 'The time to live in seconds. Each keepalive resets it.',

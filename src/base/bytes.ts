@@ -9,6 +9,11 @@ export function textOf(bytes: Uint8Array): string {
   return utf8.decode(bytes)
 }
 
+/** Reports whether the bytes are valid UTF-8. Decoding replaces every invalid sequence. */
+export function isUtf8(bytes: Uint8Array): boolean {
+  return equalBytes(new TextEncoder().encode(textOf(bytes)), bytes)
+}
+
 /**
  * Compares lexicographically. The result is negative if a < b, zero if a = b, and positive if a >
  * b.

@@ -26,6 +26,16 @@ const EMPTY = new Uint8Array(0)
 /** The maximum nesting depth of transactions, implied by etcd's limit of 128 operations. */
 const MAX_TXN_DEPTH = 128
 
+/** The tag of `quorate_message`. */
+const MESSAGE = (110 << 3) | BYTES
+
+/** Reads the message of a write. As in proto3, an empty one is the same as none. */
+function readMessage(r: WireReader, request: { message?: Uint8Array }): void {
+  const message = r.bytes()
+  if (message.length > 0) request.message = message
+  else if (request.message !== undefined) delete request.message
+}
+
 function readLease(r: WireReader): LeaseId {
   const id = r.int64()
   return id === 0n ? NO_LEASE : leaseId(id)
@@ -115,6 +125,9 @@ function readPut(r: WireReader, end: number): PutRequest {
       case (6 << 3) | VARINT:
         q.ignoreLease = r.bool()
         break
+      case MESSAGE:
+        readMessage(r, q)
+        break
       default:
         r.skip(tag & 7)
     }
@@ -134,6 +147,7 @@ function readDeleteRange(r: WireReader, end: number): DeleteRangeRequest {
     if (tag === ((1 << 3) | BYTES)) q.key = r.bytes()
     else if (tag === ((2 << 3) | BYTES)) q.rangeEnd = r.bytes()
     else if (tag === ((3 << 3) | VARINT)) q.prevKv = r.bool()
+    else if (tag === MESSAGE) readMessage(r, q)
     else r.skip(tag & 7)
   }
   return q
@@ -224,15 +238,17 @@ function readTxn(r: WireReader, end: number, depth: number): TxnRequest {
   const compare: Compare[] = []
   const success: RequestOp[] = []
   const failure: RequestOp[] = []
+  const q: Mutable<TxnRequest> = { kind: 'txn', compare, success, failure }
   const readOp = (r: WireReader, end: number): RequestOp => readRequestOp(r, end, depth)
   while (r.pos < end) {
     const tag = r.tag()
     if (tag === ((1 << 3) | BYTES)) compare.push(readSubmessage(r, readCompare))
     else if (tag === ((2 << 3) | BYTES)) success.push(readSubmessage(r, readOp))
     else if (tag === ((3 << 3) | BYTES)) failure.push(readSubmessage(r, readOp))
+    else if (tag === MESSAGE) readMessage(r, q)
     else r.skip(tag & 7)
   }
-  return { kind: 'txn', compare, success, failure }
+  return q
 }
 
 export function decodeRange(message: Uint8Array): RangeRequest {
@@ -252,7 +268,10 @@ export function decodeTxn(message: Uint8Array): TxnRequest {
 }
 
 /** Calls `field` for each field, and skips the field if it returns false. */
-function forEachField(message: Uint8Array, field: (tag: number, r: WireReader) => boolean): void {
+export function forEachField(
+  message: Uint8Array,
+  field: (tag: number, r: WireReader) => boolean,
+): void {
   const r = new WireReader(message)
   while (!r.done) {
     const tag = r.tag()

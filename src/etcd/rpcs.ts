@@ -7,6 +7,7 @@ import { decodeCachedCopy } from './cache.ts'
 import { decodeDeleteRange, decodePut, decodeRange, decodeTxn } from './convert.ts'
 import type { Rpc } from './generated/rpcs.ts'
 import { RPCS } from './generated/rpcs.ts'
+import { decodeHistory, decodeRollback } from './history.ts'
 
 /**
  * The overhead in bytes that etcd adds to a request before checking it against --max-request-bytes.
@@ -47,6 +48,15 @@ export function checkMessageSize(message: Uint8Array): void {
 export function checkRange(message: Uint8Array): void {
   checkRequest(decodeRange(message))
   decodeCachedCopy(message)
+}
+
+export function checkHistory(message: Uint8Array): void {
+  if (decodeHistory(message).key.length === 0) throw Errors.emptyKey()
+}
+
+export function checkRollback(message: Uint8Array): void {
+  checkRequest(decodeRollback(message))
+  checkProposalSize(message)
 }
 
 const BY_ID = new Map<number, Rpc>(Object.values(RPCS).map((rpc) => [rpc.id, rpc]))

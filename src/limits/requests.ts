@@ -70,3 +70,23 @@ export const MAX_TXN_OPS = 128
  * `test/mvcc/validate.test.ts`
  */
 export const MAX_NESTED_OPS = 10_000
+
+/**
+ * The maximum size of the message that a write stores with its revision, in UTF-8. If exceeded:
+ * `invalidMessage`. Test: `test/worker/service/history.test.ts`
+ */
+export const MAX_REVISION_MESSAGE_BYTES = 1 * KiB
+
+/**
+ * The maximum number of keys in the range of a rollback that have been written or deleted since its
+ * revision. It is checked during apply, so changing it requires a new cluster format. If exceeded:
+ * `rollbackTooLarge`. Test: `test/mvcc/rollback.test.ts`
+ */
+export const MAX_ROLLBACK_KEYS = 10_000
+
+/**
+ * The maximum total size of the keys and values that a rollback writes. It is checked during apply,
+ * so changing it requires a new cluster format. If exceeded: `rollbackTooLarge`. Test:
+ * `test/mvcc/rollback.test.ts`
+ */
+export const MAX_ROLLBACK_BYTES = 1.5 * MiB

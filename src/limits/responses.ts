@@ -89,3 +89,13 @@ export const LONG_RESPONSE_CHUNK_BYTES = 64 * KiB
  * `test/worker/transport/continuation.test.ts`
  */
 export const RESPONSE_WAIT_MS = 6000
+
+/** The number of revisions in a page of history, unless the request sets a limit. */
+export const HISTORY_PAGE_REVISIONS = 100
+
+/**
+ * The maximum number of events in a page of history. A page also ends when it reaches PAGE_BYTES.
+ * If exceeded: a revision that does not fit in a page of its own is marked as `truncated`. Test:
+ * `test/mvcc/changes.test.ts`
+ */
+export const HISTORY_PAGE_EVENTS = 1000

@@ -19,7 +19,9 @@ const largestWatchMessage = limits.MEMORY_BUDGET_BYTES / limits.WATCH_BUDGET_DIV
 const OVERDRAFT = {
   MEMBER_OVERHEAD_BYTES: limits.MEMBER_OVERHEAD_BYTES,
   APPLY_BACKLOG_BYTES: limits.APPLY_BACKLOG_BYTES,
-  UNWRITTEN_BYTES: storeLimits.UNWRITTEN_BYTES + limits.MAX_REQUEST_BYTES,
+  UNWRITTEN_BYTES: storeLimits.UNWRITTEN_BYTES,
+  // The entry that is being applied is either a request's own data or a rollback's plan.
+  MAX_ROLLBACK_BYTES: Math.max(limits.MAX_REQUEST_BYTES, limits.MAX_ROLLBACK_BYTES),
   REQUEST_WINDOW_ENTRIES: 2 * limits.REQUEST_WINDOW_ENTRIES * storeLimits.REQUEST_ENTRY_BYTES,
   // A candidate keeps forwarded writes, and a leader queues appends. No member is both. The last
   // term is for all read replicas together.
@@ -60,6 +62,7 @@ const IN_THE_BUDGET: readonly Name[] = [
   'MAX_JSON_BYTES',
   'MAX_PAGE_BYTES',
   'MAX_REQUEST_BYTES',
+  'MAX_REVISION_MESSAGE_BYTES',
   'MAX_UNCOMMITTED_BYTES',
   'MAX_WATCH_KEY_BYTES',
   'PAGE_BYTES',

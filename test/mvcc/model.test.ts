@@ -1,17 +1,42 @@
 import { describe, expect, it, vi } from 'vitest'
+import type { ApplyOutcome, RollbackRequest, WriteRequest } from '../../src/mvcc/index.ts'
 import type { LeaseId, Revision } from '../../src/types.ts'
+import { latin1Bytes } from '../harness/encoding.ts'
 import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
 import { storedVersions } from '../harness/versions.ts'
 import { hashOf } from './hash.ts'
 import { Model, toKeyValue } from './model.ts'
-import { catchEtcdError, errorShape, finish, NOW, Replica, requestIdOf } from './replica.ts'
-import { anyRange, anyReadTxn, anyWrite, grant, LEASES, range } from './requests.ts'
+import {
+  allChanges,
+  catchEtcdError,
+  errorShape,
+  finish,
+  NOW,
+  Replica,
+  requestIdOf,
+} from './replica.ts'
+import {
+  anyHistory,
+  anyRange,
+  anyReadTxn,
+  anyWriteOrRollback,
+  compaction,
+  grant,
+  history,
+  LEASES,
+  range,
+} from './requests.ts'
 
 vi.mock('../../src/mvcc/model/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/mvcc/model/limits.ts')>()),
   // Exercises both the bulk and the per-key delete paths.
   BULK_DELETE_KEYS: 2,
+  // Exercises both ways of listing changes, and pages that end early.
+  CHANGES_LINKED_KEYS: 3,
+  CHANGES_SCANNED_ROWS: 2,
+  // Spreads revisions over several rows.
+  HISTORY_ROW_BYTES: 200,
 }))
 vi.mock('../../src/limits.ts', async (original) => ({
   ...(await original<typeof import('../../src/limits.ts')>()),
@@ -27,7 +52,10 @@ const steps = fc.array(
       weight: 6,
       arbitrary: fc.record({
         do: fc.constant('write' as const),
-        request: anyWrite,
+        request: anyWriteOrRollback,
+        /** Null for an entry from before cluster format 5. */
+        user: fc.constantFrom(null, '', 'ann', 'bob'),
+        message: fc.constantFrom('', 'why'),
         budget: fc.constantFrom(1, 2, 5, 1000),
         /**
          * Whether to crash after each turn. The list is finite because a crash restarts the
@@ -43,6 +71,14 @@ const steps = fc.array(
         request: anyRange,
         rows: fc.constantFrom(1, 3, 1000),
         bytes: fc.constantFrom(1, 300, 1_000_000),
+      }),
+    },
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        do: fc.constant('history' as const),
+        request: anyHistory,
+        rows: fc.constantFrom(1, 1000),
       }),
     },
     {
@@ -74,7 +110,7 @@ const steps = fc.array(
 )
 
 describe('the store against a naive model of etcd', () => {
-  it('matches on writes, responses, reads, compaction and hashes, for any slicing and crashes', () => {
+  it('matches on writes, responses, reads, history, compaction and hashes, for any slicing and crashes', () => {
     fc.assert(
       fc.property(steps, (list) => {
         const model = new Model()
@@ -102,7 +138,9 @@ describe('the store against a naive model of etcd', () => {
               expect(headerRevision).toBe(model.revision)
               expect(next).toBe(null)
             } else expect(got).toEqual(want)
-          } else if (step.do === 'txn') {
+          } else if (step.do === 'history')
+            expect(allChanges(store, step.request, step.rows)).toEqual(model.history(step.request))
+          else if (step.do === 'txn') {
             const got = catchEtcdError(() => finish(store.readTxn(step.request), step.rows))
             expect('response' in got ? got.response : got).toEqual(
               errorShape(model.readTxn(step.request)),
@@ -125,8 +163,17 @@ describe('the store against a naive model of etcd', () => {
               if (crashes.shift()) replica.crash()
             }
             const before = model.clone()
-            const want = model.apply(step.request)
-            const outcome = replica.apply(step.request, step.budget, requestIdOf(++index))
+            if (step.request.kind === 'rollback')
+              checkDryRun(model, replica, step.request, step.budget)
+            const id = requestIdOf(++index)
+            const stamp = step.user === null ? null : { time: NOW + index, user: step.user }
+            const request = withMessage(step.request, step.message)
+            const want = model.apply(request, stamp)
+            const outcome = replica.applyAll(
+              [{ id, request, stamp }],
+              1,
+              step.budget,
+            )[0] as ApplyOutcome
             replica.betweenTurns = () => {}
             expect(errorShape(outcome.error)).toEqual(errorShape(want.error))
             expect(outcome.revision).toBe(want.revision)
@@ -155,6 +202,10 @@ describe('the store against a naive model of etcd', () => {
           expect(replica.store.pendingJob).toBe(null)
         }
         compareFullState(model, replica)
+        // Compacting everything leaves only parts of many revisions.
+        model.apply(compaction(model.revision))
+        replica.apply(compaction(model.revision))
+        compareFullState(model, replica)
       }),
       { numRuns: RUNS },
     )
@@ -173,8 +224,34 @@ function resolveRevisions(step: Step, revision: number): Step {
   if (step.do === 'hash') return { ...step, revision: at(step.revision) }
   if (step.do === 'read')
     return { ...step, request: { ...step.request, revision: at(step.request.revision) } }
-  if (step.do !== 'write' || step.request.kind !== 'compaction') return step
+  if (step.do === 'history')
+    return { ...step, request: { ...step.request, maxRevision: at(step.request.maxRevision) } }
+  if (step.do !== 'write' || !('revision' in step.request)) return step
   return { ...step, request: { ...step.request, revision: at(step.request.revision) } }
+}
+
+function withMessage(request: WriteRequest, message: string): WriteRequest {
+  const accepts = ['put', 'deleteRange', 'txn', 'rollback'].includes(request.kind)
+  return accepts && message !== ''
+    ? Object.assign({ message: latin1Bytes(message) }, request)
+    : request
+}
+
+/** Checks that a dry run lists the changes that the model's rollback makes, or fails like it. */
+function checkDryRun(
+  model: Model,
+  { store }: Replica,
+  request: RollbackRequest,
+  rows: number,
+): void {
+  const after = model.clone()
+  const { error, wrote } = after.apply(request)
+  const got = catchEtcdError(() => finish(store.dryRun(request), rows).response)
+  const unwritten = { createRevision: 0, modRevision: 0, version: 0 }
+  const events = (wrote ? (after.history(history('\0', '\0'))[0]?.events ?? []) : []).map(
+    (event) => ({ ...event, kv: { ...event.kv, ...unwritten } }),
+  )
+  expect(got).toEqual(errorShape(error) ?? { kind: 'rollback', changed: wrote, events })
 }
 
 /**
@@ -200,12 +277,14 @@ function compareFullState(model: Model, replica: Replica): void {
   expect(hash).toBe(hashOf(model.hashed(model.revision)))
   const rows = storedVersions(sql).map(({ key, rev, sub }) => [key, rev, sub])
   expect(rows).toEqual(model.kept().map((v) => [v.key, v.modRevision, v.sub]))
+  for (const request of [history('\0', '\0'), history('a', 'a\0\0')])
+    expect(allChanges(store, request)).toEqual(model.history(request))
   expect(store.physicalDone(model.compacted)).toBe(true)
   const from = Math.max(1, model.compacted) as Revision
   const events = []
-  const history = store.history(from)
+  const past = store.history(from)
   for (let next = from; next <= model.revision; ) {
-    const batch = history.step(3, 1_000_000)
+    const batch = past.step(3, 1_000_000)
     events.push(...batch.events)
     next = batch.next
   }

@@ -7,12 +7,17 @@ import type { EtcdError } from '../../src/errors.ts'
 import { Result, resultToError } from '../../src/mvcc/index.ts'
 import type {
   Compare,
+  HistoryRequest,
   KeyValue,
   OpResponse,
+  Origin,
   PutRequest,
   RangeRequest,
   RangeResponse,
   RequestOp,
+  RevisionChanges,
+  RollbackRequest,
+  Stamp,
   TxnRequest,
   WriteRequest,
   WriteResponse,
@@ -35,6 +40,8 @@ export interface ModelResult {
 const compare = (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b)
 const EMPTY = new Uint8Array(0)
 
+const NO_ORIGIN = { time: 0, user: '', message: '', cause: 0, restored: 0 }
+
 class ModelError extends Error {
   readonly result: Result
   constructor(result: Result) {
@@ -49,6 +56,7 @@ export class Model {
   /** All versions, ordered by (main, sub). */
   versions: ModelVersion[] = []
   leases = new Map<LeaseId, number>()
+  origins = new Map<number, Origin>()
 
   clone(): Model {
     const copy = new Model()
@@ -56,6 +64,7 @@ export class Model {
     copy.compacted = this.compacted
     copy.versions = [...this.versions]
     copy.leases = new Map(this.leases)
+    copy.origins = new Map(this.origins)
     return copy
   }
 
@@ -128,11 +137,35 @@ export class Model {
     return error ?? (response as WriteResponse)
   }
 
-  apply(request: WriteRequest): ModelResult {
+  /** Returns all changes that a history request selects, without paging. */
+  history(r: HistoryRequest): RevisionChanges[] {
+    const atCompaction = this.liveAt(this.compacted, r.key, r.rangeEnd)
+    const listed = this.versions.filter(
+      (v) =>
+        covers(r.key, r.rangeEnd, v.key) &&
+        (r.maxRevision <= 0 || v.modRevision <= r.maxRevision) &&
+        (v.modRevision > this.compacted || atCompaction.includes(v)),
+    )
+    return [...Map.groupBy(listed, (v) => v.modRevision)].reverse().map(([revision, versions]) => ({
+      revision,
+      ...(this.origins.get(revision) ?? NO_ORIGIN),
+      truncated: false,
+      events: versions.map((v) => {
+        const [prev] =
+          r.keysOnly || revision <= this.compacted ? [] : this.liveAt(revision - 1, v.key, EMPTY)
+        const kv = { ...toKeyValue(v), ...(r.keysOnly && { value: EMPTY }) }
+        return { kv, deleted: v.deleted, prevKv: prev === undefined ? null : toKeyValue(prev) }
+      }),
+    }))
+  }
+
+  apply(request: WriteRequest, stamp: Stamp | null = null): ModelResult {
     const changes: ModelVersion[] = []
     try {
       const response = this.execute(request, changes)
       if (changes.length > 0) this.revision++
+      if (changes.length > 0 && stamp !== null)
+        this.origins.set(this.revision, originOf(request, stamp))
       return { error: null, revision: this.revision, wrote: changes.length > 0, response }
     } catch (e) {
       return { error: toEtcdError(e), revision: this.revision, wrote: false, response: null }
@@ -152,6 +185,9 @@ export class Model {
         const response = this.runTxn(request, [...path], changes)
         return { kind: 'txn', succeeded: response.succeeded, responses: response.responses }
       }
+      case 'rollback':
+        this.rollBack(request, changes)
+        return { kind: 'rollback', changed: changes.length > 0, events: [] }
       case 'compaction':
         if (request.revision <= this.compacted) throw new ModelError(Result.Compacted)
         if (request.revision > this.revision) throw new ModelError(Result.FutureRevision)
@@ -168,6 +204,26 @@ export class Model {
         return { kind: 'leaseRevoke' }
       case 'auth':
         throw new Error('the model supports only keys and leases')
+    }
+  }
+
+  private rollBack({ key, rangeEnd, revision }: RollbackRequest, changes: ModelVersion[]): void {
+    if (revision > this.revision) throw new ModelError(Result.FutureRevision)
+    if (revision < this.compacted) throw new ModelError(Result.Compacted)
+    const all = [revision, this.revision].flatMap((at) => this.liveAt(at, key, rangeEnd))
+    const keys = [...new Map(all.map((v) => [latin1Text(v.key), v.key])).values()].sort(compare)
+    const pairs = keys.map((key) => {
+      const [wanted, now] = [revision, this.revision].map((at) => this.liveAt(at, key, EMPTY)[0])
+      return { key, wanted, now }
+    })
+    if (pairs.some(({ wanted, now }) => wanted?.lease && wanted.lease !== now?.lease))
+      throw new ModelError(Result.RollbackNeedsLease)
+    for (const { key, wanted, now } of pairs) {
+      if (wanted === undefined) this.remove(key, changes)
+      else if (now?.lease !== wanted.lease || compare(now.value, wanted.value) !== 0) {
+        const flags = { prevKv: false, ignoreValue: false, ignoreLease: false }
+        this.put({ ...wanted, kind: 'put', ...flags }, now ?? null, changes)
+      }
     }
   }
 
@@ -309,6 +365,13 @@ export class Model {
 export function toKeyValue(v: ModelVersion): KeyValue {
   const { key, createRevision, modRevision, version, value, lease } = v
   return { key, createRevision, modRevision, version, value, lease }
+}
+
+function originOf(request: WriteRequest, stamp: Stamp): Origin {
+  const message = 'message' in request ? latin1Text(request.message ?? EMPTY) : ''
+  if (request.kind === 'rollback')
+    return { ...stamp, message, cause: 3, restored: request.revision }
+  return { ...stamp, message, cause: request.kind === 'leaseRevoke' ? 1 : 0, restored: 0 }
 }
 
 function toEtcdError(e: unknown): EtcdError {

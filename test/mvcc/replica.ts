@@ -3,8 +3,11 @@ import { EtcdError } from '../../src/errors.ts'
 import {
   type ApplyOutcome,
   type Batch,
+  type HistoryRequest,
   type Job,
   openStore,
+  type RevisionChanges,
+  type Stamp,
   type Store,
   type WriteRequest,
 } from '../../src/mvcc/index.ts'
@@ -21,6 +24,8 @@ export interface Entry {
   readonly id: RequestId | null
   /** The write, or null for an entry that does not affect the store. */
   readonly request: WriteRequest | null
+  /** Absent for an entry from before cluster format 5. */
+  readonly stamp?: Stamp | null
 }
 
 export function requestIdOf(n: number): RequestId {
@@ -85,9 +90,9 @@ export class Replica {
     return outcomes
   }
 
-  #applyOne(batch: Batch, { id, request }: Entry, rowBudget: number): WriteStep {
+  #applyOne(batch: Batch, { id, request, stamp }: Entry, rowBudget: number): WriteStep {
     const index = logIndex(this.store.appliedIndex + 1)
-    if (request !== null) return batch.write(index, id, request, rowBudget)
+    if (request !== null) return batch.write(index, id, request, rowBudget, true, stamp)
     batch.skip(index, id)
     const { revision } = this.store
     const outcome = { revision, wrote: false, error: null, branches: [], ops: [] }
@@ -113,6 +118,21 @@ export function finish<T>(job: Job<T>, rowBudget = 1000, byteBudget = 1_000_000)
     if (result !== null) return result
   }
   throw new Error('the job did not finish')
+}
+
+/** Reads all pages of a history request. */
+export function allChanges(
+  store: Store,
+  request: HistoryRequest,
+  rowBudget = 1000,
+): RevisionChanges[] {
+  const revisions: RevisionChanges[] = []
+  for (let { maxRevision } = request; ; ) {
+    const page = finish(store.changes({ ...request, maxRevision }), rowBudget)
+    revisions.push(...page.revisions)
+    if (page.next === 0) return revisions
+    maxRevision = page.next
+  }
 }
 
 /** Returns the result of `fn`, or the code and message if it throws an EtcdError. */

@@ -3,9 +3,11 @@
 import type {
   Compare,
   DeleteRangeRequest,
+  HistoryRequest,
   PutRequest,
   RangeRequest,
   RequestOp,
+  RollbackRequest,
   TxnRequest,
   WriteRequest,
 } from '../../src/mvcc/model/types.ts'
@@ -65,6 +67,20 @@ export function revoke(id: bigint): WriteRequest {
 
 export function compaction(revision: number): WriteRequest {
   return { kind: 'compaction', revision, physical: true }
+}
+
+export function rollback(key: string, rangeEnd: string, revision: number): RollbackRequest {
+  const range = { key: latin1Bytes(key), rangeEnd: latin1Bytes(rangeEnd) }
+  return { kind: 'rollback', ...range, revision, dryRun: false }
+}
+
+export function history(
+  key: string,
+  rangeEnd = '',
+  overrides: Partial<HistoryRequest> = {},
+): HistoryRequest {
+  const range = { key: latin1Bytes(key), rangeEnd: latin1Bytes(rangeEnd) }
+  return { ...range, maxRevision: 0, limit: 0, keysOnly: false, ...overrides }
 }
 
 export const LEASES = [7n, 4611686018427387905n, -3n] as LeaseId[]
@@ -192,6 +208,22 @@ function isValid(request: WriteRequest): boolean {
 
 export const anyTxn = anyTxnOf(2).filter(isValid)
 
+/** `resolveRevisions` in model.test.ts treats the revision as a percentage. */
+const anyRollback: fc.Arbitrary<RollbackRequest> = fc
+  .tuple(anySpan, fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 40, max: 100 })))
+  .map(([span, revision]) => ({ kind: 'rollback', ...span, revision, dryRun: false }))
+
+export const anyHistory: fc.Arbitrary<HistoryRequest> = fc
+  .tuple(
+    anySpan,
+    fc.record({
+      maxRevision: fc.oneof(fc.constant(0), fc.integer({ min: -1, max: 110 })),
+      limit: fc.constantFrom(0, 1, 3),
+      keysOnly: rarely,
+    }),
+  )
+  .map(([span, options]) => ({ ...span, ...options }))
+
 export const anyWrite: fc.Arbitrary<WriteRequest> = fc.oneof(
   { weight: 14, arbitrary: anyPut.filter(isValid) },
   { weight: 2, arbitrary: anyDelete },
@@ -199,6 +231,12 @@ export const anyWrite: fc.Arbitrary<WriteRequest> = fc.oneof(
   { weight: 2, arbitrary: fc.constantFrom(...LEASES).map((id) => grant(id)) },
   { weight: 1, arbitrary: fc.constantFrom(...LEASES).map((id) => revoke(id)) },
   { weight: 1, arbitrary: fc.integer({ min: -1, max: 100 }).map(compaction) },
+)
+
+/** `anyWrite` has only the writes that etcd supports too. */
+export const anyWriteOrRollback: fc.Arbitrary<WriteRequest> = fc.oneof(
+  { weight: 8, arbitrary: anyWrite },
+  { weight: 1, arbitrary: anyRollback },
 )
 
 export const anyReadTxn: fc.Arbitrary<TxnRequest> = fc.record({

@@ -13,8 +13,27 @@ import { quorate } from '../../src/proto/generated/storage.js'
 import type { LeaseId, LogIndex } from '../../src/types.ts'
 import fc from '../harness/fast-check.ts'
 import { rounds } from '../harness/seed.ts'
-import { catchEtcdError, type Entry, finish, NOW, Replica, requestIdOf } from './replica.ts'
-import { anyWrite, compaction, del, grant, LEASES, put, range, revoke, txn } from './requests.ts'
+import {
+  allChanges,
+  catchEtcdError,
+  type Entry,
+  finish,
+  NOW,
+  Replica,
+  requestIdOf,
+} from './replica.ts'
+import {
+  anyWriteOrRollback,
+  compaction,
+  del,
+  grant,
+  history,
+  LEASES,
+  put,
+  range,
+  revoke,
+  txn,
+} from './requests.ts'
 
 const RUNS = rounds(30, 500)
 const WINDOW = 6
@@ -22,7 +41,11 @@ const { storage } = quorate
 const ID = new Uint8Array([1])
 
 function numbered(requests: readonly WriteRequest[], from = 0): Entry[] {
-  return requests.map((request, i) => ({ request, id: requestIdOf(from + i + 1) }))
+  return requests.map((request, i) => ({
+    request,
+    id: requestIdOf(from + i + 1),
+    stamp: { time: NOW + from + i, user: `user${i % 3}` },
+  }))
 }
 
 interface Transfer {
@@ -77,6 +100,7 @@ function observableState(r: Replica, ids: number): unknown {
     compactRevision,
     hash,
     states,
+    changes: allChanges(store, history('\0', '\0')),
     leases: store.leases(null, 1000),
     leaseKeys: LEASES.map((id) => [...store.leaseKeys(id as LeaseId)]),
     recent: Array.from({ length: ids }, (_, i) => store.recent(requestIdOf(i + 1))),
@@ -89,7 +113,8 @@ function readBackup(backup: Backup, rows: number, bytes: number): unknown {
   for (let at: BackupPosition | null = BACKUP_START; at !== null; ) {
     const { data, next } = backup.chunk(at, false, rows, bytes)
     const chunk = storage.BackupChunk.decode(data)
-    for (const records of chunk.versions) all.versions.push(...decodeRecords(records))
+    for (const records of chunk.versions)
+      all.versions.push(...decodeRecords(records).map(recordToVersion))
     all.leases.push(...chunk.leases)
     all.auth.push(...chunk.auth)
     at = next
@@ -114,9 +139,9 @@ function readExport(state: Export, rows: number, bytes: number): unknown {
 }
 
 const plan = fc.record({
-  first: fc.array(anyWrite, { minLength: 3, maxLength: 40, size: 'max' }),
+  first: fc.array(anyWriteOrRollback, { minLength: 3, maxLength: 40, size: 'max' }),
   shared: fc.integer({ min: 0, max: 100 }),
-  after: fc.array(anyWrite, { minLength: 10, maxLength: 30, size: 'max' }),
+  after: fc.array(anyWriteOrRollback, { minLength: 10, maxLength: 30, size: 'max' }),
   full: fc.boolean(),
   compactBefore: fc.boolean(),
   rows: fc.constantFrom(1, 3, 1000),

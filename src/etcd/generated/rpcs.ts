@@ -8,6 +8,8 @@ export type RpcName =
   | 'DeleteRange'
   | 'Txn'
   | 'Compact'
+  | 'History'
+  | 'Rollback'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -147,6 +149,34 @@ export const RPCS = {
     request: 'CompactionRequest',
     response: 'CompactionResponse',
     member: quorate.member.Method.COMPACT,
+    pages: null,
+  },
+  History: {
+    name: 'History',
+    id: 85,
+    grpcPath: '/quoratepb.Revisions/History',
+    paths: [ '/v3/history' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+    request: 'HistoryRequest',
+    response: 'HistoryResponse',
+    member: quorate.member.Method.HISTORY,
+    pages: null,
+  },
+  Rollback: {
+    name: 'Rollback',
+    id: 86,
+    grpcPath: '/quoratepb.Revisions/Rollback',
+    paths: [ '/v3/rollback' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: false,
+    request: 'RollbackRequest',
+    response: 'RollbackResponse',
+    member: quorate.member.Method.ROLLBACK,
     pages: null,
   },
   Watch: {

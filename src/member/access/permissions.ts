@@ -23,6 +23,11 @@ export function permitsWrite(
     }
     case 'txn':
       return permitsTxn(store, principal, request)
+    case 'rollback': {
+      const write = auth.checkRange(principal, request.key, request.rangeEnd, 'write')
+      if (write !== AuthResult.Ok) return write
+      return auth.checkRange(principal, request.key, request.rangeEnd, 'read')
+    }
     case 'leaseRevoke':
       return permitsLease(store, principal, request.id, 'write')
     case 'auth':

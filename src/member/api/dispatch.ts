@@ -3,8 +3,9 @@
 import { ANONYMOUS_PRINCIPAL, AuthResult, type Principal } from '../../auth/index.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
 import * as convert from '../../etcd/convert.ts'
+import { decodeRollback } from '../../etcd/history.ts'
 import { MAX_APPLY_LAG, MAX_CALL_TIMEOUT_MS, PROPOSAL_TIMEOUT_MS } from '../../limits.ts'
-import { isReadOnly, type RecentEntry, resultToError } from '../../mvcc/index.ts'
+import { checkMessage, isReadOnly, type RecentEntry, resultToError } from '../../mvcc/index.ts'
 import type { Clock, Host, Memory, Random, Sql } from '../../ports.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
@@ -249,7 +250,12 @@ export class CallDispatcher {
     if (method === Method.RANGE) this.#readCalls.range(body, call, reply)
     else if (method === Method.HASH_KV)
       this.#readCalls.hash(revision(convert.decodeHashKV(body)), reply)
-    else {
+    else if (method === Method.HISTORY) this.#readCalls.history(body, call, reply)
+    else if (method === Method.ROLLBACK) {
+      const request = decodeRollback(body)
+      if (request.dryRun) this.#readCalls.dryRun(request, call, reply)
+      else this.#write(call, method, body, reply)
+    } else {
       const request = convert.decodeTxn(body)
       reserveOperations(call, request)
       if (isReadOnly(request)) this.#readCalls.txn(request, call, reply)
@@ -298,17 +304,19 @@ export class CallDispatcher {
     const principal = method === Method.AUTHENTICATE ? null : replica.access.identify(call)
     const id = requireRequestId(call)
     const request = this.#withTime(decodeWrite(method, body))
+    if (!isStateRequest(request)) checkMessage(request)
     const recent = replica.store.recent(id)
     // A retry of an applied request does not count against the quota.
     if (recent === null && replica.quota.rejectIfFull(request, reply)) return
     const denial = checkPermission(replica, call, id, principal, request)
+    const rejection = denial ?? checkFormat(replica, request, recent)
     const confirm = (onError: Reply): void =>
       this.#readCalls.whenReadable({ timeoutMs: call.timeoutMs ?? 0 }, true, onError, () =>
         this.#write(call, method, body, reply, true),
       )
-    if (denial !== null) {
-      if (isConfirmed) throw denial
-      // The permission may have been granted by an entry that this member has not applied yet.
+    if (rejection !== null) {
+      if (isConfirmed) throw rejection
+      // An entry that this member has not applied yet may grant the permission or raise the format.
       confirm(reply)
       return
     }
@@ -329,6 +337,7 @@ export class CallDispatcher {
       principal,
       ...(call.waits ? { waits: call.waits } : {}),
       request,
+      time: this.#clock.now(),
       replies: [reply],
       deadline: this.#deadline(call),
       retry: call.retry ?? false,
@@ -435,4 +444,18 @@ function checkPermission(
   return permission === AuthResult.Ok
     ? quota.alarmError(id, request)
     : resultToError(flags.checkAlarms(request) ?? permission)
+}
+
+/**
+ * Returns an error if a write needs a newer cluster format. `recent` is an earlier attempt, which a
+ * member from release 0.1.0 may have proposed without its message. Its retry gets its result.
+ */
+function checkFormat(
+  { flags }: Replica,
+  request: EntryRequest,
+  recent: RecentEntry | null,
+): EtcdError | null {
+  if (isStateRequest(request) || flags.supports(request)) return null
+  if (request.kind === 'rollback') return Errors.upgradeNotFinalized('a rollback')
+  return recent === null ? Errors.upgradeNotFinalized('a write with a message') : null
 }

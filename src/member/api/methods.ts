@@ -47,6 +47,9 @@ const RULES: ReadonlyMap<Method, MethodRule> = new Map<Method, MethodRule>([
   [Method.RANGE, { access: 'read', handler: 'keys' }],
   // A read-only transaction is served locally. Any other transaction is a write.
   [Method.TXN, { access: 'entry', handler: 'keys' }],
+  [Method.HISTORY, { access: 'read', handler: 'keys' }],
+  // A dry run is served locally, with the same permission check.
+  [Method.ROLLBACK, { access: 'entry', handler: 'keys' }],
   [Method.HASH_KV, { access: 'root', handler: 'keys' }],
   [Method.PUT, { access: 'entry', handler: 'write' }],
   [Method.DELETE_RANGE, { access: 'entry', handler: 'write' }],

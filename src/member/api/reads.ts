@@ -2,15 +2,18 @@
 import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { type CachedCopy, decodeCachedCopy, withCacheStatus } from '../../etcd/cache.ts'
 import * as convert from '../../etcd/convert.ts'
+import { decodeHistory, encodeHistoryResponse } from '../../etcd/history.ts'
 import { MIN_REVISION_WAIT_MS, PAGE_BYTES, SHORT_PAGE_BYTES } from '../../limits.ts'
 import {
   decodeCursor,
   encodeCursor,
   isPageable,
+  type Job,
   type RangeCursor,
   type RangePage,
   type RangeRequest,
   type RequestOp,
+  type RollbackRequest,
   type TxnRequest,
 } from '../../mvcc/index.ts'
 import type { Clock } from '../../ports.ts'
@@ -18,7 +21,7 @@ import { quorate } from '../../proto/generated/member.js'
 import { fromU64, toNumber, toU64 } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
 import { type Revision, revision } from '../../types.ts'
-import { permitsTxn } from '../access/permissions.ts'
+import { permitsTxn, permitsWrite } from '../access/permissions.ts'
 import type { Replica } from '../replica/replica.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
 import type { IncomingCall } from './call-meter.ts'
@@ -114,6 +117,33 @@ export class ReadCalls {
 
   txn(request: TxnRequest, call: Call, reply: Reply): void {
     this.whenReadable(call, !isSerializable(request), reply, () => this.#txn(request, call, reply))
+  }
+
+  history(body: Uint8Array, call: Call, reply: Reply): void {
+    const request = decodeHistory(body)
+    this.whenReadable(call, true, reply, () => {
+      const { access, store } = this.#replica
+      access.requireRange(call, request.key, request.rangeEnd)
+      this.#respond(call, reply, {
+        createJob: () => store.changes(request),
+        encode: (page) => encodeHistoryResponse(this.#context.header(page.headerRevision), page),
+        long: true,
+      })
+    })
+  }
+
+  /** Serves the dry run of a rollback. It needs the same permissions as the rollback itself. */
+  dryRun(request: RollbackRequest, call: Call, reply: Reply): void {
+    this.whenReadable(call, true, reply, () => {
+      const { access, flags, store } = this.#replica
+      access.check(call, (principal) => permitsWrite(store, principal, request))
+      if (!flags.supports(request)) throw Errors.upgradeNotFinalized('a rollback')
+      this.#respond(call, reply, {
+        createJob: () => store.dryRun(request),
+        encode: (result) => encodeResponse(this.#context.header(result.revision), result.response),
+        long: true,
+      })
+    })
   }
 
   #range(
@@ -220,17 +250,30 @@ export class ReadCalls {
   #txn(request: TxnRequest, call: Call, reply: Reply): void {
     const { access, store, counters } = this.#replica
     access.check(call, (principal) => permitsTxn(store, principal, request))
-    const checkAuthRevision = access.revisionCheck(call)
-    this.#replica.jobs.start({
+    this.#respond(call, reply, {
       createJob: () => store.readTxn(request),
+      encode: (result) => {
+        counters.countRead(result.response)
+        return encodeResponse(this.#context.header(result.revision), result.response)
+      },
+      long: false,
+    })
+  }
+
+  /** Runs an authorized read and sends its response, unless auth has changed in the meantime. */
+  #respond<T>(
+    call: Call,
+    reply: Reply,
+    read: { createJob(): Job<T>; encode(result: T): Uint8Array; readonly long: boolean },
+  ): void {
+    const { access, jobs } = this.#replica
+    const checkAuthRevision = access.revisionCheck(call)
+    jobs.start({
+      createJob: read.createJob,
+      long: read.long,
       done: (result) => {
         const stale = checkAuthRevision()
-        counters.countRead(result.response)
-        reply(
-          stale !== null
-            ? errorResponse(stale)
-            : { body: encodeResponse(this.#context.header(result.revision), result.response) },
-        )
+        reply(stale === null ? { body: read.encode(result) } : errorResponse(stale))
       },
       fail: (error) => reply(errorResponse(error)),
       deadline: this.#context.deadline(call),

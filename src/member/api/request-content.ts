@@ -38,7 +38,11 @@ function writeContent(request: EntryRequest): Content {
     case 'put':
     case 'deleteRange':
     case 'txn':
-      return opContent(request)
+      return request.message === undefined
+        ? opContent(request)
+        : [opContent(request), request.message]
+    case 'rollback':
+      return [request.key, request.rangeEnd, request.revision, request.message ?? null]
     case 'compaction':
       return [request.revision, request.physical]
     case 'leaseGrant':

@@ -4,6 +4,7 @@ import { Code, Errors, type EtcdError } from '../../errors.ts'
 import { encodeAuthResponse } from '../../etcd/auth.ts'
 import type { Header } from '../../etcd/convert.ts'
 import * as convert from '../../etcd/convert.ts'
+import { encodeRollbackResponse } from '../../etcd/history.ts'
 import {
   type ApplyOutcome,
   type RecentEntry,
@@ -197,6 +198,8 @@ export function encodeResponse(header: Header, response: WriteResponse | null): 
       return convert.encodeDeleteRangeResponse(header, response)
     case 'txn':
       return convert.encodeTxnResponse(header, response)
+    case 'rollback':
+      return encodeRollbackResponse(header, response)
     case 'leaseGrant':
       return convert.encodeLeaseGrantResponse(header, response.id, response.ttl)
     case 'leaseRevoke':

@@ -274,7 +274,7 @@ export class Applier {
     // A stale auth revision is not recorded under the request ID, so that a retry can succeed.
     const step =
       permission === AuthResult.Ok
-        ? batch.write(index, id, request, rows, this.#finishes.has(index))
+        ? batch.write(index, id, request, rows, this.#finishes.has(index), logged.stamp)
         : batch.reject(index, permission === AuthResult.OldRevision ? null : id, permission)
     this.#isAwaitingFinish = !step.done && step.held
     this.#current = step.done ? null : { ...logged, index }

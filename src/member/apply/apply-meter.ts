@@ -79,6 +79,7 @@ const OPS: Readonly<Record<string, string>> = {
   put: 'Put',
   deleteRange: 'DeleteRange',
   txn: 'Txn',
+  rollback: 'Rollback',
   compaction: 'Compaction',
   leaseGrant: 'LeaseGrant',
   leaseRevoke: 'LeaseRevoke',

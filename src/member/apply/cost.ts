@@ -18,6 +18,9 @@ export function estimateCost(request: EntryRequest | WriteRequest): number {
   switch (request.kind) {
     case 'put':
       return KEY_BYTES + request.key.length + request.value.length
+    // As with a put that keeps its value, the real size is not known before apply.
+    case 'rollback':
+      return KEY_BYTES + request.key.length
     case 'leaseGrant':
       return LEASE_BYTES
     case 'txn': {

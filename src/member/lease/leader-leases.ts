@@ -264,7 +264,7 @@ export class LeaderLeases implements LeaseRole {
       deadline: Number.POSITIVE_INFINITY,
     })
     this.#revokes.add(write.id)
-    host.writes.addInternal(write)
+    host.writes.addInternal({ ...write, time: this.#clock.now() })
   }
 
   // ---- requests ----

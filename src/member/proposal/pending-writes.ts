@@ -26,6 +26,8 @@ export interface PendingWrite {
   /** The user to record in the log entry. */
   readonly principal: Principal | null
   readonly request: EntryRequest
+  /** The time to record in the log entry. Set for every write that can create a revision. */
+  readonly time?: number
   readonly replies: Reply[]
   /** In milliseconds, on the member's clock. */
   deadline: number

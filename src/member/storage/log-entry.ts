@@ -16,6 +16,7 @@ import {
   decodePut,
   decodeTxn,
 } from '../../etcd/convert.ts'
+import { decodeRollback } from '../../etcd/history.ts'
 import {
   type AlarmRequest,
   type DowngradeRequest,
@@ -24,7 +25,7 @@ import {
 } from '../../etcd/maintenance.ts'
 import { decodeMemberForget, decodeSetCacheLifetime } from '../../etcd/settle.ts'
 import { requestIdOf } from '../../mvcc/model/keys.ts'
-import type { WriteRequest } from '../../mvcc/model/types.ts'
+import type { Stamp, WriteRequest } from '../../mvcc/model/types.ts'
 import { quorate } from '../../proto/generated/member.js'
 import { toNumber } from '../../proto/int64.ts'
 import { decodeMessage } from '../../proto/wire.ts'
@@ -35,6 +36,7 @@ import {
   type MemberId,
   type RequestId,
 } from '../../types.ts'
+import { CONFIG_FORMAT } from '../../version.ts'
 
 const Method = quorate.member.Method
 type Method = quorate.member.Method
@@ -93,6 +95,8 @@ export interface Proposal {
   readonly request?: EntryRequest
   /** The caller, or null if the call is anonymous or auth is disabled. */
   readonly principal: Principal | null
+  /** When this member received the request, in milliseconds since the epoch. */
+  readonly time?: number
 }
 
 /** Describes the earlier attempts of an entry's request. */
@@ -109,12 +113,15 @@ export interface LoggedRequest {
   readonly request: EntryRequest
   /** See {@link RetryInfo.since}. */
   readonly since: LogIndex
+  /** Null if the entry's format is too old to have one. */
+  readonly stamp: Stamp | null
 }
 
 /** Encodes a log entry. `format` is the cluster's format as applied by the proposer. */
 export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: number): Uint8Array {
   const wire: quorate.member.ILogEntry = { version: format, requestId: bytesOfHex(p.id), retry }
   if (since > 0) wire.since = since
+  if (format >= CONFIG_FORMAT && p.time !== undefined) wire.time = p.time
   if (p.principal !== null) {
     wire.user = p.principal.user
     wire.authRevision = p.principal.revision
@@ -128,6 +135,9 @@ export function encodeEntry(p: Proposal, { retry, since }: RetryInfo, format: nu
       break
     case Method.TXN:
       wire.txn = p.body
+      break
+    case Method.ROLLBACK:
+      wire.rollback = p.body
       break
     case Method.COMPACT:
       wire.compaction = p.body
@@ -182,6 +192,7 @@ export function decodeEntry(data: Uint8Array, format: number): LoggedRequest {
         : { user: wire.user, revision: authRevision(toNumber(wire.authRevision)) },
     request: decodeRequest(wire),
     since: logIndex(toNumber(wire.since)),
+    stamp: wire.version >= CONFIG_FORMAT ? { time: toNumber(wire.time), user: wire.user } : null,
   }
 }
 
@@ -202,6 +213,8 @@ function decodeRequest(e: quorate.member.LogEntry): EntryRequest {
       return decodeDeleteRange(e.deleteRange ?? EMPTY)
     case 'txn':
       return decodeTxn(e.txn ?? EMPTY)
+    case 'rollback':
+      return decodeRollback(e.rollback ?? EMPTY)
     case 'compaction':
       return decodeCompaction(e.compaction ?? EMPTY)
     case 'leaseGrant':
@@ -244,6 +257,8 @@ export function decodeIfWrite(method: Method, body: Uint8Array): EntryRequest | 
       return decodeDeleteRange(body)
     case Method.TXN:
       return decodeTxn(body)
+    case Method.ROLLBACK:
+      return decodeRollback(body)
     case Method.COMPACT:
       return decodeCompaction(body)
     case Method.LEASE_GRANT:

@@ -132,6 +132,9 @@ export class Counters {
       case 'deleteRange':
         this.deletes++
         return
+      case 'rollback':
+        this.txns++
+        return
       case 'leaseGrant':
         this.leaseTTL.observe(request.ttl)
         return

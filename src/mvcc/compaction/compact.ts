@@ -32,6 +32,7 @@ import {
 } from '../tables/history-table.ts'
 import { removeKey } from '../tables/key-table.ts'
 import { writeCompact } from '../tables/meta.ts'
+import { filterRecords } from '../tables/origin.ts'
 import {
   decodeRecords,
   RecordWriter,
@@ -216,7 +217,7 @@ class Purge implements PurgePass {
     this.#at = row.key
     budget.rows -= 1 + records.length / VERSIONS_PER_ROW
     budget.rows -= Math.floor(versions.length / LARGE_ROW_BYTES)
-    const remaining = records.filter((record) => !this.#shouldDrop(record))
+    const remaining = filterRecords(records, (record) => !this.#shouldDrop(record))
     budget.rows -= (records.length - remaining.length) / 4
     this.#store.removed += records.length - remaining.length
     merger.add(row, records.length, remaining)

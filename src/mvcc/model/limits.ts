@@ -42,6 +42,13 @@ export const SCAN_PAGE_ROWS = 1024
 export const SCAN_SKIPPED_ROWS = 10_000
 /** Skipping this many rows in a query costs as much as returning one. */
 export const SKIPPED_PER_ROW = 25
+/**
+ * The changes to a range with up to this many keys are found through the keys' links. For a larger
+ * range, the history is scanned instead. A long key counts as several.
+ */
+export const CHANGES_LINKED_KEYS = 10_000
+/** After scanning this many history rows, a page of changes ends with the current revision. */
+export const CHANGES_SCANNED_ROWS = 1024
 /** How many range counts to cache at the current revision and at past revisions, respectively. */
 export const COUNTS_LIVE = 32
 export const COUNTS_PINNED = 128

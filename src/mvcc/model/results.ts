@@ -10,6 +10,8 @@ export const Result = {
   LeaseTTLTooLarge: 4,
   Compacted: 5,
   FutureRevision: 6,
+  RollbackTooLarge: 7,
+  RollbackNeedsLease: 8,
   NoSpace: 20,
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
@@ -33,6 +35,10 @@ export function resultToError(result: number): EtcdError | null {
       return Errors.compacted()
     case Result.FutureRevision:
       return Errors.futureRevision()
+    case Result.RollbackTooLarge:
+      return Errors.rollbackTooLarge()
+    case Result.RollbackNeedsLease:
+      return Errors.rollbackNeedsLease()
     case Result.NoSpace:
       return Errors.noSpace()
     case Result.Corrupt:

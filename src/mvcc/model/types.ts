@@ -49,7 +49,13 @@ export interface RangeRequest {
   readonly maxCreateRevision: number
 }
 
-export interface PutRequest {
+/** A write that can store a message with its revision. */
+interface WithMessage {
+  /** In UTF-8. Absent rather than empty. */
+  readonly message?: Uint8Array
+}
+
+export interface PutRequest extends WithMessage {
   readonly kind: 'put'
   readonly key: Uint8Array
   readonly value: Uint8Array
@@ -59,7 +65,7 @@ export interface PutRequest {
   readonly ignoreLease: boolean
 }
 
-export interface DeleteRangeRequest {
+export interface DeleteRangeRequest extends WithMessage {
   readonly kind: 'deleteRange'
   readonly key: Uint8Array
   readonly rangeEnd: RangeEnd
@@ -93,11 +99,21 @@ export type RequestOp =
   | TxnRequest
   | { readonly kind: 'empty' }
 
-export interface TxnRequest {
+export interface TxnRequest extends WithMessage {
   readonly kind: 'txn'
   readonly compare: readonly Compare[]
   readonly success: readonly RequestOp[]
   readonly failure: readonly RequestOp[]
+}
+
+/** Restores a range to its content at `revision`. */
+export interface RollbackRequest extends WithMessage {
+  readonly kind: 'rollback'
+  readonly key: Uint8Array
+  readonly rangeEnd: RangeEnd
+  readonly revision: number
+  /** A dry run is a read, and never reaches the log. */
+  readonly dryRun: boolean
 }
 
 export interface CompactionRequest {
@@ -141,6 +157,7 @@ export type WriteRequest =
   | PutRequest
   | DeleteRangeRequest
   | TxnRequest
+  | RollbackRequest
   | CompactionRequest
   | LeaseGrantRequest
   | LeaseRevokeRequest
@@ -179,6 +196,14 @@ export type OpResponse = (RangeResponse | PutResponse | DeleteRangeResponse | Tx
   readonly headerRevision: Revision | null
 }
 
+export interface RollbackResponse {
+  readonly kind: 'rollback'
+  /** Whether the range differed from its content at the requested revision. */
+  readonly changed: boolean
+  /** The changes that a dry run would make. Empty otherwise. */
+  readonly events: readonly KeyChange[]
+}
+
 /** The following responses contain no keys. */
 export interface CompactionResponse {
   readonly kind: 'compaction'
@@ -205,6 +230,7 @@ export type WriteResponse =
   | PutResponse
   | DeleteRangeResponse
   | TxnResponse
+  | RollbackResponse
   | CompactionResponse
   | LeaseGrantResponse
   | LeaseRevokeResponse
@@ -310,6 +336,59 @@ export interface Event {
    * row.
    */
   readonly before?: VersionRef | null
+}
+
+/** A change to one key, with the key-value pair that it replaced. */
+export interface KeyChange extends Pick<Event, 'kv' | 'deleted'> {
+  readonly prevKv: KeyValue | null
+}
+
+/** When an entry was proposed, and for which user. Entries have it since cluster format 5. */
+export interface Stamp {
+  /** In milliseconds since the epoch, on the proposer's clock. */
+  readonly time: number
+  /** Empty if auth was disabled. */
+  readonly user: string
+}
+
+/** Why a revision was created. These numbers are stored, and are part of the API. */
+export const Cause = { Request: 0, LeaseRevoked: 1, LeaseExpired: 2, Rollback: 3 } as const
+
+/** Who created a revision, when and why. All fields are zero or empty if it was not recorded. */
+export interface Origin extends Stamp {
+  readonly message: string
+  readonly cause: number
+  /** The revision that a rollback restored, or 0. */
+  readonly restored: number
+}
+
+export interface HistoryRequest {
+  readonly key: Uint8Array
+  readonly rangeEnd: RangeEnd
+  /** The newest revision to return. A value ≤ 0 means the latest. */
+  readonly maxRevision: number
+  /** The maximum number of revisions. A value ≤ 0 means HISTORY_PAGE_REVISIONS. */
+  readonly limit: number
+  readonly keysOnly: boolean
+}
+
+/** The changes that one revision made to a range. */
+export interface RevisionChanges extends Origin {
+  readonly revision: Revision
+  /** In the order in which they were made. */
+  readonly events: readonly KeyChange[]
+  /** Whether the first events were omitted because they do not fit in a page. */
+  readonly truncated: boolean
+}
+
+export interface HistoryPage {
+  readonly headerRevision: Revision
+  /** Newest first. */
+  readonly revisions: readonly RevisionChanges[]
+  /** The `maxRevision` of the next page, or 0 after the last page. */
+  readonly next: number
+  /** The revision of the last compaction, or 0. The history is complete only after it. */
+  readonly compactRevision: Revision
 }
 
 /**

@@ -3,8 +3,14 @@
  * (server/etcdserver/api/v3rpc/key.go) and throws the same errors. The edge validates each request
  * before forwarding it.
  */
+import { isUtf8 } from '../../base/bytes.ts'
 import { Errors } from '../../errors.ts'
-import { MAX_NESTED_OPS, MAX_REQUEST_BYTES, MAX_TXN_OPS } from '../../limits.ts'
+import {
+  MAX_NESTED_OPS,
+  MAX_REQUEST_BYTES,
+  MAX_REVISION_MESSAGE_BYTES,
+  MAX_TXN_OPS,
+} from '../../limits.ts'
 import { NO_LEASE } from '../../types.ts'
 import { DeleteSet } from './delete-set.ts'
 import { byteString } from './keys.ts'
@@ -24,12 +30,42 @@ export function checkRequest(request: RangeRequest | WriteRequest): void {
         ops: Math.max(MAX_NESTED_OPS, 3 * bounds.txnOps),
         ranges: bounds.txnOps,
       })
+      checkMessage(request)
       return
     case 'range':
+      checkRange(request)
+      return
     case 'put':
     case 'deleteRange':
       checkOp(request, 0)
+      checkMessage(request)
+      return
+    case 'rollback':
+      checkKey(request.key)
+      if (request.revision < 1) throw Errors.revisionRequired()
+      checkMessage(request)
   }
+}
+
+/**
+ * Throws if a write's message is invalid. Members run this check too, because an edge from release
+ * 0.1.0 forwards the field without looking at it.
+ */
+export function checkMessage(request: WriteRequest): void {
+  if (request.kind === 'txn' && hasNestedMessage(request)) throw Errors.invalidMessage()
+  const message = messageOf(request)
+  if (message !== undefined && (message.length > MAX_REVISION_MESSAGE_BYTES || !isUtf8(message)))
+    throw Errors.invalidMessage()
+}
+
+export function messageOf(request: WriteRequest | RequestOp): Uint8Array | undefined {
+  return 'message' in request ? request.message : undefined
+}
+
+function hasNestedMessage({ success, failure }: TxnRequest): boolean {
+  const hasMessage = (op: RequestOp): boolean =>
+    messageOf(op) !== undefined || (op.kind === 'txn' && hasNestedMessage(op))
+  return success.some(hasMessage) || failure.some(hasMessage)
 }
 
 function checkOp(op: RequestOp, txnOps: number): void {

@@ -26,6 +26,11 @@ export function keyValueOf(v: Version): KeyValue {
   }
 }
 
+/** Copies a pair's bytes. A view would keep the whole row that it was read from in memory. */
+export function copyOf(kv: KeyValue): KeyValue {
+  return { ...kv, key: kv.key.slice(), value: kv.value.slice() }
+}
+
 /** Converts a version to a watch event. */
 export function eventOf(version: Version): Event {
   return { kv: keyValueOf(version), deleted: version.version === 0, sub: version.sub }

@@ -4,7 +4,7 @@
  *
  * The backup stays consistent while new entries are applied. It pins the history that it needs, and
  * holds the auth data (which is small) and any leases revoked since it started in memory. The same
- * cursor must always yield the same chunk, because the reader makes two passes: first for the
+ * cursor must always lead to the same versions, because the reader makes two passes: first for the
  * sizes, then for the data.
  */
 import { type AuthRow, isPermanentRow, readAuthRows } from '../../auth/index.ts'
@@ -247,8 +247,8 @@ export class Backup implements ExportHold {
     while (chunk.rows > 0 && chunk.bytes > 0 && record.next()) {
       const { rev } = record
       if (rev > this.header.revision) break
-      // Count only the retained versions. This keeps chunk boundaries the same no matter how much
-      // has been purged.
+      // Count only the retained versions. A chunk must not be used up by versions that are
+      // waiting to be purged.
       if (rev < main || (rev === main && record.sub <= sub) || !this.#isRetained(record)) continue
       main = rev
       sub = record.sub

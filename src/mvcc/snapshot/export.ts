@@ -21,6 +21,7 @@ import type { ExportHold, Pin, StoreState } from '../state/store-state.ts'
 import { decodeEntries, encodeEntries, revisionBefore } from '../tables/entries.ts'
 import { BEFORE_ALL, LAST_PART, nextRow } from '../tables/history-table.ts'
 import { FIRST_STORE_FORMAT } from '../tables/migrations.ts'
+import { filterRecords } from '../tables/origin.ts'
 import { decodeRecords, type StoredVersion } from '../tables/record.ts'
 import {
   decodePosition,
@@ -226,11 +227,12 @@ export class Exporter implements Export, ExportHold {
     // started.
     if (row === null || (stored[0]?.rev ?? row.key.rev) > revision)
       return { ...position, stage: this.header.withKeys ? ExportStage.Keys : ExportStage.Leases }
-    const records = stored.filter(
+    const records = filterRecords(
+      stored,
       ({ rev, sub }) =>
         rev <= revision && (rev > position.rev || (rev === position.rev && sub > position.sub)),
     )
-    const sent = records.filter((record) => this.#isRetained(record))
+    const sent = filterRecords(records, (record) => this.#isRetained(record))
     const entries = decodeEntries(row.entries).filter(
       (e) => e.index > position.index && e.index <= index,
     )

@@ -31,6 +31,7 @@ import {
   writeImport,
 } from '../tables/meta.ts'
 import { maxStoreFormat } from '../tables/migrations.ts'
+import { originAt } from '../tables/origin.ts'
 import { decodeRecords, recordToVersion, type StoredVersion } from '../tables/record.ts'
 import { fillTables, type SentRow } from './fill.ts'
 import {
@@ -192,11 +193,15 @@ function decodeRow(row: quorate.storage.SnapshotRow.$Properties): SentRow {
 /** Appends the history rows of an incremental snapshot. */
 function appendRows({ versions, writer }: StoreState, rows: readonly SentRow[]): void {
   const sent = rows.map((row) =>
-    decodeRecords(row.versions ?? EMPTY).map((record) => recordToVersion(record)),
+    decodeRecords(row.versions ?? EMPTY).map((record, i, records) => ({
+      version: recordToVersion(record),
+      origin: originAt(records, i),
+    })),
   )
-  versions.prefetch(sent.flat().map(({ key }) => key))
+  versions.prefetch(sent.flat().map(({ version }) => version.key))
   for (const [i, { rev, idx, entries }] of rows.entries()) {
-    for (const version of sent[i] ?? []) writer.write(version, versions.newest(version.key))
+    for (const { version, origin } of sent[i] ?? [])
+      writer.write(version, versions.newest(version.key), origin)
     // Keep the row's revision even if its last versions were compacted, so that rows stay in order.
     versions.flushHistory(rev, idx, entries, rev)
   }

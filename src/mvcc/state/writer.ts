@@ -22,7 +22,10 @@ interface WriterHost {
   wroteRows: boolean
 }
 
-/** Writes key versions and keeps the lease-to-key index consistent with them. */
+/**
+ * Writes key versions and keeps the lease-to-key index consistent with them. `origin` is always the
+ * encoded origin of the versions' revision (tables/origin.ts).
+ */
 export class VersionWriter {
   readonly #store: WriterHost
 
@@ -31,7 +34,7 @@ export class VersionWriter {
   }
 
   /** Writes a validated put at revision `main` and sub revision `sub`. */
-  put(op: PutRequest, main: Revision, sub: number, sink: ChangeSink): Version {
+  put(op: PutRequest, main: Revision, sub: number, origin: Uint8Array, sink: ChangeSink): Version {
     const before = this.#store.versions.newest(op.key)
     const exists = before !== null && before.version > 0
     const version: Version = {
@@ -45,15 +48,21 @@ export class VersionWriter {
         ? (this.#store.versions.at(op.key, afterRevision(main), true)?.value ?? EMPTY)
         : op.value,
     }
-    this.write(version, before)
+    this.write(version, before, origin)
     if (!exists) sink.countChanged(op.key, 1)
     sink.change(version)
     return version
   }
 
   /** Deletes distinct live keys at revision `main`, starting at sub revision `sub`. */
-  removeAll(keys: readonly KeyState[], main: Revision, sub: number, sink: ChangeSink): void {
-    const deleted = this.#store.versions.remove(keys, main, sub)
+  removeAll(
+    keys: readonly KeyState[],
+    main: Revision,
+    sub: number,
+    origin: Uint8Array,
+    sink: ChangeSink,
+  ): void {
+    const deleted = this.#store.versions.remove(keys, main, sub, origin)
     for (let i = 0; i < deleted.length; i++) {
       const version = deleted[i] as Version
       this.#updateLease(version, keys[i] as KeyState)
@@ -63,8 +72,8 @@ export class VersionWriter {
   }
 
   /** Writes the version that follows `before` and updates the key's lease. */
-  write(version: Version, before: KeyState | null): void {
-    this.#store.versions.write(version, before)
+  write(version: Version, before: KeyState | null, origin: Uint8Array): void {
+    this.#store.versions.write(version, before, origin)
     this.#updateLease(version, before)
   }
 

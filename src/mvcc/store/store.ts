@@ -20,6 +20,8 @@ import type {
   AppliedBatch,
   ApplyOutcome,
   HashResponse,
+  HistoryPage,
+  HistoryRequest,
   Job,
   KeyValue,
   PendingJob,
@@ -28,10 +30,12 @@ import type {
   RangePage,
   RangeRequest,
   RecentEntry,
+  RollbackRequest,
   TxnRequest,
   WriteRequest,
   WriteResponse,
 } from '../model/types.ts'
+import { changesJob } from '../read/changes.ts'
 import { hashJob } from '../read/hash.ts'
 import { History, valueBefore } from '../read/past-events.ts'
 import { matchesCopy, rangePage } from '../read/range.ts'
@@ -46,6 +50,7 @@ import type { Budget } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { type Batch, SlicedWrite } from '../write/batch.ts'
 import { readTxnJob, recoverJob, responseJob, type WithRevision } from '../write/response.ts'
+import { dryRunJob } from '../write/rollback.ts'
 import { StateManager } from './active-state.ts'
 import { migrateSlice, pendingMigration } from './migrate.ts'
 
@@ -223,6 +228,16 @@ export class Store {
    */
   readTxn(request: TxnRequest): Job<WithRevision<WriteResponse>> {
     return readTxnJob(this.#state, request)
+  }
+
+  /** Lists one page of the changes to a range, newest first. */
+  changes(request: HistoryRequest): Job<HistoryPage> {
+    return changesJob(this.#state, request)
+  }
+
+  /** Lists the changes that a rollback would make, or throws the error that would reject it. */
+  dryRun(request: RollbackRequest): Job<WithRevision<WriteResponse>> {
+    return dryRunJob(this.#state, request)
   }
 
   /**

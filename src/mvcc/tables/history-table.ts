@@ -111,6 +111,16 @@ export function rowFrom(sql: Sql, rev: number, sub: number): HistoryRow | null {
   return row === null ? null : rowOf(row)
 }
 
+/** Returns the last row with versions before `key`, or in the whole table if `key` is null. */
+export function rowBefore(sql: Sql, key: RowKey | null): HistoryRow | null {
+  const select = (where: string) =>
+    `SELECT ${COLUMNS} FROM history WHERE ${where} versions IS NOT NULL ORDER BY id DESC LIMIT 1`
+  const row = firstRow(
+    key === null ? sql.query(select('')) : sql.query(select(`id < ${ID} AND`), key.rev, key.part),
+  )
+  return row === null ? null : rowOf(row)
+}
+
 /** Returns the version at (rev, sub), or null if it has been purged. */
 export function storedVersion(sql: Sql, rev: number, sub: number): StoredVersion | null {
   return new HistoryReader(sql).find(rev, sub)

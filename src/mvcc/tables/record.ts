@@ -1,8 +1,8 @@
 /**
  * Encodes and decodes the versions in a `history` row (HistoryVersion in storage.proto). Each
- * record consists of etcd's KeyValue message and links to two older versions. The codec is
- * handwritten to avoid allocating intermediate objects, because every write and every history read
- * goes through it.
+ * record consists of links to two older versions, etcd's KeyValue message, and possibly the origin
+ * of its revision (origin.ts). The codec is handwritten to avoid allocating intermediate objects,
+ * because every write and every history read goes through it.
  */
 import { BYTES, VARINT, WireReader } from '../../proto/wire.ts'
 import { leaseId, NO_LEASE, revision } from '../../types.ts'
@@ -17,6 +17,8 @@ export const KEY_BYTES = 17
 export const TOMBSTONE_KEY_BYTES = 18
 
 const EMPTY = new Uint8Array(0)
+/** The encoded origin of a revision that has none. */
+export const NO_ORIGIN: Uint8Array = EMPTY
 /** The protobuf tag of a version in a row. */
 const VERSION = (1 << 3) | BYTES
 
@@ -115,8 +117,8 @@ export class RecordWriter {
     this.#close(positions)
   }
 
-  add(v: Version, { prev, jump }: Links): void {
-    this.#reserve(v.key.length + v.value.length + 160)
+  add(v: Version, { prev, jump }: Links, origin = NO_ORIGIN): void {
+    this.#reserve(v.key.length + v.value.length + origin.length + 160)
     const outer = this.#open(VERSION)
     this.#number(Field.Rev, v.rev)
     this.#number(Field.Sub, v.sub)
@@ -142,6 +144,7 @@ export class RecordWriter {
       }
     }
     this.#close(message)
+    if (origin.length > 0) this.copy(origin)
     this.#close(outer)
   }
 
@@ -312,7 +315,8 @@ export class RecordReader implements VersionRef {
           const messageEnd = reader.submessage()
           this.messageAt = reader.pos
           this.messageBytes = messageEnd - reader.pos
-          reader.pos = messageEnd
+          // Skip the origin, which may lie beyond the end of a truncated row.
+          reader.pos = end
           break
         }
         default:

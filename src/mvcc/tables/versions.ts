@@ -37,7 +37,7 @@ import {
   readKeys,
   writeNewest,
 } from './key-table.ts'
-import { RecordWriter, recordToVersion } from './record.ts'
+import { NO_ORIGIN, RecordWriter, recordToVersion } from './record.ts'
 
 /**
  * A point in the history. It includes all revisions before `main`, and the changes of `main` with a
@@ -85,11 +85,11 @@ function tombstone(
   }
 }
 
-function compareRefs(a: VersionRef, b: VersionRef): number {
+export function compareRefs(a: VersionRef, b: VersionRef): number {
   return a.rev - b.rev || a.sub - b.sub
 }
 
-function missingVersion(): never {
+export function missingVersion(): never {
   failInvariant('a readable version is missing')
 }
 
@@ -132,6 +132,8 @@ export class Versions {
   readonly #host: VersionsHost
   /** Unflushed versions in revision order, with the older versions needed to build their links. */
   #unwritten: NewestVersion[] = []
+  /** The encoded origin of each unflushed revision. */
+  readonly #origins = new Map<Revision, Uint8Array>()
   #unwrittenBytes = 0
   /** The newest unflushed version of each key. */
   #newest = new Map<string, NewestVersion>()
@@ -156,7 +158,7 @@ export class Versions {
     return this.#unwritten.length > 0
   }
 
-  /** The total size of the unflushed keys and values. */
+  /** The total size of the unflushed keys, values and origins. */
   get unwrittenBytes(): number {
     return this.#unwrittenBytes
   }
@@ -304,11 +306,16 @@ export class Versions {
    * Buffers a key's next version. `before` is the result of `newest` for the key. The version is
    * readable immediately, and is stored by the next flush.
    */
-  write(version: Version, before: KeyState | null): void {
-    this.#buffer({ ...version, size: version.value.length, older: this.#olderAfter(before) })
+  write(version: Version, before: KeyState | null, origin: Uint8Array): void {
+    const older = this.#olderAfter(before)
+    this.#buffer({ ...version, size: version.value.length, older }, origin)
   }
 
-  #buffer(newest: NewestVersion): void {
+  #buffer(newest: NewestVersion, origin: Uint8Array): void {
+    if (this.#unwritten.at(-1)?.rev !== newest.rev) {
+      this.#origins.set(newest.rev, origin)
+      this.#unwrittenBytes += origin.length
+    }
     this.#unwritten.push(newest)
     this.#unwrittenBytes += newest.key.length + newest.value.length
     this.#newest.set(byteString(newest.key), newest)
@@ -325,18 +332,25 @@ export class Versions {
    * Deletes live keys in order, at revision `rev` and starting at sub revision `sub`. Large deletes
    * are written to the tables immediately.
    */
-  remove(keys: readonly KeyState[], rev: Revision, sub: number): readonly Version[] {
+  remove(
+    keys: readonly KeyState[],
+    rev: Revision,
+    sub: number,
+    origin: Uint8Array,
+  ): readonly Version[] {
     const deleted = keys.map((before, i) =>
       tombstone(before.key, rev, sub + i, this.#olderAfter(before)),
     )
-    if (deleted.length < BULK_DELETE_KEYS) for (const newest of deleted) this.#buffer(newest)
-    else this.#writeDeleted(deleted)
+    if (deleted.length < BULK_DELETE_KEYS)
+      for (const newest of deleted) this.#buffer(newest, origin)
+    else this.#writeDeleted(deleted, rev, origin)
     return deleted
   }
 
-  #writeDeleted(deleted: NewestVersion[]): void {
+  #writeDeleted(deleted: NewestVersion[], rev: Revision, origin: Uint8Array): void {
     this.#host.flush()
     this.#unwritten = deleted
+    this.#origins.set(rev, origin)
     this.flushHistory(MAX_REVISION, following(this.#host.appliedIndex), null)
     writeDeleted(this.#sql, deleted)
     // The rest of the entry's state must be written in the same transaction.
@@ -361,8 +375,10 @@ export class Versions {
     let count = 0
     for (const version of this.#unwritten) {
       if (version.rev > upTo) break
+      const isFirst = writer.length === 0 || this.#unwritten[count - 1]?.rev !== version.rev
       count++
-      writer.add(version, linksOf(version.older))
+      const origin = isFirst ? this.#origins.get(version.rev) : NO_ORIGIN
+      writer.add(version, linksOf(version.older), origin)
       const next = this.#unwritten[count]
       const last = next === undefined || next.rev > upTo
       if (!last && writer.length < history.remainingBytes(version.rev, index)) continue
@@ -379,7 +395,9 @@ export class Versions {
     if (count === 0 && entries !== null)
       history.add(end ?? upTo, { sub: 0, idx: index, entries, versions: null })
     if (count > 0) this.#unwritten = this.#unwritten.slice(count)
-    if (!this.unwritten) this.#unwrittenBytes = 0
+    if (this.unwritten) return
+    this.#unwrittenBytes = 0
+    this.#origins.clear()
   }
 
   /** Writes the key rows of all unflushed versions. */
@@ -425,6 +443,7 @@ export class Versions {
   /** Drops all buffered and cached data after other code has written the tables. */
   reset(): void {
     this.#unwritten = []
+    this.#origins.clear()
     this.#unwrittenBytes = 0
     this.#newest = new Map()
     this.clearCache()

@@ -20,6 +20,7 @@ import type {
   LeaseGrantRequest,
   OpOutcome,
   PutRequest,
+  Stamp,
   WriteRequest,
 } from '../model/types.ts'
 import { eventOf, type Version } from '../model/version.ts'
@@ -27,6 +28,7 @@ import type { StoreState } from '../state/store-state.ts'
 import type { Work } from '../state/work.ts'
 import { trimEntries } from '../tables/history-table.ts'
 import { type JobState, removeJob, writeCompact, writeJob } from '../tables/meta.ts'
+import { encodeOrigin } from '../tables/origin.ts'
 import type { Budget } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { type ExecutionResult, execute, type KeyRequest } from './execute.ts'
@@ -64,6 +66,8 @@ export interface Batch {
    *
    * A write that changes more than LONG_CHANGES keys becomes visible only if `mayPublish` is true.
    * This way, it appears at the same point on every member, regardless of each member's budget.
+   *
+   * If the entry has a `stamp`, the revision that it creates records its origin.
    */
   write(
     index: LogIndex,
@@ -71,6 +75,7 @@ export interface Batch {
     request: WriteRequest,
     rowBudget: number,
     mayPublish?: boolean,
+    stamp?: Stamp | null,
   ): WriteStep
   /** Records an entry as rejected because its caller is not authorized. */
   reject(index: LogIndex, requestId: RequestId | null, result: AuthResult): WriteStep
@@ -138,12 +143,13 @@ export class SlicedWrite {
   step(
     index: LogIndex,
     request: KeyRequest,
+    stamp: Stamp | null,
     rowBudget: number,
     mayPublish: boolean,
     collect: Collect,
   ): ExecutionResult | 'slice' | 'held' {
     this.#collect = collect
-    const running = this.#running ?? this.#start(index, request)
+    const running = this.#running ?? this.#start(index, request, stamp)
     if (running.index !== index)
       failInvariant(`entry ${running.index} is in progress, cannot apply ${index}`)
     this.#running = running
@@ -176,7 +182,7 @@ export class SlicedWrite {
     return this.#running !== null && this.#running.job.sub > 0 ? this.#running.job : null
   }
 
-  #start(index: LogIndex, request: KeyRequest): RunningWrite {
+  #start(index: LogIndex, request: KeyRequest, stamp: Stamp | null): RunningWrite {
     const store = this.#store
     if (store.job !== null && store.job.index !== index)
       failInvariant(`entry ${store.job.index} is in progress, cannot apply ${index}`)
@@ -194,6 +200,7 @@ export class SlicedWrite {
       sink,
       job,
       resumed,
+      origin: encodeOrigin(request, stamp),
     }
     const running: RunningWrite = {
       index,
@@ -248,6 +255,7 @@ class ApplyBatch implements Batch {
     request: WriteRequest,
     rowBudget: number,
     mayPublish = true,
+    stamp: Stamp | null = null,
   ): WriteStep {
     this.#beginEntry(index)
     const store = this.#store
@@ -256,8 +264,8 @@ class ApplyBatch implements Batch {
         // A put with ignore_value rewrites the existing value, which may be large. It therefore has
         // to count against the budget.
         return store.job === null && !request.ignoreValue
-          ? this.#put(requestId, request)
-          : this.#writeKeys(index, requestId, request, rowBudget, mayPublish)
+          ? this.#put(requestId, request, stamp)
+          : this.#writeKeys(index, requestId, request, stamp, rowBudget, mayPublish)
       case 'compaction':
         return this.#applyResult(requestId, this.#compaction(request))
       case 'leaseGrant':
@@ -265,7 +273,7 @@ class ApplyBatch implements Batch {
       case 'auth':
         return this.#auth(index, requestId, request.op)
       default:
-        return this.#writeKeys(index, requestId, request, rowBudget, mayPublish)
+        return this.#writeKeys(index, requestId, request, stamp, rowBudget, mayPublish)
     }
   }
 
@@ -378,13 +386,13 @@ class ApplyBatch implements Batch {
   }
 
   /** The fast path for a plain put, which needs no slicing. */
-  #put(requestId: RequestId | null, request: PutRequest): WriteStep {
+  #put(requestId: RequestId | null, request: PutRequest, stamp: Stamp | null): WriteStep {
     const store = this.#store
     if (request.lease !== NO_LEASE || request.ignoreLease) {
       const result = checkPutPreconditions(store, request, afterRevision(store.revision))
       if (result !== Result.Ok) return this.#applyResult(requestId, result)
     }
-    store.writer.put(request, following(store.revision), 0, this)
+    store.writer.put(request, following(store.revision), 0, encodeOrigin(request, stamp), this)
     this.#endEntry(requestId, Result.Ok, true)
     return this.#done(Result.Ok, true, NO_BRANCHES, ONE_PUT)
   }
@@ -403,13 +411,14 @@ class ApplyBatch implements Batch {
     index: LogIndex,
     requestId: RequestId | null,
     request: KeyRequest,
+    stamp: Stamp | null,
     rowBudget: number,
     mayPublish: boolean,
   ): WriteStep {
     const store = this.#store
     // If a write spans several batches, subscribers read its events from the history.
     if (store.job !== null) this.#events = null
-    const executed = this.#sliced.step(index, request, rowBudget, mayPublish, (version) =>
+    const executed = this.#sliced.step(index, request, stamp, rowBudget, mayPublish, (version) =>
       this.#collect(version),
     )
     if (executed === 'slice' || executed === 'held') {

@@ -11,6 +11,7 @@ import type {
   LeaseRevokeRequest,
   OpOutcome,
   PutRequest,
+  RollbackRequest,
   TxnRequest,
 } from '../model/types.ts'
 import type { StoreState } from '../state/store-state.ts'
@@ -20,10 +21,16 @@ import type { KeyState } from '../tables/key-pages.ts'
 import type { JobState } from '../tables/meta.ts'
 import { type Budget, NewestScan } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
-import { checkLeaves, checkPutPreconditions, chooseBranches, leafOps } from './plan.ts'
+import { checkLeaves, checkPutPreconditions, chooseBranches, type LeafOp, leafOps } from './plan.ts'
+import { planRollback } from './rollback.ts'
 
 /** A write that changes keys. */
-export type KeyRequest = PutRequest | DeleteRangeRequest | TxnRequest | LeaseRevokeRequest
+export type KeyRequest =
+  | PutRequest
+  | DeleteRangeRequest
+  | TxnRequest
+  | RollbackRequest
+  | LeaseRevokeRequest
 
 export interface Execution {
   readonly store: StoreState
@@ -31,6 +38,8 @@ export interface Execution {
   /** The write's progress. If `resumed` is true, it includes progress made before a restart. */
   readonly job: JobState
   readonly resumed: boolean
+  /** The encoded origin of the new revision. */
+  readonly origin: Uint8Array
 }
 
 export interface ExecutionResult {
@@ -89,6 +98,8 @@ export function* execute(x: Execution, request: KeyRequest, budget: Budget): Wor
       return yield* revoke(x, request, budget)
     case 'txn':
       return yield* executeTxn(x, request, budget)
+    case 'rollback':
+      return yield* rollBack(x, request, budget)
   }
 }
 
@@ -102,6 +113,23 @@ function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Ex
     const result = checkLeaves(store, leaves, before, current)
     if (result !== Result.Ok) return rejected(result)
   }
+  yield* executeLeaves(x, leaves, budget)
+  return done(branches, job.changed)
+}
+
+/** After a restart, the plan is the same as before, because it ignores the unfinished revision. */
+function* rollBack(x: Execution, request: RollbackRequest, budget: Budget): Work<ExecutionResult> {
+  const plan = yield* planRollback(x.store, request, preceding(x.job.revision), budget)
+  if (plan.result !== Result.Ok) {
+    if (x.resumed) failInvariant('a rollback that has changed keys cannot be rejected')
+    return rejected(plan.result)
+  }
+  yield* executeLeaves(x, plan.ops, budget)
+  return done(NO_BRANCH, x.job.changed)
+}
+
+function* executeLeaves(x: Execution, leaves: readonly LeafOp[], budget: Budget): Work<void> {
+  const { store, job } = x
   store.versions.prefetch(leaves.flatMap((op) => (op.kind === 'put' ? [op.key] : [])))
   for (let i = job.op; i < leaves.length; i++) {
     const op = leaves[i]
@@ -114,7 +142,6 @@ function* executeTxn(x: Execution, request: TxnRequest, budget: Budget): Work<Ex
       endOp(job)
     }
   }
-  return done(branches, job.changed)
 }
 
 /** Ensures that `job.changed` has a counter for `op`. */
@@ -130,7 +157,7 @@ function endOp(job: JobState): void {
 
 function put(x: Execution, op: PutRequest, i: number, budget: Budget): void {
   beginOp(x.job, i)
-  const { value } = x.store.writer.put(op, x.job.revision, x.job.sub++, x.sink)
+  const { value } = x.store.writer.put(op, x.job.revision, x.job.sub++, x.origin, x.sink)
   budget.rows--
   if (op.ignoreValue) budget.bytes -= value.length
   x.job.changed[i] = 1
@@ -139,7 +166,7 @@ function put(x: Execution, op: PutRequest, i: number, budget: Budget): void {
 
 function remove(x: Execution, keys: readonly KeyState[], i: number): void {
   const { job } = x
-  x.store.writer.removeAll(keys, job.revision, job.sub, x.sink)
+  x.store.writer.removeAll(keys, job.revision, job.sub, x.origin, x.sink)
   job.sub += keys.length
   job.changed[i] = (job.changed[i] ?? 0) + keys.length
   job.lastKey = keys.at(-1)?.key ?? job.lastKey

@@ -132,6 +132,8 @@ function* buildResponse(s: Source, request: WriteRequest): Work<WriteResponse> {
       return yield* buildDeleteResponse(s, request, s.outcome.ops[0] ?? NO_OP)
     case 'txn':
       return yield* buildTxnResponse(s, request, { branch: 0, op: 0 })
+    case 'rollback':
+      return { kind: 'rollback', changed: s.outcome.wrote, events: [] }
     case 'compaction':
       return { kind: 'compaction' }
     case 'leaseGrant':

@@ -25,6 +25,11 @@ export type MessageName =
   | 'WatchCancelRequest'
   | 'WatchProgressRequest'
   | 'WatchResponse'
+  | 'HistoryRequest'
+  | 'RevisionChanges'
+  | 'HistoryResponse'
+  | 'RollbackRequest'
+  | 'RollbackResponse'
   | 'LeaseGrantRequest'
   | 'LeaseGrantResponse'
   | 'LeaseRevokeRequest'
@@ -188,6 +193,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'prev_kv', number: 4, type: 'bool' },
     { name: 'ignore_value', number: 5, type: 'bool' },
     { name: 'ignore_lease', number: 6, type: 'bool' },
+    { name: 'quorate_message', number: 110, type: 'string' },
   ],
   PutResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
@@ -197,6 +203,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'key', number: 1, type: 'bytes' },
     { name: 'range_end', number: 2, type: 'bytes' },
     { name: 'prev_kv', number: 3, type: 'bool' },
+    { name: 'quorate_message', number: 110, type: 'string' },
   ],
   DeleteRangeResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
@@ -230,6 +237,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'compare', number: 1, type: 'Compare', repeated: true },
     { name: 'success', number: 2, type: 'RequestOp', repeated: true },
     { name: 'failure', number: 3, type: 'RequestOp', repeated: true },
+    { name: 'quorate_message', number: 110, type: 'string' },
   ],
   TxnResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },
@@ -277,6 +285,41 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'cancel_reason', number: 6, type: 'string' },
     { name: 'fragment', number: 7, type: 'bool' },
     { name: 'events', number: 11, type: 'Event', repeated: true },
+  ],
+  HistoryRequest: [
+    { name: 'key', number: 1, type: 'bytes' },
+    { name: 'range_end', number: 2, type: 'bytes' },
+    { name: 'max_revision', number: 3, type: 'int64' },
+    { name: 'limit', number: 4, type: 'int64' },
+    { name: 'keys_only', number: 5, type: 'bool' },
+  ],
+  RevisionChanges: [
+    { name: 'revision', number: 1, type: 'int64' },
+    { name: 'time', number: 2, type: 'int64' },
+    { name: 'user', number: 3, type: 'string' },
+    { name: 'message', number: 4, type: 'string' },
+    { name: 'cause', number: 5, type: 'Cause' },
+    { name: 'restored_revision', number: 6, type: 'int64' },
+    { name: 'events', number: 7, type: 'Event', repeated: true },
+    { name: 'truncated', number: 8, type: 'bool' },
+  ],
+  HistoryResponse: [
+    { name: 'header', number: 1, type: 'ResponseHeader' },
+    { name: 'revisions', number: 2, type: 'RevisionChanges', repeated: true },
+    { name: 'next_revision', number: 3, type: 'int64' },
+    { name: 'compact_revision', number: 4, type: 'int64' },
+  ],
+  RollbackRequest: [
+    { name: 'key', number: 1, type: 'bytes' },
+    { name: 'range_end', number: 2, type: 'bytes' },
+    { name: 'revision', number: 3, type: 'int64' },
+    { name: 'message', number: 4, type: 'string' },
+    { name: 'dry_run', number: 5, type: 'bool' },
+  ],
+  RollbackResponse: [
+    { name: 'header', number: 1, type: 'ResponseHeader' },
+    { name: 'changed', number: 2, type: 'bool' },
+    { name: 'events', number: 3, type: 'Event', repeated: true },
   ],
   LeaseGrantRequest: [
     { name: 'TTL', number: 1, type: 'int64' },
@@ -663,6 +706,7 @@ export const ENUMS: Readonly<Record<string, readonly string[]>> = {
   CompareTarget: [ 'VERSION', 'CREATE', 'MOD', 'VALUE', 'LEASE' ],
   EventType: [ 'PUT', 'DELETE' ],
   FilterType: [ 'NOPUT', 'NODELETE' ],
+  Cause: [ 'REQUEST', 'LEASE_REVOKED', 'LEASE_EXPIRED', 'ROLLBACK' ],
   AlarmAction: [ 'GET', 'ACTIVATE', 'DEACTIVATE' ],
   DowngradeAction: [ 'VALIDATE', 'ENABLE', 'CANCEL' ],
   Type: [ 'READ', 'WRITE', 'READWRITE' ],

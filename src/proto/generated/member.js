@@ -102,6 +102,8 @@ export const quorate = $root.quorate = (() => {
          * @property {number} SHORTEN_SETTLE_WAIT=254 SHORTEN_SETTLE_WAIT value
          * @property {number} MEMBER_FORGET=255 MEMBER_FORGET value
          * @property {number} CONFIRM_REMOVAL=256 CONFIRM_REMOVAL value
+         * @property {number} HISTORY=270 HISTORY value
+         * @property {number} ROLLBACK=271 ROLLBACK value
          */
         member.Method = (function() {
             const valuesById = $Object.create(null), values = $Object.create(valuesById);
@@ -176,6 +178,8 @@ export const quorate = $root.quorate = (() => {
             values[valuesById[254] = "SHORTEN_SETTLE_WAIT"] = 254;
             values[valuesById[255] = "MEMBER_FORGET"] = 255;
             values[valuesById[256] = "CONFIRM_REMOVAL"] = 256;
+            values[valuesById[270] = "HISTORY"] = 270;
+            values[valuesById[271] = "ROLLBACK"] = 271;
             return values;
         })();
 
@@ -16420,11 +16424,12 @@ export const quorate = $root.quorate = (() => {
              * @property {number|null} [raiseFormat] LogEntry raiseFormat
              * @property {Uint8Array|null} [clusters] LogEntry clusters
              * @property {quorate.member.SettlementEntry.$Properties|null} [settlement] LogEntry settlement
+             * @property {Uint8Array|null} [rollback] LogEntry rollback
              * @property {number|Long|null} [time] LogEntry time
              * @property {number|Long|null} [granted] LogEntry granted
              * @property {string|null} [user] LogEntry user
              * @property {number|Long|null} [authRevision] LogEntry authRevision
-             * @property {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"} [request] LogEntry request
+             * @property {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"} [request] LogEntry request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -16455,13 +16460,14 @@ export const quorate = $root.quorate = (() => {
              *   raiseFormat?: number|null;
              *   clusters?: Uint8Array|null;
              *   settlement?: quorate.member.SettlementEntry.$Shape|null;
+             *   rollback?: Uint8Array|null;
              *   time?: number|Long|null;
              *   granted?: number|Long|null;
              *   user?: string|null;
              *   authRevision?: number|Long|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
-             *   ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape })
+             *   ({ request?: undefined; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "put"; put: Uint8Array; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "deleteRange"; put?: null; deleteRange: Uint8Array; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "txn"; put?: null; deleteRange?: null; txn: Uint8Array; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "compaction"; put?: null; deleteRange?: null; txn?: null; compaction: Uint8Array; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "leaseGrant"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant: Uint8Array; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "leaseRevoke"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke: Uint8Array; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "auth"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth: quorate.member.AuthEntry.$Shape; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "alarm"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm: Uint8Array; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "downgrade"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade: Uint8Array; raiseFormat?: null; clusters?: null; settlement?: null; rollback?: null }|{ request?: "raiseFormat"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat: number; clusters?: null; settlement?: null; rollback?: null }|{ request?: "clusters"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters: Uint8Array; settlement?: null; rollback?: null }|{ request?: "settlement"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement: quorate.member.SettlementEntry.$Shape; rollback?: null }|{ request?: "rollback"; put?: null; deleteRange?: null; txn?: null; compaction?: null; leaseGrant?: null; leaseRevoke?: null; auth?: null; alarm?: null; downgrade?: null; raiseFormat?: null; clusters?: null; settlement?: null; rollback: Uint8Array })
              * )} quorate.member.LogEntry.$Shape
              */
 
@@ -16609,6 +16615,14 @@ export const quorate = $root.quorate = (() => {
             LogEntry.prototype.settlement = null;
 
             /**
+             * LogEntry rollback.
+             * @member {Uint8Array|null|undefined} rollback
+             * @memberof quorate.member.LogEntry
+             * @instance
+             */
+            LogEntry.prototype.rollback = null;
+
+            /**
              * LogEntry time.
              * @member {number|Long} time
              * @memberof quorate.member.LogEntry
@@ -16645,12 +16659,12 @@ export const quorate = $root.quorate = (() => {
 
             /**
              * LogEntry request.
-             * @member {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|undefined} request
+             * @member {"put"|"deleteRange"|"txn"|"compaction"|"leaseGrant"|"leaseRevoke"|"auth"|"alarm"|"downgrade"|"raiseFormat"|"clusters"|"settlement"|"rollback"|undefined} request
              * @memberof quorate.member.LogEntry
              * @instance
              */
             $Object.defineProperty(LogEntry.prototype, "request", {
-                get: $util.oneOfGetter($oneOfFields = ["put", "deleteRange", "txn", "compaction", "leaseGrant", "leaseRevoke", "auth", "alarm", "downgrade", "raiseFormat", "clusters", "settlement"]),
+                get: $util.oneOfGetter($oneOfFields = ["put", "deleteRange", "txn", "compaction", "leaseGrant", "leaseRevoke", "auth", "alarm", "downgrade", "raiseFormat", "clusters", "settlement", "rollback"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -16710,6 +16724,8 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 90, wireType 0 =*/720).uint32(message.raiseFormat);
                 if (message.settlement != null && $Object.hasOwnProperty.call(message, "settlement"))
                     $root.quorate.member.SettlementEntry.encode(message.settlement, writer.uint32(/* id 250, wireType 2 =*/2002).fork(), _depth + 1).ldelim();
+                if (message.rollback != null && $Object.hasOwnProperty.call(message, "rollback"))
+                    writer.uint32(/* id 270, wireType 2 =*/2162).bytes(message.rollback);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -16872,6 +16888,13 @@ export const quorate = $root.quorate = (() => {
                                 break;
                             message.settlement = $root.quorate.member.SettlementEntry.decode(reader, reader.size(), $undefined, _depth + 1, message.settlement);
                             message.request = "settlement";
+                            continue;
+                        }
+                    case 270: {
+                            if (wireType !== 2)
+                                break;
+                            message.rollback = reader.bytes();
+                            message.request = "rollback";
                             continue;
                         }
                     case 10: {

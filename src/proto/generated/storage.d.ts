@@ -258,6 +258,21 @@ export namespace quorate {
             /** HistoryVersion message. */
             message: Uint8Array;
 
+            /** HistoryVersion time. */
+            time: (number|Long);
+
+            /** HistoryVersion user. */
+            user: string;
+
+            /** HistoryVersion note. */
+            note: string;
+
+            /** HistoryVersion cause. */
+            cause: number;
+
+            /** HistoryVersion restored. */
+            restored: (number|Long);
+
             /**
              * Encodes the specified HistoryVersion message. Does not implicitly {@link quorate.storage.HistoryVersion.verify|verify} messages.
              * @param message HistoryVersion message or plain object to encode
@@ -305,6 +320,21 @@ export namespace quorate {
 
                 /** HistoryVersion message */
                 message?: (Uint8Array|null);
+
+                /** HistoryVersion time */
+                time?: (number|Long|null);
+
+                /** HistoryVersion user */
+                user?: (string|null);
+
+                /** HistoryVersion note */
+                note?: (string|null);
+
+                /** HistoryVersion cause */
+                cause?: (number|null);
+
+                /** HistoryVersion restored */
+                restored?: (number|Long|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -577,6 +577,11 @@ export const quorate = $root.quorate = (() => {
              * @property {number|Long|null} [jumpBack] HistoryVersion jumpBack
              * @property {number|Long|null} [jumpSub] HistoryVersion jumpSub
              * @property {Uint8Array|null} [message] HistoryVersion message
+             * @property {number|Long|null} [time] HistoryVersion time
+             * @property {string|null} [user] HistoryVersion user
+             * @property {string|null} [note] HistoryVersion note
+             * @property {number|null} [cause] HistoryVersion cause
+             * @property {number|Long|null} [restored] HistoryVersion restored
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -673,6 +678,46 @@ export const quorate = $root.quorate = (() => {
             HistoryVersion.prototype.message = $util.newBuffer([]);
 
             /**
+             * HistoryVersion time.
+             * @member {number|Long} time
+             * @memberof quorate.storage.HistoryVersion
+             * @instance
+             */
+            HistoryVersion.prototype.time = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * HistoryVersion user.
+             * @member {string} user
+             * @memberof quorate.storage.HistoryVersion
+             * @instance
+             */
+            HistoryVersion.prototype.user = "";
+
+            /**
+             * HistoryVersion note.
+             * @member {string} note
+             * @memberof quorate.storage.HistoryVersion
+             * @instance
+             */
+            HistoryVersion.prototype.note = "";
+
+            /**
+             * HistoryVersion cause.
+             * @member {number} cause
+             * @memberof quorate.storage.HistoryVersion
+             * @instance
+             */
+            HistoryVersion.prototype.cause = 0;
+
+            /**
+             * HistoryVersion restored.
+             * @member {number|Long} restored
+             * @memberof quorate.storage.HistoryVersion
+             * @instance
+             */
+            HistoryVersion.prototype.restored = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified HistoryVersion message. Does not implicitly {@link quorate.storage.HistoryVersion.verify|verify} messages.
              * @function encode
              * @memberof quorate.storage.HistoryVersion
@@ -704,6 +749,16 @@ export const quorate = $root.quorate = (() => {
                     writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.jumpSub);
                 if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message.length)
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.message);
+                if (message.time != null && $Object.hasOwnProperty.call(message, "time") && (typeof message.time === "object" ? message.time.low || message.time.high : message.time !== 0))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.time);
+                if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
+                    writer.uint32(/* id 10, wireType 2 =*/82).string(message.user);
+                if (message.note != null && $Object.hasOwnProperty.call(message, "note") && message.note !== "")
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.note);
+                if (message.cause != null && $Object.hasOwnProperty.call(message, "cause") && message.cause !== 0)
+                    writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.cause);
+                if (message.restored != null && $Object.hasOwnProperty.call(message, "restored") && (typeof message.restored === "object" ? message.restored.low || message.restored.high : message.restored !== 0))
+                    writer.uint32(/* id 13, wireType 0 =*/104).uint64(message.restored);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -818,6 +873,51 @@ export const quorate = $root.quorate = (() => {
                                 message.message = value;
                             else
                                 delete message.message;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.time = value;
+                            else
+                                delete message.time;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.user = value;
+                            else
+                                delete message.user;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.note = value;
+                            else
+                                delete message.note;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.restored = value;
+                            else
+                                delete message.restored;
                             continue;
                         }
                     }

@@ -6,6 +6,7 @@
 
 import { compareBytes, concat } from '../../base/bytes.ts'
 import { Code, Errors, EtcdError } from '../../errors.ts'
+import { decodeHistory, decodeRollback } from '../../etcd/history.ts'
 import {
   decodeDeleteRange,
   decodeLeaseKeepAlive,
@@ -172,6 +173,13 @@ class PrefixChecker {
         return this.#checkOp(decodeDeleteRange(body))
       case Method.TXN:
         return this.#checkOp(decodeTxn(body))
+      case Method.HISTORY:
+        this.checkRange(decodeHistory(body))
+        return []
+      // A rollback never attaches a key to a lease.
+      case Method.ROLLBACK:
+        this.checkRange(decodeRollback(body))
+        return []
       case Method.LEASE_REVOKE:
         return [decodeLeaseRevoke(body).id]
       case Method.LEASE_TIME_TO_LIVE:

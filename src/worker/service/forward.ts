@@ -3,9 +3,11 @@
 import type { Rpc, RpcName } from '../../etcd/generated/rpcs.ts'
 import {
   checkDeleteRange,
+  checkHistory,
   checkProposalSize,
   checkPut,
   checkRange,
+  checkRollback,
   checkTxn,
 } from '../../etcd/rpcs.ts'
 import type { CallContext } from '../context/context.ts'
@@ -29,6 +31,8 @@ const CHECKS: Readonly<Partial<Record<RpcName, (request: Uint8Array) => void>>> 
   Put: checkPut,
   DeleteRange: checkDeleteRange,
   Txn: checkTxn,
+  History: checkHistory,
+  Rollback: checkRollback,
   UserAdd: checkUserAdd,
   UserChangePassword: checkChangePassword,
 }

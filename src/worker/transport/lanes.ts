@@ -41,6 +41,9 @@ export function laneOf({ method, body, minRevision }: Call): Lane {
       return 'keepalives'
     case Method.RANGE:
       return laneOfRange(body ?? EMPTY)
+    case Method.HISTORY:
+    case Method.ROLLBACK:
+      return 'ranges'
     case Method.COMPACT:
     case Method.HASH_KV:
     case Method.SNAPSHOT:

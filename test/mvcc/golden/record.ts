@@ -97,6 +97,8 @@ function bodyOf(r: WriteRequest | RequestOp): [string, Record<string, unknown>] 
         { compare: r.compare.map(compareJSON), success: ops(r.success), failure: ops(r.failure) },
       ]
     }
+    case 'rollback':
+      throw new Error('etcd has no rollback')
     case 'compaction':
       return ['kv/compaction', { revision: String(r.revision), physical: true }]
     case 'leaseGrant':

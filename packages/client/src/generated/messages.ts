@@ -22,6 +22,9 @@ export type EventType = (typeof EventType)[number]
 export const FilterType = ['NOPUT', 'NODELETE'] as const
 export type FilterType = (typeof FilterType)[number]
 
+export const Cause = ['REQUEST', 'LEASE_REVOKED', 'LEASE_EXPIRED', 'ROLLBACK'] as const
+export type Cause = (typeof Cause)[number]
+
 export const AlarmAction = ['GET', 'ACTIVATE', 'DEACTIVATE'] as const
 export type AlarmAction = (typeof AlarmAction)[number]
 
@@ -143,6 +146,7 @@ export interface PutRequest {
   readonly prev_kv: boolean
   readonly ignore_value: boolean
   readonly ignore_lease: boolean
+  readonly quorate_message: string
 }
 export const PutRequest: Message<PutRequest> = {
   key: [1, 'bytes'],
@@ -151,6 +155,7 @@ export const PutRequest: Message<PutRequest> = {
   prev_kv: [4, 'bool'],
   ignore_value: [5, 'bool'],
   ignore_lease: [6, 'bool'],
+  quorate_message: [110, 'string'],
 }
 
 export interface PutResponse {
@@ -166,11 +171,13 @@ export interface DeleteRangeRequest {
   readonly key: Uint8Array
   readonly range_end: Uint8Array
   readonly prev_kv: boolean
+  readonly quorate_message: string
 }
 export const DeleteRangeRequest: Message<DeleteRangeRequest> = {
   key: [1, 'bytes'],
   range_end: [2, 'bytes'],
   prev_kv: [3, 'bool'],
+  quorate_message: [110, 'string'],
 }
 
 export interface DeleteRangeResponse {
@@ -237,11 +244,13 @@ export interface TxnRequest {
   readonly compare: readonly Compare[]
   readonly success: readonly RequestOp[]
   readonly failure: readonly RequestOp[]
+  readonly quorate_message: string
 }
 export const TxnRequest: Message<TxnRequest> = {
   compare: [1, () => Compare, 'list'],
   success: [2, () => RequestOp, 'list'],
   failure: [3, () => RequestOp, 'list'],
+  quorate_message: [110, 'string'],
 }
 
 export interface TxnResponse {
@@ -343,6 +352,81 @@ export const WatchResponse: Message<WatchResponse> = {
   cancel_reason: [6, 'string'],
   fragment: [7, 'bool'],
   events: [11, () => Event, 'list'],
+}
+
+export interface HistoryRequest {
+  readonly key: Uint8Array
+  readonly range_end: Uint8Array
+  readonly max_revision: bigint
+  readonly limit: bigint
+  readonly keys_only: boolean
+}
+export const HistoryRequest: Message<HistoryRequest> = {
+  key: [1, 'bytes'],
+  range_end: [2, 'bytes'],
+  max_revision: [3, 'int64'],
+  limit: [4, 'int64'],
+  keys_only: [5, 'bool'],
+}
+
+export interface RevisionChanges {
+  readonly revision: bigint
+  readonly time: bigint
+  readonly user: string
+  readonly message: string
+  readonly cause: Cause
+  readonly restored_revision: bigint
+  readonly events: readonly Event[]
+  readonly truncated: boolean
+}
+export const RevisionChanges: Message<RevisionChanges> = {
+  revision: [1, 'int64'],
+  time: [2, 'int64'],
+  user: [3, 'string'],
+  message: [4, 'string'],
+  cause: [5, Cause],
+  restored_revision: [6, 'int64'],
+  events: [7, () => Event, 'list'],
+  truncated: [8, 'bool'],
+}
+
+export interface HistoryResponse {
+  readonly header?: ResponseHeader
+  readonly revisions: readonly RevisionChanges[]
+  readonly next_revision: bigint
+  readonly compact_revision: bigint
+}
+export const HistoryResponse: Message<HistoryResponse> = {
+  header: [1, () => ResponseHeader],
+  revisions: [2, () => RevisionChanges, 'list'],
+  next_revision: [3, 'int64'],
+  compact_revision: [4, 'int64'],
+}
+
+export interface RollbackRequest {
+  readonly key: Uint8Array
+  readonly range_end: Uint8Array
+  readonly revision: bigint
+  readonly message: string
+  readonly dry_run: boolean
+}
+export const RollbackRequest: Message<RollbackRequest> = {
+  key: [1, 'bytes'],
+  range_end: [2, 'bytes'],
+  revision: [3, 'int64'],
+  message: [4, 'string'],
+  dry_run: [5, 'bool'],
+}
+
+export interface RollbackResponse {
+  readonly header?: ResponseHeader
+  readonly changed: boolean
+  readonly events: readonly Event[]
+}
+export const RollbackResponse: Message<RollbackResponse> = {
+  header: [1, () => ResponseHeader],
+  changed: [2, 'bool'],
+  events: [3, () => Event, 'list'],
 }
 
 export interface LeaseGrantRequest {

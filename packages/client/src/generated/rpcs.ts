@@ -36,6 +36,19 @@ export const Compact: Rpc<etcd.CompactionRequest, etcd.CompactionResponse> = {
   response: etcd.CompactionResponse,
   writes: true,
 }
+export const History: Rpc<etcd.HistoryRequest, etcd.HistoryResponse> = {
+  method: 85,
+  path: 'history',
+  request: etcd.HistoryRequest,
+  response: etcd.HistoryResponse,
+}
+export const Rollback: Rpc<etcd.RollbackRequest, etcd.RollbackResponse> = {
+  method: 86,
+  path: 'rollback',
+  request: etcd.RollbackRequest,
+  response: etcd.RollbackResponse,
+  writes: true,
+}
 export const Watch: Rpc<etcd.WatchRequest, etcd.WatchResponse> = {
   method: 10,
   path: 'watch',

@@ -5,6 +5,8 @@ export type RpcName =
   | 'DeleteRange'
   | 'Txn'
   | 'Compact'
+  | 'History'
+  | 'Rollback'
   | 'Watch'
   | 'LeaseGrant'
   | 'LeaseKeepAlive'
@@ -115,6 +117,26 @@ export const RPCS = {
     id: 5,
     grpcPath: '/etcdserverpb.KV/Compact',
     paths: [ '/v3/kv/compaction' ],
+    requestStream: false,
+    responseStream: false,
+    write: true,
+    blocking: false,
+  },
+  History: {
+    name: 'History',
+    id: 85,
+    grpcPath: '/quoratepb.Revisions/History',
+    paths: [ '/v3/history' ],
+    requestStream: false,
+    responseStream: false,
+    write: false,
+    blocking: false,
+  },
+  Rollback: {
+    name: 'Rollback',
+    id: 86,
+    grpcPath: '/quoratepb.Revisions/Rollback',
+    paths: [ '/v3/rollback' ],
     requestStream: false,
     responseStream: false,
     write: true,

@@ -1,0 +1,79 @@
+/** The limits of a rollback, and rollbacks that take several turns. See also model.test.ts. */
+import { expect, test } from 'vitest'
+import { MAX_ROLLBACK_BYTES, MAX_ROLLBACK_KEYS } from '../../src/limits.ts'
+import { logIndex } from '../../src/types.ts'
+import { finish, Replica } from './replica.ts'
+import { del, put, range, rollback, txn } from './requests.ts'
+
+const puts = (count: number, value: string) =>
+  txn(
+    [],
+    Array.from({ length: count }, (_, i) => put(`k${String(i).padStart(5, '0')}`, value)),
+  )
+const contents = ({ store }: Replica, revision = 0) =>
+  finish(store.read(range('k', 'l', { revision }))).kvs.map(({ key, value }) =>
+    Buffer.concat([key, value]).toString(),
+  )
+
+test('restores the maximum number of keys in one revision, despite crashes between slices', () => {
+  const replica = new Replica()
+  const { revision } = replica.apply(puts(MAX_ROLLBACK_KEYS - 1, 'old'))
+  replica.apply(del('k05', 'l'))
+  replica.apply(puts(100, 'new'))
+  replica.apply(puts(5000, 'new'))
+  replica.apply(put('kz', 'created'))
+  const before = contents(replica)
+  let crashes = 0
+  replica.betweenTurns = () => {
+    if (replica.store.pendingJob === null || crashes === 2) return
+    crashes++
+    replica.crash()
+    expect(contents(replica)).toEqual(before)
+  }
+  const outcome = replica.apply(rollback('k', 'l', revision))
+  expect(crashes).toBe(2)
+  expect(outcome).toMatchObject({ error: null, revision: revision + 5 })
+  expect(contents(replica)).toEqual(contents(replica, revision))
+  expect(replica.versions().filter(({ rev }) => rev === outcome.revision)).toHaveLength(
+    MAX_ROLLBACK_KEYS,
+  )
+})
+
+test('rejects one key too many, even if it was deleted again, and ignores unchanged keys', () => {
+  const replica = new Replica()
+  const { revision } = replica.apply(puts(MAX_ROLLBACK_KEYS + 1, 'v'))
+  replica.apply(put('k00000', 'changed'))
+  expect(replica.apply(rollback('k', 'l', revision))).toMatchObject({ error: null, wrote: true })
+  replica.apply(del('k', 'k1'))
+  const { error, wrote } = replica.apply(rollback('k', 'l', 1))
+  expect([error?.reason, wrote]).toEqual(['rollbackTooLarge', false])
+})
+
+test.each([
+  [0, undefined],
+  [1, 'rollbackTooLarge'],
+])('%d bytes over the size limit gives the error %s', (extra, reason) => {
+  const replica = new Replica()
+  replica.apply(put('k1', 'x'.repeat(MAX_ROLLBACK_BYTES / 2 - 2)))
+  const { revision } = replica.apply(put('k2', 'x'.repeat(MAX_ROLLBACK_BYTES / 2 - 2 + extra)))
+  replica.apply(del('k', 'l'))
+  expect(replica.apply(rollback('k', 'l', revision)).error?.reason).toBe(reason)
+  expect(contents(replica)).toHaveLength(reason === undefined ? 2 : 0)
+})
+
+test('a long rollback stays invisible until it may be published', () => {
+  const replica = new Replica()
+  const { store, sql } = replica
+  replica.apply(puts(2000, 'v'))
+  const step = (mayPublish: boolean) =>
+    sql.transaction(() => {
+      const batch = store.beginBatch()
+      const result = batch.write(logIndex(2), null, rollback('k', 'l', 1), 1_000_000, mayPublish)
+      batch.finish()
+      return result
+    })
+  expect(step(false)).toEqual({ done: false, held: true })
+  expect(contents(replica)).toHaveLength(2000)
+  expect(step(true).done).toBe(true)
+  expect(contents(replica)).toEqual([])
+})
