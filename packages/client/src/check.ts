@@ -115,7 +115,7 @@ export const SIGNAL = is(
 export const CALL = { signal: SIGNAL, timeout: DURATION }
 export const CALL_OPTIONS = settings(CALL)
 /** The fields of `CommitOptions`. */
-export const COMMIT = { ...CALL, settle: BOOLEAN }
+export const COMMIT = { ...CALL, settle: BOOLEAN, message: STRING }
 
 export const LEASE = is('the result of q.lease(seconds), or its bigint ID', (value) => {
   const id: unknown = value?.id ?? value
@@ -142,6 +142,14 @@ export const GET_ALL = {
 }
 export const PUT = { lease: LEASE, previous: BOOLEAN }
 export const DELETE = { previous: BOOLEAN, all: BOOLEAN }
+
+export const HISTORY_OPTIONS = settings({
+  maxRevision: REVISION,
+  limit: integer(1),
+  keysOnly: BOOLEAN,
+  ...CALL,
+})
+export const ROLLBACK_OPTIONS = settings({ dryRun: BOOLEAN, ...COMMIT })
 
 const BOUNDS = object(
   // etcd reads an empty upper bound as a request for the single key `from`.

@@ -16,6 +16,7 @@ import {
   FUNCTION,
   GET,
   GET_ALL,
+  HISTORY_OPTIONS,
   integer,
   invalid,
   is,
@@ -32,6 +33,7 @@ import {
   PUT,
   RANGE,
   REVISION,
+  ROLLBACK_OPTIONS,
   SIGNAL,
   STRING,
   settings,
@@ -39,6 +41,7 @@ import {
 import { Election } from './election.ts'
 import { GetQuery } from './entry.ts'
 import { isLoadShedding, QuorateError } from './errors.ts'
+import type { HistoryOptions, HistoryPage, RollbackOptions, RollbackResult } from './history.ts'
 import { HTTPTransport } from './http.ts'
 import { type Bytes, KeySpace, type Range, toBytes } from './keys.ts'
 import type { Lease } from './lease.ts'
@@ -47,11 +50,15 @@ import type { LockHandle, LockOptions } from './lock.ts'
 import type { Mirror, MirrorOptions } from './mirror.ts'
 import * as op from './operations.ts'
 import { Compact, DeleteRange, Put, Range as RangeCall, Txn } from './rpc.ts'
-import type { CommitOptions } from './settle.ts'
 import type { CachedOptions } from './snapshot.ts'
 import type { TransactionContext } from './stm.ts'
 import type { Platform } from './streams.ts'
-import { CONDITION, type ConditionArguments, Transaction } from './transaction.ts'
+import {
+  CONDITION,
+  type CommitOptions,
+  type ConditionArguments,
+  Transaction,
+} from './transaction.ts'
 import type { Binding, Listener, RequestLocation, Stream, Transport } from './transport.ts'
 import { Watcher, type WatchOptions } from './watch.ts'
 import type { Fields, Input, Rpc } from './wire.ts'
@@ -480,6 +487,43 @@ export class Client {
   }
 
   /**
+   * Lists the changes to a key or a range, newest first, with the time, user and message of each
+   * revision. Resolves to one page. etcd does not support this call.
+   *
+   * ```ts
+   * const { revisions } = await q.history({ prefix: 'flags/' }, { limit: 10 })
+   * for (const { user, message, changes } of revisions) console.log(user, message, changes.length)
+   * ```
+   */
+  async history(keys: Bytes | Range, options: HistoryOptions = {}): Promise<HistoryPage> {
+    check('history', arguments, { keys: KEYS, options: HISTORY_OPTIONS })
+    const range = copyOf(keys)
+    const { history } = await import('./lazy.ts')
+    return history(this.#caller, this.#space, range, options)
+  }
+
+  /**
+   * Restores a key or a range to its content at `revision`, atomically and as one new revision.
+   * Keys that were created since then are deleted. If the call is rejected, no key is changed. etcd
+   * does not support this call.
+   *
+   * ```ts
+   * const { revision } = await q.put('flags/dark', 'on')
+   * await q.rollback({ prefix: 'flags/' }, revision - 1n, { message: 'broke the checkout' })
+   * ```
+   */
+  async rollback(
+    keys: Bytes | Range,
+    revision: bigint,
+    options: RollbackOptions = {},
+  ): Promise<RollbackResult> {
+    check('rollback', arguments, { keys: KEYS, revision: REVISION, options: ROLLBACK_OPTIONS })
+    const [range, copy] = [copyOf(keys), { ...options }]
+    const { rollback } = await import('./lazy.ts')
+    return rollback(this.#caller, this.#space, range, revision, copy)
+  }
+
+  /**
    * Discards the history before `revision`, for all keys in the cluster. Current values are kept.
    * Reads and watches at earlier revisions then fail with code `OUT_OF_RANGE`. If `physical` is
    * true, the call waits until the old versions are removed from storage.
@@ -567,9 +611,11 @@ export class Client {
     this.close()
   }
 
-  async #run<T>(operation: op.Operation<T>, options?: CallOptions): Promise<T> {
+  async #run<T>(operation: op.Operation<T>, options?: CommitOptions): Promise<T> {
     const rpc: Rpc<never, never> = RPCS[operation.kind] as never
-    const response = await this.#caller.call(rpc, operation.request(this.#space) as never, options)
+    const request = operation.request(this.#space)
+    if (options?.message) Object.assign(request, { quorate_message: options.message })
+    const response = await this.#caller.call(rpc, request as never, options)
     return operation.result(this.#space, response)
   }
 

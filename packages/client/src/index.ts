@@ -16,6 +16,13 @@ export { connect } from './client.ts'
 export type { Election } from './election.ts'
 export type { Entry, EntryJSON, GetQuery } from './entry.ts'
 export { type Code, type ErrorOutcome, QuorateError, SettleError } from './errors.ts'
+export type {
+  HistoryOptions,
+  HistoryPage,
+  HistoryRevision,
+  RollbackOptions,
+  RollbackResult,
+} from './history.ts'
 export type { Bytes, Range } from './keys.ts'
 export type { Lease } from './lease.ts'
 export type { KeyIterator, ListOptions } from './list.ts'
@@ -36,10 +43,9 @@ export type {
   PutResult,
 } from './operations.ts'
 export * as op from './operations.ts'
-export type { CommitOptions } from './settle.ts'
 export type { CachedOptions, CacheSnapshot } from './snapshot.ts'
 export type { TransactionContext } from './stm.ts'
 export type { BytesJSON } from './stringify.ts'
-export type { Transaction, TransactionResult } from './transaction.ts'
+export type { CommitOptions, Transaction, TransactionResult } from './transaction.ts'
 export type { Binding } from './transport.ts'
 export type { Change, ChangeBatch, Watcher, WatchOptions } from './watch.ts'

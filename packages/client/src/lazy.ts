@@ -4,6 +4,7 @@
  */
 export { callByBinding, openSession } from './binding-calls.ts'
 export { putWithTTL } from './grant.ts'
+export { history, rollback } from './history.ts'
 export { observeLeader, readLeader } from './leader.ts'
 export { grantLease } from './lease.ts'
 export { acquire } from './lock.ts'

@@ -4,17 +4,6 @@ import { cancellationError, QuorateError, SettleError, toError } from './errors.
 import { Settle } from './rpc.ts'
 import { createDeadline, sleep, stopwatch } from './time.ts'
 
-/** Options for a put, a delete or a transaction. */
-export interface CommitOptions extends CallOptions {
-  /**
-   * Resolves only when every read that starts afterward sees the write, including cached reads in
-   * other processes. This takes slightly longer than the cluster's cache lifetime, which is 5
-   * seconds by default. If the write succeeds but settling fails, the call rejects with a
-   * `SettleError`. `timeout` applies to the write, and then again as in `q.settle`.
-   */
-  readonly settle?: boolean | undefined
-}
-
 /** How long the server waits for the members in one call, in milliseconds. */
 const ROUND_MS = 3000
 /** With less time left, another round could report distant members as missing. */

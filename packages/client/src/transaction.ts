@@ -1,8 +1,8 @@
+import type { CallOptions } from './caller.ts'
 import { COMMIT, check, invalid, is, listOf, settings } from './check.ts'
 import type { RequestOp, ResponseOp, TxnRequest, TxnResponse } from './generated/messages.ts'
 import { isBytes, KeySpace } from './keys.ts'
 import { type Condition, compare, type Operation, revisionOf } from './operations.ts'
-import type { CommitOptions } from './settle.ts'
 import { withJSON } from './stringify.ts'
 import type { Input } from './wire.ts'
 
@@ -18,6 +18,22 @@ type Results<Ops extends Operations> = {
 export type TransactionResult<Then extends Operations, Else extends Operations> =
   | { readonly succeeded: true; readonly revision: bigint; readonly results: Results<Then> }
   | { readonly succeeded: false; readonly revision: bigint; readonly results: Results<Else> }
+
+/** Options for a transaction's `commit`. All other writes accept them too. */
+export interface CommitOptions extends CallOptions {
+  /**
+   * Says why the change was made, in up to 1,024 bytes. It is stored with the revision and returned
+   * by `q.history`. etcd ignores it.
+   */
+  readonly message?: string | undefined
+  /**
+   * Resolves only when every read that starts afterward sees the write, including cached reads in
+   * other processes. This takes slightly longer than the cluster's cache lifetime, which is 5
+   * seconds by default. If the write succeeds but settling fails, the call rejects with a
+   * `SettleError`. `timeout` applies to the write, and then again as in `q.settle`.
+   */
+  readonly settle?: boolean | undefined
+}
 
 /** Executes an operation against the cluster. */
 export type RunOperation = <T>(operation: Operation<T>, options?: CommitOptions) => Promise<T>

@@ -293,7 +293,7 @@ export class Watcher implements AsyncIterable<Change> {
   }
 }
 
-function toChange(space: KeySpace, { type, kv, prev_kv }: Event): Change {
+export function toChange(space: KeySpace, { type, kv, prev_kv }: Event): Change {
   const entry = new Entry(space, kv as KeyValue)
   const previous = prev_kv === undefined ? null : new Entry(space, prev_kv)
   const { key, keyBytes, revision } = entry

@@ -1,0 +1,132 @@
+/** Lists and undoes past changes. Only Quorate supports these calls. */
+import type { Caller, CallOptions } from './caller.ts'
+import type { RevisionChanges } from './generated/messages.ts'
+import type { Bytes, KeySpace, Range } from './keys.ts'
+import { revisionOf } from './operations.ts'
+import { History, Rollback } from './rpc.ts'
+import { withJSON } from './stringify.ts'
+import type { CommitOptions } from './transaction.ts'
+import { type Change, toChange } from './watch.ts'
+
+/** Options for `q.history`. */
+export interface HistoryOptions extends CallOptions {
+  /** The newest revision to return. To continue, pass a page's `next`. Default: the latest. */
+  readonly maxRevision?: bigint | undefined
+  /** The maximum number of revisions to return. Default: 100. */
+  readonly limit?: number | undefined
+  /** Returns entries with empty values, and no previous entries. */
+  readonly keysOnly?: boolean | undefined
+}
+
+/** The changes that one revision made to the requested keys, and who made them. */
+export interface HistoryRevision {
+  readonly revision: bigint
+  /** Milliseconds since the epoch. Null if the revision is older than the cluster's records. */
+  readonly time: number | null
+  /** The user who made the change. Null if auth was disabled, or if a lease expired. */
+  readonly user: string | null
+  /** The `message` option of the write, or null. */
+  readonly message: string | null
+  /** `'request'` is a put, a delete or a transaction. */
+  readonly cause: 'request' | 'leaseRevoked' | 'leaseExpired' | 'rollback'
+  /** The revision that a rollback restored, or null. */
+  readonly restoredRevision: bigint | null
+  readonly changes: readonly Change[]
+  /** Whether some changes were omitted because they do not fit in a page. */
+  readonly truncated: boolean
+}
+
+/** The result of `q.history`. */
+export interface HistoryPage {
+  /** Newest first. A page can have fewer than `limit` even if more follow. */
+  readonly revisions: readonly HistoryRevision[]
+  /** The `maxRevision` of the next page, or null after the last page. */
+  readonly next: bigint | null
+  /**
+   * The revision of the last compaction, or 0n. The history is complete only after it. Up to it,
+   * only the puts that were still current at that revision are listed, without previous entries.
+   */
+  readonly compactRevision: bigint
+  /** The cluster's revision at the time of the read. */
+  readonly revision: bigint
+}
+
+/** Options for `q.rollback`. */
+export interface RollbackOptions extends CommitOptions {
+  /** Returns the changes in the result's `changes` field without making them. */
+  readonly dryRun?: boolean | undefined
+}
+
+/** The result of `q.rollback`. */
+export interface RollbackResult {
+  /** The cluster's revision after the call. */
+  readonly revision: bigint
+  /** Whether the keys differed from the requested revision. If not, no revision was created. */
+  readonly changed: boolean
+  /** The changes that a dry run would make, with a `revision` of 0n. Empty otherwise. */
+  readonly changes: readonly Change[]
+}
+
+const CAUSES = {
+  REQUEST: 'request',
+  LEASE_REVOKED: 'leaseRevoked',
+  LEASE_EXPIRED: 'leaseExpired',
+  ROLLBACK: 'rollback',
+} as const
+
+export async function history(
+  caller: Caller,
+  space: KeySpace,
+  keys: Bytes | Range,
+  options: HistoryOptions,
+): Promise<HistoryPage> {
+  const { maxRevision = 0n, limit = 0, keysOnly = false } = options
+  const request = { ...space.range(keys), limit: BigInt(limit), keys_only: keysOnly }
+  let response = await caller.call(History, { ...request, max_revision: maxRevision }, options)
+  // A member limits its work per call, so a page may end before the first matching revision.
+  while (response.revisions.length === 0 && response.next_revision > 0n)
+    response = await caller.call(
+      History,
+      { ...request, max_revision: response.next_revision },
+      options,
+    )
+  return withJSON({
+    revisions: response.revisions.map((revision) => toRevision(space, revision)),
+    next: response.next_revision || null,
+    compactRevision: response.compact_revision,
+    revision: revisionOf(response),
+  })
+}
+
+function toRevision(space: KeySpace, changes: RevisionChanges): HistoryRevision {
+  return withJSON({
+    revision: changes.revision,
+    time: Number(changes.time) || null,
+    user: changes.user || null,
+    message: changes.message || null,
+    cause: CAUSES[changes.cause],
+    restoredRevision: changes.restored_revision || null,
+    changes: changes.events.map((event) => toChange(space, event)),
+    truncated: changes.truncated,
+  })
+}
+
+export async function rollback(
+  caller: Caller,
+  space: KeySpace,
+  keys: Bytes | Range,
+  revision: bigint,
+  options: RollbackOptions,
+): Promise<RollbackResult> {
+  const { message = '', dryRun = false } = options
+  const response = await caller.call(
+    Rollback,
+    { ...space.range(keys), revision, message, dry_run: dryRun },
+    options,
+  )
+  return withJSON({
+    revision: revisionOf(response),
+    changed: response.changed,
+    changes: response.events.map((event) => toChange(space, event)),
+  })
+}
