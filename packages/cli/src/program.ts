@@ -44,6 +44,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     show: () => import('./commands/show.ts'),
     tail: () => import('./commands/tail.ts'),
     history: () => import('./commands/history.ts'),
+    rollback: () => import('./commands/rollback.ts'),
     diff: () => import('./commands/diff.ts'),
     edit: () => import('./commands/edit.ts'),
     export: () => import('./commands/export.ts'),

@@ -1,4 +1,5 @@
 /** Parses key ranges (a key, a range, a prefix, or from a key onward) and other arguments. */
+import type { Bytes, Range } from '@quorate/client'
 import { endOfPrefix } from '@quorate/client/rpc'
 import { type Command, InvalidArgumentError } from 'commander'
 import { CommandError, EXIT } from './errors.ts'
@@ -33,6 +34,12 @@ export function parseKeyRange(
   // etcd rejects an empty key. The smallest key is a zero byte.
   const from = bytes.length === 0 ? ZERO : bytes
   return { key: from, range_end: prefix && bytes.length > 0 ? endOfPrefix(bytes) : ZERO }
+}
+
+/** Like `parseKeyRange`, but returns the keys in the form that the client's methods take. */
+export function parseKeys(key: string, options: RangeOptions): Bytes | Range {
+  const { key: from, range_end: to } = parseKeyRange(key, undefined, options)
+  return to === undefined ? from : { from, to }
 }
 
 const ZERO = Buffer.from([0])

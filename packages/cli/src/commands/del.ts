@@ -10,6 +10,7 @@ import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
+import { messageOption } from '../message-option.ts'
 import { headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { quoted } from '../output/fields.ts'
 import { toGoStruct } from '../output/json.ts'
@@ -21,6 +22,7 @@ import { addSettleOption, type SettleOption, settleIfRequested } from '../settle
 interface DelOptions extends RangeOptions, SettleOption {
   readonly prevKv?: boolean
   readonly range?: boolean
+  readonly message?: string
 }
 
 /** How long the user has to cancel a range delete. */
@@ -29,6 +31,7 @@ const GRACE_MS = 2000
 export function register(program: Command): void {
   const command = addSettleOption(defineDel(program.command('del')))
     .description('Delete a key or a range of keys.')
+    .addOption(messageOption())
     .action(async (key: string, end: string | undefined, options: DelOptions) => {
       const request = delRequest(key, end, options)
       if (end !== undefined && !options.range) {
@@ -68,7 +71,11 @@ export function delRequest(
   end: string | undefined,
   options: DelOptions,
 ): Input<DeleteRangeRequest> {
-  return { ...parseKeyRange(key, end, options), prev_kv: options.prevKv }
+  return {
+    ...parseKeyRange(key, end, options),
+    prev_kv: options.prevKv,
+    quorate_message: options.message,
+  }
 }
 
 export function delLines({ deleted, prev_kvs }: DeleteRangeResponse, hex?: boolean): Parts {

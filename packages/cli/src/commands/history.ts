@@ -1,96 +1,184 @@
+import {
+  type Bytes,
+  type Change,
+  type Client,
+  type HistoryRevision,
+  QuorateError,
+  type Range,
+} from '@quorate/client'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
 import { CommandError } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
-import { diffValues } from '../output/diff.ts'
+import { changeRow, formatChange } from '../output/changes.ts'
 import { show } from '../output/show.ts'
-import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
-import { summarizeValue } from '../output/values.ts'
-import { parseInteger } from '../ranges.ts'
+import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
+import { parseInteger, parseKeys, type RangeOptions, rangeOptions } from '../ranges.ts'
 import { keyHistory, progressPolling, type Version } from '../versions.ts'
 
-interface HistoryOptions {
+interface HistoryOptions extends RangeOptions {
   readonly limit?: bigint
   readonly diff?: boolean
 }
 
-export function register(program: Command): void {
-  const command = program
-    .command('history')
-    .argument('<key>')
-    .description(
-      `Show the previous versions of a key, newest first.
+/** A revision, or the point at which the complete history ends. */
+type Item = HistoryRevision | { readonly compacted: bigint }
 
-History goes back to the last compaction. Use "quorate show KEY@REVISION" to read a full value.`,
+const PAGE_REVISIONS = 100
+
+export function register(program: Command): void {
+  const command = rangeOptions(program.command('history').argument('<key>'))
+    .description(
+      `Show who changed a key or a range of keys, when and why, newest first.
+
+History goes back to the last compaction. Use "quorate show KEY@REVISION" to read a full value.
+
+With etcd, only one key can be shown, without times and users.`,
     )
-    .option('--limit <n>', 'maximum number of versions, or 0 for all (default: 20)', parseInteger)
-    .option('--diff', 'show a diff for each version')
+    .option('--limit <n>', 'maximum number of revisions, or 0 for all (default: 20)', parseInteger)
+    .option('--diff', 'show a diff for each change')
     .action(async (key: string, options: HistoryOptions) => {
       const { limit = 20n, diff = false } = options
-      const versions = keyHistory(await connect(command, progressPolling()), key)
-      if (globalsOf(command).writeOut === 'simple')
-        return printHistory(key, versions, Number(limit), diff)
+      const keys = parseKeys(key, options)
+      const client = await connect(command, progressPolling())
+      const items = readHistory(client, key, keys, Number(limit))
+      if (globalsOf(command).writeOut === 'simple') return printHistory(key, items, diff)
       const rows: object[] = []
-      for await (const version of versions) {
-        if (limit > 0n && rows.length >= limit) break
-        rows.push(rowOf(version))
-      }
+      for await (const item of items) if (item !== 'more') rows.push(...rowsOf(item))
       show(command, { simple: () => '', json: () => rows })
     })
-  example(command, 'quorate history flags/dark', 'quorate history flags/dark --diff --limit 3')
+  example(
+    command,
+    'quorate history flags/dark',
+    'quorate history flags/ --prefix',
+    'quorate history flags/dark --diff --limit 3',
+  )
 }
 
-function rowOf(version: Version): object {
-  const { type, revision } = version
-  if (version.type !== 'put') return { type, revision }
-  const { version: number, value, lease } = version.entry
-  return { type, revision, version: number, value, ...(lease > 0n && { lease }) }
+/** Yields up to `limit` revisions, followed by 'more' if there are older ones. */
+async function* readHistory(
+  client: Client,
+  key: string,
+  keys: Bytes | Range,
+  limit: number,
+): AsyncGenerator<Item | 'more'> {
+  let count = 0
+  const pageSize = limit > 0 ? Math.min(limit + 1, PAGE_REVISIONS) : PAGE_REVISIONS
+  for await (const item of recordedHistory(client, key, keys, pageSize)) {
+    if (!('compacted' in item) && count++ === limit && limit > 0) return yield 'more'
+    yield item
+  }
+}
+
+async function* recordedHistory(
+  client: Client,
+  key: string,
+  keys: Bytes | Range,
+  limit: number,
+): AsyncGenerator<Item> {
+  let page = await client.history(keys, { limit }).catch((error: unknown) => {
+    if (keys instanceof Uint8Array && isUnsupported(error)) return null
+    throw error
+  })
+  if (page === null) return yield* versionHistory(client, key)
+  let isComplete = true
+  for (;;) {
+    const compacted = page.compactRevision
+    for (const revision of page.revisions) {
+      if (isComplete && revision.revision <= compacted) yield { compacted }
+      isComplete &&= revision.revision > compacted
+      yield revision
+    }
+    if (page.next === null) break
+    page = await client.history(keys, { limit, maxRevision: page.next })
+  }
+  if (isComplete && page.compactRevision > 0n) yield { compacted: page.compactRevision }
+}
+
+/** etcd and release 0.1.0 respond with HTTP 404, which may lack a gRPC error. */
+function isUnsupported(error: unknown): boolean {
+  return (
+    error instanceof QuorateError && ['UNIMPLEMENTED', 'NOT_FOUND', 'UNKNOWN'].includes(error.code)
+  )
+}
+
+/** Reads the history of one key from a server that does not record times and users. */
+async function* versionHistory(client: Client, key: string): AsyncGenerator<Item> {
+  const toRevision = (version: Version, older?: Version): HistoryRevision => {
+    const { revision } = version
+    const previous = older?.type === 'put' ? older.entry : null
+    const common = { key, keyBytes: Buffer.from(key), revision, previous }
+    const change: Change =
+      version.type === 'put'
+        ? { ...common, type: 'put', entry: version.entry }
+        : { ...common, type: 'delete', entry: null }
+    const unknown = { time: null, user: null, message: null, restoredRevision: null }
+    return { revision, ...unknown, cause: 'request', changes: [change], truncated: false }
+  }
+  let newer: Version | undefined
+  for await (const version of keyHistory(client, key)) {
+    if (version.type === 'compacted') yield { compacted: version.revision }
+    else if (newer !== undefined) yield toRevision(newer, version)
+    if (version.type !== 'compacted') newer = version
+  }
+  if (newer !== undefined) yield toRevision(newer)
+}
+
+function rowsOf(item: Item): object[] {
+  if ('compacted' in item) return [{ type: 'compacted', revision: item.compacted }]
+  const { revision, time, user, message, cause, restoredRevision, truncated } = item
+  const origin = {
+    time: time === null ? undefined : new Date(time).toISOString(),
+    user: user ?? undefined,
+    message: message ?? undefined,
+    cause: cause === 'request' ? undefined : cause,
+    restored_revision: restoredRevision ?? undefined,
+    truncated: truncated || undefined,
+  }
+  return item.changes.map((change) => ({ revision, ...changeRow(change), ...origin }))
 }
 
 async function printHistory(
   key: string,
-  versions: AsyncIterable<Version>,
-  limit: number,
+  items: AsyncIterable<Item | 'more'>,
   withDiff: boolean,
 ): Promise<void> {
   const paint = paintFor(process.stdout)
-  let printed = 0
-  /**
-   * The version waiting to be printed. Its diff cannot be shown until the next older version has
-   * been fetched.
-   */
-  let newer: Version | undefined
-  const next = async (older?: Version) => {
-    if (newer !== undefined) await print(formatVersion(newer, paint))
-    if (
-      withDiff &&
-      newer !== undefined &&
-      newer.type !== 'compacted' &&
-      older?.type !== 'compacted'
-    )
-      await print(`${diffValues(bytesOf(older), bytesOf(newer), paint)}\n`)
-    newer = older
+  const note = (text: string) => print(paint('dim', `${text}\n`))
+  let isEmpty = true
+  let isCompacted = false
+  for await (const item of items) {
+    isEmpty = false
+    if (item === 'more') await note('Use --limit 0 to show older revisions.')
+    else if ('compacted' in item) {
+      isCompacted = true
+      await note(`History before revision ${item.compacted} has been compacted.`)
+    } else {
+      await print(formatOrigin(item, paint))
+      if (item.truncated) await note('  Some changes are not shown. Select fewer keys to see them.')
+      // The previous values are gone after a compaction, so a diff would show every line as new.
+      for (const change of item.changes)
+        await print(formatChange(change, withDiff && !isCompacted, paint))
+    }
   }
-  for await (const version of versions) {
-    await next(version)
-    if (printed++ === limit && limit > 0)
-      return print(paint('dim', 'Use --limit 0 to show older versions.\n'))
-  }
-  if (newer === undefined) throw new CommandError(`no history found for key ${printable(key)}`)
-  await next()
+  if (isEmpty) throw new CommandError(`no history found for key ${printable(key)}`)
 }
 
-function bytesOf(version: Version | undefined): Uint8Array | undefined {
-  return version?.type === 'put' ? version.entry.value : undefined
-}
-
-function formatVersion(version: Version, paint: Paint): string {
-  const revision = paint('magenta', String(version.revision).padEnd(8))
-  if (version.type === 'compacted')
-    return paint('dim', `History before revision ${version.revision} has been compacted.\n`)
-  if (version.type === 'deleted') return `${revision} ${paint('red', 'deleted')}\n`
-  const { value, lease } = version.entry
-  const suffix = lease > 0n ? ` (lease ${lease.toString(16)})` : ''
-  return `${revision} ${truncate(summarizeValue(value), 9 + suffix.length)}${paint('dim', suffix)}\n`
+function formatOrigin(item: HistoryRevision, paint: Paint): string {
+  const { revision, time, user, message, cause, restoredRevision } = item
+  const causes = {
+    request: '',
+    leaseRevoked: '(lease revoked)',
+    leaseExpired: '(lease expired)',
+    rollback: `(rollback to ${restoredRevision})`,
+  }
+  const parts = [
+    paint('magenta', String(revision)),
+    time === null ? '' : paint('dim', new Date(time).toISOString().replace(/\.\d+/, '')),
+    paint('cyan', printable(user ?? '')),
+    causes[cause],
+    message === null ? '' : `"${printable(message)}"`,
+  ]
+  return `${parts.filter(Boolean).join('  ')}\n`
 }

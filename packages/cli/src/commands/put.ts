@@ -12,6 +12,7 @@ import { connect } from '../connect.ts'
 import { globalsOf } from '../globals.ts'
 import { example } from '../help.ts'
 import { readAll } from '../input.ts'
+import { messageOption } from '../message-option.ts'
 import { headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { reply } from '../output/message.ts'
 import type { Parts } from '../output/show.ts'
@@ -21,6 +22,7 @@ import { addSettleOption, type SettleOption, settleIfRequested } from '../settle
 interface PutOptions extends SettleOption {
   readonly lease: string
   readonly ttl?: bigint
+  readonly message?: string
   readonly prevKv?: boolean
   readonly ignoreValue?: boolean
   readonly ignoreLease?: boolean
@@ -34,6 +36,7 @@ export function register(program: Command): void {
         .argParser(parseInteger)
         .conflicts(['lease', 'ignoreLease']),
     )
+    .addOption(messageOption())
     .action(async (key: string, value: string | undefined, options: PutOptions) => {
       if (options.ttl !== undefined && options.ttl < 1n)
         throw usageError('--ttl must be at least 1')
@@ -91,7 +94,7 @@ export function definePut(command: Command): Command {
 export function putRequest(
   key: string,
   value: string | Uint8Array,
-  { lease, prevKv, ignoreValue, ignoreLease }: PutOptions,
+  { lease, prevKv, ignoreValue, ignoreLease, message }: PutOptions,
 ): Input<PutRequest> {
   return {
     key: Buffer.from(key),
@@ -100,6 +103,7 @@ export function putRequest(
     prev_kv: prevKv,
     ignore_value: ignoreValue,
     ignore_lease: ignoreLease,
+    quorate_message: message,
   }
 }
 

@@ -15,6 +15,7 @@ import { CommandError, EXIT } from '../errors.ts'
 import { globalsOf } from '../globals.ts'
 import { example, prose } from '../help.ts'
 import { splitWords, stdinLines, unquote } from '../input.ts'
+import { messageOption } from '../message-option.ts'
 import { headerFields, kvLines } from '../output/entries.ts'
 import { toGoStruct } from '../output/json.ts'
 import { reply } from '../output/message.ts'
@@ -24,6 +25,11 @@ import { addSettleOption, type SettleOption, settleIfRequested } from '../settle
 import { defineDel, delFields, delLines, delRequest } from './del.ts'
 import { defineGet, getRequest, rangeResponse } from './get.ts'
 import { definePut, putFields, putLines, putRequest } from './put.ts'
+
+interface TxnOptions extends SettleOption {
+  readonly interactive?: boolean
+  readonly message?: string
+}
 
 export function register(program: Command): void {
   const command = addSettleOption(program.command('txn'))
@@ -37,7 +43,8 @@ A comparison looks like value("KEY") = "TEXT". The targets are version, create, 
 lease. The operators are =, !=, > and <.`),
     )
     .option('-i, --interactive', 'prompt for each section')
-    .action(async (options: { readonly interactive?: boolean } & SettleOption) => {
+    .addOption(messageOption())
+    .action(async (options: TxnOptions) => {
       const prompt = (what: string) => options.interactive && write(`${what}\n`)
       const lines = stdinLines()[Symbol.asyncIterator]()
       prompt('compares:')
@@ -48,7 +55,8 @@ lease. The operators are =, !=, > and <.`),
       const failure = (await readSection(lines)).map(parseRequestOp)
       await lines.return?.()
       const client = await connect(command)
-      const response = await client.call(Txn, { compare, success, failure })
+      const request = { compare, success, failure, quorate_message: options.message }
+      const response = await client.call(Txn, request)
       const { hex } = globalsOf(command)
       reply(command, TxnResponse, response, {
         simple: () => txnLines(response, hex),

@@ -41,8 +41,31 @@ test('imports, edits, diffs and exports keys', async () => {
   writeFileSync(file, '{"limits":"off"}')
   expect(await quorate(['import', file, 'app/', '--delete'])).toContain('1 changed keys, deleted 2')
   const history = await quorate(['history', 'app/gone'])
-  expect(history).toMatch(/^\d+ +deleted\n\d+ +x\n$/)
+  expect(history).toMatch(
+    /^\d+ {2}\S+Z\n {2}app\/gone {2}deleted\n\d+ {2}\S+Z\n {2}app\/gone {2}x\n$/,
+  )
   expect(await quorate(['export', 'app/', '--format', 'yaml'])).toBe('limits: "off"\n')
+})
+
+test('history shows escaped messages, and rollback undoes the changes', async () => {
+  const first = await quorate(['put', 'undo/a', '1', '-w', 'json'])
+  const to = String(JSON.parse(first).header.revision)
+  await quorate(['txn', '-m', 'risky\x1b[2J\nchange'], {}, '\nput undo/a 2\nput undo/b 3\n\n\n')
+  const rollback = ['rollback', 'undo/', '--prefix', '--to', to]
+  const preview = await quorate([...rollback, '--dry-run'])
+  expect(preview).toContain('  undo/a  1\n@@ -1,1 +1,1 @@\n-2\n+1\n  undo/b  deleted\n')
+  expect(await quorate([...rollback, '-m', 'undo'])).toContain(`Restored revision ${to} as`)
+  const history = await quorate(['history', 'undo/', '--prefix', '--limit', '2'])
+  expect(history.replace(/^\d+ {2}\S+Z/gm, 'REVISION').split('\n')).toEqual([
+    `REVISION  (rollback to ${to})  "undo"`,
+    '  undo/a  1',
+    '  undo/b  deleted',
+    'REVISION  "risky\\x1b[2J\\nchange"',
+    '  undo/a  2',
+    '  undo/b  3',
+    'Use --limit 0 to show older revisions.',
+    '',
+  ])
 })
 
 test('edit keeps both versions if the key changed concurrently', async () => {

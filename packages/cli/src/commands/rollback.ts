@@ -1,0 +1,59 @@
+import type { RollbackResult } from '@quorate/client'
+import type { Command } from 'commander'
+import { connect } from '../connect.ts'
+import { example } from '../help.ts'
+import { messageOption } from '../message-option.ts'
+import { changeRow, formatChange } from '../output/changes.ts'
+import { show } from '../output/show.ts'
+import { paintFor } from '../output/terminal.ts'
+import { parseInteger, parseKeys, type RangeOptions, rangeOptions, usageError } from '../ranges.ts'
+
+interface RollbackOptions extends RangeOptions {
+  readonly to: bigint
+  readonly dryRun?: boolean
+  readonly message?: string
+}
+
+export function register(program: Command): void {
+  const command = rangeOptions(program.command('rollback').argument('<key>'))
+    .description(
+      `Restore a key or a range of keys to an earlier revision.
+
+All keys change atomically, in one new revision. Keys that were created since then are deleted.
+
+etcd does not support this command.`,
+    )
+    .requiredOption('--to <revision>', 'revision to restore; see "quorate history"', parseInteger)
+    .option('--dry-run', 'show the changes without making them')
+    .addOption(messageOption())
+    .action(async (key: string, options: RollbackOptions) => {
+      const { to, dryRun = false, message } = options
+      if (to < 1n) throw usageError('--to must be at least 1')
+      const keys = parseKeys(key, options)
+      const client = await connect(command)
+      const result = await client.rollback(keys, to, { dryRun, message })
+      const { revision, changed, changes } = result
+      show(command, {
+        simple: () => ({ styled: describe(result, to, dryRun) }),
+        json: () => ({ revision, changed, ...(dryRun && { changes: changes.map(changeRow) }) }),
+      })
+    })
+  example(
+    command,
+    'quorate rollback flags/dark --to 17',
+    'quorate rollback flags/ --prefix --to 17 --dry-run',
+    'quorate rollback flags/ --prefix --to 17 -m "broke the checkout"',
+  )
+}
+
+function describe(
+  { revision, changed, changes }: RollbackResult,
+  to: bigint,
+  dryRun: boolean,
+): string {
+  if (!changed) return `The keys already match revision ${to}. Nothing to change.\n`
+  if (!dryRun) return `Restored revision ${to} as revision ${revision}.\n`
+  const paint = paintFor(process.stdout)
+  const lines = changes.map((change) => formatChange(change, true, paint))
+  return `${lines.join('')}Dry run: nothing was changed.\n`
+}
