@@ -1,10 +1,12 @@
 /** Adapts the real `Member` to `SimMember`. The simulator must import this after `mutateSource`. */
+
 import { readAuthRows } from '../../src/auth/index.ts'
 import type { Membership } from '../../src/cluster/membership.ts'
 import { Errors } from '../../src/errors.ts'
 import type { Member } from '../../src/member/member.ts'
 import type { Replica } from '../../src/member/replica/replica.ts'
 import { SqlLog } from '../../src/member/storage/sql-log.ts'
+import type { HistoryPage } from '../../src/mvcc/index.ts'
 import type { Ports, Sql } from '../../src/ports.ts'
 import type { Entry } from '../../src/raft/index.ts'
 import { logIndex } from '../../src/types.ts'
@@ -38,6 +40,7 @@ const UNINITIALIZED: Inspection = {
   entryAt: () => null,
   appended: () => null,
   hashKV: () => null,
+  history: () => [],
   flush: () => {},
   longWork: null,
   checkingCorruption: false,
@@ -231,6 +234,21 @@ class LiveInspection implements Inspection {
         if (response !== null) return response.hash ^ authHash(store.auth.revision, this.sql)
       }
     })
+  }
+
+  history(key: Uint8Array, rangeEnd: Uint8Array): HistoryPage[] {
+    const pages: HistoryPage[] = []
+    withoutFaults(this.sql, () => {
+      for (let maxRevision = 0; pages.length === 0 || maxRevision > 0; ) {
+        const request = { key, rangeEnd, maxRevision, limit: 0, keysOnly: false }
+        const job = this.replica.store.changes(request)
+        let page: HistoryPage | null = null
+        while (page === null) page = job.step(1000, Number.MAX_SAFE_INTEGER)
+        pages.push(page)
+        maxRevision = page.next
+      }
+    })
+    return pages
   }
 
   flush(): void {

@@ -2,7 +2,9 @@
  * The interface between a simulated node and its member. It mirrors src/member/member.ts, so that a
  * stub can replace the real member.
  */
+
 import type { WatchOptions } from '../../src/member/index.ts'
+import type { HistoryPage } from '../../src/mvcc/index.ts'
 import type { ClientSocket, PeerStream, StreamEvents } from '../../src/ports.ts'
 import type { quorate } from '../../src/proto/generated/member.js'
 
@@ -57,6 +59,8 @@ export interface Inspection {
   ): { readonly term: number; readonly type: number; readonly data: Uint8Array } | null
   /** Hashes the keys and the auth state. Members at the same applied index have the same hash. */
   hashKV(): number | null
+  /** Returns all pages of the changes to a range. */
+  history(key: Uint8Array, rangeEnd: Uint8Array): HistoryPage[]
   /** Flushes all applied entries to SQLite, in the caller's transaction. */
   flush(): void
   /** The long-running job in progress: a sliced delete, a compaction or an incoming snapshot. */

@@ -36,6 +36,8 @@ export function methodOf(op: ModelOp): number {
       return Method.DELETE_RANGE
     case 'txn':
       return Method.TXN
+    case 'rollback':
+      return Method.ROLLBACK
     case 'compact':
       return Method.COMPACT
     case 'grant':
@@ -76,6 +78,7 @@ function plain(op: KvOp, serializable: boolean): Plain {
         compare: op.compare.map(plainCompare),
         success: op.success.map((o) => plainOp(o, serializable)),
         failure: op.failure.map((o) => plainOp(o, serializable)),
+        quorateMessage: op.message,
       }
   }
 }
@@ -123,6 +126,14 @@ export function encode(op: ModelOp, serializable: boolean): Uint8Array {
       return etcd.DeleteRangeRequest.encode(plain(op, false)).finish()
     case 'txn':
       return etcd.TxnRequest.encode(plain(op, serializable)).finish()
+    case 'rollback': {
+      const { key, end, revision } = op
+      return etcd.RollbackRequest.encode({
+        key: bytesOf(key),
+        rangeEnd: bytesOf(end),
+        revision,
+      }).finish()
+    }
     case 'compact':
       return etcd.CompactionRequest.encode({
         revision: op.revision,
@@ -201,6 +212,14 @@ export function decode(op: ModelOp, body: Uint8Array): Decoded {
         headerOnly: !r.succeeded && r.responses.length === 0,
       }
     }
+    case 'rollback': {
+      const { header, changed } = etcd.RollbackResponse.decode(body)
+      return {
+        revision: num(header?.revision),
+        response: { kind: 'rollback', changed },
+        headerOnly: false,
+      }
+    }
     case 'compact': {
       const r = etcd.CompactionResponse.decode(body)
       return { revision: num(r.header?.revision), response: { kind: 'compact' }, headerOnly: true }
@@ -237,6 +256,15 @@ export function decodeRequest(field: string, body: Uint8Array): ModelOp {
       return deleteRequest(etcd.DeleteRangeRequest.decode(body))
     case 'txn':
       return txnRequest(etcd.TxnRequest.decode(body))
+    case 'rollback': {
+      const r = etcd.RollbackRequest.decode(body)
+      return {
+        kind: 'rollback',
+        key: text(r.key),
+        end: text(r.rangeEnd),
+        revision: num(r.revision),
+      }
+    }
     case 'compaction': {
       const r = etcd.CompactionRequest.decode(body)
       return { kind: 'compact', revision: num(r.revision), physical: r.physical }
@@ -298,7 +326,8 @@ function txnRequest(r: etcd.TxnRequest.$Properties): KvOp {
         return { ...base, target: 'value', operand: text(c.value) }
     }
   })
-  return { kind: 'txn', compare, success: ops(r.success), failure: ops(r.failure) }
+  const message = r.quorateMessage ? { message: r.quorateMessage } : {}
+  return { kind: 'txn', compare, success: ops(r.success), failure: ops(r.failure), ...message }
 }
 
 /** Returns the member ID in the header of any response. The header is always field 1. */

@@ -2,6 +2,8 @@
  * An in-memory model of etcd's key space with its full history. It is written from etcd's
  * documentation, independently of src/mvcc. Keys and values are latin1 byte strings.
  */
+import { errorFields } from '../../src/errors.ts'
+
 export interface Kv {
   readonly key: string
   readonly value: string
@@ -49,10 +51,18 @@ export interface TxnOp {
   readonly compare: readonly Compare[]
   readonly success: readonly KvOp[]
   readonly failure: readonly KvOp[]
+  readonly message?: string
+}
+export interface RollbackOp {
+  readonly kind: 'rollback'
+  readonly key: string
+  readonly end: string
+  readonly revision: number
 }
 export type KvOp = RangeOp | PutOp | DeleteOp | TxnOp
 export type ModelOp =
   | KvOp
+  | RollbackOp
   | { readonly kind: 'compact'; readonly revision: number; readonly physical: boolean }
   | { readonly kind: 'grant'; readonly id: string; readonly ttl: number }
   | { readonly kind: 'revoke'; readonly id: string }
@@ -70,6 +80,7 @@ export type KvResponse =
   | { readonly kind: 'txn'; readonly succeeded: boolean; readonly responses: readonly KvResponse[] }
 export type ModelResponse =
   | KvResponse
+  | { readonly kind: 'rollback'; readonly changed: boolean }
   | { readonly kind: 'compact' }
   | { readonly kind: 'grant'; readonly id: string }
   | { readonly kind: 'revoke' }
@@ -94,6 +105,8 @@ export const COMPACTED = 'etcdserver: mvcc: required revision has been compacted
 export const FUTURE = 'etcdserver: mvcc: required revision is a future revision'
 export const NO_LEASE = 'etcdserver: requested lease not found'
 export const LEASE_EXISTS = 'etcdserver: lease already exists'
+
+export const NEEDS_LEASE = errorFields('rollbackNeedsLease').message
 
 export function isWrite(op: ModelOp): boolean {
   if (op.kind === 'range' || op.kind === 'keepalive') return false
@@ -128,6 +141,8 @@ export class Model {
         return { kind: 'grant', id: op.id }
       case 'revoke':
         return this.revoke(op.id)
+      case 'rollback':
+        return this.rollBack(op)
       case 'keepalive':
         throw new Error('keepalives are not logged')
       default:
@@ -184,6 +199,22 @@ export class Model {
       for (const key of attached) this.record(key, null)
     }
     return { kind: 'revoke' }
+  }
+
+  private rollBack(op: RollbackOp): ModelResponse {
+    if (op.revision > this.revision) return { kind: 'rejected', message: FUTURE }
+    if (op.revision < this.compacted) return { kind: 'rejected', message: COMPACTED }
+    const steps: KvOp[] = []
+    for (const key of this.span(op.key, op.end)) {
+      const [wanted, now] = [this.get(key, op.revision), this.get(key, this.revision)]
+      if (wanted?.value === now?.value && wanted?.lease === now?.lease) continue
+      if (wanted === null) steps.push({ kind: 'delete', key, end: '', prevKv: false })
+      else if (wanted.lease !== '0' && wanted.lease !== now?.lease)
+        return { kind: 'rejected', message: NEEDS_LEASE }
+      else steps.push({ kind: 'put', key, value: wanted.value, lease: wanted.lease, prevKv: false })
+    }
+    this.write({ kind: 'txn', compare: [], success: steps, failure: [] })
+    return { kind: 'rollback', changed: steps.length > 0 }
   }
 
   private write(op: KvOp): ModelResponse {

@@ -71,6 +71,8 @@ export function applyLimits(l: Limits): void {
     LONG_CHANGES: l.longChanges,
     BULK_DELETE_KEYS: l.longChanges,
     TRIM_EVERY: 4,
+    CHANGES_LINKED_KEYS: 8,
+    CHANGES_SCANNED_ROWS: 4,
     BACKUP_PAGE_LEASES: l.backupLeases,
     BACKUP_SCAN_REVISIONS: 50,
   })

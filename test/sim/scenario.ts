@@ -18,6 +18,7 @@ import { Chaos } from './chaos.ts'
 import { checkIdempotency, checkLogins } from './check/idempotency.ts'
 import { checkLeases } from './check/leases.ts'
 import { checkLinear } from './check/linear.ts'
+import { checkOrigins } from './check/origins.ts'
 import { checkRegisters } from './check/register.ts'
 import { LONG_TTL, type State, stateAt } from './check/state.ts'
 import { StepChecker } from './check/steps.ts'
@@ -769,6 +770,7 @@ class World {
         )
       }
     }
+    checkOrigins(checker.committed, witness, healthy)
     const keys = ['k0', 'k1', 'b0000']
     const attachesKey = (request: unknown, id: string): boolean => {
       const text = JSON.stringify(request)
@@ -780,7 +782,11 @@ class World {
     const rangeDeletes = idempotent.filter(
       ({ request }) => request.kind === 'delete' && request.key === 'b',
     )
-    this.undecided = checkRegisters([...history, ...relevantExpiries, ...rangeDeletes], keys)
+    this.undecided = checkRegisters(
+      [...history, ...relevantExpiries, ...rangeDeletes],
+      keys,
+      (key, revision) => model.get(key, revision)?.value ?? null,
+    )
     return model
   }
 

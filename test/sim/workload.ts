@@ -18,6 +18,7 @@ export interface Mix {
   readonly bulk: number
   readonly compactions: number
   readonly leases: number
+  readonly rollbacks: number
 }
 
 export function drawMix(prng: Prng): Mix {
@@ -33,6 +34,7 @@ export function drawMix(prng: Prng): Mix {
     bulk: prng.pick([0, 1, 2]),
     compactions: prng.pick([0, 0.2, 1]),
     leases: prng.pick([0, 0.5, 2]),
+    rollbacks: prng.pick([0, 0.5, 2]),
   }
 }
 
@@ -122,6 +124,7 @@ export class Workload {
       ],
       [mix.bulk / 4, () => write(this.sweep())],
       [mix.compactions, () => write(this.compaction(client))],
+      [mix.rollbacks, () => write(this.rollback(client))],
       [mix.leases, () => write(this.lease())],
       [this.leases > 0 ? mix.leases * 2 : 0, () => this.keepAlive()],
     ]
@@ -245,7 +248,9 @@ export class Workload {
     const keys = new Set<string>()
     const n = prng.between(2, 12)
     for (let i = 0; i < n; i++) keys.add(this.bulk())
-    return { kind: 'txn', compare: [], success: [...keys].map((key) => this.put(key)), failure: [] }
+    const success = [...keys].map((key) => this.put(key))
+    const message = prng.chance(0.3) ? { message: `message ${this.values}` } : {}
+    return { kind: 'txn', compare: [], success, failure: [], ...message }
   }
 
   /** A transaction with a large range delete and other changes, all at one revision. */
@@ -261,6 +266,21 @@ export class Workload {
       compare: [],
       success: prng.chance(0.5) ? ops : prng.shuffle(ops),
       failure: [],
+    }
+  }
+
+  private rollback(client: Client): ModelOp {
+    const { prng } = this
+    const [key, end] = prng.pick([
+      [this.hot(), ''],
+      ['k', 'l'],
+      ['b', 'c'],
+    ] as const)
+    return {
+      kind: 'rollback',
+      key,
+      end,
+      revision: Math.max(1, client.maxRevision + 2 - prng.int(25)),
     }
   }
 

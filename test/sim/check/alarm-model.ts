@@ -26,6 +26,6 @@ export class AlarmModel {
 
 /** Reports whether the request can grow the database. */
 function mayGrow(request: ModelOp): boolean {
-  if (request.kind !== 'txn') return request.kind === 'put' || request.kind === 'grant'
+  if (request.kind !== 'txn') return ['put', 'grant', 'rollback'].includes(request.kind)
   return [...request.success, ...request.failure].some((op: KvOp) => mayGrow(op))
 }

@@ -71,6 +71,8 @@ export class AuthModel {
       case 'txn':
       case 'range':
         return this.checkOp(caller, request)
+      case 'rollback':
+        return this.checkOp(caller, { ...request, kind: 'delete', prevKv: true })
       default:
         return null
     }

@@ -182,7 +182,7 @@ function checkBounds(op: Op, bounds: Bounds, writerOf: Map<number, Op>): void {
 function checkRejection(op: Op, bounds: Bounds, compactions: readonly Compacted[]): void {
   const { request, response } = op
   if (response?.kind !== 'rejected') return
-  const requested = request.kind === 'range' || request.kind === 'compact' ? request.revision : 0
+  const requested = 'revision' in request ? request.revision : 0
   if (response.message === FUTURE) {
     const minimum = op.serializable ? bounds.memberRevisionBefore(op) : bounds.revisionBefore(op)
     if (requested <= minimum)

@@ -6,7 +6,7 @@
  */
 import { violated } from '../../harness/faults.ts'
 import { formatOp, type Op } from '../history.ts'
-import type { KvOp, KvResponse } from '../model.ts'
+import type { KvOp, KvResponse, RollbackOp } from '../model.ts'
 
 /** A register's value, or null if the key does not exist. */
 export type Value = string | null
@@ -132,10 +132,19 @@ function covers(key: string, end: string, at: string): boolean {
 
 type Choice = { seen?: Value; set?: Value }
 
+/** Returns a key's value at a revision. It is the only use of revisions, and only for rollbacks. */
+type ValueAt = (key: string, revision: number) => Value
+
 /** Projects an operation onto one key. Returns null if it does not constrain the key. */
-export function project(op: Op, key: string): RegisterOp | null {
+export function project(op: Op, key: string, valueAt?: ValueAt): RegisterOp | null {
   if (op.outcome === 'rejected') return null
-  const choices = op.outcome === 'unknown' ? possibleEffects(op, key) : knownEffects(op, key)
+  const { request } = op
+  const choices =
+    request.kind === 'rollback'
+      ? rollbackEffects(request, key, valueAt)
+      : op.outcome === 'unknown'
+        ? possibleEffects(op, key)
+        : knownEffects(op, key)
   if (choices === null) return null
   return {
     invoked: op.invoked,
@@ -145,9 +154,14 @@ export function project(op: Op, key: string): RegisterOp | null {
   }
 }
 
+function rollbackEffects(request: RollbackOp, key: string, valueAt?: ValueAt): Choice[] | null {
+  if (valueAt === undefined) throw new Error('a history with rollbacks needs the past values')
+  return covers(request.key, request.end, key) ? [{ set: valueAt(key, request.revision) }] : null
+}
+
 function knownEffects(op: Op, key: string): Choice[] | null {
   const { request, response } = op
-  if (response === null || op.serializable) return null
+  if (response === null || op.serializable || request.kind === 'rollback') return null
   if (request.kind === 'revoke') return [{}, { set: null }]
   if (request.kind === 'compact' || request.kind === 'grant' || request.kind === 'keepalive')
     return null
@@ -214,6 +228,7 @@ function recordEffect(request: KvOp, result: KvResponse, key: string, into: Choi
 function possibleEffects(op: Op, key: string): Choice[] | null {
   const { request } = op
   if (request.kind === 'revoke') return [{ set: null }]
+  if (request.kind === 'rollback') return null
   const { kind } = request
   if (kind === 'compact' || kind === 'grant' || kind === 'keepalive' || kind === 'range')
     return null
@@ -240,10 +255,14 @@ function effects(request: KvOp, key: string): (Value | undefined)[] {
 }
 
 /** Checks each key, and returns the number of searches that hit the step limit. */
-export function checkRegisters(ops: readonly Op[], keys: readonly string[]): number {
+export function checkRegisters(
+  ops: readonly Op[],
+  keys: readonly string[],
+  valueAt?: ValueAt,
+): number {
   let undecided = 0
   for (const key of keys) {
-    const projected = ops.map((op) => project(op, key)).filter((p) => p !== null)
+    const projected = ops.map((op) => project(op, key, valueAt)).filter((p) => p !== null)
     const result = linearizable(projected)
     if (result === 'no') {
       if (process.env.SIM_DEBUG)

@@ -52,6 +52,7 @@ function newNode(id: bigint): { readonly node: SimNode; show(commit: number, rol
       entryAt: () => ({ type: 0, data: EMPTY }),
       appended: () => null,
       hashKV: () => null,
+      history: () => [],
       flush: () => {},
       longWork: null,
       checkingCorruption: false,
