@@ -12,13 +12,11 @@ export interface Build {
   readonly code: string
   /** The highest cluster format that the code supports. */
   readonly format: number
-  /** Whether the stores are migrated when that format is finalized. */
-  readonly hasMigration?: boolean
 }
 
 /**
- * Returns the esbuild options that imitate a release with a new format and a store migration. They
- * apply only if the working tree has no real format change to test.
+ * Returns the esbuild options that imitate a release with this format and a store migration. They
+ * apply only if the working tree has no real migration to test.
  */
 function imitateFormatChange(format: number): Pick<BuildOptions, 'define' | 'inject'> {
   return {
@@ -30,14 +28,14 @@ function imitateFormatChange(format: number): Pick<BuildOptions, 'define' | 'inj
 export async function buildWorkingTree(release: Release): Promise<Build> {
   if (CLUSTER_FORMAT < release.format)
     throw new Error(`CLUSTER_FORMAT is lower than in release ${release.version}`)
-  const isImitated = CLUSTER_FORMAT === release.format
-  const format = isImitated ? CLUSTER_FORMAT + 1 : CLUSTER_FORMAT
+  const format = Math.max(CLUSTER_FORMAT, release.format + 1)
+  const hasMigration = maxStoreFormat() > release.format
   const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)
   const { outputFiles } = await build({
     ...bundleOptions(join(root, 'src/worker/main.ts'), members, true),
-    ...(isImitated ? imitateFormatChange(format) : {}),
+    ...(hasMigration ? {} : imitateFormatChange(format)),
   })
   const [file] = outputFiles
   if (file === undefined) throw new Error('esbuild produced no output')
-  return { code: file.text, format, hasMigration: isImitated || maxStoreFormat() === format }
+  return { code: file.text, format }
 }

@@ -8,11 +8,13 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { CONFIG_FORMAT } from '../../src/version.ts'
 import { type Json, post } from '../chaos/api.ts'
 import { buildChecker } from '../chaos/programs.ts'
 import { b64 } from '../harness/encoding.ts'
 import { addMember, call, eventually, RESPONSE_MS } from './api.ts'
 import { everywhere, type Layout, MEMBERS, type MemberName, MixedDeployment } from './deployment.ts'
+import { checkHistoryAfterFinalize, checkHistoryBeforeFinalize, writeOldValue } from './history.ts'
 import { recordedReleases } from './releases.ts'
 import { Workload } from './workload.ts'
 
@@ -34,6 +36,8 @@ const dir = mkdtempSync(join(tmpdir(), 'quorate-upgrade-'))
 const namedClusters: string[] = []
 let deployment: MixedDeployment
 let workload: Workload
+/** The revision of a value that the old release wrote. */
+let oldRevision = ''
 let passed = 0
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.once(signal, () => process.exit(1))
@@ -46,6 +50,7 @@ await step('old release', async () => {
   console.log(`upgrading release ${release.version} from format ${old.format} to ${next.format}`)
   workload = await Workload.start(deployment, seed)
   await createCluster('created-by-old')
+  oldRevision = await writeOldValue(historyUrl())
   await checkPhase('finalized', 'old')
 })
 await step('new edge, old members', async () => {
@@ -69,6 +74,8 @@ await step('old edge, new members', async () => {
 await step('new release', async () => {
   await deployment.deploy(everywhere('new'))
   await createCluster('created-by-new')
+  if (deployment.builds.old.format < CONFIG_FORMAT)
+    await checkHistoryBeforeFinalize(historyUrl(), oldRevision)
   await checkPhase('ready', 'old')
 })
 await step('rollback', async () => {
@@ -84,8 +91,11 @@ await step('finalize', async () => {
   await eventually(() => deployment.cli('upgrade', 'finalize', '--yes'))
   await checkPhase('finalized', 'new')
   const stores = MEMBERS.length * (1 + namedClusters.length)
-  if (deployment.builds.new.hasMigration)
-    await eventually(() => assert(deployment.migrations >= stores, 'a store was not migrated'))
+  await eventually(() => assert(deployment.migrations >= stores, 'a store was not migrated'))
+})
+await step('a value from the old release can be restored', async () => {
+  const hasOldTime = deployment.builds.old.format >= CONFIG_FORMAT
+  await checkHistoryAfterFinalize(historyUrl(), oldRevision, hasOldTime)
 })
 await step('old code rejects the finalized data', async () => {
   await deployment.deploy(everywhere('old'))
@@ -117,6 +127,11 @@ async function step<T>(name: string, run: () => T | Promise<T>): Promise<T> {
     console.log(`${passed} passed, 1 failed`)
     process.exit(1)
   }
+}
+
+/** The history is checked in a named cluster, where the workload's checker does not see it. */
+function historyUrl(): string {
+  return `${deployment.url}/clusters/created-by-old`
 }
 
 async function createCluster(name: string): Promise<void> {
