@@ -69,7 +69,10 @@ export function examples(dist: string): string[] {
 /** Returns a module's exports, including re-exports. */
 function exportsOf(dist: string, file: string): Declaration[] {
   const text = readFileSync(join(dist, `${file}.d.ts`), 'utf8')
-  const found = declarationsOf(text, /^export (?:declare )?(?:class|function|interface|type) (\w+)/)
+  const found = declarationsOf(
+    text,
+    /^export (?:declare )?(?:class|const|function|interface|type) (\w+)/,
+  )
   for (const [, namespace, names = '', from = ''] of text.matchAll(
     /^export (?:type )?(?:\* as (\w+)|\{([^}]*)\}) from '\.\/(.*?)\.ts'/gm,
   )) {

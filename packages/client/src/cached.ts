@@ -27,7 +27,7 @@ export const CACHED_OPTIONS: Rule = (value, path) => {
 }
 
 /** The number of calls to `discardCopies`. */
-let resets = 0
+export let resets = 0
 
 /** Makes every cache discard its copy at its next read. For `@quorate/client/testing`. */
 export function discardCopies(): void {

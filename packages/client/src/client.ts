@@ -38,6 +38,8 @@ import {
   STRING,
   settings,
 } from './check.ts'
+import { CONFIG_PARAMETERS, Config, type ConfigOptions } from './config.ts'
+import type { ConfigSchema } from './config-types.ts'
 import { Election } from './election.ts'
 import { GetQuery } from './entry.ts'
 import { isLoadShedding, QuorateError } from './errors.ts'
@@ -417,6 +419,30 @@ export class Client {
   cached(prefix: Bytes, options: CachedOptions = {}): PrefixCache {
     check('cached', arguments, { prefix: BYTES, options: CACHED_OPTIONS })
     return new PrefixCache(this.#caller, this.#space, prefix, options)
+  }
+
+  /**
+   * Creates a typed configuration that is read from memory. `schema` is any Standard Schema for an
+   * object, such as one from Zod, Valibot or ArkType. Each top-level field is stored as JSON in its
+   * own key under `prefix`. This call does no I/O, so make it once, at module scope.
+   *
+   * ```ts
+   * import { z } from 'zod'
+   *
+   * const config = q.config('app/', z.object({ checkout: z.boolean().default(true) }))
+   * const { checkout } = await config.get()
+   * ```
+   */
+  config<Input extends object, Output>(
+    prefix: string,
+    schema: ConfigSchema<Input, Output>,
+    options: ConfigOptions = {},
+  ): Config<Input, Output> {
+    check('config', arguments, CONFIG_PARAMETERS)
+    const { onInvalid, ...cacheOptions } = options
+    const keys = this.namespace(prefix)
+    const target = { prefix, schema, keys, caller: this.#caller }
+    return new Config(target, keys.cached('', cacheOptions), onInvalid)
   }
 
   /**

@@ -13,6 +13,17 @@ export type {
   WriteOptions,
 } from './client.ts'
 export { connect } from './client.ts'
+export type { Config, ConfigOptions } from './config.ts'
+export {
+  ConfigError,
+  type ConfigIssue,
+  type ConfigPatch,
+  type ConfigResult,
+  type ConfigSchema,
+  type ConfigSnapshot,
+  type Frozen,
+  RESET,
+} from './config-types.ts'
 export type { Election } from './election.ts'
 export type { Entry, EntryJSON, GetQuery } from './entry.ts'
 export { type Code, type ErrorOutcome, QuorateError, SettleError } from './errors.ts'

@@ -3,6 +3,8 @@
  * several small chunks would be larger in total.
  */
 export { callByBinding, openSession } from './binding-calls.ts'
+export { ConfigReader } from './config-reader.ts'
+export { rollbackConfig, setConfig } from './config-writer.ts'
 export { putWithTTL } from './grant.ts'
 export { history, rollback } from './history.ts'
 export { observeLeader, readLeader } from './leader.ts'

@@ -57,7 +57,7 @@ beforeAll(() => {
   writeFileSync(join(project, 'package.json'), '{"type":"module","private":true}')
   run('npm', 'install', '--offline', ...TARBALLS.map((name) => `./${name}`))
   mkdirSync(join(project, 'node_modules/@types'))
-  for (const name of ['@types/node', 'undici-types', '@cloudflare']) link(name)
+  for (const name of ['@types/node', 'undici-types', '@cloudflare', 'zod']) link(name)
 })
 afterAll(() => rmSync(project, { recursive: true, force: true }))
 
@@ -140,7 +140,9 @@ test.each([
 const AMBIENT = `
 type Client = import('@quorate/client').Client
 declare const q: Client
-declare const { connect, op, QuorateError }: typeof import('@quorate/client')
+declare const config: import('@quorate/client').Config<{ checkout: boolean; rateLimit: number; blockedUsers: string[] }>
+declare const { connect, op, QuorateError, SettleError }: typeof import('@quorate/client')
+declare const RESET: typeof import('@quorate/client').RESET
 declare const { resetCaches, testCluster, testWorker }: typeof import('@quorate/client/testing')
 declare const cluster: import('@quorate/client/testing').TestCluster
 declare namespace Cloudflare {

@@ -1,0 +1,95 @@
+/** The public types and values of `q.config`, which its eager and lazy code share. */
+import { type Code, QuorateError } from './errors.ts'
+
+/**
+ * The part of the [Standard Schema](https://standardschema.dev) interface that `q.config` uses.
+ * Zod, Valibot, ArkType and other validators implement it.
+ */
+export interface ConfigSchema<Input = unknown, Output = Input> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined
+  }
+}
+
+type SchemaResult<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | { readonly issues: readonly SchemaIssue[] }
+
+interface SchemaIssue {
+  readonly message: string
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined
+}
+
+/** `T`, with its arrays and plain objects read-only at every depth. */
+export type Frozen<T> = T extends Readonly<Record<string, unknown>> | readonly unknown[]
+  ? { readonly [Key in keyof T]: Frozen<T[Key]> }
+  : T
+
+/**
+ * Pass this to `config.set` as the value of a field to delete the field's key, so that the schema's
+ * default applies again.
+ */
+export const RESET: unique symbol = /* @__PURE__ */ Symbol.for('quorate.reset')
+
+/** The fields that `config.set` changes. Each value replaces the whole field. */
+export type ConfigPatch<Input> = {
+  readonly [Field in keyof Input]?: Frozen<Exclude<Input[Field], undefined>> | typeof RESET
+}
+
+/** The result of `config.snapshot`. */
+export interface ConfigSnapshot<Output> {
+  /** The configuration, as `config.get` returns it. */
+  readonly value: Frozen<Output>
+  /** A revision at which `value` was the stored configuration. */
+  readonly revision: bigint
+  /**
+   * True if `value` is a fallback: either the stored configuration is invalid, or `staleIfError`
+   * is serving an expired copy. A stale value may miss a settled write.
+   */
+  readonly stale: boolean
+  /** Set if the stored configuration is invalid. `value` is then the last valid one. */
+  readonly error: ConfigError | undefined
+}
+
+/** The result of `config.set` and `config.rollback`. */
+export interface ConfigResult<Output> {
+  /** The whole configuration after the write. */
+  readonly value: Frozen<Output>
+  /** The cluster's revision after the write. */
+  readonly revision: bigint
+}
+
+/** One reason why a configuration is invalid. */
+export interface ConfigIssue {
+  /**
+   * The location of the invalid value, starting with the field: `['hosts', 0]`. Empty if the issue
+   * concerns the whole configuration.
+   */
+  readonly path: readonly (string | number)[]
+  readonly message: string
+}
+
+/** The number of issues that the message of a `ConfigError` describes. */
+const DESCRIBED_ISSUES = 3
+
+/**
+ * The error for a configuration that does not match its schema. It is a `QuorateError` with code
+ * `INVALID_ARGUMENT` if a write was rejected, or `FAILED_PRECONDITION` if the stored configuration
+ * is invalid.
+ */
+export class ConfigError extends QuorateError {
+  override readonly name = 'ConfigError'
+  /** What is invalid, and where. */
+  readonly issues: readonly ConfigIssue[]
+
+  constructor(code: Code, summary: string, issues: readonly ConfigIssue[]) {
+    const described = issues
+      .slice(0, DESCRIBED_ISSUES)
+      .map(({ path, message }) => (path.length > 0 ? `${path.join('.')}: ${message}` : message))
+    if (issues.length > DESCRIBED_ISSUES)
+      described.push(`and ${issues.length - DESCRIBED_ISSUES} more`)
+    super(code, `${summary}: ${described.join('; ')}`)
+    this.issues = issues
+  }
+}

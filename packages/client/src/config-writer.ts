@@ -1,0 +1,187 @@
+/** Validated, atomic changes to a configuration. Imported on the first write. */
+import type { Caller, CallOptions } from './caller.ts'
+import { PLAIN } from './check.ts'
+import {
+  ConfigError,
+  type ConfigIssue,
+  type ConfigResult,
+  type ConfigSchema,
+  RESET,
+} from './config-types.ts'
+import {
+  fieldsOf,
+  isFieldName,
+  jsonIssue,
+  type StoredFields,
+  type Validation,
+  validate,
+  withRevisionJSON,
+} from './config-values.ts'
+import { QuorateError } from './errors.ts'
+import type { HistoryOptions, HistoryPage, RollbackOptions, RollbackResult } from './history.ts'
+import { type Range, toBytes } from './keys.ts'
+import * as op from './operations.ts'
+import { settleWrite } from './settle.ts'
+import { sleep, stopwatch } from './time.ts'
+import type { CommitOptions, Transaction } from './transaction.ts'
+
+/** A configuration's location and schema. */
+export interface ConfigTarget<Output> {
+  readonly prefix: string
+  readonly schema: ConfigSchema<unknown, Output>
+  /** A client whose namespace is the configuration's prefix. */
+  readonly keys: {
+    getAll(keys: Range, options: op.GetOptions & CallOptions): Promise<op.Entries>
+    txn(): Transaction
+    history(keys: Range, options: HistoryOptions): Promise<HistoryPage>
+    rollback(keys: Range, revision: bigint, options: RollbackOptions): Promise<RollbackResult>
+  }
+  readonly caller: Caller
+}
+
+/** The new JSON of each changed field, or null to delete the field. */
+type Changes = ReadonlyMap<string, Uint8Array | null>
+
+const ALL = { prefix: '' }
+
+/**
+ * A write has one condition for each stored field and one for the prefix, and a transaction has at
+ * most 128 conditions.
+ */
+const MAX_FIELDS = 127
+
+/** Implements `config.set`. `update` is a patch, or a function that returns one. */
+export function setConfig<Output>(
+  target: ConfigTarget<Output>,
+  update: object,
+  { settle, ...options }: CommitOptions,
+): Promise<ConfigResult<Output>> {
+  // Settle separately, because a commit with `settle` would also wait after every conflict.
+  const write = () => commitUpdate(target, update, options)
+  return settle ? settleWrite(target.caller, write, options) : write()
+}
+
+/** Implements `config.rollback`. */
+export async function rollbackConfig<Output>(
+  { prefix, schema, keys, caller }: ConfigTarget<Output>,
+  revision: bigint,
+  { settle, ...options }: CommitOptions,
+): Promise<ConfigResult<Output>> {
+  const { signal, timeout } = options
+  const summary = `cannot roll back "${prefix}" to revision ${revision}`
+  // The content at a past revision never changes, so it is still valid when it is restored.
+  const [earlier, preview] = await Promise.all([
+    keys.getAll(ALL, { revision, signal, timeout }),
+    keys.rollback(ALL, revision, { dryRun: true, signal, timeout }),
+  ])
+  const result = await validate(schema, fieldsOf(earlier))
+  if (result.issues) throw new ConfigError('INVALID_ARGUMENT', summary, result.issues)
+  // The schema cannot vouch for other keys under the prefix, so do not restore them unasked.
+  const message = 'this key has changed too, and is not a field. To restore it too, use q.rollback'
+  const issues = preview.changes.flatMap(({ key }) =>
+    isFieldName(key) ? [] : { path: [key], message },
+  )
+  if (issues.length > 0) throw new ConfigError('INVALID_ARGUMENT', summary, issues)
+  const write = async () => {
+    const restored = await keys.rollback(ALL, revision, options)
+    return withRevisionJSON({ value: result.value, revision: restored.revision })
+  }
+  return settle ? settleWrite(caller, write, options) : write()
+}
+
+/**
+ * Reads the configuration, validates it with the update, and commits the update if nothing has
+ * changed in the meantime. Retries after a conflict until the timeout.
+ */
+async function commitUpdate<Output>(
+  { prefix, schema, keys, caller }: ConfigTarget<Output>,
+  update: object,
+  options: CommitOptions,
+): Promise<ConfigResult<Output>> {
+  const { signal, timeout = caller.timeout } = options
+  const summary = `cannot update the configuration under "${prefix}"`
+  const fixed = typeof update === 'function' ? undefined : encode(update, summary)
+  const compute = async (stored: StoredFields): Promise<Changes> => {
+    const current = await validate(schema, stored)
+    if (current.issues)
+      throw new ConfigError('FAILED_PRECONDITION', `${summary}, which is invalid`, current.issues)
+    const patch = (update as (value: unknown) => object)(current.value)
+    PLAIN(patch, 'set: the result of the function')
+    return encode(patch, summary)
+  }
+  const age = stopwatch()
+  for (let conflicts = 1; ; conflicts++) {
+    const entries = await keys.getAll(ALL, { signal, timeout })
+    const stored = fieldsOf(entries)
+    const changes = fixed ?? (await compute(stored))
+    const result = await validateChanges(schema, stored, changes)
+    if (result.issues) throw new ConfigError('INVALID_ARGUMENT', summary, result.issues)
+    const operations = Array.from(changes, ([name, value]) =>
+      value === null ? op.delete(name) : op.put(name, value),
+    )
+    const { succeeded, revision } = await ifUnchanged(keys.txn(), stored, entries.revision)
+      .then(...operations)
+      .commit(options)
+    if (succeeded) return withRevisionJSON({ value: result.value, revision })
+    if (age() >= timeout)
+      throw new QuorateError('ABORTED', `${summary}: too many conflicts`, { retryable: true })
+    // Random backoff, so that conflicting writers do not collide again.
+    await sleep(Math.random() * 20 * conflicts, signal)
+  }
+}
+
+/** Validates the configuration that `changes` would leave. */
+async function validateChanges<Output>(
+  schema: ConfigSchema<unknown, Output>,
+  stored: StoredFields,
+  changes: Changes,
+): Promise<Validation<Output>> {
+  const next = new Map(stored)
+  for (const [name, value] of changes)
+    if (value === null) next.delete(name)
+    else next.set(name, value)
+  const count = Math.max(stored.size, next.size)
+  if (count > MAX_FIELDS) {
+    const advice = 'Delete unused keys, or group fields in objects'
+    const message = `${count} stored fields exceed the limit of ${MAX_FIELDS}. ${advice}`
+    return { issues: [{ path: [], message }] }
+  }
+  // Any stored field can be reset, including one that the schema no longer has.
+  const written = [...changes.keys()].filter((name) => next.has(name) || !stored.has(name))
+  return validate(schema, next, written)
+}
+
+function encode(patch: object, summary: string): Changes {
+  const changes = new Map<string, Uint8Array | null>()
+  const issues: ConfigIssue[] = []
+  for (const [name, value] of Object.entries(patch)) {
+    const issue = patchIssue(name, value)
+    if (issue) issues.push(issue)
+    else changes.set(name, value === RESET ? null : toBytes(JSON.stringify(value)))
+  }
+  if (issues.length > 0) throw new ConfigError('INVALID_ARGUMENT', summary, issues)
+  return changes
+}
+
+function patchIssue(name: string, value: unknown): ConfigIssue | undefined {
+  const path = [name]
+  if (!isFieldName(name)) return { path, message: 'not a valid field name' }
+  // A property that is missing from a request body must not reset a field by accident.
+  if (value === undefined) return { path, message: 'undefined. To restore the default, pass RESET' }
+  return value === RESET ? undefined : jsonIssue(value, path)
+}
+
+/**
+ * Adds the conditions that no field has changed since `revision`. The condition on the prefix
+ * detects puts. It cannot detect deletes, so each field must also still exist.
+ */
+function ifUnchanged(txn: Transaction, stored: StoredFields, revision: bigint): Transaction {
+  let guarded = txn.and((space) => ({
+    ...space.range(ALL),
+    target: 'MOD',
+    result: 'LESS',
+    mod_revision: revision + 1n,
+  }))
+  for (const name of stored.keys()) guarded = guarded.and(name, 'version', '>', 0)
+  return guarded
+}

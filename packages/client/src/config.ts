@@ -1,0 +1,172 @@
+import { CACHED_OPTIONS, type PrefixCache, resets } from './cached.ts'
+import type { CallOptions } from './caller.ts'
+import {
+  CALL_OPTIONS,
+  COMMIT,
+  check,
+  FUNCTION,
+  is,
+  isPlain,
+  matching,
+  optional,
+  PLAIN,
+  REVISION,
+  type Rule,
+  settings,
+} from './check.ts'
+import type { ConfigReader } from './config-reader.ts'
+import type {
+  ConfigError,
+  ConfigPatch,
+  ConfigResult,
+  ConfigSnapshot,
+  Frozen,
+} from './config-types.ts'
+import type { ConfigTarget } from './config-writer.ts'
+import type { HistoryOptions, HistoryPage } from './history.ts'
+import type { CachedOptions } from './snapshot.ts'
+import type { CommitOptions } from './transaction.ts'
+
+/** Options for `q.config`. It also accepts the options of `q.cached`. */
+export interface ConfigOptions extends CachedOptions {
+  /**
+   * Called when a read finds that the stored configuration is invalid, once for each change to its
+   * keys. Default: `console.error`.
+   */
+  readonly onInvalid?: ((error: ConfigError) => unknown) | undefined
+}
+
+const CONFIG_OPTIONS: Rule = (value, path) => {
+  optional(PLAIN)(value, path)
+  const { onInvalid, ...cacheOptions }: ConfigOptions = value ?? {}
+  optional(FUNCTION)(onInvalid, `${path}.onInvalid`)
+  CACHED_OPTIONS(cacheOptions, path)
+}
+
+/** The validation rules for the arguments of `q.config`. */
+export const CONFIG_PARAMETERS = {
+  prefix: matching('a string that is empty or ends with "/"', /(^|\/)$/),
+  schema: is(
+    'a Standard Schema, such as z.object(...)',
+    (value) => Object(value?.['~standard']).validate,
+  ),
+  options: CONFIG_OPTIONS,
+}
+
+const COMMIT_OPTIONS = settings(COMMIT)
+const PATCH = is(
+  'an object or a function',
+  (value) => isPlain(value) || typeof value === 'function',
+)
+
+/**
+ * A typed, validated configuration that is read from memory, returned by `q.config`. Each top-level
+ * field is stored as JSON in its own key.
+ */
+export class Config<Input, Output = Input> {
+  readonly #target: ConfigTarget<Output>
+  readonly #cache: PrefixCache
+  readonly #onInvalid: ConfigOptions['onInvalid']
+  #reader: ConfigReader<Output> | undefined
+  /** The number of calls to `discardCopies` before the reader was created. */
+  #resets = 0
+
+  constructor(
+    target: ConfigTarget<Output>,
+    cache: PrefixCache,
+    onInvalid: ConfigOptions['onInvalid'],
+  ) {
+    this.#target = target
+    this.#cache = cache
+    this.#onInvalid = onInvalid
+  }
+
+  /**
+   * Returns the configuration from memory, with the schema's defaults and transforms applied. The
+   * value is frozen, because all callers share it.
+   *
+   * If the stored configuration is invalid, this returns the last valid one that it has read. If
+   * there is none, it rejects with a `ConfigError`.
+   *
+   * ```ts
+   * const { checkout } = await config.get()
+   * ```
+   */
+  async get(options?: CallOptions): Promise<Frozen<Output>> {
+    check('get', arguments, { options: CALL_OPTIONS })
+    return (await this.snapshot(options)).value
+  }
+
+  /**
+   * Like `get`, but also returns the value's revision and whether the value is stale.
+   *
+   * ```ts
+   * const { value, revision, stale, error } = await config.snapshot()
+   * ```
+   */
+  async snapshot(options?: CallOptions): Promise<ConfigSnapshot<Output>> {
+    check('snapshot', arguments, { options: CALL_OPTIONS })
+    // A test that resets the caches must also discard the last valid configuration.
+    if (this.#resets !== resets) this.#reader = undefined
+    this.#resets = resets
+    if (this.#reader === undefined) {
+      const { ConfigReader } = await import('./lazy.ts')
+      this.#reader ??= new ConfigReader(this.#target.prefix, this.#target.schema, this.#onInvalid)
+    }
+    return this.#reader.read(await this.#cache.snapshot(options))
+  }
+
+  /**
+   * Changes the fields in `patch` atomically. It validates the patch together with the current
+   * values of the other fields, and rejects with a `ConfigError` if the result would be invalid.
+   *
+   * To compute the patch from the current configuration, pass a function. It runs again if another
+   * client writes first, so it should have no side effects.
+   *
+   * ```ts
+   * await config.set({ checkout: false }, { settle: true, message: 'Payment provider is down' })
+   * await config.set(({ rateLimit }) => ({ rateLimit: rateLimit * 2 }))
+   * await config.set({ rateLimit: RESET }) // back to the default
+   * ```
+   */
+  async set(
+    patch: ConfigPatch<Input> | ((current: Frozen<Output>) => ConfigPatch<Input>),
+    options: CommitOptions = {},
+  ): Promise<ConfigResult<Output>> {
+    check('set', arguments, { patch: PATCH, options: COMMIT_OPTIONS })
+    const { setConfig } = await import('./lazy.ts')
+    return setConfig(this.#target, patch, options)
+  }
+
+  /**
+   * Lists the changes under the configuration's prefix, newest first, with the time, user and
+   * message of each. It works like `q.history`, and the key of each change is the field's name.
+   *
+   * ```ts
+   * for (const { revision, user, message } of (await config.history({ limit: 10 })).revisions)
+   *   console.log(revision, user, message)
+   * ```
+   */
+  async history(options: HistoryOptions = {}): Promise<HistoryPage> {
+    check('history', arguments, { options: optional(PLAIN) })
+    return this.#target.keys.history({ prefix: '' }, options)
+  }
+
+  /**
+   * Restores every field to its value at `revision`, atomically and as a new revision. Rejects with
+   * a `ConfigError` if that configuration is invalid under the current schema, or if a nested key
+   * under the prefix has changed since. It can also fail like `q.rollback`.
+   *
+   * ```ts
+   * const { revision } = await config.set({ rateLimit: 1 })
+   * await config.rollback(revision - 1n, { settle: true }) // undoes that change
+   * ```
+   */
+  async rollback(revision: bigint, options: CommitOptions = {}): Promise<ConfigResult<Output>> {
+    check('rollback', arguments, { revision: REVISION, options: COMMIT_OPTIONS })
+    // In a read, revision 0 means the current revision, so the rollback would silently do nothing.
+    is('at least 1n', Boolean)(revision, 'rollback: revision')
+    const { rollbackConfig } = await import('./lazy.ts')
+    return rollbackConfig(this.#target, revision, options)
+  }
+}

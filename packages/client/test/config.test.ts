@@ -1,0 +1,402 @@
+/** `q.config` against the real edge and a real member, in process. */
+import { type } from 'arktype'
+import * as v from 'valibot'
+import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest'
+import { z } from 'zod'
+import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
+import { discardCopies } from '../src/cached.ts'
+import { ConfigError, type ConfigOptions, type ConfigSchema, connect, RESET } from '../src/index.ts'
+
+afterEach(() => void vi.restoreAllMocks())
+
+/**
+ * Returns a configuration under `app/`, and a second client that acts as another writer. The
+ * configuration refreshes on every read, unless `options` say otherwise.
+ */
+function setUp<Input extends object, Output>(
+  schema: ConfigSchema<Input, Output>,
+  options: ConfigOptions = { maxStale: 0 },
+) {
+  const deployment = Deployment.single()
+  const network = {
+    calls: 0,
+    /** Runs before each of the configuration's transactions that write. */
+    beforeWrite: async (): Promise<unknown> => undefined,
+  }
+  const send = (url: unknown, init?: RequestInit) => deployment.fetch(String(url), init)
+  const other = connect({ url: LOCAL_ORIGIN, session: false, fetch: send })
+  const q = connect({
+    url: LOCAL_ORIGIN,
+    session: false,
+    fetch: async (url, init) => {
+      network.calls++
+      if (/request_(put|delete)/.test(String(init?.body))) await network.beforeWrite()
+      return send(url, init)
+    },
+  })
+  const reported: ConfigError[] = []
+  const config = q.config('app/', schema, { onInvalid: (e) => reported.push(e), ...options })
+  const stored = async () =>
+    Object.fromEntries((await other.getAll({ prefix: '' })).map((e) => [e.key, e.text()]))
+  /** Runs `write` between the next read and write of `config.set`. */
+  const interleave = (write: () => Promise<unknown>): void => {
+    network.beforeWrite = () => {
+      network.beforeWrite = async () => undefined
+      return write()
+    }
+  }
+  return { config, q, other, stored, reported, network, interleave }
+}
+
+/** Returns the paths of the issues in the ConfigError that `call` rejects with. */
+async function rejectedPaths(call: Promise<unknown>, code = 'INVALID_ARGUMENT') {
+  const error = await call.then(
+    () => expect.unreachable('the call succeeded'),
+    (thrown: ConfigError) => thrown,
+  )
+  expect(error).toBeInstanceOf(ConfigError)
+  expect(error).toMatchObject({ code, outcome: 'not done', retryable: false })
+  return error.issues.map(({ path }) => path)
+}
+
+const ZOD = z.object({
+  checkout: z.boolean().default(true),
+  rateLimit: z.number().min(1).default(100),
+  hosts: z.array(z.string()).default([]),
+  extra: z.unknown().optional(),
+})
+const VALIBOT = v.object({
+  checkout: v.optional(v.boolean(), true),
+  rateLimit: v.optional(v.pipe(v.number(), v.minValue(1)), 100),
+  hosts: v.optional(v.array(v.string()), []),
+  extra: v.optional(v.unknown()),
+})
+const ARKTYPE = type({
+  checkout: 'boolean = true',
+  rateLimit: 'number >= 1 = 100',
+  hosts: type('string[]').default(() => []),
+  'extra?': 'unknown',
+})
+const DEFAULTS = { checkout: true, rateLimit: 100, hosts: [] }
+
+describe.each<[string, ConfigSchema<z.input<typeof ZOD>, object>]>([
+  ['zod', ZOD],
+  ['zod, asynchronous', ZOD.refine(async () => true)],
+  ['valibot', VALIBOT],
+  ['valibot, asynchronous', v.objectAsync(VALIBOT.entries)],
+  ['arktype', ARKTYPE],
+])('%s', (_, schema) => {
+  test('applies defaults, and stores only the patched fields, as one JSON key each', async () => {
+    const { config, other, stored } = setUp(schema)
+    expect(await config.get()).toEqual(DEFAULTS)
+    const { value, revision } = await config.set({ checkout: false, hosts: ['a'] })
+    expect(value).toEqual({ checkout: false, rateLimit: 100, hosts: ['a'] })
+    expect(await stored()).toEqual({ 'app/checkout': 'false', 'app/hosts': '["a"]' })
+    const entries = await other.getAll({ prefix: 'app/' })
+    expect(entries.map((entry) => entry.revision)).toEqual([revision, revision])
+    await other.put('app/rateLimit', '5')
+    expect(await config.get()).toEqual({ ...value, rateLimit: 5 })
+  })
+
+  test('rejects an invalid patch with the path of each issue, and writes none of it', async () => {
+    const { config, stored } = setUp(schema)
+    const paths = await rejectedPaths(
+      config.set({ checkout: false, rateLimit: 0, hosts: ['a', 1 as never] }),
+    )
+    expect(paths.sort()).toStrictEqual([['hosts', 1], ['rateLimit']])
+    expect(await stored()).toEqual({})
+  })
+
+  test('rejects a misspelled field, but accepts a declared field of any type', async () => {
+    const { config, stored } = setUp(schema)
+    for (const name of ['chekout', 'constructor', 'toString'])
+      for (const value of [false, RESET])
+        expect(await rejectedPaths(config.set({ [name]: value }))).toEqual([[name]])
+    await config.set({ extra: { any: ['thing'] } })
+    expect(await stored()).toEqual({ 'app/extra': '{"any":["thing"]}' })
+  })
+
+  test('RESET restores the default, and removes a field that the schema no longer has', async () => {
+    const { config, other, stored } = setUp(schema)
+    await other.put('app/retired', '1')
+    await config.set({ checkout: false })
+    const { value } = await config.set({
+      checkout: RESET,
+      rateLimit: RESET,
+      ['retired' as string]: RESET,
+    })
+    expect(value).toEqual(DEFAULTS)
+    expect(await stored()).toEqual({})
+  })
+
+  test('keys that are not fields affect neither reads nor writes', async () => {
+    const { config, other, reported } = setUp(schema)
+    const invalidKey = new Uint8Array([...new TextEncoder().encode('app/'), 0xff])
+    for (const key of ['app/', 'app/db/checkout', 'app/__proto__', invalidKey])
+      await other.put(key, '{"checkout":false}')
+    await other.put('app/notes', 'not JSON')
+    expect(await config.get()).toStrictEqual(DEFAULTS)
+    expect((await config.set({ rateLimit: 7 })).value).toStrictEqual({ ...DEFAULTS, rateLimit: 7 })
+    expect(reported).toEqual([])
+  })
+})
+
+test('infers the input type for writes and the read-only output type for reads', async () => {
+  const zod = setUp(z.object({ port: z.string().default('80').transform(Number) })).config
+  expectTypeOf(await zod.get()).toEqualTypeOf<{ readonly port: number }>()
+  // @ts-expect-error: writes take the input type.
+  await rejectedPaths(zod.set({ port: 80 }))
+  const [valibot, arktype] = [setUp(VALIBOT).config, setUp(ARKTYPE).config]
+  expectTypeOf((await valibot.get()).hosts).toEqualTypeOf<readonly string[]>()
+  expectTypeOf((await arktype.get()).rateLimit).toEqualTypeOf<number>()
+  // @ts-expect-error: the field does not exist.
+  await rejectedPaths(arktype.set({ chekout: false }))
+})
+
+describe('reads', () => {
+  test('come from memory, are validated once per change, and see own writes', async () => {
+    const validated = vi.fn(() => true)
+    const { config, network } = setUp(ZOD.refine(validated), {})
+    // Keep the cached copy fresh, however slow the machine is.
+    vi.spyOn(Date, 'now').mockReturnValue(Date.now())
+    vi.spyOn(performance, 'now').mockReturnValue(performance.now())
+    const [first] = await Promise.all([config.get(), config.get(), config.get()])
+    const { calls } = network
+    for (let i = 0; i < 1000; i++) expect(await config.get()).toBe(first)
+    expect([network.calls, validated.mock.calls.length]).toEqual([calls, 1])
+    await config.set({ checkout: false })
+    expect((await config.get()).checkout).toBe(false)
+  })
+
+  test('return a deeply frozen value, but leave class instances alone', async () => {
+    const { config } = setUp(
+      z.object({
+        rules: z.array(z.object({ path: z.string() })).default([{ path: '/' }]),
+        pattern: z
+          .string()
+          .default('a')
+          .transform((source) => new RegExp(source, 'g')),
+      }),
+    )
+    const value = await config.get()
+    expect([value, value.rules, value.rules[0]].map(Object.isFrozen)).toEqual([true, true, true])
+    expect(value.pattern.test('a')).toBe(true)
+  })
+
+  test.each([
+    ['has the wrong type', '"many"', ['rateLimit']],
+    ['is not JSON', 'many', ['rateLimit']],
+    ['is empty', '', ['rateLimit']],
+    ['is not UTF-8', new Uint8Array([0x22, 0xff, 0x22]), ['extra']],
+    ['overflows a number', '1e999', ['extra']],
+    ['has a __proto__ property', '{"__proto__":{"admin":true}}', ['extra', '__proto__']],
+    ['is nested too deeply', `${'['.repeat(50_000)}${']'.repeat(50_000)}`, ['extra']],
+  ])('keep the last valid configuration if a value %s', async (_, bytes, path) => {
+    const { config, other, reported } = setUp(ZOD)
+    const { revision } = await config.set({ checkout: false })
+    const { value } = await config.snapshot()
+    await other.put(`app/${path[0]}`, bytes)
+    for (let i = 0; i < 3; i++) {
+      const snapshot = await config.snapshot()
+      expect({ ...snapshot }).toEqual({ value, revision, stale: true, error: reported[0] })
+      expect(await config.get()).toBe(value)
+    }
+    expect(reported).toMatchObject([{ code: 'FAILED_PRECONDITION', issues: [{ path }] }])
+    await other.delete(`app/${path[0]}`)
+    expect(await config.snapshot()).toMatchObject({ stale: false, error: undefined })
+  })
+
+  test('throw if there is no last valid configuration, and report each change once', async () => {
+    const { config, other, reported } = setUp(ZOD)
+    for (const value of ['0', '-1']) {
+      await other.put('app/rateLimit', value)
+      for (let i = 0; i < 3; i++)
+        expect(await rejectedPaths(config.get(), 'FAILED_PRECONDITION')).toEqual([['rateLimit']])
+    }
+    expect(reported).toHaveLength(2)
+    expect(reported[0]?.message).toMatch(/^the configuration stored under "app\/" is invalid: rate/)
+  })
+
+  test('survive a transform and an onInvalid callback that throw', async () => {
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
+    const origin = z.string().transform((url) => new URL(url).origin)
+    const onInvalid = () => Promise.reject(new Error('cannot report'))
+    const { config, other } = setUp(z.object({ origin }), { maxStale: 0, onInvalid })
+    await config.set({ origin: 'https://a.test/path' })
+    await config.get()
+    await other.put('app/origin', '"not a URL"')
+    expect(await config.snapshot()).toMatchObject({
+      value: { origin: 'https://a.test' },
+      error: { message: expect.stringContaining('the validator threw') },
+    })
+    await expect.poll(() => logged.mock.calls).toEqual([[new Error('cannot report')]])
+  })
+
+  test('log an invalid configuration by default', async () => {
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => {})
+    const { config, other } = setUp(ZOD, { onInvalid: undefined })
+    await other.put('app/checkout', '1')
+    await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
+    expect(logged.mock.calls).toEqual([[expect.any(ConfigError)]])
+  })
+
+  test('resetting the caches also discards the last valid configuration', async () => {
+    const { config, other } = setUp(ZOD)
+    await config.get()
+    await other.put('app/checkout', '1')
+    discardCopies()
+    await rejectedPaths(config.get(), 'FAILED_PRECONDITION')
+  })
+
+  test('a slow validation of an older version does not become the last valid one', async () => {
+    const [started, finish] = [Promise.withResolvers<void>(), Promise.withResolvers<boolean>()]
+    const slowAtOne = async ({ rateLimit }: { rateLimit: number }) => {
+      if (rateLimit !== 1) return true
+      started.resolve()
+      return finish.promise
+    }
+    const { config, other } = setUp(ZOD.refine(slowAtOne))
+    await other.put('app/rateLimit', '1')
+    const slow = config.get()
+    await started.promise
+    await other.put('app/rateLimit', '2')
+    await config.get()
+    finish.resolve(true)
+    await slow
+    await other.put('app/rateLimit', '0')
+    expect((await config.get()).rateLimit).toBe(2)
+  })
+})
+
+describe('set', () => {
+  const RANGE = z
+    .object({ min: z.number().default(0), max: z.number().default(10) })
+    .refine(({ min, max }) => min <= max, { path: ['min'] })
+
+  test.each([
+    ['creates', { min: 1 }, { max: 5 }],
+    ['changes', { max: 20 }, { max: 5 }],
+    ['deletes', { max: 20 }, { max: RESET }],
+  ] as const)(
+    'keeps a cross-field rule if a concurrent write %s a field',
+    async (_, initial, patch) => {
+      const { config, other, interleave } = setUp(RANGE)
+      const rival = other.config('app/', RANGE, { maxStale: 0 })
+      await config.set(initial)
+      interleave(() => rival.set(patch))
+      const min = 'max' in initial ? 15 : 8
+      expect(await rejectedPaths(config.set({ min }))).toEqual([['min']])
+      expect(await rival.snapshot()).toMatchObject({ stale: false })
+    },
+  )
+
+  test('retries after a conflict, and a function sees the new value', async () => {
+    const { config, other, interleave } = setUp(ZOD)
+    interleave(() => other.put('app/hosts', '["first"]'))
+    const { value } = await config.set(({ hosts }) => ({ hosts: [...hosts, 'second'] }))
+    expect(value.hosts).toEqual(['first', 'second'])
+  })
+
+  test('gives up with ABORTED if conflicts continue until the timeout', async () => {
+    const { config, other, network, stored } = setUp(ZOD)
+    network.beforeWrite = async () => {
+      await other.put('app/rateLimit', '5')
+      vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 10_000)
+    }
+    await expect(config.set({ checkout: false })).rejects.toMatchObject({ code: 'ABORTED' })
+    expect(await stored()).toEqual({ 'app/rateLimit': '5' })
+  })
+
+  test('repairs an invalid configuration only if the patch fixes all of it', async () => {
+    const { config, other } = setUp(ZOD)
+    await other.put('app/checkout', 'off')
+    await other.put('app/rateLimit', '0')
+    expect(await rejectedPaths(config.set({ checkout: false }))).toEqual([['rateLimit']])
+    const update = config.set(() => ({ checkout: false }))
+    expect(await rejectedPaths(update, 'FAILED_PRECONDITION')).toEqual([['checkout']])
+    await config.set({ checkout: false, rateLimit: RESET })
+    expect(await config.get()).toEqual({ ...DEFAULTS, checkout: false })
+  })
+
+  test('stores the input, even if the schema transforms and renames it', async () => {
+    const schema = z.object({ seconds: z.number() }).transform((c) => ({ ms: c.seconds * 1000 }))
+    const { config, stored } = setUp(schema)
+    await config.set({ seconds: 2 })
+    expect([await stored(), await config.get()]).toEqual([{ 'app/seconds': '2' }, { ms: 2000 }])
+  })
+
+  const circular: Record<string, unknown> = {}
+  circular.self = circular
+  test.each([
+    ['undefined', undefined, []],
+    ['a nested undefined', { a: undefined }, ['a']],
+    ['NaN', [1, Number.NaN], [1]],
+    ['Infinity', Number.POSITIVE_INFINITY, []],
+    ['a bigint', 1n, []],
+    ['a Date', { at: new Date(0) }, ['at']],
+    ['a Map', new Map(), []],
+    ['a toJSON method', { toJSON: () => 1 }, ['toJSON']],
+    ['a sparse array', new Array(1), [0]],
+    ['a nested RESET', { a: RESET }, ['a']],
+    ['a circular value', circular, []],
+    ['a __proto__ property', JSON.parse('{"__proto__":1}'), ['__proto__']],
+  ])('rejects %s before any call', async (_, extra, path) => {
+    const { config, network } = setUp(ZOD)
+    expect(await rejectedPaths(config.set({ extra }))).toEqual([['extra', ...path]])
+    expect(network.calls).toBe(0)
+  })
+
+  test('accepts any valid name for a record, up to 127 fields', async () => {
+    const { config, other, stored } = setUp(z.record(z.string(), z.number()))
+    for (const name of ['', 'a/b', '__proto__', '\ud800'])
+      expect(await rejectedPaths(config.set({ [name]: 1 }))).toEqual([[name]])
+    const fields = Object.fromEntries(Array.from({ length: 127 }, (_, i) => [`é${i}`, i]))
+    await config.set(fields)
+    await config.set({ é0: 1 })
+    await expect(config.set({ more: 1 })).rejects.toThrow('128 stored fields exceed the limit')
+    expect(Object.keys(await stored())).toHaveLength(127)
+    // Reads have no such limit.
+    for (const name of ['x', 'y', 'z']) await other.put(`app/${name}`, '1')
+    expect(Object.keys(await config.get())).toHaveLength(130)
+  })
+
+  test('works in a namespace, with an empty prefix', async () => {
+    const { q, stored } = setUp(ZOD)
+    const config = q.namespace('tenants/a/').config('', ZOD)
+    await config.set({ checkout: false })
+    expect(await stored()).toEqual({ 'tenants/a/checkout': 'false' })
+    expect((await config.get()).checkout).toBe(false)
+  })
+})
+
+test('results and errors work with JSON.stringify', async () => {
+  const { config, other } = setUp(z.object({ at: z.string().transform((at) => new Date(at)) }))
+  const roundTrip = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+  const result = await config.set({ at: '2030-01-01' })
+  const json = { value: { at: '2030-01-01T00:00:00.000Z' }, revision: String(result.revision) }
+  expect(roundTrip(result)).toEqual(json)
+  expect(roundTrip(await config.snapshot())).toEqual({ ...json, stale: false })
+  await other.put('app/at', '1')
+  expect(roundTrip(await config.snapshot())).toMatchObject({
+    ...json,
+    error: { name: 'ConfigError', message: expect.any(String), issues: [{ path: ['at'] }] },
+  })
+})
+
+test('rejects invalid arguments with a TypeError', async () => {
+  const { q, config, network } = setUp(ZOD)
+  expect(() => q.config('app', ZOD)).toThrow('must be a string that is empty or ends with "/"')
+  expect(() => q.config('app/', {} as never)).toThrow('must be a Standard Schema')
+  expect(() => q.config('app/', ZOD, { maxage: 1 } as never)).toThrow('unknown field "maxage"')
+  for (const call of [
+    () => config.get({ settle: true } as never),
+    () => config.set(null as never),
+    () => config.set([] as never),
+    () => config.set({}, { setle: true } as never),
+    () => config.rollback(0n),
+    () => config.rollback(2 as never),
+  ])
+    await expect(call()).rejects.toThrow(TypeError)
+  expect(network.calls).toBe(0)
+  await expect(config.set((() => {}) as never)).rejects.toThrow(TypeError)
+})
