@@ -34,6 +34,7 @@ const { version } = JSON.parse(readFileSync(join(clientDir, 'package.json'), 'ut
   readonly version: string
 }
 const TARBALLS = [`quorate-client-${version}.tgz`, `quorate-${version}.tgz`]
+const PROVIDER = `quorate-openfeature-${version}.tgz`
 const copy = copyOfRepository()
 let project: string
 
@@ -52,12 +53,17 @@ function link(name: string): void {
 
 beforeAll(() => {
   project = mkdtempSync(join(tmpdir(), 'quorate-client-'))
-  for (const cwd of [join(copy, 'packages/client'), copy])
+  for (const cwd of [join(copy, 'packages/client'), join(copy, 'packages/openfeature'), copy])
     execFileSync('npm', ['pack', '--pack-destination', project], { cwd, stdio: 'ignore' })
   writeFileSync(join(project, 'package.json'), '{"type":"module","private":true}')
   run('npm', 'install', '--offline', ...TARBALLS.map((name) => `./${name}`))
   mkdirSync(join(project, 'node_modules/@types'))
-  for (const name of ['@types/node', 'undici-types', '@cloudflare', 'zod']) link(name)
+  for (const name of ['@types/node', 'undici-types', '@cloudflare', '@openfeature', 'zod'])
+    link(name)
+  // Unpack the provider by hand, because npm would fetch its dependencies from the registry.
+  const provider = join(project, 'node_modules/@quorate/openfeature')
+  mkdirSync(provider)
+  run('tar', '-xzf', PROVIDER, '-C', provider, '--strip-components=1')
 })
 afterAll(() => rmSync(project, { recursive: true, force: true }))
 
@@ -80,6 +86,7 @@ main().catch((error: unknown) => {
 
 test.each([
   ['@quorate/client', ['dist', 'runtime', 'package.json', 'README.md', 'LICENSE']],
+  ['@quorate/openfeature', ['dist', 'package.json', 'README.md', 'LICENSE']],
   ['quorate', ['dist', 'types', 'src', 'packages', 'package.json', 'README.md', 'LICENSE']],
 ])('%s contains exactly the expected files', (name, files) => {
   const installed = join(project, 'node_modules', name)
@@ -92,7 +99,7 @@ test('the quorate package includes the CLI', () => {
   expect(run('npx', '--no', 'quorate', 'help', 'init')).toContain('Usage: quorate init')
 })
 
-test.each(TARBALLS)(
+test.each([...TARBALLS, PROVIDER])(
   '%s passes publint and resolves with every supported module resolution',
   async (name) => {
     const tarball = readFileSync(join(project, name))
@@ -188,7 +195,8 @@ test('all TypeScript in the documentation compiles', () => {
   expect(docExamples.length).toBeGreaterThan(10)
   const apiExamples = examples(join(project, 'node_modules/@quorate/client/dist'))
   ;[...docExamples, ...apiExamples].forEach((code, i) => {
-    writeFileSync(join(project, `example-${i}.ts`), `${code}\nexport {}\n`)
+    const name = code.includes('@openfeature/') ? 'openfeature' : 'example'
+    writeFileSync(join(project, `${name}-${i}.ts`), `${code}\nexport {}\n`)
   })
   writeFileSync(join(project, 'ambient.d.ts'), AMBIENT)
   const compilerOptions = {
@@ -197,6 +205,14 @@ test('all TypeScript in the documentation compiles', () => {
   }
   const include = ['example-*.ts', 'ambient.d.ts']
   writeFileSync(join(project, 'tsconfig.json'), JSON.stringify({ compilerOptions, include }))
+  run(tsc, '-p', '.')
+  // The OpenFeature SDK needs Node's types, whose globals conflict with those of Workers.
+  const withNode = { types: ['@cloudflare/workers-types', 'node'], skipLibCheck: true }
+  const openFeature = {
+    compilerOptions: { ...compilerOptions, ...withNode },
+    include: ['openfeature-*.ts', 'ambient.d.ts'],
+  }
+  writeFileSync(join(project, 'tsconfig.json'), JSON.stringify(openFeature))
   run(tsc, '-p', '.')
 })
 

@@ -1,0 +1,159 @@
+/** The provider behind the real OpenFeature SDK, against the real edge and a real member. */
+import { OpenFeature } from '@openfeature/server-sdk'
+import { connect } from '@quorate/client'
+import { afterEach, expect, test, vi } from 'vitest'
+import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
+import { QuorateProvider, type QuorateProviderOptions } from '../src/index.ts'
+
+afterEach(async () => {
+  vi.restoreAllMocks()
+  await OpenFeature.clearProviders()
+})
+
+/** Stores `flags` under `flags/`. Strings are stored as they are, and other values as JSON. */
+async function setUp(flags: Record<string, unknown>, options?: QuorateProviderOptions) {
+  const deployment = Deployment.single()
+  const network = { calls: 0, isDown: false }
+  const q = connect({
+    url: LOCAL_ORIGIN,
+    session: false,
+    fetch: async (url, init) => {
+      network.calls++
+      // The client does not retry this error, which keeps the tests short.
+      if (network.isDown) return Response.json({ code: 13, message: 'down' }, { status: 500 })
+      return deployment.fetch(String(url), init)
+    },
+  })
+  for (const [name, flag] of Object.entries(flags))
+    await q.put(`flags/${name}`, typeof flag === 'string' ? flag : JSON.stringify(flag))
+  network.calls = 0
+  await OpenFeature.setProviderAndWait(new QuorateProvider(q, options))
+  const logger = { error: vi.fn(), warn: vi.fn(), info: vi.fn(), debug: vi.fn() }
+  return { q, network, logger, client: OpenFeature.getClient().setLogger(logger) }
+}
+
+/** Stops the clocks that the cache reads. Returns a function that advances them. */
+function stopClock(): (ms: number) => void {
+  const [wall, monotonic] = [Date.now(), performance.now()]
+  let elapsed = 0
+  vi.spyOn(Date, 'now').mockImplementation(() => wall + elapsed)
+  vi.spyOn(performance, 'now').mockImplementation(() => monotonic + elapsed)
+  return (ms) => {
+    elapsed += ms
+  }
+}
+
+const ON_OFF = { state: 'ENABLED', variants: { on: true, off: false }, defaultVariant: 'off' }
+const STAFF = {
+  ...ON_OFF,
+  targeting: { if: [{ ends_with: [{ var: 'email' }, '@example.com'] }, 'on', null] },
+}
+
+test('a plain JSON value is a static flag of its type', async () => {
+  const { client } = await setUp({ a: false, b: '"dark"', c: 0, d: { sizes: [1] }, e: [1, 2] })
+  expect(await client.getBooleanDetails('a', true)).toMatchObject({
+    value: false,
+    reason: 'STATIC',
+  })
+  expect(await client.getStringValue('b', 'light')).toBe('dark')
+  expect(await client.getNumberValue('c', 7)).toBe(0)
+  expect(await client.getObjectValue('d', {})).toEqual({ sizes: [1] })
+  expect(await client.getObjectValue('e', [])).toEqual([1, 2])
+})
+
+test('evaluates targeting rules, and returns the default value for a disabled flag', async () => {
+  const { client } = await setUp({ staff: STAFF, disabled: { ...ON_OFF, state: 'DISABLED' } })
+  const details = (email: string) => client.getBooleanDetails('staff', false, { email })
+  expect(await details('ann@example.com')).toMatchObject({
+    value: true,
+    variant: 'on',
+    reason: 'TARGETING_MATCH',
+  })
+  expect(await details('ben@example.org')).toMatchObject({ value: false, reason: 'DEFAULT' })
+  expect(await client.getBooleanDetails('disabled', true)).toMatchObject({
+    value: true,
+    reason: 'DISABLED',
+  })
+})
+
+test('a percentage rollout is stable for each user, and is evaluated from memory', async () => {
+  stopClock()
+  const targeting = {
+    fractional: [
+      ['on', 25],
+      ['off', 75],
+    ],
+  }
+  const { client, network } = await setUp({ rollout: { ...ON_OFF, targeting } })
+  expect(network.calls).toBe(0)
+  await client.getBooleanValue('rollout', false)
+  const { calls } = network
+  const evaluate = () =>
+    Promise.all(
+      Array.from({ length: 1000 }, (_, i) =>
+        client.getBooleanValue('rollout', false, { targetingKey: `user-${i}` }),
+      ),
+    )
+  const values = await evaluate()
+  expect(values.filter(Boolean).length / 1000).toBeCloseTo(0.25, 1)
+  expect(await evaluate()).toEqual(values)
+  expect(network.calls).toBe(calls)
+})
+
+test.each([
+  ['is not JSON', 'on'],
+  ['has no state', { variants: { on: true }, defaultVariant: 'on' }],
+  ['has null variants', { ...ON_OFF, variants: null }],
+  ['has an unknown default variant', { ...ON_OFF, defaultVariant: 'maybe' }],
+  ['has an unknown operator', { ...ON_OFF, targeting: { nonsense: [] } }],
+  ['is nested too deeply', `${'['.repeat(50_000)}${']'.repeat(50_000)}`],
+])('a flag that %s fails alone, until it is fixed', async (_, bad) => {
+  const { q, client } = await setUp({ bad, good: true })
+  expect(await client.getBooleanDetails('bad', true)).toMatchObject({
+    value: true,
+    reason: 'ERROR',
+    errorCode: 'PARSE_ERROR',
+  })
+  expect(await client.getBooleanValue('good', false)).toBe(true)
+  await q.put('flags/bad', 'false')
+  expect(await client.getBooleanValue('bad', true)).toBe(false)
+})
+
+test('logs a malformed flag once, not on every evaluation', async () => {
+  const { client, logger } = await setUp({ bad: 'on' })
+  for (let i = 0; i < 3; i++) await client.getBooleanValue('bad', false)
+  expect(logger.error.mock.calls).toEqual([[expect.stringContaining('flag "bad" is malformed')]])
+})
+
+test('reports a missing flag and a type mismatch, and accepts any key as a name', async () => {
+  const { client } = await setUp({ count: 1, ['__proto__']: true, 'team/dark': true })
+  const errorCode = async (key: string) => (await client.getBooleanDetails(key, false)).errorCode
+  expect(await errorCode('constructor')).toBe('FLAG_NOT_FOUND')
+  expect(await errorCode('count')).toBe('TYPE_MISMATCH')
+  for (const key of ['__proto__', 'team/dark'])
+    expect(await client.getBooleanValue(key, false)).toBe(true)
+})
+
+test("one caller's changes to an object value do not reach the next", async () => {
+  const { client } = await setUp({ list: [1] })
+  ;((await client.getObjectValue('list', [])) as number[]).push(2)
+  expect(await client.getObjectValue('list', [])).toEqual([1])
+})
+
+test('reads the flags under the given prefix only', async () => {
+  const { client } = await setUp({ 'a/dark': true, dark: false }, { prefix: 'flags/a/' })
+  expect(await client.getBooleanValue('dark', false)).toBe(true)
+})
+
+test('in an outage, staleIfError serves the last value as STALE, and then the default', async () => {
+  const advance = stopClock()
+  const { client, network } = await setUp({ dark: true, count: 1 }, { staleIfError: 60_000 })
+  const details = (key = 'dark') => client.getBooleanDetails(key, false)
+  expect(await details()).toMatchObject({ value: true, reason: 'STATIC' })
+  network.isDown = true
+  advance(10_000)
+  expect(await details()).toMatchObject({ value: true, reason: 'STALE' })
+  expect(await details('count')).toMatchObject({ reason: 'ERROR', errorCode: 'TYPE_MISMATCH' })
+  advance(100_000)
+  expect(await details()).toMatchObject({ value: false, reason: 'ERROR', errorCode: 'GENERAL' })
+})
