@@ -1,20 +1,37 @@
-/** Reads feature flags from an in-memory cache on every request. */
+/** Serves typed feature flags from memory, and changes them with validation, history and undo. */
 import { env } from 'cloudflare:workers'
-import { type Binding, connect } from '@quorate/client'
+import { type Binding, ConfigError, connect } from '@quorate/client'
+import { z } from 'zod'
 
 const { QUORATE } = env as { readonly QUORATE: Binding }
-const q = connect(QUORATE)
-const flags = q.cached('flags/', { maxStale: 2000 })
+
+const flags = connect(QUORATE).config(
+  'flags/',
+  z.object({
+    theme: z.enum(['light', 'dark']).default('light'),
+    pageSize: z.int().min(1).max(100).default(20),
+  }),
+)
 
 export default {
   async fetch(request: Request): Promise<Response> {
-    const key = `flags${new URL(request.url).pathname}`
-    if (request.method === 'PUT') {
-      // Authenticate the caller here before you deploy this Worker.
-      await q.put(key, await request.text())
-      return new Response(null, { status: 204 })
+    const { pathname, searchParams } = new URL(request.url)
+    const route = `${request.method} ${pathname}`
+    if (route === 'GET /') return Response.json(await flags.get())
+
+    // Authenticate the caller here before you deploy this Worker.
+    const options = { message: searchParams.get('message') ?? undefined }
+    try {
+      if (route === 'PATCH /') return Response.json(await flags.set(await request.json(), options))
+      if (route === 'GET /history') return Response.json(await flags.history())
+      if (route === 'POST /rollback') {
+        const revision = BigInt(searchParams.get('revision') ?? 0)
+        return Response.json(await flags.rollback(revision, options))
+      }
+    } catch (error) {
+      if (error instanceof ConfigError) return Response.json(error.issues, { status: 400 })
+      throw error
     }
-    const value = await flags.get(key).text()
-    return new Response(`${value ?? 'off'}\n`)
+    return new Response('Not found\n', { status: 404 })
   },
 }

@@ -1,0 +1,43 @@
+/** A kill switch that is checked in memory, and that reports when it is in effect everywhere. */
+import { env } from 'cloudflare:workers'
+import { type Binding, connect, SettleError } from '@quorate/client'
+import { z } from 'zod'
+
+const { QUORATE } = env as { readonly QUORATE: Binding }
+
+// With `maxStale`, an isolate that cannot reach a quorum throws instead of serving an old value.
+const switches = connect(QUORATE).config(
+  'switches/',
+  z.object({ payments: z.boolean().default(true) }),
+  { maxStale: 5000 },
+)
+
+/** Fails closed: payments are off unless the switch is known to be on. */
+async function arePaymentsOn(): Promise<boolean> {
+  const snapshot = await switches.snapshot({ timeout: 2000 }).catch(() => null)
+  return snapshot !== null && !snapshot.stale && snapshot.value.payments
+}
+
+async function setPayments(payments: boolean, message: string): Promise<Response> {
+  const state = payments ? 'on' : 'off'
+  try {
+    await switches.set({ payments }, { settle: true, message })
+    return new Response(`Payments are ${state} everywhere\n`)
+  } catch (error) {
+    if (!(error instanceof SettleError)) throw error
+    // The change is stored, but it is not confirmed everywhere. Repeating the request is safe.
+    return new Response(`Payments are ${state}, but ${error.message}\n`, { status: 202 })
+  }
+}
+
+export default {
+  async fetch(request: Request): Promise<Response> {
+    const route = `${request.method} ${new URL(request.url).pathname}`
+    // Authenticate the callers of these two routes before you deploy this Worker.
+    if (route === 'POST /off') return setPayments(false, await request.text())
+    if (route === 'POST /on') return setPayments(true, await request.text())
+
+    if (await arePaymentsOn()) return new Response('Payment accepted\n')
+    return new Response('Payments are paused\n', { status: 503 })
+  },
+}
