@@ -38,9 +38,10 @@ export const HOME_FRONTMATTER = {
       link: '/docs/guides/locks',
     },
     {
-      title: 'Cached reads',
-      details: 'Serve flags and configuration from memory, with a staleness limit that you choose.',
-      link: '/docs/guides/feature-flags',
+      title: 'Local reads, confirmed changes',
+      details:
+        'Serve typed configuration from memory, and learn when a change is in effect everywhere.',
+      link: '/docs/guides/configuration',
     },
     {
       title: 'Compatible with etcd',
