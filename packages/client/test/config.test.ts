@@ -5,7 +5,15 @@ import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest'
 import { z } from 'zod'
 import { Deployment, LOCAL_ORIGIN } from '../../../test/worker/deployment.ts'
 import { discardCopies } from '../src/cached.ts'
-import { ConfigError, type ConfigOptions, type ConfigSchema, connect, RESET } from '../src/index.ts'
+import {
+  ConfigError,
+  type ConfigOptions,
+  type ConfigSchema,
+  connect,
+  RESET,
+  SettleError,
+} from '../src/index.ts'
+import { SetCacheLifetime } from '../src/rpc.ts'
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -20,6 +28,8 @@ function setUp<Input extends object, Output>(
   const deployment = Deployment.single()
   const network = {
     calls: 0,
+    settleCalls: 0,
+    canSettle: true,
     /** Runs before each of the configuration's transactions that write. */
     beforeWrite: async (): Promise<unknown> => undefined,
   }
@@ -30,6 +40,10 @@ function setUp<Input extends object, Output>(
     session: false,
     fetch: async (url, init) => {
       network.calls++
+      if (String(url).endsWith('/settle')) {
+        network.settleCalls++
+        if (!network.canSettle) return Response.json({ code: 13, message: 'down' }, { status: 500 })
+      }
       if (/request_(put|delete)/.test(String(init?.body))) await network.beforeWrite()
       return send(url, init)
     },
@@ -380,6 +394,84 @@ test('results and errors work with JSON.stringify', async () => {
   expect(roundTrip(await config.snapshot())).toMatchObject({
     ...json,
     error: { name: 'ConfigError', message: expect.any(String), issues: [{ path: ['at'] }] },
+  })
+})
+
+describe('history and rollback', () => {
+  test('history lists each change with its message and its fields', async () => {
+    const { config, other } = setUp(ZOD)
+    await config.set({ checkout: false, rateLimit: 5 }, { message: 'incident' })
+    await other.put('elsewhere', '1')
+    await config.set({ checkout: RESET })
+    const { revisions } = await config.history()
+    expect(revisions.map(({ message, changes }) => [message, changes.map((c) => c.key)])).toEqual([
+      [null, ['checkout']],
+      ['incident', ['checkout', 'rateLimit']],
+    ])
+    expect((await config.history({ limit: 1 })).revisions).toHaveLength(1)
+  })
+
+  test('rollback restores every field in one new revision, even if invalid now', async () => {
+    const { config, other, stored } = setUp(ZOD, {})
+    await other.put('app/users/ann', 'data')
+    const before = await config.set({ checkout: false, rateLimit: 5 })
+    await config.set({ checkout: RESET, hosts: ['a'] })
+    await config.get()
+    const last = await other.put('app/rateLimit', 'broken')
+    const { value, revision } = await config.rollback(before.revision, { message: 'undo' })
+    expect([value, revision]).toEqual([before.value, last.revision + 1n])
+    expect(await config.get()).toEqual(before.value)
+    expect(await stored()).toEqual({
+      'app/checkout': 'false',
+      'app/rateLimit': '5',
+      'app/users/ann': 'data',
+    })
+    expect((await config.history()).revisions[0]).toMatchObject({
+      message: 'undo',
+      restoredRevision: before.revision,
+    })
+  })
+
+  test('rollback changes nothing if the revision is invalid, compacted or in the future', async () => {
+    const { config, other, stored } = setUp(ZOD)
+    const { revision: invalid } = await other.put('app/rateLimit', '0')
+    const { revision } = await config.set({ rateLimit: 5 })
+    expect(await rejectedPaths(config.rollback(invalid))).toEqual([['rateLimit']])
+    await other.compact(revision)
+    for (const target of [invalid, revision + 1n])
+      await expect(config.rollback(target)).rejects.toMatchObject({ code: 'OUT_OF_RANGE' })
+    expect(await stored()).toEqual({ 'app/rateLimit': '5' })
+  })
+
+  test('rollback does not undo a change to a nested key', async () => {
+    const { config, other, stored } = setUp(ZOD)
+    const { revision } = await config.set({ rateLimit: 5 })
+    await other.put('app/users/ann', 'data')
+    expect(await rejectedPaths(config.rollback(revision))).toEqual([['users/ann']])
+    expect(await stored()).toHaveProperty(['app/users/ann'])
+  })
+})
+
+describe('settle', () => {
+  test('another client sees a settled set and rollback, and a conflict is not settled', async () => {
+    const { config, other, network, interleave } = setUp(ZOD)
+    await other.call(SetCacheLifetime, { lifetime_ms: 200 }, { timeout: 60_000 })
+    const reader = other.config('app/', ZOD)
+    const { revision } = await reader.snapshot()
+    interleave(() => other.put('app/rateLimit', '5'))
+    await config.set({ checkout: false }, { settle: true })
+    expect([(await reader.get()).checkout, network.settleCalls]).toEqual([false, 1])
+    await config.rollback(revision, { settle: true })
+    expect([await reader.get(), network.settleCalls]).toEqual([DEFAULTS, 2])
+  })
+
+  test('a failure to settle reports the committed revision', async () => {
+    const { config, other, network } = setUp(ZOD)
+    network.canSettle = false
+    const error = await config.set({ checkout: false }, { settle: true }).catch((e: unknown) => e)
+    expect(error).toBeInstanceOf(SettleError)
+    const { revision } = (await other.get('app/checkout')) ?? {}
+    expect(error).toMatchObject({ revision, result: { revision, value: { checkout: false } } })
   })
 })
 

@@ -1,6 +1,6 @@
 /** Runs each example in workerd with its own configuration, and checks the claims in its README. */
 import { spawn } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -110,26 +110,52 @@ test('embedded: counts every visit once, and serves the API under its path prefi
   expect(crossOrigin.status).toBe(403)
 })
 
+test('flags: validates a change, lists it in the history and rolls it back', async () => {
+  const { curl } = await start('examples/flags/wrangler.toml', 'wrangler.toml')
+  const json = async (path: string, method?: string, body?: string): Promise<unknown> =>
+    JSON.parse(await curl(path, method, body))
+  const defaults = { theme: 'light', pageSize: 20 }
+  expect(await json('/')).toEqual(defaults)
+  await curl('/?message=Launch', 'PATCH', '{"theme":"dark"}')
+  expect(await json('/', 'PATCH', '{"pageSize":0}')).toMatchObject([{ path: ['pageSize'] }])
+  expect(await json('/')).toEqual({ theme: 'dark', pageSize: 20 })
+  expect(await json('/history')).toMatchObject({
+    revisions: [{ revision: '2', message: 'Launch', changes: [{ key: 'theme' }] }],
+  })
+  expect(await json('/rollback?revision=1', 'POST')).toEqual({ value: defaults, revision: '3' })
+  expect(await json('/')).toEqual(defaults)
+})
+
 // These tests wait for real time to pass, so they run concurrently. All examples start first,
 // because starting one takes enough CPU time to cost another its lease.
 describe.concurrent('over time', () => {
   type Example = Awaited<ReturnType<typeof start>>
-  let flags: Example
+  let killSwitch: Example
   let cron: Example
   let election: Example
   beforeAll(async () => {
-    flags = await start('examples/flags/wrangler.toml', 'wrangler.toml')
+    const [config, copy] = ['examples/kill-switch/wrangler.toml', 'examples/kill-switch/other.toml']
+    writeFileSync(copy, readFileSync(config, 'utf8').replace('"kill-switch"', '"other"'))
+    killSwitch = await start(config, copy, 'wrangler.toml')
     cron = await start('examples/cron/wrangler.toml', 'wrangler.toml')
     election = await start('examples/election/wrangler.toml', 'wrangler.toml')
   }, 300_000)
 
-  test('flags: serves a changed flag within two seconds', async () => {
-    const { curl } = flags
-    expect(await curl('/dark')).toBe('off\n')
-    await curl('/dark', 'PUT', 'on')
-    // The example promises this bound in real time.
-    await sleep(2001)
-    expect(await curl('/dark')).toBe('on\n')
+  test('kill-switch: a switch is off in another Worker as soon as the write has returned', async () => {
+    const { server, curl } = killSwitch
+    // This Worker has its own isolate, so it does not benefit from reading its own writes.
+    const pay = async () => (await server.getWorker('other').fetch('http://other/pay')).text()
+    expect(await pay()).toBe('Payment accepted\n')
+    let isSettled = false
+    const off = curl('/off', 'POST', 'Duplicate charges').finally(() => {
+      isSettled = true
+    })
+    // Keep the other Worker's copy in use while the write settles.
+    while (!isSettled) await Promise.all([pay(), sleep(100)])
+    expect(await off).toBe('Payments are off everywhere\n')
+    expect([await pay(), await curl('/pay')]).toEqual(Array(2).fill('Payments are paused\n'))
+    expect(await curl('/on', 'POST')).toBe('Payments are on everywhere\n')
+    expect(await pay()).toBe('Payment accepted\n')
   })
 
   test('cron: one run writes at a time, and a run that lost the lock is rejected', async () => {
