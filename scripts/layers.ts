@@ -145,6 +145,7 @@ export function importViolation(file: string, target: string): string | undefine
 /** Files in src/ that any package may import and bundle. */
 const SHARED = [
   'src/proto/etcd.proto',
+  'src/codes.ts',
   'src/errors.ts',
   'src/backup/hashkv.ts',
   'src/backup/status.ts',

@@ -3,6 +3,7 @@
  * api/v3rpc/rpctypes/error.go in etcd). Every error has a reason, a stable name that identifies it.
  * Reasons are public API and are listed in docs/reference/errors.md.
  */
+import { Code } from './codes.ts'
 import {
   MAX_MEMBERS,
   MAX_REMOVED_MEMBERS,
@@ -11,27 +12,7 @@ import {
   MAX_ROLLBACK_KEYS,
 } from './limits.ts'
 
-/** gRPC status codes. */
-export const Code = {
-  OK: 0,
-  Canceled: 1,
-  Unknown: 2,
-  InvalidArgument: 3,
-  DeadlineExceeded: 4,
-  NotFound: 5,
-  AlreadyExists: 6,
-  PermissionDenied: 7,
-  ResourceExhausted: 8,
-  FailedPrecondition: 9,
-  Aborted: 10,
-  OutOfRange: 11,
-  Unimplemented: 12,
-  Internal: 13,
-  Unavailable: 14,
-  DataLoss: 15,
-  Unauthenticated: 16,
-} as const
-export type Code = (typeof Code)[keyof typeof Code]
+export { Code }
 
 /** The errors with a fixed message, keyed by reason. */
 const FIXED = {

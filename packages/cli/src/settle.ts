@@ -16,7 +16,7 @@ export function addSettleOption(command: Command): Command {
 export async function settleIfRequested(
   client: Client,
   { settle }: SettleOption,
-  { header }: { readonly header?: ResponseHeader },
+  { header }: { readonly header?: Pick<ResponseHeader, 'revision'> },
 ): Promise<void> {
   if (!settle) return
   try {

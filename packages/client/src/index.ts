@@ -5,14 +5,11 @@
 export type { PrefixCache } from './cached.ts'
 export type { CallOptions, Credentials, ReadOptions } from './caller.ts'
 export type {
-  BindingOptions,
   Client,
-  ConnectOptions,
   RangeBuilder,
   TTLOptions,
   WriteOptions,
 } from './client.ts'
-export { connect } from './client.ts'
 export type { Config, ConfigOptions } from './config.ts'
 export {
   ConfigError,
@@ -24,6 +21,7 @@ export {
   type Frozen,
   RESET,
 } from './config-types.ts'
+export { type BindingOptions, type ConnectOptions, connect } from './connect.ts'
 export type { Election } from './election.ts'
 export type { Entry, EntryJSON, GetQuery } from './entry.ts'
 export { type Code, type ErrorOutcome, QuorateError, SettleError } from './errors.ts'

@@ -66,6 +66,20 @@ test('the timeout does not limit the wait for a long lifetime', async () => {
   })
 })
 
+test('a put with a TTL settles after its lease is granted, however long that takes', async () => {
+  const { q, calls } = client(() => complete(300_000))
+  const { value, at } = await outcomeOf(q.put('a', 'b', { ttl: 600, settle: true }))
+  expect([value, at]).toMatchObject([{ revision: 9n }, 300_000])
+  expect(calls.map(({ path }) => path)).toEqual(['lease/grant', 'kv/put', 'settle'])
+})
+
+test('a rollback settles, unless it is a dry run', async () => {
+  const { q, calls } = client(() => complete(5207))
+  await outcomeOf(q.rollback('a', 2n, { settle: true, dryRun: true }))
+  await outcomeOf(q.rollback('a', 2n, { settle: true }))
+  expect(calls.map(({ path }) => path)).toEqual(['rollback', 'rollback', 'settle'])
+})
+
 test('neither an early timer nor a wall clock that jumps ahead shortens the wait', async () => {
   const { q } = client(() => complete(5000))
   const { setTimeout } = globalThis

@@ -7,15 +7,16 @@ import { changeRow, formatChange } from '../output/changes.ts'
 import { show } from '../output/show.ts'
 import { paintFor } from '../output/terminal.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions, usageError } from '../ranges.ts'
+import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 
-interface RollbackOptions extends RangeOptions {
+interface RollbackOptions extends RangeOptions, SettleOption {
   readonly to: bigint
   readonly dryRun?: boolean
   readonly message?: string
 }
 
 export function register(program: Command): void {
-  const command = rangeOptions(program.command('rollback').argument('<key>'))
+  const command = addSettleOption(rangeOptions(program.command('rollback').argument('<key>')))
     .description(
       `Restore a key or a range of keys to an earlier revision.
 
@@ -37,6 +38,7 @@ etcd does not support this command.`,
         simple: () => ({ styled: describe(result, to, dryRun) }),
         json: () => ({ revision, changed, ...(dryRun && { changes: changes.map(changeRow) }) }),
       })
+      if (!dryRun) await settleIfRequested(client, options, { header: { revision } })
     })
   example(
     command,

@@ -219,6 +219,8 @@ test('sets the cache lifetime, and settles writes and revisions', async () => {
   const explained = await run(['--endpoints', url, '--explain', 'put', 'gate', 'on', '--settle'])
   expect(explained).toMatchObject({ out: 'OK\n', err: expect.stringMatching(/^settle /m), code: 0 })
   expect(await quorate('del', 'gate', '--settle')).toBe('1\n')
+  const undo = ['rollback', 'gate', '--to', '2', '--settle']
+  expect((await run(['--endpoints', url, '--explain', ...undo])).err).toMatch(/^settle /m)
   expect(await quorate('settle', '2')).toBe('settled revision 2\n')
   await expect(quorate('settle', '999999', '--command-timeout', '1s')).rejects.toThrow(
     'revision 999999 is not settled',

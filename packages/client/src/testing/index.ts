@@ -14,7 +14,8 @@ import {
   STRING,
   settings,
 } from '../check.ts'
-import { type BindingOptions, type Client, type ConnectOptions, connect } from '../client.ts'
+import type { Client } from '../client.ts'
+import { type BindingOptions, type ConnectOptions, connect } from '../connect.ts'
 import type { Binding } from '../transport.ts'
 
 /** Options for `testCluster`. */

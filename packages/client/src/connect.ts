@@ -1,0 +1,148 @@
+/** Creates a client from its options. */
+import { AdaptiveTransport } from './adaptive.ts'
+import { BindingTransport, isBinding, scopeOfBinding } from './binding.ts'
+import { Caller, type Credentials, isWorker, type Scope } from './caller.ts'
+import {
+  BOOLEAN,
+  BYTES,
+  check,
+  DURATION,
+  FUNCTION,
+  invalid,
+  is,
+  isPlain,
+  listOf,
+  matching,
+  object,
+  optional,
+  STRING,
+} from './check.ts'
+import { Client } from './client.ts'
+import { HTTPTransport } from './http.ts'
+import { type Bytes, KeySpace, toBytes } from './keys.ts'
+import type { Platform } from './streams.ts'
+import type { Binding, RequestLocation, Transport } from './transport.ts'
+
+/** Options for `connect` with a URL. */
+export interface ConnectOptions extends Credentials, Platform {
+  /** The cluster's HTTP or HTTPS URL. Pass either `url` or `urls`. */
+  readonly url?: string | undefined
+  /**
+   * Several endpoints of the same cluster. If one fails, the client switches to the next and keeps
+   * using it.
+   */
+  readonly urls?: readonly string[] | undefined
+  /**
+   * Whether to multiplex calls and watches over one WebSocket. Only Quorate supports this.
+   *
+   * - `true`: keeps a session open from the first call until `close()`.
+   * - `false`: never opens a session.
+   * - Default: opens a session while the call rate is high.
+   *
+   * In Workers the default is `false`, because a WebSocket belongs to a single request. A Durable
+   * Object can pass `true`.
+   */
+  readonly session?: boolean | undefined
+  /** The name of a cluster in a Quorate deployment. Omit it to use the default cluster. */
+  readonly cluster?: string | undefined
+  /**
+   * A prefix that the client adds to every key it sends and strips from every key it returns.
+   * Passing `undefined` explicitly throws a TypeError, so that a missing setting cannot
+   * accidentally expose all keys.
+   */
+  readonly prefix?: Bytes
+  /** The default deadline for a call, including retries, in milliseconds. Default: 15,000. */
+  readonly timeout?: number | undefined
+  /**
+   * How long a watch or session may be silent before the client pings the server, in milliseconds.
+   * If no reply arrives within a third of this time, the client reconnects. Default: 30,000.
+   */
+  readonly heartbeat?: number | undefined
+}
+
+/** Options for `connect` with a binding. The binding determines the cluster and the identity. */
+export interface BindingOptions extends Pick<ConnectOptions, 'prefix' | 'timeout' | 'heartbeat'> {
+  /**
+   * Pass `request.cf` to try the member nearest to the request first. By default, calls go to the
+   * leader first.
+   */
+  readonly near?: RequestLocation | undefined
+}
+
+const CLIENT = {
+  prefix: BYTES,
+  timeout: DURATION,
+  heartbeat: is('milliseconds > 0', (value) => typeof value === 'number' && value > 0),
+}
+/** Also accepts a plain path, which a web page can use to call its own origin. */
+const ENDPOINT = matching('an http(s) URL', /^(https?:\/\/[^/]|\/)/i)
+const CONNECT_OPTIONS = object(
+  {
+    url: ENDPOINT,
+    urls: listOf(ENDPOINT),
+    cluster: matching('a name of a-z, 0-9 and -', /^[a-z0-9-]{1,63}$/),
+    username: STRING,
+    password: STRING,
+    token: is('a string or function', (value) => /string|function/.test(typeof value)),
+    session: BOOLEAN,
+    fetch: FUNCTION,
+    WebSocket: FUNCTION,
+    ...CLIENT,
+  },
+  'prefix',
+)
+const BINDING_OPTIONS = optional(
+  object({ ...CLIENT, near: is('request.cf', (cf) => cf && typeof cf === 'object') }, 'prefix'),
+)
+const TARGET = is(
+  '{ url } or a binding declared in the Wrangler configuration',
+  (value) => isBinding(value) || isPlain(value),
+)
+
+/**
+ * Creates a client for the cluster at `url`, or for the cluster behind a service binding. It does
+ * no I/O until the first call, so you can create it at module scope, even in a Worker. Throws a
+ * `TypeError` if an option is invalid or unknown.
+ *
+ * ```ts
+ * const q = connect({ url: 'http://127.0.0.1:2379' })
+ * await q.put('flags/dark', 'on')
+ * ```
+ */
+export function connect(options: ConnectOptions): Client
+export function connect(binding: Binding, options?: BindingOptions): Client
+export function connect(
+  target: ConnectOptions | Binding,
+  bindingOptions: BindingOptions = {},
+): Client {
+  TARGET(target, 'connect: the first argument')
+  if (isBinding(target)) check('connect', arguments, { binding: TARGET, options: BINDING_OPTIONS })
+  else check('connect', arguments, { options: CONNECT_OPTIONS })
+  const options: ConnectOptions = isBinding(target) ? bindingOptions : target
+  const { prefix = '', timeout = 15_000, heartbeat = 30_000 } = options
+  const transports = isBinding(target)
+    ? [new BindingTransport(target, heartbeat, bindingOptions.near)]
+    : createTransports(target, heartbeat)
+  const scope = isBinding(target) ? () => scopeOfBinding(target) : scopeOf(target)
+  return new Client(new Caller(transports, options, timeout, scope), new KeySpace(toBytes(prefix)))
+}
+
+function scopeOf({ url, urls, cluster, username, password, token, fetch }: ConnectOptions): Scope {
+  // A custom `fetch` or a token function could call any cluster as any user.
+  const isKnown = fetch === undefined && typeof token !== 'function'
+  const scope = isKnown ? JSON.stringify([url, urls, cluster, username, password, token]) : null
+  return () => Promise.resolve(scope)
+}
+
+function createTransports(options: ConnectOptions, heartbeat: number): Transport[] {
+  const { url, urls = url === undefined ? [] : [url], cluster } = options
+  if (urls.length === 0 || (url && options.urls)) invalid('connect: pass either url or urls')
+  const { username, password, token } = options
+  if (username === undefined ? password !== undefined : token !== undefined)
+    invalid('connect: pass either username and password, or token')
+  const { session = isWorker ? false : undefined } = options
+  return urls.map((endpoint) => {
+    const http = new HTTPTransport(endpoint, cluster, options, heartbeat)
+    return session === false ? http : new AdaptiveTransport(http, options, heartbeat, session)
+  })
+}
