@@ -318,9 +318,10 @@ export class Caller {
   /**
    * Called when an attempt has received no response for a third of the timeout. Aborts the attempt,
    * because the endpoint may be unreachable. A write is aborted only if the next endpoint can
-   * deduplicate the retry.
+   * deduplicate the retry. A blocking call is expected to be slow, and a retry would start over.
    */
-  #onSlow(rpc: { readonly writes?: true }, { signal, abort }: Deadline): void {
+  #onSlow(rpc: Pick<Rpc<never, never>, 'writes' | 'waits'>, { signal, abort }: Deadline): void {
+    if (rpc.waits) return
     const next = this.#transports[(this.#preferred + 1) % this.#transports.length] as Transport
     if (!rpc.writes) abort(timeoutError())
     else

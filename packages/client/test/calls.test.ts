@@ -4,7 +4,7 @@ import { RangeResponse } from '../src/generated/messages.ts'
 import { ServerMessage } from '../src/generated/session.ts'
 import { connect } from '../src/index.ts'
 import { encode } from '../src/protobuf.ts'
-import { Lock, Range } from '../src/rpc.ts'
+import { Lock, Range, SetCacheLifetime } from '../src/rpc.ts'
 import { Session } from '../src/session.ts'
 import {
   advanceTo,
@@ -36,6 +36,21 @@ test('does not retry after a third of the timeout if the response has started to
   await vi.dynamicImportSettled()
   await advanceTo(1500)
   expect(await count).toBe(7)
+  expect(requestCount).toBe(1)
+})
+
+test('does not retry a blocking call after a third of the timeout', async () => {
+  let requestCount = 0
+  const fetch = async (url: string): Promise<Response> => {
+    if (url.endsWith('/version')) return quorateVersion()
+    requestCount++
+    await delay(5207)
+    return Response.json({ version: '1' })
+  }
+  const q = connect({ url: 'http://quorate.test', session: false, fetch })
+  const response = q.call(SetCacheLifetime, { lifetime_ms: 0 }).catch((error: unknown) => error)
+  await advanceTo(15_000)
+  expect(await response).toMatchObject({ version: 1n })
   expect(requestCount).toBe(1)
 })
 

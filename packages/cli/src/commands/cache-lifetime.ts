@@ -39,8 +39,7 @@ function set(
   ms: number,
 ): Promise<CacheLifetimeResponse> {
   if (ms < lifetime_ms) warn(`Waiting ${wait_ms} ms for copies with the old lifetime to expire.\n`)
-  // The client abandons an attempt after a third of the timeout.
-  const timeout = 3 * (wait_ms + MEMBERS_MS + globalsOf(command).commandTimeout)
+  const timeout = wait_ms + MEMBERS_MS + globalsOf(command).commandTimeout
   // Larger values would wrap around. The server rejects anything near this limit.
   const request = { lifetime_ms: Math.min(Math.round(ms), 2 ** 32 - 1) }
   return client.call(SetCacheLifetime, request, { timeout })

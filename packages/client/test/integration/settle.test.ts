@@ -8,7 +8,7 @@ test.concurrent.for(targets.filter(({ name }) => name === 'Quorate'))(
   "another client's cache sees a write that was settled over $transport",
   async ({ start, options }) => {
     const { url } = await start()
-    using writer = connect({ url, timeout: 60_000, ...options })
+    using writer = connect({ url, ...options })
     await writer.call(SetCacheLifetime, { lifetime_ms: 1000 })
     const cache = connect({ url, session: false }).cached('flags/')
     expect(await cache.get('flags/a')).toBeNull()
