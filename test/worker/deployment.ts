@@ -66,6 +66,10 @@ export class Deployment {
   readonly host: string
   /** The names of the Durable Objects that the edge cannot reach. */
   readonly unreachable = new Set<string>()
+  /** The objects that never respond. A request to one of them stays open until it is aborted. */
+  readonly hanging = new Set<string>()
+  /** The number of open requests to hanging objects. */
+  hungRequests = 0
   /** The jurisdictions that the runtime supports. Clear it to behave like a local workerd. */
   readonly jurisdictions = new Set(['eu', 'us', 'fedramp'])
   /** Injects a fault: 'before' drops the batch, and 'after' delivers it but drops the response. */
@@ -110,10 +114,12 @@ export class Deployment {
         )
           throw new TypeError('invalid locationHint')
         const post = this.#fetcher(object)
-        const fetch = async (url: string, init: RequestInit) =>
-          init.body instanceof Uint8Array
+        const fetch = async (url: string, init: RequestInit) => {
+          if (this.hanging.has(object)) return this.#hang(init)
+          return init.body instanceof Uint8Array
             ? post(url, { body: init.body })
             : this.#openWatch(object, new URL(url), new Headers(init.headers))
+        }
         return { fetch }
       },
     })
@@ -151,6 +157,16 @@ export class Deployment {
         return this.intercept(call, () => client.call(call))
       },
     }
+  }
+
+  #hang({ signal }: RequestInit): Promise<never> {
+    this.hungRequests++
+    return new Promise((_, reject) =>
+      signal?.addEventListener('abort', () => {
+        this.hungRequests--
+        reject(signal.reason)
+      }),
+    )
   }
 
   #openWatch(object: string, { searchParams }: URL, headers: Headers): object {

@@ -224,6 +224,8 @@ class RequestSender implements BatchSender {
   readonly #cluster: string
   readonly #caller: RoutingScope
   readonly #allCounts: boolean
+  /** When to abort a request, in milliseconds, or null for never. */
+  readonly #abortAfterMs: number | null
 
   constructor(address: MemberAddress, cluster: string, caller: RoutingScope, call: Call) {
     this.memory = caller.memory ?? isolateMemory(caller.env)
@@ -232,6 +234,9 @@ class RequestSender implements BatchSender {
     this.#cluster = cluster
     this.#caller = caller
     this.#allCounts = call.method === Method.METRICS
+    // Polls ignore the circuit breaker, so a member that hangs would take every connection.
+    this.#abortAfterMs =
+      call.method === Method.SETTLE_POLL ? (call.timeoutMs ?? 0) + MIN_ATTEMPT_MS : null
   }
 
   get signal() {
@@ -262,6 +267,7 @@ class RequestSender implements BatchSender {
     const { object } = this.#address
     const { MEMBERS } = this.#caller.env
     this.#caller.subrequests?.add()
+    if (this.#abortAfterMs !== null) signal ??= AbortSignal.timeout(this.#abortAfterMs)
     const response = await memberStub(MEMBERS, this.#address).fetch(`${EDGE_ORIGIN}/${object}`, {
       method: 'POST',
       body,

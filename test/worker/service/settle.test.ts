@@ -1,4 +1,4 @@
-import { describe, expect, test } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { Code } from '../../../src/errors.ts'
 import { RPCS } from '../../../src/etcd/generated/rpcs.ts'
 import { settleWaitMs } from '../../../src/etcd/settle.ts'
@@ -98,6 +98,25 @@ describe('settling', () => {
     setTimeout(() => d.unreachable.clear(), 5000)
     expect(await d.ok(SETTLE, { revision })).toMatchObject({ complete: true })
     expect(polled(d).length).toBeLessThan(20)
+  })
+
+  test('does not accumulate connections to a member that hangs', async () => {
+    // Fake timers do not affect `AbortSignal.timeout`.
+    const timeout = vi.spyOn(AbortSignal, 'timeout').mockImplementation((ms) => {
+      const controller = new AbortController()
+      setTimeout(() => controller.abort(), ms)
+      return controller.signal
+    })
+    onTestFinished(() => timeout.mockRestore())
+    const d = new Deployment()
+    const revision = d.cluster.m1.put('a')
+    d.cluster.sleep()
+    d.hanging.add('default/m3')
+    for (let round = 0; round < 6; round++) {
+      const { problem } = await d.ok(SETTLE, { revision, timeout_ms: 3000, allow_partial: true })
+      expect(problem).toMatch(/has not reached m3$/)
+      expect(d.hungRequests).toBeLessThanOrEqual(1)
+    }
   })
 
   test('waits for a learner that the edge did not know', async () => {
