@@ -38,6 +38,8 @@ export async function settle(
   const age = stopwatch()
   const deadline = createDeadline(timeout, signal)
   let missing: readonly string[] = []
+  /** Describes the members that were missing in the last round. */
+  let notSettled: QuorateError | undefined
   try {
     for (;;) {
       // Leave time for the response, which names the missing members.
@@ -48,11 +50,13 @@ export async function settle(
       const { complete, wait_ms, members, problem } = await caller.call(Settle, request, options)
       missing = members.filter(({ reached }) => !reached).map(({ name }) => name)
       if (complete) return await waitAtLeast(wait_ms, signal)
-      if (timeout - age() < MIN_ROUND_MS)
-        throw new QuorateError('UNAVAILABLE', problem, { reason: 'notSettled' })
+      notSettled = new QuorateError('UNAVAILABLE', problem, { reason: 'notSettled' })
+      if (timeout - age() < MIN_ROUND_MS) throw notSettled
     }
   } catch (thrown) {
-    const cause = toError(thrown)
+    // A member that hangs can delay the response to the last round past the deadline.
+    const failure = toError(thrown)
+    const cause = failure.code === 'DEADLINE_EXCEEDED' ? (notSettled ?? failure) : failure
     const { code, reason } = cause
     const state = write ? 'is committed, but not settled' : 'is not settled'
     const message = `revision ${revision} ${state}: ${explain(cause)}`

@@ -108,6 +108,15 @@ test('a missing member fails the call within its timeout, and the write is not r
   expect(calls.filter(({ path }) => path !== 'settle')).toHaveLength(1)
 })
 
+test('the error names the missing member even if the last round times out', async () => {
+  const { q } = client((request) => (now() < 6000 ? partial(request) : silence()))
+  expect((await outcomeOf(q.settle(9n))).value).toMatchObject({
+    message: 'revision 9 is not settled: revision 9 has not reached m3',
+    reason: 'notSettled',
+    missing: ['m3'],
+  })
+})
+
 test('the wait starts when the last member has the revision', async () => {
   const { q } = client((request) => (now() < 6000 ? partial(request) : complete(1000)))
   expect(await outcomeOf(q.settle(9n))).toEqual({ value: undefined, at: 7000 })
