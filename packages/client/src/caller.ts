@@ -210,7 +210,8 @@ export class Caller {
           !this.#shouldRetry(error, transport, token) ||
           !(isFree || this.#trySpend(isShed ? SHED_RETRY_MS : RETRY_MS))
         ) {
-          if (unknownOutcome) this.#recordWrite(request as object, true)
+          if (unknownOutcome || error.reason === 'writeResponseTooLarge')
+            this.#recordWrite(request as object, true)
           throw finalError(error, unknownOutcome)
         }
       } finally {

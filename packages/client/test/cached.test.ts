@@ -1,7 +1,10 @@
 /** When a cached read waits, how stale it may be and which calls it makes, on virtual time. */
 import { describe, expect, test, vi } from 'vitest'
-import { b64, unb64 } from '../../../test/harness/encoding.ts'
+import { b64, bytes, unb64 } from '../../../test/harness/encoding.ts'
+import { RangeResponse } from '../src/generated/messages.ts'
 import { type CachedOptions, type ConnectOptions, connect, op } from '../src/index.ts'
+import { encode } from '../src/protobuf.ts'
+import { Range } from '../src/rpc.ts'
 import { resetCaches } from '../src/testing/index.ts'
 import { advanceTo, connectionRefused, delay, now, silence, useVirtualTime } from './scripted.ts'
 
@@ -275,6 +278,24 @@ describe('own writes', () => {
     server.lag = 1
     server.fault = (isLocal) => (isLocal ? undefined : quorumFault)
     expect(await read()).toBe(expected)
+  })
+
+  test('a write whose response is too large invalidates the copy, also over a binding', async () => {
+    let value = 'old'
+    const call = async (method: number) => {
+      if (method === Range.method) {
+        const kvs = [{ key: bytes('flags/dark'), value: bytes(value) }]
+        return encode(RangeResponse, { kvs })
+      }
+      value = 'written'
+      return { code: 8, text: 'too large', reason: 'writeResponseTooLarge', unknown: false }
+    }
+    const binding = { call, fetch: silence }
+    const q = connect(binding)
+    const flags = q.cached('flags/')
+    expect(await flags.get('flags/dark').text()).toBe('old')
+    await expect(q.put('flags/dark', 'written', { previous: true })).rejects.toThrow('too large')
+    expect(await flags.get('flags/dark').text()).toBe('written')
   })
 
   test('a cache still sees them after the client has cached many other prefixes', async () => {
