@@ -178,8 +178,10 @@ const waiterKey = (lease: bigint): string => `/${lease.toString(16)}`
  * cannot filter it out and etcd's clients would still wait for it.
  */
 export function assertWaiter(queue: KeySpace, kv: KeyValue | undefined): void {
-  if (kv === undefined || (kv.lease !== 0n && toText(queue.strip(kv.key)) === waiterKey(kv.lease)))
-    return
+  if (kv === undefined) return
+  // Some clients, such as the `etcd3` package, write the lease ID in decimal.
+  const waiterKeys = kv.lease === 0n ? [] : [waiterKey(kv.lease), `/${kv.lease}`]
+  if (waiterKeys.includes(toText(queue.strip(kv.key)))) return
   const [name, key] = [queue.key(''), kv.key].map((bytes) => toText(bytes.subarray(0, 200)))
   throw new QuorateError(
     'FAILED_PRECONDITION',

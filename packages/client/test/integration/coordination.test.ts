@@ -126,6 +126,12 @@ describe.each(targets)('$name via $transport', ({ start, options }) => {
       expect(lock.fence).toBeGreaterThan(0n)
     })
 
+    test('accepts a candidate whose key has its lease ID in decimal', async () => {
+      await using lease = await q.lease(30)
+      await q.put(`decimal/${lease.id}`, 'other client', { lease })
+      expect((await q.election('decimal').leader())?.text()).toBe('other client')
+    })
+
     const inUse = (key: string) => ({
       code: 'FAILED_PRECONDITION',
       reason: 'lockNameInUse',
