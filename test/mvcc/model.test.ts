@@ -56,7 +56,7 @@ const steps = fc.array(
         /** Null for an entry from before cluster format 5. */
         user: fc.constantFrom(null, '', 'ann', 'bob'),
         message: fc.constantFrom('', 'why'),
-        budget: fc.constantFrom(1, 2, 5, 1000),
+        budget: fc.constantFrom(1, 2, 2.3, 5, 1000),
         /**
          * Whether to crash after each turn. The list is finite because a crash restarts the
          * compares.

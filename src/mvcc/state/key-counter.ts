@@ -1,7 +1,7 @@
 import { successor } from '../../base/bytes.ts'
 import { blob, firstRow, rowCost, rowLimitAfter } from '../../ports.ts'
 import type { Span } from '../model/keys.ts'
-import { type Budget, NewestScan, type ScanSource, SEEN } from '../tables/scan.ts'
+import { type Budget, NewestScan, rowLimit, type ScanSource, SEEN } from '../tables/scan.ts'
 import type { ReadPoint } from '../tables/versions.ts'
 
 const PAGE = `SELECT count(*), total(seen AND version > 0), total(NOT seen), max(key) FROM (
@@ -47,7 +47,7 @@ export class KeyCounter {
   #runPage(from: Uint8Array, budget: Budget): void {
     const at = this.#at
     const { end, single } = this.#span
-    const maxRows = Math.min(this.#pageRows, Math.max(64, budget.rows * COUNTED_PER_ROW))
+    const maxRows = rowLimit(Math.max(64, budget.rows * COUNTED_PER_ROW), this.#pageRows)
     const limit = rowLimitAfter(from, maxRows)
     this.#store.flush()
     const { sql } = this.#store
@@ -76,7 +76,7 @@ export class KeyCounter {
 
   /** A version reference includes the tombstone flag, so the version itself need not be read. */
   #runChanged(scan: NewestScan, budget: Budget): void {
-    const keys = scan.next(Math.min(MIN_PAGE_ROWS, budget.rows))
+    const keys = scan.next(rowLimit(budget.rows, MIN_PAGE_ROWS))
     for (const { key } of keys) budget.rows -= rowCost(key)
     for (const ref of this.#store.versions.refsAt(keys, this.#at))
       if (ref?.deleted === false) this.total++

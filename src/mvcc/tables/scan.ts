@@ -92,8 +92,14 @@ interface Page {
 
 /** The remaining budget of a slice. The code that does the work decrements it. */
 export interface Budget {
+  /** May be fractional or negative. Use `rowLimit` to size a query. */
   rows: number
   bytes: number
+}
+
+/** Converts what is left of a budget to a query's LIMIT, which must be a positive integer. */
+export function rowLimit(rows: number, max: number): number {
+  return Math.max(1, Math.ceil(Math.min(rows, max)))
 }
 
 /** The parts of the store that a scan needs. `flush` must be called before reading the tables. */
@@ -183,7 +189,7 @@ export class Scan {
     emit: (version: Version) => boolean,
   ): boolean {
     const useful = Math.max(Math.ceil(expected * 1.25), this.#deadRows)
-    const maxRows = Math.max(1, Math.min(this.#page, budget.rows, useful))
+    const maxRows = rowLimit(budget.rows, Math.min(this.#page, useful))
     const rowsThatFit = Math.ceil((2 * Math.max(0, budget.bytes)) / (this.#size + 1))
     const from = (this.#backward ? rest.end : rest.start) ?? EMPTY
     const limit = rowLimitAfter(from, Math.max(1, Math.min(maxRows, rowsThatFit)))

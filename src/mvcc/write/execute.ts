@@ -19,7 +19,7 @@ import { isExhausted, type Work } from '../state/work.ts'
 import type { ChangeSink } from '../state/writer.ts'
 import type { KeyState } from '../tables/key-pages.ts'
 import type { JobState } from '../tables/meta.ts'
-import { type Budget, NewestScan } from '../tables/scan.ts'
+import { type Budget, NewestScan, rowLimit } from '../tables/scan.ts'
 import { afterRevision } from '../tables/versions.ts'
 import { checkLeaves, checkPutPreconditions, chooseBranches, type LeafOp, leafOps } from './plan.ts'
 import { planRollback } from './rollback.ts'
@@ -186,7 +186,7 @@ function* removeSpan(x: Execution, span: Span, i: number, budget: Budget): Work<
   const rest = lastKey.length === 0 ? span : { ...span, start: successor(lastKey) }
   const scan = new NewestScan(store, rest)
   for (;;) {
-    const keys = scan.next(Math.max(1, Math.min(DELETE_PAGE, budget.rows * TOMBSTONES_PER_ROW)))
+    const keys = scan.next(rowLimit(budget.rows * TOMBSTONES_PER_ROW, DELETE_PAGE))
     const live = keys.filter(isLive)
     remove(x, live, i)
     budget.rows -= Math.ceil(keys.length / SCANNED_PER_ROW + live.length / TOMBSTONES_PER_ROW)
@@ -211,7 +211,7 @@ function* revoke(x: Execution, request: LeaseRevokeRequest, budget: Budget): Wor
   beginOp(job, 0)
   for (;;) {
     const last = job.lastKey.length === 0 ? null : job.lastKey
-    const limit = Math.min(DELETE_PAGE, Math.max(1, budget.rows))
+    const limit = rowLimit(budget.rows, DELETE_PAGE)
     const { keys } = listKeys(sql, request.id, last, limit)
     const end = keys.at(-1)
     if (end === undefined) break
