@@ -222,6 +222,7 @@ export class Fake {
   accept: (object: string) => FakeSocket | CallResponse = () => new FakeSocket()
   leader = ''
   boot = 1n
+  membersVersion = 0
   /** Returns the members' clock, or 0 if they do not report it. */
   now = (): number => 0
 
@@ -291,7 +292,8 @@ export class Fake {
     const respond = (call: Call) =>
       isLookup ? lookupResponse(clusterRecord(text(call.body))) : this.#script(call as ClientCall)
     const responses = await (override?.(calls, object) ?? Promise.all(calls.map(respond)))
-    const metadata = { leader: this.leader, boot: fromU64(this.boot), now: this.now() }
+    const { leader, membersVersion } = this
+    const metadata = { leader, membersVersion, boot: fromU64(this.boot), now: this.now() }
     return new Response(
       ResponseBatch.encode({ responses, ...metadata }).finish() as Uint8Array<ArrayBuffer>,
     )

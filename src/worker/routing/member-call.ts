@@ -18,7 +18,7 @@ import {
 } from '../transport/call-batcher.ts'
 import { fetchDeferred } from '../transport/continuation.ts'
 import { countLimited, type EdgeCounts, takeCounts } from '../transport/edge-counts.ts'
-import { type Lane, laneOf, needsQuorum } from '../transport/lanes.ts'
+import { isServedLocally, type Lane, laneOf, needsQuorum } from '../transport/lanes.ts'
 import type { RoutingScope } from './caller.ts'
 import { CircuitBreaker } from './circuit-breaker.ts'
 import {
@@ -50,6 +50,8 @@ const leaders = new Map<string, string>()
 const clockOffsets = new Map<string, number>()
 /** When this isolate last sent each cluster a call that needs a quorum. */
 const lastQuorumCall = new Map<string, number>()
+/** The clusters that have responded to this isolate. */
+const contacted = new Map<string, true>()
 /** Tracks failures both per object and per lane of an object. */
 const breaker = new CircuitBreaker()
 
@@ -130,7 +132,11 @@ export async function sendToMember(
     const { successor } = outcome.response
     if (successor) rememberDefaultGeneration(caller.env, successor)
     if (outcome.leader !== '') remember(leaders, key, outcome.leader)
-    if (outcome.membersVersion > knownVersion(key) && call.method !== Method.MEMBER_ADDRESSES)
+    // Many isolates only ever make one local read, so the membership can wait for a second call.
+    const isFirstRead = !contacted.has(key) && isServedLocally(call) && !outcome.response.code
+    remember(contacted, key, true)
+    const isOutdated = outcome.membersVersion > knownVersion(key)
+    if (isOutdated && !isFirstRead && call.method !== Method.MEMBER_ADDRESSES)
       caller.waitUntil(refreshMembers(location, [address], caller))
   } else if (outcome.kind === 'rejected' || outcome.kind === 'overloaded') countLimited(cluster)
   recordHealth(outcome, address, lane, startedAt, deadline)

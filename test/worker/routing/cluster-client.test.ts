@@ -3,6 +3,7 @@ import { MAX_PACING_MS } from '../../../src/base/pacer.ts'
 import { REGIONS } from '../../../src/cluster/regions.ts'
 import { Code, Errors } from '../../../src/errors.ts'
 import { CALL_OVERHEAD_BYTES, MEMORY_BUDGET_BYTES, PRELOAD_AFTER_MS } from '../../../src/limits.ts'
+import { quorate } from '../../../src/proto/generated/member.js'
 import { type CallResponse, type ClientCall, Method } from '../../../src/worker/context/contract.ts'
 import { clusterClient } from '../../../src/worker/routing/cluster-client.ts'
 import { rememberLocation } from '../../../src/worker/routing/cluster-locations.ts'
@@ -14,6 +15,7 @@ import { useJumpingClock } from '../../harness/timers.ts'
 import {
   broken,
   clusterRecord,
+  Fake,
   fakeMembers,
   lookupResponse,
   read,
@@ -492,5 +494,48 @@ describe('cold starts', () => {
     const get = { ...read(Method.RANGE), body: requests.get('k', { serializable: true }).body }
     await clusterClient(newCluster(), fake.caller).call(get as ClientCall)
     expect([fake.sent.length, fake.preloaded]).toEqual([1, []])
+  })
+})
+
+describe('a new isolate whose membership is out of date', () => {
+  const get = { ...read(Method.RANGE), body: requests.get('k', { serializable: true }).body }
+
+  /** Returns a function that makes a call, and returns the member and method of each request. */
+  function newIsolate(response: CallResponse = {}) {
+    const target = newCluster()
+    const members = [{ name: 'm4', object: `${target.cluster}/m4`, region: 'oc' }]
+    const body = quorate.member.MemberAddresses.encode({ version: 7, members }).finish()
+    const background: Promise<unknown>[] = []
+    const fake = new Fake(
+      ({ method }) => (method === Method.MEMBER_ADDRESSES ? { body } : response),
+      {
+        waitUntil: (promise) => void background.push(promise),
+      },
+    )
+    fake.membersVersion = 7
+    return async (call: object) => {
+      await clusterClient(target, fake.caller).call(call as ClientCall)
+      await Promise.all(background)
+      return fake.sent.splice(0).map(({ object, calls }) => [object.slice(-2), calls[0]?.method])
+    }
+  }
+
+  test('makes one request for its first local read, and learns the members with its second', async () => {
+    const send = newIsolate()
+    expect(await send(get)).toEqual([['m1', Method.RANGE]])
+    expect(await send(get)).toEqual([
+      ['m1', Method.RANGE],
+      ['m1', Method.MEMBER_ADDRESSES],
+    ])
+    expect(await send(get)).toEqual([['m4', Method.RANGE]])
+  })
+
+  test.each([
+    ['needs a quorum', write(Method.PUT, 1), {}],
+    ['fails', get, Errors.permissionDenied().fields],
+  ])('learns the members at once if its first call %s', async (_, call, response) => {
+    const send = newIsolate(response)
+    await send(call)
+    expect(await send(get)).toEqual([['m4', Method.RANGE]])
   })
 })
