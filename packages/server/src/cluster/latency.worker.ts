@@ -6,13 +6,10 @@ import { QuorateMember as Member } from '../../../../src/durable/index.ts'
 import type { PeerStream, Ports, StreamEvents, Transport } from '../../../../src/ports.ts'
 import worker, { type Env as WorkerEnv } from '../../../../src/worker/main.ts'
 import { regionPoint } from '../../../../src/worker/routing/proximity.ts'
+import { delayedMembers } from './delayed-members.worker.ts'
 import { type Distances, oneWayMs, REGION_HEADER } from './distances.ts'
 
 type Env = WorkerEnv & { readonly QUORATE_RTT: string }
-
-function sleep(ms: number): Promise<void> {
-  return ms > 0 ? new Promise((resolve) => setTimeout(resolve, ms)) : Promise.resolve()
-}
 
 export default {
   fetch(request, env, ctx) {
@@ -29,67 +26,6 @@ export default {
     )
   },
 } satisfies ExportedHandler<Env>
-
-/** Wraps the namespace so that calls from the edge to the members are delayed. */
-function delayedMembers(
-  members: DurableObjectNamespace,
-  distances: Distances,
-): DurableObjectNamespace {
-  const get = (
-    id: DurableObjectId,
-    options?: DurableObjectNamespaceGetDurableObjectOptions,
-  ): DurableObjectStub => {
-    const ms = oneWayMs(distances, distances.caller, options?.locationHint ?? '')
-    const stub = members.get(id, options)
-    const delayedFetch = async (url: string, init?: RequestInit): Promise<Response> => {
-      await sleep(ms)
-      const response = await stub.fetch(url, init)
-      if (response.webSocket !== null) return relay(response.webSocket, ms)
-      await sleep(ms)
-      return response
-    }
-    return { fetch: delayedFetch } as unknown as DurableObjectStub
-  }
-  return {
-    idFromName: (name: string) => members.idFromName(name),
-    get,
-  } as unknown as DurableObjectNamespace
-}
-
-/** Relays a WebSocket, delaying its messages and preserving their order. */
-async function relay(member: WebSocket, ms: number): Promise<Response> {
-  const { 0: client, 1: server } = new WebSocketPair()
-  const forward = (from: WebSocket, to: WebSocket): void => {
-    from.binaryType = 'arraybuffer'
-    from.addEventListener('message', ({ data }) =>
-      setTimeout(() => ignoreErrors(() => to.send(data as string)), ms),
-    )
-    from.addEventListener('close', ({ code, reason }) =>
-      setTimeout(
-        () =>
-          ignoreErrors(() =>
-            code === 1005 || code === 1006 ? to.close() : to.close(code, reason),
-          ),
-        ms,
-      ),
-    )
-  }
-  await sleep(ms)
-  forward(member, server)
-  forward(server, member)
-  member.accept()
-  server.accept()
-  return new Response(null, { status: 101, webSocket: client })
-}
-
-/** Ignores the error from using a socket that has closed. */
-function ignoreErrors(send: () => void): void {
-  try {
-    send()
-  } catch {
-    // The socket's close event reports this.
-  }
-}
 
 export class QuorateMember extends Member {
   protected override ports(object: string): Ports {

@@ -72,6 +72,7 @@ export interface Options {
 }
 
 const WORKER = fileURLToPath(new URL('../../../../src/worker/main.ts', import.meta.url))
+const LATENCY_WORKER = fileURLToPath(new URL('latency.worker.ts', import.meta.url))
 const DEFAULT_PORT = 2379
 export const DEFAULT_MEMBERS = 3
 export const MAX_MEMBERS = 9
@@ -151,7 +152,8 @@ Testing and debugging:
                                  them as a deploy does
   --no-restart                   Do not restart a process that exits
   --no-grpc                      Run without the gRPC proxy: JSON only, so no etcdctl
-  --entry FILE                   Use a different main module for the Worker
+  --entry FILE                   Use a different main module for the Worker. With --rtt, it must
+                                 wrap latency.worker.ts
   --verbose                      Show all member logs, not only warnings and errors
   --help                         Show this help
 
@@ -182,6 +184,8 @@ export function parseOptions(
   const count = members && integer(members, 1, MAX_MEMBERS)
   const regions = pick('regions', 'REGIONS')
   const replicas = pick('replicas', 'QUORATE_REPLICAS')
+  const rtt = pick('rtt', 'RTT')?.text
+  const defaultEntry = rtt === undefined ? WORKER : LATENCY_WORKER
   const mode = pick('auto-compaction-mode', 'QUORATE_AUTO_COMPACTION_MODE')
   const retention = pick('auto-compaction-retention', 'QUORATE_AUTO_COMPACTION_RETENTION')
   const quota = pick('quota-backend-bytes', 'QUORATE_QUOTA_BACKEND_BYTES')
@@ -211,8 +215,8 @@ export function parseOptions(
     replicas: replicas && replicaList(replicas),
     front: !(flags['no-grpc'] ?? false),
     tls: tlsFlags(flags),
-    entry: flags.entry === undefined ? WORKER : resolve(flags.entry),
-    rtt: pick('rtt', 'RTT')?.text,
+    entry: flags.entry === undefined ? defaultEntry : resolve(flags.entry),
+    rtt,
     separate: strict || flags.separate,
     strict,
     restarts: !(flags['no-restart'] ?? false),

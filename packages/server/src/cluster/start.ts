@@ -2,7 +2,6 @@
 
 import { randomBytes } from 'node:crypto'
 import { dirname, join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import { replicaName } from '../../../../src/cluster/replicas.ts'
 import { LOCAL_SUBREQUEST_LIMIT } from '../../../../src/limits.ts'
 import { bundle, compatibility } from '../runtime/bundle.ts'
@@ -213,12 +212,8 @@ function prepare(
 ): RuntimeOptions[] {
   const regions = allMembers(data).map(({ region }) => region)
   const distances = options.rtt === undefined ? null : readDistances(options.rtt, regions)
-  const entry =
-    distances === null
-      ? options.entry
-      : fileURLToPath(new URL('latency.worker.ts', import.meta.url))
   const worker = bundle(
-    entry,
+    options.entry,
     ports.members.map((member) => member.name),
     data.separate,
   )

@@ -5,6 +5,7 @@ import { MAX_INITIAL_MEMBERS } from '../../../../src/limits.ts'
 import { HELP, MAX_MEMBERS, OptionError, parseOptions } from '../../src/cluster/options.ts'
 
 const entry = resolve('src/worker/main.ts')
+const latencyEntry = resolve('packages/server/src/cluster/latency.worker.ts')
 const defaults = {
   port: 2379,
   dataDir: resolve('.quorate'),
@@ -75,7 +76,13 @@ test.each([
     {},
     { ...defaults, watchProgressInterval: '5s' },
   ],
-  ['--rtt', ['--rtt', 'world:weur'], {}, { ...defaults, rtt: 'world:weur' }],
+  ['--rtt', ['--rtt', 'world:weur'], {}, { ...defaults, rtt: 'world:weur', entry: latencyEntry }],
+  [
+    '--rtt with --entry',
+    ['--rtt', 'world:weur', '--entry', 'app.ts'],
+    {},
+    { ...defaults, rtt: 'world:weur', entry: resolve('app.ts') },
+  ],
   [
     'process options',
     ['--separate', '--no-restart'],
