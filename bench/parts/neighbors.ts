@@ -4,11 +4,11 @@
  */
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Connection, call, post } from '../http.ts'
+import { Connection, call, type HttpResponse, post } from '../http.ts'
 import { expect, runLoad } from '../load.ts'
 import type { Options } from '../options.ts'
 import { cpuSeconds } from '../processes.ts'
-import { type BenchmarkResult, number, type Table, type Verdict } from '../report.ts'
+import { type BenchmarkResult, count, number, type Table, type Verdict } from '../report.ts'
 import { key, value } from '../requests.ts'
 import { quantile } from '../stats.ts'
 import { awaitLeader, findLeaderPort, startCluster } from '../targets/cluster.ts'
@@ -75,6 +75,8 @@ interface Cell {
   /** In milliseconds. */
   readonly latencies: Record<SmallCall, number[]>
   heavyCalls: number
+  /** The heavy calls that were rejected as backpressure. `heavyCalls` excludes them. */
+  rejections: number
   seconds: number
   cpuSeconds: number
 }
@@ -143,6 +145,7 @@ function emptyCell(heavy: HeavyCall | null, { target }: Subject): Cell {
     target: target.name,
     latencies: { get: [], put: [], keepalive: [], event: [] },
     heavyCalls: 0,
+    rejections: 0,
     seconds: 0,
     cpuSeconds: 0,
   }
@@ -159,6 +162,13 @@ async function measure(
   const cpuBefore = cpuSeconds(target.pids())
   const startedAt = performance.now()
   let isRunning = true
+  let rejections = 0
+  const expectRevision = expect('"revision":"')
+  const check = (response: HttpResponse): string | null => {
+    if (!isBackpressure(response)) return expectRevision(response)
+    rejections++
+    return null
+  }
   const load =
     heavy === null
       ? sleep(seconds * 1000, null)
@@ -168,7 +178,7 @@ async function measure(
           seconds,
           work: () => ({
             requests: [post(port, heavy.path, JSON.stringify(heavy.body))],
-            check: expect('"revision":"'),
+            check,
           }),
         })
   const [result] = await Promise.all([
@@ -185,10 +195,16 @@ async function measure(
       }
     }),
   ])
-  cell.heavyCalls += result?.completed ?? 0
+  cell.heavyCalls += (result?.completed ?? 0) - rejections
+  cell.rejections += rejections
   cell.seconds += (performance.now() - startedAt) / 1000
   cell.cpuSeconds += cpuSeconds(target.pids()) - cpuBefore
   return result?.errorMessages ?? []
+}
+
+/** Reports whether Quorate rejected the call as retryable, because its memory budget is in use. */
+function isBackpressure({ status, body }: HttpResponse): boolean {
+  return status === 503 && body.includes('quorate: too many requests')
 }
 
 /** Returns the milliseconds until the response arrives, or until the watcher receives the event. */
@@ -220,7 +236,14 @@ function latency(cell: Cell | undefined, kind: SmallCall, q: number): number {
 function table(cells: readonly Cell[]): Table {
   return {
     title: `Small calls beside ${HEAVY_CONNECTIONS} connections of heavy calls (p50 / p99 in ms)`,
-    head: ['heavy call', 'target', ...SMALL_CALLS, 'heavy calls/s', 'CPU ms per heavy call'],
+    head: [
+      'heavy call',
+      'target',
+      ...SMALL_CALLS,
+      'heavy calls/s',
+      'CPU ms per heavy call',
+      'rejected',
+    ],
     rows: cells.map((cell) => [
       cell.heavy,
       cell.target,
@@ -230,11 +253,13 @@ function table(cells: readonly Cell[]): Table {
       ...(cell.heavyCalls === 0
         ? ['', '']
         : [cell.heavyCalls / cell.seconds, (1000 * cell.cpuSeconds) / cell.heavyCalls].map(number)),
+      count(cell.rejections),
     ]),
     notes: [
       `${SEPARATE}: HTTP to the Worker in the leader's process. Each member has its own process.`,
       `${SHARED}: HTTP to the port. The edge and all three members share one workerd thread.`,
       'The CPU time includes the small calls, of which a more responsive target serves more.',
+      'Rejected heavy calls (503, "too many requests") are not included in the rate.',
     ],
   }
 }
