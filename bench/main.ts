@@ -3,6 +3,7 @@ import { availableParallelism, cpus, tmpdir } from 'node:os'
 import { cleanUpOnSignals, isShuttingDown, runCleanups } from './cleanup.ts'
 import { HELP, OptionError, type Options, parseOptions } from './options.ts'
 import { client } from './parts/client.ts'
+import { config } from './parts/config/index.ts'
 import { deletion } from './parts/deletion.ts'
 import { distance } from './parts/distance/index.ts'
 import { growth } from './parts/growth.ts'
@@ -45,6 +46,7 @@ function selectBenchmarks({ parts }: Options): Benchmark[] {
     ...(parts.has('list') ? [list] : []),
     ...(parts.has('startup') ? [startup] : []),
     ...(parts.has('distance') ? [distance] : []),
+    ...(parts.has('config') ? [config] : []),
     ...(parts.has('scale') ? [scale] : []),
   ]
 }

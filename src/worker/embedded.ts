@@ -35,7 +35,10 @@ export interface Quorate {
 export interface EmbeddedBinding {
   call(method: number, request: Uint8Array, options?: BindingCallOptions): Promise<BindingResponse>
   scope(): Promise<string | null>
-  fetch(url: string, init?: { readonly cf?: object | undefined }): Promise<Response>
+  fetch(
+    url: string,
+    init?: { readonly headers?: object; readonly cf?: object | undefined },
+  ): Promise<Response>
 }
 
 const ctx = { waitUntil }

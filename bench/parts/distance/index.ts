@@ -68,7 +68,7 @@ async function measure({ regions, workloads }: Layout, options: Options, log: Lo
     subjects.push(await startQuorate(QUORATE, regions))
     if (etcd !== null) subjects.push(await startDistantEtcd(etcd.binary, regions))
     if (options.before !== null)
-      subjects.push(await startQuorate('before', regions, options.before))
+      subjects.push(await startQuorate('before', regions, { root: options.before }))
     const rows: Row[] = []
     for (const workload of workloads) {
       log(`distance: ${regions.length} voters, ${workload.call}, ${workload.load}`)

@@ -6,7 +6,12 @@ import { oneWayMs, REGION_HEADER } from '../../../packages/server/src/cluster/di
 import { readDistances } from '../../../packages/server/src/cluster/rtt.ts'
 import { injectFault } from '../../../test/harness/strict.ts'
 import { call, get, sendOnce } from '../../http.ts'
-import { awaitLeader, startCluster } from '../../targets/cluster.ts'
+import {
+  awaitLeader,
+  type Cluster,
+  type ClusterOptions,
+  startCluster,
+} from '../../targets/cluster.ts'
 import { startEtcd } from '../../targets/etcd.ts'
 import type { Target } from '../../targets/target.ts'
 
@@ -40,14 +45,14 @@ export function roundTripMs(regions: readonly string[], a: number, b: number): n
 export async function startQuorate(
   name: string,
   regions: readonly string[],
-  root?: string,
-): Promise<Subject> {
+  { args = [], ...options }: Pick<ClusterOptions, 'root' | 'entry' | 'args'> = {},
+): Promise<Subject & Cluster> {
   const placement = ['--regions', regions.join(), '--rtt', `world:${regions[0]}`, '--leaders', 'm1']
   const cluster = await startCluster({
     name,
     members: regions.length,
-    args: ['--strict', '--no-grpc', ...placement],
-    ...(root === undefined ? {} : { root }),
+    args: ['--strict', '--no-grpc', ...placement, ...args],
+    ...options,
   })
   // To enforce the memory limit, strict mode pauses each process twice a second and walks its heap.
   await injectFault(cluster.dir, 's all memoryBytes=999999999999')

@@ -11,7 +11,7 @@ const CALLS = 8
 const LOAD_SECONDS = 4
 const LOCK_QUEUE_MS = 750
 /** Enough time for all members to go to sleep and for workerd to evict them. */
-const EVICTION_MS = 14_000
+export const EVICTION_MS = 14_000
 
 /** The endpoints of the measuring client and of a client in the leader's region. */
 export interface Clients {
@@ -47,7 +47,7 @@ export const ALONE = 'alone'
 export const TOGETHER = 'four together'
 export const RATES = [20, 200].map((perSecond) => ({ perSecond, load: `${perSecond}/s` }))
 
-async function timed(work: () => Promise<unknown>): Promise<number> {
+export async function timed(work: () => Promise<unknown>): Promise<number> {
   const startedAt = performance.now()
   await work()
   return performance.now() - startedAt

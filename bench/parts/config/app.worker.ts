@@ -1,0 +1,207 @@
+/**
+ * An application Worker with an embedded cluster, on top of the emulated distances of `--rtt`. It
+ * uses the real client, in the region that each request names. Other paths go to Quorate's edge.
+ */
+import { connect, type PrefixCache } from '../../../packages/client/src/index.ts'
+import { delayedMembers } from '../../../packages/server/src/cluster/delayed-members.worker.ts'
+import { REGION_HEADER } from '../../../packages/server/src/cluster/distances.ts'
+import edge, {
+  QuorateMember as Member,
+} from '../../../packages/server/src/cluster/latency.worker.ts'
+import type { MemberEnv } from '../../../src/durable/index.ts'
+import { createQuorate, type EmbeddedBinding } from '../../../src/worker/embedded.ts'
+import { regionPoint } from '../../../src/worker/routing/proximity.ts'
+import { QuorateMember as BareObject } from '../../targets/bare.worker.ts'
+import {
+  type Activity,
+  APP_PATH,
+  type CachedRead,
+  type ColdRead,
+  type Input,
+  type Outputs,
+} from './protocol.ts'
+
+type Env = Parameters<typeof edge.fetch>[1]
+
+const PREFIX = 'app/'
+const KEY = `${PREFIX}flag`
+const VALUE = 'x'.repeat(100)
+/** The single Durable Object. Its name places it in the process of the first member. */
+const SINGLE = 'single/m1'
+/** An object named `probe/<member>` runs in that member's isolate, and reports its activity. */
+const PROBE = 'probe/'
+/** A read from memory takes far fewer microtasks than this. No I/O can complete between them. */
+const MAX_MICROTASKS = 50
+/** How long to watch for background requests after a cold read, in milliseconds. */
+const BACKGROUND_MS = 1000
+
+/** The activity of the member that this isolate hosts. */
+const activity = { requests: 0, starts: 0 }
+
+export class QuorateMember extends Member {
+  readonly #name = this.ctx.id.name ?? ''
+  #single: BareObject | undefined
+
+  constructor(ctx: DurableObjectState, env: MemberEnv) {
+    super(ctx, env)
+    if (this.#name.startsWith('default/')) activity.starts++
+  }
+
+  override async fetch(request: Request): Promise<Response> {
+    if (this.#name.startsWith(PROBE)) return Response.json(activity)
+    if (this.#name === SINGLE) {
+      this.#single ??= new BareObject(this.ctx, this.env)
+      return this.#single.fetch(request)
+    }
+    activity.requests++
+    return super.fetch(request)
+  }
+}
+
+/** A cache that outlives requests. */
+interface TrackedCache {
+  readonly cache: PrefixCache
+  /** When the latest request started to use the cache. */
+  usedAt: number
+  /** When the request that fetched the copy started to use the cache, or null without a copy. */
+  requestedAt: number | null
+}
+
+const caches = new Map<string, TrackedCache>()
+let hasCalledCluster = false
+
+/** The application in one region. */
+class App {
+  readonly #env: Env
+  readonly #region: string
+  readonly #members: DurableObjectNamespace
+
+  constructor(env: Env, region: string) {
+    this.#env = env
+    this.#region = region
+    this.#members = delayedMembers(env.MEMBERS, { ...JSON.parse(env.QUORATE_RTT), caller: region })
+  }
+
+  async put({ settle }: Input) {
+    return { revision: Number((await this.#connect().put(KEY, VALUE, { settle })).revision) }
+  }
+
+  async linearizable() {
+    return { revision: Number((await this.#connect().get(KEY))?.revision) }
+  }
+
+  async serializable() {
+    const entry = await this.#connect().get(KEY, { consistency: 'serializable' })
+    return { revision: Number(entry?.revision) }
+  }
+
+  async cached({ staleIfError = false, count = 1 }: Input): Promise<CachedRead[]> {
+    const tracked = this.#cache(staleIfError)
+    tracked.usedAt = performance.now()
+    const reads: CachedRead[] = []
+    while (reads.length < count) {
+      const startedAt = performance.now()
+      const read = Promise.resolve(tracked.cache.get(KEY))
+      const ageMs = tracked.requestedAt === null ? null : performance.now() - tracked.requestedAt
+      const waited = !(await settlesWithoutIo(read))
+      const revision = Number((await read)?.revision)
+      reads.push({ revision, ms: performance.now() - startedAt, waited, ageMs })
+    }
+    return reads
+  }
+
+  async coldRead(input: Input): Promise<ColdRead> {
+    const wasCold = !hasCalledCluster
+    const before = await this.activity(input)
+    const startedAt = performance.now()
+    if ((await this.#connect().cached(PREFIX).get(KEY)) === null)
+      throw new Error(`${KEY} is missing`)
+    const ms = performance.now() - startedAt
+    await scheduler.wait(BACKGROUND_MS)
+    const activity = (await this.activity(input)).map(({ requests, starts }, i) => ({
+      requests: requests - (before[i]?.requests ?? 0),
+      starts: starts - (before[i]?.starts ?? 0),
+    }))
+    return { ms, wasCold, activity }
+  }
+
+  activity({ members = [] }: Input): Promise<Activity[]> {
+    const { MEMBERS } = this.#env
+    const probe = async (name: string) => {
+      const response = await MEMBERS.get(MEMBERS.idFromName(name)).fetch(`http://bench/${name}`)
+      return response.json<Activity>()
+    }
+    return Promise.all(members.map((member) => probe(PROBE + member)))
+  }
+
+  singlePut() {
+    return this.#callSingle({ key: KEY, value: VALUE })
+  }
+
+  singleGet() {
+    return this.#callSingle({ key: KEY })
+  }
+
+  async #callSingle(body: object) {
+    const locationHint = this.#env.QUORATE_REGIONS?.split(',')[0] as DurableObjectLocationHint
+    const stub = this.#members.get(this.#members.idFromName(SINGLE), { locationHint })
+    const init = { method: 'POST', body: JSON.stringify(body) }
+    const response = await stub.fetch(`http://bench/${SINGLE}`, init)
+    const { header } = await response.json<{ header: { revision: string } }>()
+    return { revision: Number(header.revision) }
+  }
+
+  #connect(binding = this.#binding()) {
+    const [latitude, longitude] = regionPoint(this.#region)?.map(String) ?? []
+    return connect(binding, { near: { latitude, longitude } })
+  }
+
+  #binding(): EmbeddedBinding {
+    hasCalledCluster = true
+    return createQuorate({ ...this.#env, MEMBERS: this.#members }).binding
+  }
+
+  /** The copy's age is observed at the binding, so that it does not depend on the cache's claims. */
+  #cache(staleIfError: boolean): TrackedCache {
+    const name = `${this.#region} ${staleIfError}`
+    const existing = caches.get(name)
+    if (existing !== undefined) return existing
+    const binding = this.#binding()
+    const call: EmbeddedBinding['call'] = async (...args) => {
+      const requestedAt = tracked.usedAt
+      const response = await binding.call(...args)
+      if (response instanceof Uint8Array)
+        tracked.requestedAt = Math.max(tracked.requestedAt ?? 0, requestedAt)
+      return response
+    }
+    const cache = this.#connect({ ...binding, call }).cached(PREFIX, { staleIfError })
+    const tracked: TrackedCache = { cache, usedAt: 0, requestedAt: null }
+    caches.set(name, tracked)
+    return tracked
+  }
+}
+
+async function settlesWithoutIo(promise: Promise<unknown>): Promise<boolean> {
+  let isSettled = false
+  const onSettled = () => (isSettled = true)
+  promise.then(onSettled, onSettled)
+  for (let i = 0; i < MAX_MICROTASKS && !isSettled; i++) await Promise.resolve()
+  return isSettled
+}
+
+export default {
+  async fetch(request, env, ctx) {
+    const { pathname } = new URL(request.url)
+    if (!pathname.startsWith(APP_PATH)) return edge.fetch(request, env, ctx)
+    const action = pathname.slice(APP_PATH.length) as keyof Outputs
+    const app: { [A in keyof Outputs]: (input: Input) => Promise<Outputs[A]> } = new App(
+      env,
+      request.headers.get(REGION_HEADER) ?? '',
+    )
+    try {
+      return Response.json(await app[action](await request.json()))
+    } catch (error) {
+      return Response.json({ error: String(error) }, { status: 500 })
+    }
+  },
+} satisfies ExportedHandler<Env>

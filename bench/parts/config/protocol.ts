@@ -1,0 +1,58 @@
+/** The HTTP API of the benchmark's application Worker (app.worker.ts). */
+
+/** Each action is served at this path, followed by its name. */
+export const APP_PATH = '/app/'
+
+/** The body of a request. */
+export interface Input {
+  /** `put`: whether to settle the write. */
+  readonly settle?: boolean
+  /** `cached`: whether to use the cache that serves an expired copy in an outage. */
+  readonly staleIfError?: boolean
+  /** `cached`: the number of consecutive reads. */
+  readonly count?: number
+  /** `coldRead` and `activity`: the names of the members to observe. */
+  readonly members?: readonly string[]
+}
+
+export interface Versioned {
+  /** The revision that was written, or the revision of the value that was read. */
+  readonly revision: number
+}
+
+export interface CachedRead extends Versioned {
+  readonly ms: number
+  /** Whether the read waited for any I/O or timer. */
+  readonly waited: boolean
+  /** An upper bound on the copy's age at the read, in milliseconds, or null without a copy. */
+  readonly ageMs: number | null
+}
+
+/** What a member has done since its process started. */
+export interface Activity {
+  /** Requests from the edge and from other members. */
+  readonly requests: number
+  /** How often its object was loaded, for any reason. */
+  readonly starts: number
+}
+
+export interface ColdRead {
+  readonly ms: number
+  /** Whether this was the isolate's first call to the cluster. */
+  readonly wasCold: boolean
+  /** The activity of each observed member during and shortly after the read. */
+  readonly activity: readonly Activity[]
+}
+
+/** The response of each action. */
+export interface Outputs {
+  readonly put: Versioned
+  readonly linearizable: Versioned
+  readonly serializable: Versioned
+  readonly cached: readonly CachedRead[]
+  readonly coldRead: ColdRead
+  readonly activity: readonly Activity[]
+  /** A write to the single Durable Object. */
+  readonly singlePut: Versioned
+  readonly singleGet: Versioned
+}
