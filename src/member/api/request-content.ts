@@ -1,7 +1,8 @@
 /**
  * Lists the values of a request that its ID is derived from. A retry may reach a member that runs
  * another release, so these lists are frozen: never reorder them. Append a new field only if it is
- * set, so that requests without it keep their IDs.
+ * set, so that requests without it keep their IDs. The message of a put, delete or transaction is
+ * not listed, because release 0.1.0 applies the write without seeing it.
  */
 import type { AuthOp } from '../../auth/types.ts'
 import { encodeListChange } from '../../cluster/list-wire.ts'
@@ -38,9 +39,7 @@ function writeContent(request: EntryRequest): Content {
     case 'put':
     case 'deleteRange':
     case 'txn':
-      return request.message === undefined
-        ? opContent(request)
-        : [opContent(request), request.message]
+      return opContent(request)
     case 'rollback':
       return [request.key, request.rangeEnd, request.revision, request.message ?? null]
     case 'compaction':

@@ -60,9 +60,6 @@ const REQUESTS: readonly Request[] = [
   ['ROLE_REVOKE_PERMISSION', etcd.AuthRoleRevokePermissionRequest, { role: 'app', key, rangeEnd }],
   ['CLUSTER_CHANGE', ClusterChange, { create }],
   ['CLUSTER_CHANGE', ClusterChange, { remove: 'prod' }],
-  ['PUT', etcd.PutRequest, { key, quorateMessage: 'why' }],
-  ['DELETE_RANGE', etcd.DeleteRangeRequest, { key, quorateMessage: 'why' }],
-  ['TXN', etcd.TxnRequest, { quorateMessage: 'why' }],
   ['ROLLBACK', etcd.RollbackRequest, { key, rangeEnd, revision: 5, message: 'why' }],
 ]
 
@@ -120,9 +117,6 @@ test('request IDs are the same in every release', () => {
     'ae35cb872056a2b98542cf2432d4cfcb ROLE_REVOKE_PERMISSION',
     '45a3babb4969fae08f16c20072a6e074 CLUSTER_CHANGE',
     '682eeccfb0a5c272c1926a71bc818cd4 CLUSTER_CHANGE',
-    '09642b029d73e3c1684b962cc135a4c5 PUT',
-    'fb7419c8d0aaa1f7d2812275b874e003 DELETE_RANGE',
-    'a8a7d389fd0eed433e9e690a02f8b8ea TXN',
     '753db2ced62eaaf3b29968cbff65e202 ROLLBACK',
     'e675755e6b6d5dbba6dc4788247b831f on behalf of a user',
     '6eb1d15e1c82463166274f5167662ced large value',

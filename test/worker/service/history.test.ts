@@ -169,6 +169,27 @@ test('nothing is recorded, and messages and rollbacks are rejected, until finali
   expect((await history()).map((r) => 'time' in r)).toEqual([true, true, false])
 })
 
+test.each([
+  [PUT, { key: K.key }],
+  ['/v3/kv/deleterange', K],
+  ['/v3/kv/txn', { success: [{ request_put: { key: K.key } }] }],
+])('%s is applied once if its first attempt ignored the message', async (path, body) => {
+  let maxFormat = CONFIG_FORMAT - 1
+  const { d, api, put } = deploy(() => ({ maxFormat }))
+  await put('k')
+  const key = newKey()
+  // Release 0.1.0 sees the request without its message.
+  await api.post(path, body, undefined, key)
+  maxFormat = CONFIG_FORMAT
+  for (const member of d.cluster.members) member.evict()
+  const retry = async () =>
+    (await api.post(path, { ...body, quorate_message: 'm' }, undefined, key)).body
+  expect(await retry()).toMatchObject({ header: { revision: '3' } })
+  await api.ok('/upgrade/finalize')
+  await put('k')
+  expect(await retry()).toMatchObject({ header: { revision: '3' } })
+})
+
 describe('with auth enabled', () => {
   const { d, api, reason } = deploy()
   let [root, alice] = ['', '']
