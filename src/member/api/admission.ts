@@ -3,7 +3,7 @@
  * member's call queues and limit each user to a share of them.
  */
 import { Errors } from '../../errors.ts'
-import { CALL_OVERHEAD_BYTES, REQUEST_WINDOW_ENTRIES } from '../../limits.ts'
+import { CALL_OVERHEAD_BYTES, MAX_ROLLBACK_BYTES, REQUEST_WINDOW_ENTRIES } from '../../limits.ts'
 import type { TxnRequest } from '../../mvcc/index.ts'
 import type { Memory } from '../../ports.ts'
 import type { CallResponse } from '../turn/reply.ts'
@@ -27,10 +27,21 @@ export function reserveRequest(call: IncomingCall, { limit }: Memory): boolean {
 }
 
 /** Adds a decoded transaction to its call's reservation. Throws if it does not fit. */
-export function reserveOperations({ reservation }: IncomingCall, txn: TxnRequest): void {
+export function reserveOperations(call: IncomingCall, txn: TxnRequest): void {
   const bytes = countOperations(txn) * OPERATION_BYTES
-  if (bytes <= CALL_OVERHEAD_BYTES / 2 || reservation === undefined) return
-  if (!reservation.tryResize(reservation.bytes + bytes)) throw Errors.tooManyRequests()
+  if (bytes > CALL_OVERHEAD_BYTES / 2) reserveMore(call, bytes)
+}
+
+/**
+ * Reserves as much for a rollback as for a put of its maximum size. Throws if it does not fit. The
+ * quota does not see pending writes, and relies on their reservations to bound their total size.
+ */
+export function reserveRollback(call: IncomingCall): void {
+  reserveMore(call, 2 * MAX_ROLLBACK_BYTES)
+}
+
+function reserveMore({ reservation }: IncomingCall, bytes: number): void {
+  if (reservation?.tryResize(reservation.bytes + bytes) === false) throw Errors.tooManyRequests()
 }
 
 /**

@@ -18,7 +18,12 @@ import { decodeWrite, type EntryRequest, isStateRequest } from '../storage/log-e
 import { requireRequestId } from '../turn/ids.ts'
 import { Logger } from '../turn/logger.ts'
 import { type CallResponse, errorResponse, type Reply, replyOnError } from '../turn/reply.ts'
-import { rateLimitedResponse, reserveOperations, reserveRequest } from './admission.ts'
+import {
+  rateLimitedResponse,
+  reserveOperations,
+  reserveRequest,
+  reserveRollback,
+} from './admission.ts'
 import { AuthCalls } from './auth.ts'
 import { CallMeter, type IncomingCall } from './call-meter.ts'
 import { ClusterCalls } from './clusters.ts'
@@ -253,6 +258,7 @@ export class CallDispatcher {
     else if (method === Method.HISTORY) this.#readCalls.history(body, call, reply)
     else if (method === Method.ROLLBACK) {
       const request = decodeRollback(body)
+      if (!request.dryRun) reserveRollback(call)
       if (request.dryRun) this.#readCalls.dryRun(request, call, reply)
       else this.#write(call, method, body, reply)
     } else {

@@ -2,6 +2,7 @@
  * Estimates how much a request adds to the database, using etcd's formula. Used before a write is
  * proposed, and at apply time while the NOSPACE alarm is active.
  */
+import { MAX_ROLLBACK_BYTES } from '../../limits.ts'
 import type { RequestOp, WriteRequest } from '../../mvcc/index.ts'
 import type { EntryRequest } from '../storage/log-entry.ts'
 
@@ -18,9 +19,9 @@ export function estimateCost(request: EntryRequest | WriteRequest): number {
   switch (request.kind) {
     case 'put':
       return KEY_BYTES + request.key.length + request.value.length
-    // As with a put that keeps its value, the real size is not known before apply.
+    // The real size is not known before apply.
     case 'rollback':
-      return KEY_BYTES + request.key.length
+      return KEY_BYTES + MAX_ROLLBACK_BYTES
     case 'leaseGrant':
       return LEASE_BYTES
     case 'txn': {

@@ -1,7 +1,7 @@
 /** Messages, History and Rollback through the edge, with real members. */
 import '../../harness/digest.ts'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { MAX_REVISION_MESSAGE_BYTES } from '../../../src/limits.ts'
+import { MAX_REVISION_MESSAGE_BYTES, MAX_ROLLBACK_BYTES } from '../../../src/limits.ts'
 import { CONFIG_FORMAT } from '../../../src/version.ts'
 import { boundPorts } from '../../../src/worker/binding/bound-ports.ts'
 import { Method } from '../../../src/worker/context/contract.ts'
@@ -130,6 +130,35 @@ test('a rollback is subject to alarms and the write rate limit', async () => {
   expect(await rollback()).toBe('noSpace')
   await api.ok('/v3/maintenance/alarm', { action: 'DEACTIVATE', memberID: '1', alarm: 'NOSPACE' })
   expect([await rollback(), await rollback()]).toContain('writeRateLimited')
+})
+
+describe('the quota', () => {
+  const quotaBytes = 8 * MAX_ROLLBACK_BYTES
+  /** Returns a function that builds rollbacks, each of which rewrites a large value. */
+  function fill() {
+    const { d, api } = deploy(() => ({ quotaBytes }))
+    const { cluster } = d
+    const revisions = ['a', 'b'].map((c) => cluster.leader.put('k', c.repeat(1_000_000)))
+    const rollback = (i: number) =>
+      call(Method.ROLLBACK, etcd.RollbackRequest, { key: bytes('k'), revision: revisions[i % 2] })
+    const size = () => cluster.leader.incarnation?.ports.sql.size
+    return { cluster, api, rollback, size }
+  }
+
+  test('rejects a rollback that may not fit', async () => {
+    const { cluster, api, rollback } = fill()
+    for (let i = 0; i < 20 && !cluster.leader.tryCall(rollback(i))?.code; i++) cluster.run(1000)
+    expect(cluster.leader.tryCall(rollback(0))?.reason).toBe('noSpace')
+    const { dbSizeInUse } = await api.ok('/v3/maintenance/status')
+    expect(Number(dbSizeInUse)).toBeLessThan(quotaBytes)
+  })
+
+  test('is not exceeded much by concurrent rollbacks', () => {
+    const { cluster, rollback, size } = fill()
+    const calls = Array.from({ length: 60 }, (_, i) => cluster.leader.send(rollback(i)))
+    cluster.until(() => calls.every(({ response }) => response !== undefined))
+    expect(size()).toBeLessThan(3 * quotaBytes)
+  })
 })
 
 test('the edge and the members reject invalid messages', async () => {
