@@ -271,6 +271,50 @@ describe.each(kinds)('$name', (kind) => {
       expect(rejected.text).toContain('does not accept requests forwarded from other machines')
     })
 
+  if (kind.name === 'Quorate')
+    test("serves Quorate's extensions over gRPC and JSON", async () => {
+      const send = async (path: string, request: { finish(): Uint8Array }) => {
+        const { messages, ...status } = await client.call(path, request.finish())
+        expect(status, path).toEqual({ code: 0, text: '' })
+        return messages[0] as Buffer
+      }
+      const post = async (path: string, body: object) => {
+        const init = { method: 'POST', body: JSON.stringify(body) }
+        return (await fetch(`${server.url}/v3/${path}`, init)).json()
+      }
+      const key = bytes('undo')
+      // Large enough that the dry run's response is sent in several chunks.
+      const value = new Uint8Array(700_000)
+      const put = etcd.PutRequest.encode({ key, value, quorateMessage: 'gRPC' })
+      const revision = Number(
+        etcd.PutResponse.decode(await send(`${KV}/Put`, put)).header?.revision,
+      )
+      await post('kv/put', { key: btoa('undo'), quorate_message: 'JSON' })
+      const rollBack = async (dryRun: boolean) => {
+        const request = etcd.RollbackRequest.encode({ key, revision, dryRun, message: 'back' })
+        return etcd.RollbackResponse.decode(await send('/quoratepb.Revisions/Rollback', request))
+      }
+      expect((await rollBack(true)).events.map(({ kv }) => kv?.value?.length)).toEqual([700_000])
+      expect(Number((await rollBack(false)).header?.revision)).toBe(revision + 2)
+      const history = etcd.HistoryRequest.encode({ key, keysOnly: true })
+      const page = etcd.HistoryResponse.decode(await send('/quoratepb.Revisions/History', history))
+      expect(page.revisions.map(({ message }) => message)).toEqual(['back', 'JSON', 'gRPC'])
+      expect(await post('history', { key: btoa('undo'), limit: 1 })).toMatchObject({
+        revisions: [{ cause: 'ROLLBACK', restored_revision: String(revision) }],
+      })
+      const settlement = '/quoratepb.Settlement'
+      const settled = await send(`${settlement}/Settle`, etcd.SettleRequest.encode({ revision }))
+      expect(etcd.SettleResponse.decode(settled).complete).toBe(true)
+      const lifetime = etcd.SetCacheLifetimeRequest.encode({ lifetimeMs: 6000 })
+      await send(`${settlement}/SetCacheLifetime`, lifetime)
+      const fill = etcd.RangeRequest.encode({ key, serializable: true, quorateCache: {} })
+      const { quorateCache } = etcd.RangeResponse.decode(await send(`${KV}/Range`, fill))
+      expect(Number(quorateCache?.lifetimeMs)).toBe(6000)
+      expect(await post('kv/range', { key: btoa('none'), quorate_cache: {} })).toMatchObject({
+        quorate_cache: { lifetime_ms: '6000' },
+      })
+    })
+
   test('responds to health checks as etcd does', async () => {
     const check = '/grpc.health.v1.Health/Check'
     const { messages } = await client.call(check, new Uint8Array(0))
