@@ -119,8 +119,10 @@ export async function rollback(
   options: RollbackOptions,
 ): Promise<RollbackResult> {
   const { message = '', dryRun = false } = options
+  // A dry run must not invalidate caches, or report an unknown outcome if it times out.
+  const { writes: _, ...readOnly } = Rollback
   const response = await caller.call(
-    Rollback,
+    dryRun ? readOnly : Rollback,
     { ...space.range(keys), revision, message, dry_run: dryRun },
     options,
   )

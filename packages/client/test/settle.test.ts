@@ -80,6 +80,17 @@ test('a rollback settles, unless it is a dry run', async () => {
   expect(calls.map(({ path }) => path)).toEqual(['rollback', 'rollback', 'settle'])
 })
 
+test('a dry run does not invalidate a cache, but a rollback does', async () => {
+  const { q, calls } = client(() => complete(0))
+  const cache = q.cached('a')
+  await cache.snapshot()
+  for (const dryRun of [true, false]) {
+    await q.rollback('a', 2n, { dryRun })
+    await cache.snapshot()
+  }
+  expect(calls.map(({ path }) => path)).toEqual(['kv/range', 'rollback', 'rollback', 'kv/range'])
+})
+
 test('neither an early timer nor a wall clock that jumps ahead shortens the wait', async () => {
   const { q } = client(() => complete(5000))
   const { setTimeout } = globalThis
