@@ -264,7 +264,8 @@ export class LeaderLeases implements LeaseRole {
       deadline: Number.POSITIVE_INFINITY,
     })
     this.#revokes.add(write.id)
-    host.writes.addInternal({ ...write, time: this.#clock.now() })
+    // History needs the wall clock. The lease clock falls behind while there are no leases.
+    host.writes.addInternal({ ...write, time: ports.clock.now() })
   }
 
   // ---- requests ----

@@ -60,6 +60,18 @@ test('every member reports the same time, message and cause, also after a restar
   for (const n of [1, 2, 3]) expect(await history(api.member(n))).toEqual(revisions)
 })
 
+test('a lease expiry has the current time, also after the cluster has slept', async () => {
+  const { d, api, put, history } = deploy()
+  await put('k')
+  d.cluster.run(8000)
+  await api.ok('/v3/lease/grant', { ID: '1', TTL: '2' })
+  await put('k', 'v', { lease: '1' })
+  d.cluster.run(5000)
+  const [expiry, write] = await history()
+  expect(expiry?.cause).toBe('LEASE_EXPIRED')
+  expect(Math.round((Number(expiry?.time) - Number(write?.time)) / 1000)).toBe(2)
+})
+
 test('a retried rollback is applied once, even after a later write and a compaction', async () => {
   const { d, api, put } = deploy()
   await put('k1')
