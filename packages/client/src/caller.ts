@@ -269,6 +269,8 @@ export class Caller {
       if ((this.#token ?? undefined) === token) this.#token = undefined
       return username !== undefined || typeof configuredToken === 'function'
     }
+    // The server has already waited. A retry would time out and hide which members are missing.
+    if (error.reason === 'notSettled') return false
     // Do not fail over if the endpoint is healthy, or if that would only move the load elsewhere.
     if (error.reason === 'streamExpired' || isLoadShedding(error)) return true
     const isUnreachable = error.code === 'UNAVAILABLE' || error.code === 'DEADLINE_EXCEEDED'

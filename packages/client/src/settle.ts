@@ -59,7 +59,8 @@ export async function settle(
     const cause = failure.code === 'DEADLINE_EXCEEDED' ? (notSettled ?? failure) : failure
     const { code, reason } = cause
     const state = write ? 'is committed, but not settled' : 'is not settled'
-    const message = `revision ${revision} ${state}: ${explain(cause)}`
+    const subject = `revision ${revision} `
+    const message = `${subject}${state}: ${explain(cause).replace(subject, 'it ')}`
     // It is not retryable, because repeating the whole call would repeat the write.
     const error = new SettleError(code, message, {
       reason,

@@ -1,5 +1,6 @@
 import { expect, test, vi } from 'vitest'
 import { connect, op, QuorateError, SettleError } from '../src/index.ts'
+import { SetCacheLifetime } from '../src/rpc.ts'
 import { advanceTo, delay, now, silence, useVirtualTime } from './scripted.ts'
 
 useVirtualTime()
@@ -48,6 +49,18 @@ test('a put, a delete and a failed transaction settle their revision, and then w
     expect([value, at - startedAt]).toMatchObject([{ revision: 9n }, 5207])
     expect(calls.splice(0)).toMatchObject([{}, { path: 'settle', body: header }])
   }
+})
+
+test('lowering the cache lifetime names a missing member instead of timing out', async () => {
+  const message = 'quorate: the new lifetime has not reached m3'
+  const fetch = async () => {
+    await delay(7000)
+    const headers = { 'quorate-reason': 'notSettled' }
+    return Response.json({ code: 14, message }, { status: 503, headers })
+  }
+  const q = connect({ url: 'http://quorate', session: false, fetch })
+  const call = q.call(SetCacheLifetime, { lifetime_ms: 0 }, { timeout: 17_000 })
+  expect((await outcomeOf(call)).value).toMatchObject({ reason: 'notSettled', message })
 })
 
 test('a write whose condition is false rejects without settling', async () => {
@@ -106,7 +119,7 @@ test('a missing member fails the call within its timeout, and the write is not r
   expect(value).toBeInstanceOf(SettleError)
   expect(value).toBeInstanceOf(QuorateError)
   expect(value).toMatchObject({
-    message: 'revision 9 is committed, but not settled: revision 9 has not reached m3',
+    message: 'revision 9 is committed, but not settled: it has not reached m3',
     reason: 'notSettled',
     outcome: 'done',
     retryable: false,
@@ -122,7 +135,7 @@ test('a missing member fails the call within its timeout, and the write is not r
 test('the error names the missing member even if the last round times out', async () => {
   const { q } = client((request) => (now() < 6000 ? partial(request) : silence()))
   expect((await outcomeOf(q.settle(9n))).value).toMatchObject({
-    message: 'revision 9 is not settled: revision 9 has not reached m3',
+    message: 'revision 9 is not settled: it has not reached m3',
     reason: 'notSettled',
     missing: ['m3'],
   })
