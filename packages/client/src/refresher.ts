@@ -222,5 +222,9 @@ export class Refresher {
 }
 
 function snapshotOf({ content: { entries, revision } }: Copy, stale: boolean): CacheSnapshot {
-  return { entries, revision, stale }
+  return Object.defineProperty({ entries, revision, stale }, 'toJSON', { value: snapshotToJSON })
+}
+
+function snapshotToJSON(this: CacheSnapshot): unknown {
+  return { ...this, entries: [...this.entries.values()], revision: String(this.revision) }
 }

@@ -65,6 +65,15 @@ describe.each(clusters)('$name', ({ start }) => {
     })
   })
 
+  test('a cache’s snapshot is serializable', async () => {
+    const { revision } = await q.put('cached/a', '1')
+    expect(json(await q.cached('cached/').snapshot())).toEqual({
+      entries: [created('cached/a', '1', revision)],
+      revision: String(revision),
+      stale: false,
+    })
+  })
+
   test('a lock and its lease are serializable', async () => {
     await using lock = await q.lock('lock', { ttl: 60 })
     const lease = { id: String(lock.lease.id), ttl: 60 }
