@@ -142,7 +142,8 @@ function membersOf({ name, code }: Declaration): Declaration[] {
 }
 
 function depth(text: string): number {
-  const code = text.replace(/\/\*[\s\S]*?\*\/|=>/g, '')
+  // The text can end inside a comment, whose brackets must not count either.
+  const code = text.replace(/\/\*[\s\S]*?(\*\/|$)|=>/g, '')
   return code.replace(/[^[({<]/g, '').length - code.replace(/[^\])}>]/g, '').length
 }
 

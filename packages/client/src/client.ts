@@ -586,6 +586,10 @@ export class Client {
   /**
    * Closes the client's watches, mirrors and session, and stops renewing its leases, so any locks
    * that it holds are lost. You do not need to close a client that uses none of these.
+   *
+   * ```ts
+   * q.close()
+   * ```
    */
   close(): void {
     this.#caller.close()
