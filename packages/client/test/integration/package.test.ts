@@ -286,11 +286,11 @@ test('the bundle has the size stated in the README, and unused code is tree-shak
   const stated = [...readme.matchAll(/^\| (.*?) +\| +([\d.]+) \|$/gm)]
   expect(stated.map(([, part]) => part)).toEqual([
     '`connect` (total)',
-    'Included: watches, caching',
+    'Included: watches',
     '`QuorateError` alone',
-    'Loaded on demand: bindings, streams, sessions, leases, locks, elections, mirrors, `stm`',
+    'Loaded on demand: bindings, streams, caching, configuration, locks and others',
   ])
-  const measured = [first, sizeOf('watch', 'cached'), error.first, later]
+  const measured = [first, sizeOf('watch'), error.first, later]
   stated.forEach(([line, , kB], i) => {
     expect(Math.abs(Number(kB) - (measured[i] ?? 0)), `${line} ${measured[i]}`).toBeLessThan(0.2)
   })
