@@ -380,7 +380,7 @@ export const BUGS: readonly Bug[] = [
   ),
   bug(
     'lose the position of an unsynced watch',
-    50,
+    300,
     'member/watch/stream.ts',
     "this.record.set({ spec, gone: state === 'gone', next })",
     "this.record.set({ spec, gone: state === 'gone', next: 0 })",
