@@ -80,7 +80,7 @@ const SUITES: Readonly<Record<string, readonly Stage[]>> = {
     [[etcdBuild], [script('check:site')]],
     [
       [integration, chaos, strictChaos, upgrade, etcd],
-      [simSeeds(200), bugs, randomized].map(lowPriority),
+      [simSeeds(260), bugs, randomized].map(lowPriority),
     ],
   ],
   long: [
