@@ -2,6 +2,7 @@
 import { concat } from '../base/bytes.ts'
 import type { RangeCopy } from '../mvcc/model/types.ts'
 import { BYTES, ReverseWriter, VARINT, WireReader } from '../proto/wire.ts'
+import { forEachField } from './requests.ts'
 
 /** The extension's field number in both RangeRequest and RangeResponse. */
 const CACHE_FIELD = 100
@@ -21,13 +22,13 @@ export function decodeCachedCopy(request: Uint8Array): CachedCopy | null {
   }
   if (message === null) return null
   const copy = { cluster: 0n, revision: 0, count: 0 }
-  for (const r = new WireReader(message); !r.done; ) {
-    const tag = r.tag()
+  forEachField(message, (tag, r) => {
     if (tag === ((1 << 3) | VARINT)) copy.cluster = BigInt.asUintN(64, r.int64())
     else if (tag === ((2 << 3) | VARINT)) copy.revision = r.int64Clamped()
     else if (tag === ((3 << 3) | VARINT)) copy.count = r.int64Clamped()
-    else r.skip(tag & 7)
-  }
+    else return false
+    return true
+  })
   return copy
 }
 
