@@ -115,8 +115,13 @@ test('each edge isolate streams a watch, and notices when a lock waiter disconne
 
 describe('commit latency', () => {
   test('a put waits for a commit', async () => {
-    await cluster.inject(`s all commitMs=${DELAY_MS}`)
-    expect(await elapsedMs(() => expect(put()).resolves.toBe(true))).toBeGreaterThan(AT_LEAST_MS)
+    // A round trip between members includes two commits. If it exceeded the election timeout of one
+    // second, the leader could step down and no election could finish.
+    const commitMs = 200
+    await expect.poll(put).toBe(true)
+    await cluster.inject(`s all commitMs=${commitMs}`)
+    const putMs = await elapsedMs(() => expect(put()).resolves.toBe(true))
+    expect(putMs).toBeGreaterThan(0.9 * commitMs)
     await expectRecovery()
   })
 
