@@ -3,7 +3,7 @@
  * Worker can bundle it.
  */
 import { globSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import { licenses } from '../../../scripts/licenses.ts'
@@ -27,15 +27,18 @@ const PAGES = {
   'reference/style.css': 'reference',
 }
 
-function bundle(files: Readonly<Record<string, string>>, names: Readonly<Record<string, string>>) {
+function bundle() {
   return buildSync({
     absWorkingDir: root,
-    entryPoints: Object.entries(files).map(([file, out]) => ({
+    entryPoints: Object.entries(PAGES).map(([file, out]) => ({
       in: `packages/ui/src/${file}`,
       out,
     })),
     // The name includes a content hash, so browsers can cache the file forever.
     entryNames: '[name]-[hash]',
+    chunkNames: 'chunk-[hash]',
+    // Each `import()` becomes a file that loads on demand.
+    splitting: true,
     outdir: 'dist',
     write: false,
     metafile: true,
@@ -46,8 +49,6 @@ function bundle(files: Readonly<Record<string, string>>, names: Readonly<Record<
     conditions: ['@quorate/source'],
     jsx: 'automatic',
     jsxImportSource: 'preact',
-    define: Object.fromEntries(Object.entries(names).map(([k, path]) => [k, JSON.stringify(path)])),
-    external: Object.values(names),
     legalComments: 'none',
     logLevel: 'error',
   })
@@ -58,11 +59,7 @@ function bundle(files: Readonly<Record<string, string>>, names: Readonly<Record<
  * files.
  */
 function createAssets(): Record<string, Asset> {
-  // Few users need protobuf descriptors, so that code is a separate file that loads on demand.
-  const lazy = bundle({ 'keys/descriptors.ts': 'descriptors' }, {})
-  const [descriptors] = lazy.outputFiles
-  if (descriptors === undefined) throw new Error('esbuild produced no output')
-  const eager = bundle(PAGES, { DESCRIPTORS: `./${basename(descriptors.path)}` })
+  const { outputFiles, metafile } = bundle()
   const assets: Record<string, Asset> = {}
   const pages = new Map(
     [
@@ -70,7 +67,7 @@ function createAssets(): Record<string, Asset> {
       ['/docs', 'src/reference/index.html'],
     ].map(([path = '', file = '']) => [path, readFileSync(join(packageDir, file), 'utf8')]),
   )
-  for (const { path, text } of [...eager.outputFiles, ...lazy.outputFiles]) {
+  for (const { path, text } of outputFiles) {
     const name = path.slice(path.lastIndexOf('/') + 1)
     const [, stem, extension] = /^(\w+)-.*\.(js|css)$/.exec(name) ?? []
     if (extension === undefined) throw new Error(`esbuild produced an unexpected file: ${name}`)
@@ -79,7 +76,7 @@ function createAssets(): Record<string, Asset> {
       pages.set(path, page.replace(`ui/${stem}.${extension}`, `ui/${name}`))
   }
   for (const [path, body] of pages) assets[path] = { type: 'text/html; charset=utf-8', body }
-  const legal = licenses(Object.keys({ ...eager.metafile.inputs, ...lazy.metafile.inputs }))
+  const legal = licenses(Object.keys(metafile.inputs))
   assets['/ui/licenses.txt'] = { type: 'text/plain; charset=utf-8', body: legal }
   const openapi = JSON.stringify(JSON.parse(readFileSync(join(root, OPENAPI), 'utf8')))
   assets['/openapi.json'] = { type: 'application/json', body: openapi }

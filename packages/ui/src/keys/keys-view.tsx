@@ -14,7 +14,7 @@ export function KeysView({ session }: { readonly session: Session }) {
   const node = selected === 'new' ? null : selected
   const isSingleKey = selected === 'new' || node?.kind === 'key'
   return (
-    <div class={`keys ${isSingleKey ? 'detailed' : ''}`}>
+    <div class={`keys fill ${isSingleKey ? 'detailed' : ''}`}>
       <KeyList
         session={session}
         selected={node}

@@ -5,9 +5,6 @@ import { Preformatted } from '../parts/preformatted.tsx'
 import type { Descriptors } from './descriptors.ts'
 import { formatKey, type Raw, toBytes, toRaw } from './raw.ts'
 
-/** The URL of the keys/descriptors.ts bundle, defined by scripts/assets.ts. */
-declare const DESCRIPTORS: string
-
 /** The sessionStorage key for the last descriptor set. */
 const STORAGE_KEY = 'quorate descriptors'
 
@@ -43,7 +40,7 @@ export function Message({ raw, value }: MessageProps) {
   const read = async (file: Blob) => {
     setError(null)
     try {
-      const { readDescriptors } = (await import(DESCRIPTORS)) as typeof import('./descriptors.ts')
+      const { readDescriptors } = await import('./descriptors.ts')
       const bytes = new Uint8Array(await file.arrayBuffer())
       descriptors = readDescriptors(bytes)
       setLoaded(descriptors)
