@@ -10,6 +10,7 @@ import { licenses } from '../../../scripts/licenses.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const packageDir = join(root, 'packages/ui')
+const LOGO = 'docs/logo.svg'
 const OPENAPI = 'docs/openapi.json'
 
 export interface Asset {
@@ -75,7 +76,9 @@ function createAssets(): Record<string, Asset> {
     for (const [path, page] of pages)
       pages.set(path, page.replace(`ui/${stem}.${extension}`, `ui/${name}`))
   }
-  for (const [path, body] of pages) assets[path] = { type: 'text/html; charset=utf-8', body }
+  const icon = `data:image/svg+xml,${encodeURIComponent(readFileSync(join(root, LOGO), 'utf8'))}`
+  for (const [path, page] of pages)
+    assets[path] = { type: 'text/html; charset=utf-8', body: page.replace('data:,', icon) }
   const legal = licenses(Object.keys(metafile.inputs))
   assets['/ui/licenses.txt'] = { type: 'text/plain; charset=utf-8', body: legal }
   const openapi = JSON.stringify(JSON.parse(readFileSync(join(root, OPENAPI), 'utf8')))
@@ -88,6 +91,7 @@ const built = join(packageDir, 'dist/assets.js')
 const SOURCES = [
   'packages/{ui,client}/{src,scripts}/**',
   OPENAPI,
+  LOGO,
   'node_modules/.package-lock.json',
 ]
 

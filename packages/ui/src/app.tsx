@@ -1,5 +1,6 @@
 /** The dashboard: the shell, and the page for the current route. */
 import { KeysView } from './keys/keys-view.tsx'
+import { Overview } from './overview/overview.tsx'
 import { PageHeader } from './parts/layout.tsx'
 import { lazy } from './parts/lazy.tsx'
 import { type Route, useRoute } from './router.ts'
@@ -35,6 +36,7 @@ function Page({ session, route }: { readonly session: Session; readonly route: R
     case 'key':
       return <KeysView session={session} />
     case 'overview':
+      return <Overview session={session} />
     case 'cluster':
       return <ClusterView session={session} />
     case 'leases':

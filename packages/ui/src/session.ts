@@ -90,7 +90,8 @@ export function keepAlive({ client }: Session): () => void {
 async function open(user?: string, token?: string): Promise<Session | null> {
   const probe = connect({ url, session: false, token })
   try {
-    await probe.call(Range, { key: new Uint8Array(1), limit: 1n, keys_only: true })
+    // A serializable read needs no quorum, so the dashboard still opens during an outage.
+    await probe.call(Range, { key: new Uint8Array(1), keys_only: true, serializable: true })
   } catch (error) {
     if (needsLogin(error)) return null
     // A permission error still proves that the user is authenticated.

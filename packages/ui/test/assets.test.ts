@@ -8,7 +8,13 @@ test.each(['/ui', '/docs'])('%s initially loads less than 100 kB', (page) => {
   const { body = '' } = assets[page] ?? {}
   const files = [...body.matchAll(/(?:src|href)="(ui\/[^"]+)"/g)].map(([, path]) => `/${path}`)
   expect(files).toHaveLength(2)
-  const bytes = [page, ...files].map((path) => gzipSync(assets[path]?.body ?? '').length)
+  // A Set's iterator also visits the static imports that the loop adds.
+  const loaded = new Set([page, ...files])
+  for (const path of loaded)
+    for (const [, name] of assets[path]?.body.matchAll(/(?:from|import)"\.\/([^"]+)"/g) ?? [])
+      loaded.add(`/ui/${name}`)
+  expect(loaded.size).toBeGreaterThan(3)
+  const bytes = [...loaded].map((path) => gzipSync(assets[path]?.body ?? '').length)
   expect(bytes.reduce((sum, size) => sum + size)).toBeLessThan(100_000)
 })
 

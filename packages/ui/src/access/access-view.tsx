@@ -4,6 +4,7 @@ import { AuthDisable, AuthEnable } from '@quorate/client/rpc'
 import { useEffect, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
+import { PageHeader } from '../parts/layout.tsx'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import { logOut, type Session } from '../session.ts'
 import { type Access, type PartProps, readAccess } from './read.ts'
@@ -27,12 +28,14 @@ export function AccessView({ session }: { readonly session: Session }) {
   if (failed !== null || access === null)
     return (
       <div class="page">
+        <PageHeader title="Access" />
         {failed === null ? <p class="hint">Loading…</p> : <Failure>{failed.message}</Failure>}
       </div>
     )
   const part = { session, access, onDone: read }
   return (
     <div class="page">
+      <PageHeader title="Access" />
       {session.isRoot && <AuthToggle {...part} />}
       <Users {...part} />
       <Roles {...part} />

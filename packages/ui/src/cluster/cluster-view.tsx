@@ -1,20 +1,21 @@
-/** The Cluster tab: member health, locations and cost. */
+/** The Cluster tab: member health and membership. */
+
 import { Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
+import { PageHeader } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
 import { Alarms } from './alarms.tsx'
 import { Chart, writeRates } from './chart.tsx'
 import { LeaderChanges } from './leader-changes.tsx'
-import { WorldMap } from './map.tsx'
 import { Members } from './members.tsx'
-import { type ClusterInfo, useClusterPolls } from './poll.ts'
-import { Spending } from './spending.tsx'
+import { type ClusterInfo, useCluster } from './poll.ts'
 
 export function ClusterView({ session }: { readonly session: Session }) {
-  const { polls, error, refresh } = useClusterPolls(session)
+  const { polls, error, refresh } = useCluster()
   const cluster = polls.at(-1)
   return (
     <div class="page">
+      <PageHeader title="Cluster" />
       {error !== null && <Failure>{error}</Failure>}
       {cluster === undefined ? (
         error === null && <p class="hint">Loading cluster status…</p>
@@ -22,18 +23,6 @@ export function ClusterView({ session }: { readonly session: Session }) {
         <>
           <Summary polls={polls} cluster={cluster} />
           <Alarms session={session} cluster={cluster} onDone={refresh} />
-          <div class="world">
-            <section>
-              <h2>Member locations</h2>
-              <WorldMap cluster={cluster} />
-            </section>
-            {cluster.members.some(({ vitals }) => vitals !== null) && (
-              <section>
-                <h2>Estimated cost</h2>
-                <Spending bill={cluster.bill} />
-              </section>
-            )}
-          </div>
           <Members session={session} cluster={cluster} onDone={refresh} />
           {session.isRoot && <LeaderChanges session={session} cluster={cluster} />}
         </>
@@ -73,7 +62,12 @@ function Summary({
             ['etcd API version', leader?.status?.version ?? 'unknown'],
           ]}
         />
-        <Chart rates={rates} />
+        <figure>
+          <figcaption class="hint">
+            Writes per second (peak {Math.max(0, ...rates).toFixed(1)})
+          </figcaption>
+          <Chart rates={rates} />
+        </figure>
       </div>
       {warning !== null && <Failure>{warning}</Failure>}
     </section>

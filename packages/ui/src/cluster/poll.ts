@@ -1,7 +1,8 @@
 /** Polls the status of every member while the page is visible. */
 import type { Client } from '@quorate/client'
 import { MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
-import { useEffect, useState } from 'preact/hooks'
+import { createContext } from 'preact'
+import { useContext, useEffect, useState } from 'preact/hooks'
 import { parseVitals, type Vitals } from '../../../../src/base/vitals.ts'
 import { startPolling } from '../parts/polling.ts'
 import type { Session } from '../session.ts'
@@ -116,6 +117,17 @@ async function readVitals(session: Session, name: string): Promise<Vitals> {
 
 function max(a: bigint, b: bigint): bigint {
   return a > b ? a : b
+}
+
+/** The shell's polls, which every page shares. */
+export const ClusterContext = createContext<ReturnType<typeof useClusterPolls>>({
+  polls: [],
+  error: null,
+  refresh: () => {},
+})
+
+export function useCluster() {
+  return useContext(ClusterContext)
 }
 
 /** Returns the recent polls, oldest first. `refresh` polls immediately. */

@@ -1,8 +1,10 @@
 /** The Latency tab: measures request latency from the browser to each member. */
+
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import { HorizontalScroll } from '../parts/horizontal-scroll.tsx'
+import { PageHeader } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
 import { KINDS, type Kind, measure, NEAREST, ROUNDS, readMembers, type Sample } from './measure.ts'
 
@@ -42,6 +44,7 @@ export function LatencyView({ session }: { readonly session: Session }) {
   }
   return (
     <div class="page">
+      <PageHeader title="Latency" />
       <section>
         <h2>Latency from this browser</h2>
         <p>

@@ -1,7 +1,9 @@
 /** The Leases tab: leases with their keys, and the locks and elections built on them. */
+
 import { useEffect, useState } from 'preact/hooks'
 import { formatKey, previewValue } from '../keys/raw.ts'
 import { Failure } from '../parts/dialog.tsx'
+import { PageHeader } from '../parts/layout.tsx'
 import { startPolling } from '../parts/polling.ts'
 import { Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
@@ -20,11 +22,13 @@ export function LeasesView({ session }: { readonly session: Session }) {
   if (found === null)
     return (
       <div class="page">
+        <PageHeader title="Leases" />
         {error === null ? <p class="hint">Loading…</p> : <Failure>{error}</Failure>}
       </div>
     )
   return (
     <div class="page">
+      <PageHeader title="Leases" />
       {error !== null && <Failure>{error}</Failure>}
       <section>
         <h2>Locks and elections</h2>

@@ -1,6 +1,8 @@
 /** The Operations tab: maintenance, backups and the audit log. */
-import { useClusterPolls } from '../cluster/poll.ts'
+
+import { useCluster } from '../cluster/poll.ts'
 import { Failure } from '../parts/dialog.tsx'
+import { PageHeader } from '../parts/layout.tsx'
 import type { Session } from '../session.ts'
 import { Backups } from './backups.tsx'
 import { Maintenance } from './maintenance.tsx'
@@ -9,6 +11,7 @@ import { RecentChanges } from './recent-changes.tsx'
 export function OperationsView({ session }: { readonly session: Session }) {
   return (
     <div class="page">
+      <PageHeader title="Operations" />
       {session.isRoot ? (
         <Operations session={session} />
       ) : (
@@ -19,7 +22,7 @@ export function OperationsView({ session }: { readonly session: Session }) {
 }
 
 function Operations({ session }: { readonly session: Session }) {
-  const { polls, error, refresh } = useClusterPolls(session)
+  const { polls, error, refresh } = useCluster()
   const cluster = polls.at(-1)
   return (
     <>

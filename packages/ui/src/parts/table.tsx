@@ -1,6 +1,7 @@
 /** A generic table. The first column is the row header. */
 import type { ComponentChildren } from 'preact'
 import { HorizontalScroll } from './horizontal-scroll.tsx'
+import { Menu } from './menu.tsx'
 
 export interface Column<T> {
   readonly title: string
@@ -29,6 +30,19 @@ export interface TableProps<T> {
   /** Null if the user may not act on any item. */
   readonly tasks?: ((item: T) => readonly RowAction[]) | null
   readonly isDimmed?: (item: T) => boolean
+}
+
+/** Keeps destructive actions out of sight until the user asks for them. */
+function DangerMenu({ tasks }: { readonly tasks: readonly RowAction[] }) {
+  if (tasks.length === 0) return null
+  const items = tasks.map(({ title, onClick }) => ({ title, isDangerous: true, onSelect: onClick }))
+  return (
+    <Menu
+      label={`More actions (${tasks.map(({ label }) => label).join(', ')})`}
+      className="ghost small square"
+      items={items}
+    />
+  )
 }
 
 export function Table<T>(props: TableProps<T>) {
@@ -69,17 +83,20 @@ export function Table<T>(props: TableProps<T>) {
               })}
               {tasks !== null && (
                 <td class="tasks">
-                  {tasks(item).map((task) => (
-                    <button
-                      key={task.title}
-                      type="button"
-                      class={task.isDangerous ? 'danger' : undefined}
-                      aria-label={task.label}
-                      onClick={task.onClick}
-                    >
-                      {task.title}
-                    </button>
-                  ))}
+                  {tasks(item)
+                    .filter((task) => !task.isDangerous)
+                    .map((task) => (
+                      <button
+                        key={task.title}
+                        type="button"
+                        class="small"
+                        aria-label={task.label}
+                        onClick={task.onClick}
+                      >
+                        {task.title}
+                      </button>
+                    ))}
+                  <DangerMenu tasks={tasks(item).filter((task) => task.isDangerous)} />
                 </td>
               )}
             </tr>

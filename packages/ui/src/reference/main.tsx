@@ -2,6 +2,7 @@
 import { render } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { Failure } from '../parts/dialog.tsx'
+import { Logo } from '../parts/logo.tsx'
 import { CallPanel } from './call-panel.tsx'
 import { listCalls, type OpenAPI } from './document.ts'
 
@@ -34,7 +35,10 @@ function Reference() {
   return (
     <>
       <header class="top">
-        <strong>Quorate</strong>
+        <span class="brand">
+          <Logo />
+          Quorate
+        </span>
         <span class="hint">HTTP API {document.info.version}</span>
         <span class="space" />
         <a href="ui">Dashboard</a>

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
+import { Logo } from '../parts/logo.tsx'
 import { clusterName, logIn, type Session } from '../session.ts'
 
 export function Login({ onSession }: { readonly onSession: (session: Session | null) => void }) {
@@ -21,6 +22,7 @@ export function Login({ onSession }: { readonly onSession: (session: Session | n
   return (
     <main class="alone">
       <form class="login" onSubmit={submit}>
+        <Logo />
         <h1>Log in to {clusterName}</h1>
         <label>
           Username

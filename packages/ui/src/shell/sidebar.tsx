@@ -16,7 +16,9 @@ import { useEffect, useState } from 'preact/hooks'
 import { Icon } from '../parts/icon.tsx'
 import { Logo } from '../parts/logo.tsx'
 import { hrefOf, type Route } from '../router.ts'
-import { clusterName, type Session } from '../session.ts'
+import type { Session } from '../session.ts'
+import { Switcher } from './switcher.tsx'
+import { ThemeMenu } from './theme.tsx'
 
 const LINKS = [
   { title: 'Overview', icon: LayoutDashboard, to: { page: 'overview' } },
@@ -52,7 +54,7 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
           <Logo />
           Quorate
         </a>
-        <span class="hint">{clusterName}</span>
+        <Switcher session={session} />
         <button
           type="button"
           class="ghost square sidebar-toggle"
@@ -76,8 +78,14 @@ export function Sidebar({ session, route, onLogOut }: SidebarProps) {
         ))}
       </nav>
       <div class="sidebar-bottom">
+        <ThemeMenu />
         {session.user !== null && (
-          <button type="button" class="ghost" onClick={onLogOut}>
+          <button
+            type="button"
+            class="ghost"
+            title={`Logged in as ${session.user}`}
+            onClick={onLogOut}
+          >
             <Icon of={LogOut} />
             Log out
           </button>

@@ -1,8 +1,8 @@
 /** The dashboard in a browser, as `npm start` serves it. keys.test.ts covers the Keys view. */
 import { statSync } from 'node:fs'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type Client, connect } from '../../../client/src/index.ts'
-import { UserAdd, UserGrantRole } from '../../../client/src/rpc.ts'
+import { Alarm, UserAdd, UserGrantRole } from '../../../client/src/rpc.ts'
 import { type Server, startQuorate } from '../../../client/test/integration/servers.ts'
 import {
   axeViolations,
@@ -27,7 +27,7 @@ beforeAll(async () => {
 })
 afterAll(() => server?.stop())
 
-const open = (path = '/ui', options?: PageOptions) => openPage(url + path, options)
+const open = (path = '/ui#/keys/', options?: PageOptions) => openPage(url + path, options)
 
 test('allows only its own scripts and styles, and cannot be framed', async () => {
   const { headers } = await fetch(`${url}/ui`)
@@ -111,6 +111,27 @@ test('creates a backup, and restores new clusters from a backup and from a file'
   expect(await axeViolations(page)).toEqual([])
 })
 
+test('switches clusters, and shows the first step in an empty one', async () => {
+  await fetch(`${url}/clusters/fresh`, { method: 'POST' })
+  const page = await open('/ui')
+  await button(page, 'Switch cluster: default').click()
+  await page.getByRole('menuitemradio', { name: 'fresh' }).click()
+  await page.getByText('This cluster has no keys yet').waitFor()
+  await page.getByText('Healthy').waitFor()
+})
+
+test('shows banners for an alarm and an unfinalized upgrade', async () => {
+  const alarm = { memberID: 1n, alarm: 'NOSPACE' } as const
+  await q.call(Alarm, { action: 'ACTIVATE', ...alarm })
+  onTestFinished(async () => void (await q.call(Alarm, { action: 'DEACTIVATE', ...alarm })))
+  const json = { format: 1, target_format: 2 }
+  const page = await open('/ui#/leases', {
+    prepare: (page) => page.route('**/upgrade', (route) => route.fulfill({ json })),
+  })
+  await page.getByText('The NOSPACE alarm is raised').waitFor()
+  await page.getByText('The upgrade is not finalized').waitFor()
+})
+
 test('explains how to create a backup bucket if there is none', async () => {
   const page = await open('/ui#/cluster')
   const headers = { 'quorate-reason': 'noBackupBucket' }
@@ -135,7 +156,8 @@ test('adds, promotes and removes a member, and explains the effect of each step'
     .waitFor()
   await button(page, 'Promote').click()
   await page.getByRole('row', { name: /^m4 oc follower/ }).waitFor()
-  await button(page, 'Remove: m4').click()
+  await button(page, 'More actions (Remove: m4)').click()
+  await page.getByRole('menuitem', { name: 'Remove' }).click()
   await page.getByText('m4 deletes its copy of the data').waitFor()
   await button(page, 'Remove').click()
   await page.getByRole('row', { name: /^m4/ }).waitFor({ state: 'detached' })
@@ -198,14 +220,15 @@ test('has no accessibility violations that axe detects', async () => {
   await button(page, 'Edit').click()
   expect(await axeViolations(page)).toEqual([])
   for (const [view, text] of [
-    ['Cluster', 'Member locations'],
+    ['Overview', 'Reachable members'],
+    ['Cluster', 'Leader changes'],
     ['Operations', 'Back up now'],
     ['Leases', 'No active leases.'],
     ['Access', 'No users yet.'],
     ['Latency', 'Latency from this browser'],
   ] as const) {
     await page.getByRole('link', { name: view }).click()
-    await page.getByText(text).waitFor()
+    await page.getByText(text).first().waitFor()
     expect(await axeViolations(page)).toEqual([])
   }
   await page.getByRole('link', { name: 'Access' }).click()

@@ -1,0 +1,51 @@
+/** Reports the cluster's problems at the top of every page. */
+import { TriangleAlert } from 'lucide'
+import { useEffect, useState } from 'preact/hooks'
+import { useCluster } from '../cluster/poll.ts'
+import { Icon } from '../parts/icon.tsx'
+import { startPolling } from '../parts/polling.ts'
+import type { Session } from '../session.ts'
+import { findProblems, type Problem } from './problems.ts'
+
+const UPGRADE_POLL_MS = 60_000
+
+const UPGRADE: Problem = {
+  tone: 'warning',
+  title: 'The upgrade is not finalized',
+  advice:
+    'Features that need the new data format are off. Once you no longer need to roll back, run "quorate upgrade finalize".',
+}
+
+/** Checks for an unfinalized upgrade, and repeats the check only until there is none. */
+function useIsUpgrading(session: Session): boolean {
+  const [isUpgrading, setUpgrading] = useState(false)
+  useEffect(() => {
+    if (!session.isRoot) return undefined
+    const poll = async () => {
+      const upgrade = await (await session.request('/upgrade')).json()
+      const isPending = upgrade.target_format > upgrade.format
+      setUpgrading(isPending)
+      if (!isPending) stop()
+    }
+    const stop = startPolling(poll, UPGRADE_POLL_MS, () => {})
+    return stop
+  }, [session])
+  return isUpgrading
+}
+
+export function Banners({ session }: { readonly session: Session }) {
+  const { polls } = useCluster()
+  const problems = [...findProblems(polls), ...(useIsUpgrading(session) ? [UPGRADE] : [])]
+  return (
+    <>
+      {problems.map(({ tone, title, advice }) => (
+        <div key={title} class={`banner tone-${tone}`} role="alert">
+          <Icon of={TriangleAlert} />
+          <p>
+            <strong>{title}.</strong> {advice}
+          </p>
+        </div>
+      ))}
+    </>
+  )
+}
