@@ -15,6 +15,7 @@ export function KeysView({ session }: { readonly session: Session }) {
   const isSingleKey = selected === 'new' || node?.kind === 'key'
   return (
     <div class={`keys fill ${isSingleKey ? 'detailed' : ''}`}>
+      <h1 class="unseen">Keys</h1>
       <KeyList
         session={session}
         selected={node}
