@@ -168,6 +168,10 @@ const FIXED = {
     Code.FailedPrecondition,
     'quorate: cannot roll back a key that had a lease and is no longer attached to it: choose another revision, or a range without that key',
   ],
+  rollbackConflict: [
+    Code.FailedPrecondition,
+    'quorate: the rollback would undo a change that is newer than if_unchanged_since: preview it again',
+  ],
   // Internal to logins. The edge verifies the password again.
   userChanged: [Code.Aborted, 'quorate: the user was modified during authentication: retry'],
   // Internal to logins. The edge waits and retries on the same member.

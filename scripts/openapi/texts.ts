@@ -70,6 +70,8 @@ export const FIELDS: Readonly<Record<string, string>> = {
     'Whether some events were omitted because they do not fit in a page. Request a smaller range to see them.',
   'RollbackRequest.revision': 'The revision to restore.',
   'RollbackRequest.dry_run': 'Return the changes in `events` without making them.',
+  'RollbackRequest.if_unchanged_since':
+    'If not 0, fail instead of undoing a change that was made after this revision. Pass the revision in the header of a dry run.',
   'RollbackResponse.changed':
     'Whether the range differed from its content at that revision. If not, no revision is created.',
   'CompactionRequest.physical':

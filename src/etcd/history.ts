@@ -27,7 +27,7 @@ export function decodeHistory(body: Uint8Array): HistoryRequest {
 }
 
 export function decodeRollback(body: Uint8Array): RollbackRequest {
-  const q = { key: EMPTY, rangeEnd: EMPTY, revision: 0, dryRun: false }
+  const q = { key: EMPTY, rangeEnd: EMPTY, revision: 0, dryRun: false, ifUnchangedSince: 0 }
   let message = EMPTY
   forEachField(body, (tag, r) => {
     if (tag === ((1 << 3) | BYTES)) q.key = r.bytes()
@@ -35,6 +35,7 @@ export function decodeRollback(body: Uint8Array): RollbackRequest {
     else if (tag === ((3 << 3) | VARINT)) q.revision = r.int64Clamped()
     else if (tag === ((4 << 3) | BYTES)) message = r.bytes()
     else if (tag === ((5 << 3) | VARINT)) q.dryRun = r.bool()
+    else if (tag === ((6 << 3) | VARINT)) q.ifUnchangedSince = r.int64Clamped()
     else return false
     return true
   })

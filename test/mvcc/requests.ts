@@ -71,7 +71,7 @@ export function compaction(revision: number): WriteRequest {
 
 export function rollback(key: string, rangeEnd: string, revision: number): RollbackRequest {
   const range = { key: latin1Bytes(key), rangeEnd: latin1Bytes(rangeEnd) }
-  return { kind: 'rollback', ...range, revision, dryRun: false }
+  return { kind: 'rollback', ...range, revision, dryRun: false, ifUnchangedSince: 0 }
 }
 
 export function history(
@@ -211,7 +211,13 @@ export const anyTxn = anyTxnOf(2).filter(isValid)
 /** `resolveRevisions` in model.test.ts treats the revision as a percentage. */
 const anyRollback: fc.Arbitrary<RollbackRequest> = fc
   .tuple(anySpan, fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 40, max: 100 })))
-  .map(([span, revision]) => ({ kind: 'rollback', ...span, revision, dryRun: false }))
+  .map(([span, revision]) => ({
+    kind: 'rollback',
+    ...span,
+    revision,
+    dryRun: false,
+    ifUnchangedSince: 0,
+  }))
 
 export const anyHistory: fc.Arbitrary<HistoryRequest> = fc
   .tuple(

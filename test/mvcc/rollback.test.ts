@@ -30,7 +30,8 @@ test('restores the maximum number of keys in one revision, despite crashes betwe
     replica.crash()
     expect(contents(replica)).toEqual(before)
   }
-  const outcome = replica.apply(rollback('k', 'l', revision))
+  // After a crash, the rollback's own writes must not count as a conflict.
+  const outcome = replica.apply({ ...rollback('k', 'l', revision), ifUnchangedSince: revision + 4 })
   expect(crashes).toBe(2)
   expect(outcome).toMatchObject({ error: null, revision: revision + 5 })
   expect(contents(replica)).toEqual(contents(replica, revision))
@@ -59,6 +60,23 @@ test.each([
   replica.apply(del('k', 'l'))
   expect(replica.apply(rollback('k', 'l', revision)).error?.reason).toBe(reason)
   expect(contents(replica)).toHaveLength(reason === undefined ? 2 : 0)
+})
+
+test.each([
+  ['an update', [put('k1', 'later')], 'rollbackConflict'],
+  ['a new key', [put('k3', 'later')], 'rollbackConflict'],
+  ['a delete', [del('k2')], 'rollbackConflict'],
+  ['a write outside the range', [put('l', 'later')], undefined],
+  ['a key that was created and deleted', [put('k3', 'later'), del('k3')], undefined],
+])('after %s, a conditional rollback never undoes it', (_, writes, reason) => {
+  const replica = new Replica()
+  const { revision } = replica.apply(txn([], [put('k1', 'old'), put('k2', 'old')]))
+  const ifUnchangedSince = replica.apply(put('k1', 'new')).revision
+  for (const write of writes) replica.apply(write)
+  const before = contents(replica)
+  const { error } = replica.apply({ ...rollback('k', 'l', revision), ifUnchangedSince })
+  expect(error?.reason).toBe(reason)
+  expect(contents(replica)).toEqual(reason === undefined ? ['k1old', 'k2old'] : before)
 })
 
 test('a long rollback stays invisible until it may be published', () => {

@@ -149,7 +149,7 @@ export const HISTORY_OPTIONS = settings({
   keysOnly: BOOLEAN,
   ...CALL,
 })
-export const ROLLBACK_OPTIONS = settings({ dryRun: BOOLEAN, ...COMMIT })
+export const ROLLBACK_OPTIONS = settings({ dryRun: BOOLEAN, ifUnchangedSince: REVISION, ...COMMIT })
 
 const BOUNDS = object(
   // etcd reads an empty upper bound as a request for the single key `from`.

@@ -55,6 +55,11 @@ export interface HistoryPage {
 export interface RollbackOptions extends CommitOptions {
   /** Returns the changes in the result's `changes` field without making them. */
   readonly dryRun?: boolean | undefined
+  /**
+   * Rejects with reason `rollbackConflict` instead of undoing a change that was made after this
+   * revision. Pass the `revision` of a dry run to make only the changes that it listed.
+   */
+  readonly ifUnchangedSince?: bigint | undefined
 }
 
 /** The result of `q.rollback`. */
@@ -118,12 +123,18 @@ export async function rollback(
   revision: bigint,
   options: RollbackOptions,
 ): Promise<RollbackResult> {
-  const { message = '', dryRun = false } = options
+  const { message = '', dryRun = false, ifUnchangedSince = 0n } = options
   // A dry run must not invalidate caches, or report an unknown outcome if it times out.
   const { writes: _, ...readOnly } = Rollback
   const response = await caller.call(
     dryRun ? readOnly : Rollback,
-    { ...space.range(keys), revision, message, dry_run: dryRun },
+    {
+      ...space.range(keys),
+      revision,
+      message,
+      dry_run: dryRun,
+      if_unchanged_since: ifUnchangedSince,
+    },
     options,
   )
   return withJSON({

@@ -40,8 +40,11 @@ function writeContent(request: EntryRequest): Content {
     case 'deleteRange':
     case 'txn':
       return opContent(request)
-    case 'rollback':
-      return [request.key, request.rangeEnd, request.revision, request.message ?? null]
+    case 'rollback': {
+      const { key, rangeEnd, revision, message, ifUnchangedSince } = request
+      const condition = ifUnchangedSince === 0 ? [] : [ifUnchangedSince]
+      return [key, rangeEnd, revision, message ?? null, ...condition]
+    }
     case 'compaction':
       return [request.revision, request.physical]
     case 'leaseGrant':

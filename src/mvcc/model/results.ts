@@ -12,6 +12,7 @@ export const Result = {
   FutureRevision: 6,
   RollbackTooLarge: 7,
   RollbackNeedsLease: 8,
+  RollbackConflict: 9,
   NoSpace: 20,
   Corrupt: 21,
   // 100 to 199 are reserved for auth (src/auth/results.ts).
@@ -39,6 +40,8 @@ export function resultToError(result: number): EtcdError | null {
       return Errors.rollbackTooLarge()
     case Result.RollbackNeedsLease:
       return Errors.rollbackNeedsLease()
+    case Result.RollbackConflict:
+      return Errors.rollbackConflict()
     case Result.NoSpace:
       return Errors.noSpace()
     case Result.Corrupt:

@@ -114,6 +114,8 @@ export interface RollbackRequest extends WithMessage {
   readonly revision: number
   /** A dry run is a read, and never reaches the log. */
   readonly dryRun: boolean
+  /** If not 0, the rollback is rejected if it would undo a change made after this revision. */
+  readonly ifUnchangedSince: number
 }
 
 export interface CompactionRequest {

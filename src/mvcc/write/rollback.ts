@@ -66,6 +66,8 @@ export function* planRollback(
       if (++touched > MAX_ROLLBACK_KEYS) return rejected(Result.RollbackTooLarge)
       const op = restore(ifLive(now), ifLive(readAt(store, newest.key, target, budget)))
       if (op === null) continue
+      if (request.ifUnchangedSince !== 0 && now.rev > request.ifUnchangedSince)
+        return rejected(Result.RollbackConflict)
       // The lease may have ended. Even if it has not, its holder no longer expects the key: a
       // restored lock would block all waiters.
       if (op.kind === 'put' && op.lease !== NO_LEASE && op.lease !== now.lease)

@@ -315,6 +315,7 @@ export const MESSAGES: Readonly<Record<MessageName, readonly DeclaredField[]>> =
     { name: 'revision', number: 3, type: 'int64' },
     { name: 'message', number: 4, type: 'string' },
     { name: 'dry_run', number: 5, type: 'bool' },
+    { name: 'if_unchanged_since', number: 6, type: 'int64' },
   ],
   RollbackResponse: [
     { name: 'header', number: 1, type: 'ResponseHeader' },

@@ -85,6 +85,13 @@ test.for(REQUESTS)('every field of %s affects the request ID', ([method, codec, 
     expect(idOf([method, codec, other]), JSON.stringify(other)).not.toBe(id)
 })
 
+test('the condition of a rollback affects the request ID', () => {
+  const ids = [0, 6, 7].map((ifUnchangedSince) =>
+    idOf(['ROLLBACK', etcd.RollbackRequest, { key, revision: 5, ifUnchangedSince }]),
+  )
+  expect(new Set(ids).size).toBe(3)
+})
+
 // Never update these values. If an ID changes, a retry during an upgrade is applied twice.
 test('request IDs are the same in every release', () => {
   const ids = REQUESTS.map((request) => `${idOf(request)} ${request[0]}`)

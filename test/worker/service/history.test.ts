@@ -122,6 +122,7 @@ test.each([
   ['compacted', { revision: '2' }],
   ['futureRevision', { revision: '6' }],
   ['rollbackNeedsLease', { revision: '3' }],
+  ['rollbackConflict', { revision: '3', if_unchanged_since: '3' }],
 ])('a rollback and its dry run fail with %s for %j', async (expected, fields) => {
   const { d, api, put, reason } = deploy()
   await api.ok('/v3/lease/grant', { ID: '1', TTL: '600' })

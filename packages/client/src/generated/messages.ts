@@ -409,6 +409,7 @@ export interface RollbackRequest {
   readonly revision: bigint
   readonly message: string
   readonly dry_run: boolean
+  readonly if_unchanged_since: bigint
 }
 export const RollbackRequest: Message<RollbackRequest> = {
   key: [1, 'bytes'],
@@ -416,6 +417,7 @@ export const RollbackRequest: Message<RollbackRequest> = {
   revision: [3, 'int64'],
   message: [4, 'string'],
   dry_run: [5, 'bool'],
+  if_unchanged_since: [6, 'int64'],
 }
 
 export interface RollbackResponse {

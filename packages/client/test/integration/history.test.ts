@@ -25,7 +25,13 @@ test.each(clients)('lists and undoes changes (session: $session)', async ({ q })
     { type: 'put', key: 'a', entry: { value: '1' }, previous: { value: '2' } },
     { type: 'delete', key: 'b', entry: null, previous: { value: '3' } },
   ])
-  const done = await q.rollback(all, revision, { message: 'undo' })
+  const outdated = q.rollback(all, revision, { ifUnchangedSince: revision + 1n })
+  expect(await rejection(outdated)).toMatchObject({
+    reason: 'rollbackConflict',
+    outcome: 'not done',
+  })
+  const ifUnchangedSince = preview.revision
+  const done = await q.rollback(all, revision, { ifUnchangedSince, message: 'undo' })
   expect(done).toEqual({ revision: revision + 4n, changed: true, changes: [] })
   expect((await q.getAll(all)).map((entry) => [entry.key, entry.text()])).toEqual([['a', '1']])
 
