@@ -9,6 +9,8 @@ import { Connection } from './shell/connection.tsx'
 import { Shell } from './shell/shell.tsx'
 
 const AccessView = lazy(async () => (await import('./access/access-view.tsx')).AccessView)
+const ChangesPage = lazy(async () => (await import('./changes/pages.tsx')).ChangesPage)
+const RevisionPage = lazy(async () => (await import('./changes/pages.tsx')).RevisionPage)
 const ClusterView = lazy(async () => (await import('./cluster/cluster-view.tsx')).ClusterView)
 const LatencyView = lazy(async () => (await import('./latency/latency-view.tsx')).LatencyView)
 const LeasesView = lazy(async () => (await import('./leases/leases-view.tsx')).LeasesView)
@@ -42,9 +44,9 @@ function Page({ session, route }: { readonly session: Session; readonly route: R
     case 'leases':
       return <LeasesView session={session} />
     case 'changes':
-      return <PageHeader title="Changes" />
+      return <ChangesPage session={session} prefix={route.prefix} />
     case 'revision':
-      return <PageHeader title={`Revision ${route.revision}`} />
+      return <RevisionPage session={session} revision={route.revision} />
     case 'access':
       return <AccessView session={session} />
     case 'latency':
