@@ -51,7 +51,7 @@ function toHex(value: Uint8Array): string {
     .trimEnd()
 }
 
-/** Indents JSON token by token, because reserializing it would round numbers and drop duplicates. */
+/** Indents JSON token by token, because reserializing would round numbers and drop duplicates. */
 function toPrettyText(value: Uint8Array): string | null {
   const text = toText(value)
   try {
