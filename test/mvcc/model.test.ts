@@ -227,7 +227,9 @@ function resolveRevisions(step: Step, revision: number): Step {
   if (step.do === 'history')
     return { ...step, request: { ...step.request, maxRevision: at(step.request.maxRevision) } }
   if (step.do !== 'write' || !('revision' in step.request)) return step
-  return { ...step, request: { ...step.request, revision: at(step.request.revision) } }
+  const request = { ...step.request, revision: at(step.request.revision) }
+  if (request.kind !== 'rollback') return { ...step, request }
+  return { ...step, request: { ...request, ifUnchangedSince: at(request.ifUnchangedSince) } }
 }
 
 function withMessage(request: WriteRequest, message: string): WriteRequest {

@@ -207,7 +207,8 @@ export class Model {
     }
   }
 
-  private rollBack({ key, rangeEnd, revision }: RollbackRequest, changes: ModelVersion[]): void {
+  private rollBack(request: RollbackRequest, changes: ModelVersion[]): void {
+    const { key, rangeEnd, revision, ifUnchangedSince } = request
     if (revision > this.revision) throw new ModelError(Result.FutureRevision)
     if (revision < this.compacted) throw new ModelError(Result.Compacted)
     const all = [revision, this.revision].flatMap((at) => this.liveAt(at, key, rangeEnd))
@@ -216,14 +217,21 @@ export class Model {
       const [wanted, now] = [revision, this.revision].map((at) => this.liveAt(at, key, EMPTY)[0])
       return { key, wanted, now }
     })
-    if (pairs.some(({ wanted, now }) => wanted?.lease && wanted.lease !== now?.lease))
-      throw new ModelError(Result.RollbackNeedsLease)
-    for (const { key, wanted, now } of pairs) {
+    const differing = pairs.filter(
+      ({ wanted, now }) =>
+        !wanted || !now || now.lease !== wanted.lease || compare(now.value, wanted.value) !== 0,
+    )
+    for (const { key, wanted, now } of differing) {
+      const isNewer = (v: ModelVersion) => v.modRevision > ifUnchangedSince && !compare(v.key, key)
+      if (ifUnchangedSince !== 0 && this.kept().some(isNewer))
+        throw new ModelError(Result.RollbackConflict)
+      if (wanted?.lease && wanted.lease !== now?.lease)
+        throw new ModelError(Result.RollbackNeedsLease)
+    }
+    for (const { key, wanted, now } of differing) {
+      const flags = { prevKv: false, ignoreValue: false, ignoreLease: false }
       if (wanted === undefined) this.remove(key, changes)
-      else if (now?.lease !== wanted.lease || compare(now.value, wanted.value) !== 0) {
-        const flags = { prevKv: false, ignoreValue: false, ignoreLease: false }
-        this.put({ ...wanted, kind: 'put', ...flags }, now ?? null, changes)
-      }
+      else this.put({ ...wanted, kind: 'put', ...flags }, now ?? null, changes)
     }
   }
 

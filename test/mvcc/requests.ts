@@ -208,15 +208,19 @@ function isValid(request: WriteRequest): boolean {
 
 export const anyTxn = anyTxnOf(2).filter(isValid)
 
-/** `resolveRevisions` in model.test.ts treats the revision as a percentage. */
+/** `resolveRevisions` in model.test.ts treats both revisions as percentages. */
 const anyRollback: fc.Arbitrary<RollbackRequest> = fc
-  .tuple(anySpan, fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 40, max: 100 })))
-  .map(([span, revision]) => ({
+  .tuple(
+    anySpan,
+    fc.oneof(fc.integer({ min: 1, max: 20 }), fc.integer({ min: 40, max: 100 })),
+    fc.oneof(fc.constant(0), fc.integer({ min: 50, max: 95 })),
+  )
+  .map(([span, revision, ifUnchangedSince]) => ({
     kind: 'rollback',
     ...span,
     revision,
     dryRun: false,
-    ifUnchangedSince: 0,
+    ifUnchangedSince,
   }))
 
 export const anyHistory: fc.Arbitrary<HistoryRequest> = fc
