@@ -24,6 +24,7 @@ type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Co
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
   'Getting started:': {
     dev: () => import('./commands/dev.ts'),
+    fault: () => import('./commands/fault.ts'),
     init: () => import('./commands/init.ts'),
     deploy: () => import('./commands/deploy.ts'),
     doctor: () => import('./commands/doctor.ts'),

@@ -1,13 +1,8 @@
-/** Runs a command of @quorate/server, which is loaded only when it is needed. */
-import { once } from 'node:events'
+/** Loads @quorate/server only when it is needed. */
 import { createRequire } from 'node:module'
 import { CommandError } from './errors.ts'
 
-/** Resolves when the server is idle. Usually the server exits the process itself. */
-export async function runServer(
-  command: 'clusterCommand' | 'memberCommand',
-  args: readonly string[],
-): Promise<void> {
+export function loadServer(): Promise<typeof import('@quorate/server')> {
   try {
     createRequire(import.meta.url).resolve('workerd')
   } catch {
@@ -17,7 +12,5 @@ export async function runServer(
       'Install it with: npm install --save-dev workerd',
     )
   }
-  const server = await import('@quorate/server')
-  await server[command](args)
-  await once(process, 'beforeExit')
+  return import('@quorate/server')
 }

@@ -4,7 +4,7 @@ import { ETCD_VERSION } from '../../../src/version.ts'
 import { HELP as CLUSTER_HELP, OptionError, parseOptions } from './cluster/options.ts'
 import { PortUnavailableError } from './cluster/ports.ts'
 import { DistancesError } from './cluster/rtt.ts'
-import { StartError, startCluster } from './cluster/start.ts'
+import { type Host, type LocalCluster, StartError, startCluster } from './cluster/start.ts'
 import { FlagError, HELP as MEMBER_HELP, readFlags } from './member/flags.ts'
 import { runMember } from './member/run.ts'
 import { DataDirError } from './runtime/data-dir.ts'
@@ -24,11 +24,15 @@ const EXPECTED = [
 ]
 
 /** `npm start` and `quorate dev`. */
-export async function clusterCommand(args: readonly string[]): Promise<void> {
+export async function clusterCommand(
+  args: readonly string[],
+  host?: Host,
+): Promise<LocalCluster | undefined> {
   try {
     const options = parseOptions(args, process.env)
-    if (options === 'help') process.stdout.write(CLUSTER_HELP)
-    else await startCluster(options)
+    if (options !== 'help') return await startCluster(options, host)
+    process.stdout.write(CLUSTER_HELP)
+    return undefined
   } catch (error) {
     exitWith('quorate', error)
   }

@@ -1,47 +1,136 @@
 /** Runs a local cluster. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync } from 'node:fs'
+import { constants } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { Command } from 'commander'
+import { CommandError } from '../errors.ts'
+import { readItems } from '../files/index.ts'
 import { example } from '../help.ts'
-import { runServer } from '../server.ts'
+import { boundService, defaultDataDir } from '../project/local.ts'
+import { loadServer } from '../server.ts'
 
 export function register(program: Command): void {
   const command = program
     .command('dev')
     .description(
-      'Run a local cluster, with one process per member. In a terminal, you can kill, pause or ' +
-        'partition members to test how your app handles failures. Data is stored in .quorate/.',
+      'Run a local cluster, with one process per member. Your Worker reaches it through its ' +
+        'service binding. A command after "--" starts when the cluster is ready, and the two ' +
+        'stop together.',
     )
-    .usage('[options]')
+    .usage('[options] [-- command...]')
     // The server parses its own options and prints its own help.
     .helpOption(false)
     .allowUnknownOption()
     .argument('[options...]')
-    .addHelpText(
-      'after',
-      '\nRun "quorate dev --help" to list the options. In addition, --together runs all\nmembers in one process.',
-    )
-    .action(() => runServer('clusterCommand', startArgs(command.args, process.env)))
+    .addHelpText('after', '\nRun "quorate dev --help" to list the options.')
+    .action(() => {
+      // Commander drops the "--" if no unknown option precedes it.
+      const end = process.argv.indexOf('--')
+      const app = end < 0 ? [] : process.argv.slice(end + 1)
+      const own = command.args.slice(0, command.args.length - app.length)
+      return runDev(own.at(-1) === '--' ? own.slice(0, -1) : own, app)
+    })
   example(
     command,
     'quorate dev',
+    'quorate dev --seed seed.json -- wrangler dev',
     'quorate dev --port 4000 --regions weur,enam,apac --rtt world:weur',
   )
 }
 
+async function runDev(args: readonly string[], app: readonly string[]): Promise<void> {
+  const { seed: file } = readFlags(args)
+  // Report a bad file before anything is started.
+  if (typeof file === 'string') await readItems(file, undefined)
+  // The server changes both of these.
+  const [cwd, umask] = [process.cwd(), process.umask()]
+  const stopping = new AbortController()
+  let running: Promise<unknown> | undefined
+  const start = (words: readonly string[], env: NodeJS.ProcessEnv): Promise<number> => {
+    const serverUmask = process.umask(umask)
+    const exited = runChild(words, cwd, env, stopping.signal)
+    process.umask(serverUmask)
+    running = exited.catch(() => {})
+    return exited
+  }
+  const server = await loadServer()
+  const cluster = await server.clusterCommand(startArgs(args, process.env), {
+    readsStdin: app.length === 0,
+    beforeStop: async () => {
+      stopping.abort()
+      await running
+    },
+  })
+  if (cluster !== undefined) {
+    if (typeof file === 'string' && (await isUnused(cluster.url))) {
+      const self = [process.execPath, ...process.execArgv, process.argv[1] ?? '']
+      // The user's variables may select another cluster or user.
+      const env = Object.entries(process.env).filter(([name]) => !/^(QUORATE|ETCDCTL)_/.test(name))
+      const flags = ['--endpoints', cluster.url, '--command-timeout', '60s']
+      const code = await start([...self, ...flags, 'import', file], Object.fromEntries(env))
+      if (code !== 0) await cluster.stop(code)
+    }
+    // The Vite plugin waits for this message, and disconnects to stop the cluster.
+    process.on('disconnect', () => cluster.stop(0))
+    process.send?.({ url: cluster.url }, (error: Error | null) => error && cluster.stop(0))
+    if (app.length > 0) await cluster.stop(await start(app, process.env))
+  }
+  await once(process, 'beforeExit')
+}
+
+/** Reports whether no key has ever been written to the cluster. */
+async function isUnused(url: string): Promise<boolean> {
+  const request = { method: 'POST', body: '{"key":"AA=="}' }
+  const response = await fetch(`${url}/v3/kv/range`, request).catch(() => undefined)
+  if (!response?.ok)
+    throw new CommandError(
+      '--seed cannot read the cluster. It does not support TLS or authentication.',
+      undefined,
+      'Start the cluster without --seed, and run "quorate import".',
+    )
+  return ((await response.json()) as { header: { revision: string } }).header.revision === '1'
+}
+
+/** Runs a command in the terminal, and returns its exit code. `end` sends it SIGTERM. */
+function runChild(
+  [program = '', ...args]: readonly string[],
+  cwd: string,
+  env: NodeJS.ProcessEnv,
+  end: AbortSignal,
+): Promise<number> {
+  return new Promise((resolve, reject) => {
+    spawn(program, args, { cwd, env, stdio: 'inherit', signal: end })
+      .on('error', ({ message }) => end.aborted || reject(new CommandError(message)))
+      .on('close', (code, signal) =>
+        resolve(code ?? 128 + (signal === null ? 0 : constants.signals[signal])),
+      )
+  })
+}
+
+function readFlags(args: readonly string[]) {
+  const string = { type: 'string' } as const
+  const options = { 'data-dir': string, seed: string, service: string }
+  return parseArgs({ args: [...args], options, strict: false }).values
+}
+
 /**
- * Returns the server's arguments. A new cluster gets one process per member so that members can be
- * killed individually, unless `--together` is given. An existing cluster keeps its mode.
+ * Returns the server's arguments, with the defaults of the project in the working directory. A new
+ * cluster gets one process per member so that members can be killed individually, unless
+ * `--together` is given. An existing cluster keeps its mode.
  */
 export function startArgs(args: readonly string[], env: NodeJS.ProcessEnv): string[] {
-  const rest = args.filter((arg) => arg !== '--together')
-  const { values } = parseArgs({
-    args: rest,
-    options: { 'data-dir': { type: 'string' } },
-    strict: false,
-  })
-  const dir = String(values['data-dir'] ?? env.DATA_DIR ?? '.quorate')
-  const isExplicit = rest.length < args.length || rest.includes('--separate')
+  const flags = readFlags(args)
+  const rest = args.filter(
+    (arg, i) => !/^--(together|no-service|seed(=.*)?)$/.test(arg) && args[i - 1] !== '--seed',
+  )
+  const given = flags['data-dir'] ?? (env.DATA_DIR || undefined)
+  const dir = String(given ?? defaultDataDir())
+  if (given === undefined) rest.push('--data-dir', dir)
+  const service = flags.service || args.includes('--no-service') ? undefined : boundService()
+  if (service !== undefined) rest.push('--service', service)
+  const isExplicit = args.includes('--together') || args.includes('--separate')
   return isExplicit || existsSync(join(dir, 'quorate.json')) ? rest : ['--separate', ...rest]
 }

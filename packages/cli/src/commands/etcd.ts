@@ -1,7 +1,8 @@
 /** Runs a self-hosted member that is configured like etcd. */
+import { once } from 'node:events'
 import type { Command } from 'commander'
 import { example } from '../help.ts'
-import { runServer } from '../server.ts'
+import { loadServer } from '../server.ts'
 
 export function register(program: Command): void {
   const command = program
@@ -23,6 +24,7 @@ export function register(program: Command): void {
   )
 }
 
-export function runEtcd(args: readonly string[]): Promise<void> {
-  return runServer('memberCommand', args)
+export async function runEtcd(args: readonly string[]): Promise<void> {
+  await (await loadServer()).memberCommand(args)
+  await once(process, 'beforeExit')
 }

@@ -11,9 +11,11 @@ const COLUMNS = 80
 
 type Cluster = Pick<DataDir, 'initialMembers' | 'replicas' | 'separate'>
 
-interface Mode extends Pick<Options, 'rtt' | 'tls' | 'strict'> {
+interface Mode extends Pick<Options, 'rtt' | 'tls' | 'strict' | 'service'> {
   /** True if QUORATE_ROOT_PASSWORD is set, so clients must authenticate. */
   readonly authRequired: boolean
+  /** Whether to omit the members and the examples. */
+  readonly isBrief?: boolean
 }
 
 /**
@@ -30,14 +32,19 @@ export function banner(
   const url = urlAt(ports, ports.common)
   const spare = ports.members.slice(cluster.initialMembers.length).map(({ port }) => port)
   const details = [`Dashboard    ${url}/ui`, `Data         ${dir}`]
+  if (mode.service !== undefined)
+    details.splice(1, 0, `Binding      service "${mode.service}", entrypoint QuorateBinding`)
   if (spare.length > 0) details.push(`Spare ports  ${spare[0]}-${spare.at(-1)}, for new members`)
   if (mode.rtt !== undefined) details.push(`Latency      emulated from ${mode.rtt}`)
   if (mode.strict) details.push("Strict mode  emulates Cloudflare's limits and delays")
-  return `
+  const heading = `
 Quorate ${QUORATE_VERSION} serves etcd's v3 API on ${url}
 
   ${details.join('\n  ')}
-
+`
+  // The app's own output follows.
+  if (mode.isBrief) return `${heading}\n`
+  return `${heading}
   ${memberTable(cluster, ports, pids).join('\n  ')}
 
 ${examples(url, dir, mode)}

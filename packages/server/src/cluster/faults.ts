@@ -124,12 +124,14 @@ export class Faults {
     return (name) => this.#overrides.set(name, { ...this.#overrides.get(name), ...rules })
   }
 
-  /** Returns the processes that `names` selects. `all` includes the edge's processes. */
+  /** Returns the processes that members or regions select. `all` includes the edge's processes. */
   #targets(names: readonly string[]): readonly string[] {
     if (names.length === 0) throw new CommandError(`name a member, or "${ALL}"`)
-    const unknown = names.find((name) => name !== ALL && this.#member(name) === undefined)
+    const select = (word: string) =>
+      this.members.filter(({ name, region }) => word === name || word === region)
+    const unknown = names.find((name) => name !== ALL && select(name).length === 0)
     if (unknown !== undefined) throw new CommandError(`unknown member ${JSON.stringify(unknown)}`)
-    return names.includes(ALL) ? this.#processes : names
+    return names.includes(ALL) ? this.#processes : names.flatMap(select).map(({ name }) => name)
   }
 
   #member(name: string): FaultyMember | undefined {

@@ -69,6 +69,8 @@ export interface Options {
   readonly restarts: boolean
   /** Whether to show routine log lines too, such as elections, wakes and sleeps. */
   readonly verbose: boolean
+  /** The name under which service bindings reach the cluster. Undefined if they do not. */
+  readonly service: string | undefined
 }
 
 const WORKER = fileURLToPath(new URL('../../../../src/worker/main.ts', import.meta.url))
@@ -94,7 +96,7 @@ export const DEFAULT_REGIONS = [
  */
 export const HIGHEST_PORT = 65535 - 1 - MAX_MEMBERS
 
-export const HELP = `Usage: quorate dev [options]
+export const HELP = `Usage: quorate dev [options] [-- command...]
        npm start -- [options]
 
 Runs a local cluster of Durable Objects that serves etcd's v3 API over gRPC and JSON.
@@ -102,7 +104,8 @@ Runs a local cluster of Durable Objects that serves etcd's v3 API over gRPC and 
 Cluster:
   --port N                       Port on 127.0.0.1, or 0 for any free port. Members use
                                  N+2 to N+${MAX_MEMBERS + 1} (default: ${DEFAULT_PORT}) [PORT]
-  --data-dir DIR                 Data directory (default: .quorate) [DATA_DIR]
+  --data-dir DIR                 Data directory (default: .quorate, or for quorate dev in a
+                                 Wrangler project, .wrangler/state/quorate) [DATA_DIR]
   --members N                    Number of members, 1 to ${MAX_MEMBERS} (default: ${DEFAULT_MEMBERS}) [MEMBERS]
   --regions A,B,...              Region of each member (default: wnam,weur,apac,...) [REGIONS]
                                  Valid: ${REGIONS.join(' ')}
@@ -110,6 +113,16 @@ Cluster:
                                  [QUORATE_REPLICAS]
   --leaders A,B,...              Members or regions to prefer as leader, best first, or "off"
                                  to never move it (default: follow the writes) [QUORATE_LEADERS]
+
+Your app:
+  --service NAME                 Serve service bindings to NAME. quorate dev defaults to the
+                                 Quorate binding in the Wrangler configuration, if there is one
+
+Only for quorate dev:
+  --no-service                   Do not serve service bindings
+  --seed FILE                    Import this file if no key has ever been written
+  --together                     Run all members in one process
+  -- command...                  Run this command when the cluster is ready, and stop with it
 
 Storage and memory:
   --auto-compaction-mode M       periodic or revision [QUORATE_AUTO_COMPACTION_MODE]
@@ -221,6 +234,7 @@ export function parseOptions(
     strict,
     restarts: !(flags['no-restart'] ?? false),
     verbose: flags.verbose ?? false,
+    service: flags.service,
   }
 }
 
@@ -257,6 +271,7 @@ function readFlags(argv: readonly string[]) {
         'auto-tls': { type: 'boolean' },
         'no-grpc': { type: 'boolean' },
         entry: string,
+        service: string,
         separate: { type: 'boolean' },
         strict: { type: 'boolean' },
         'no-restart': { type: 'boolean' },

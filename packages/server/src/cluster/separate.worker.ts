@@ -72,6 +72,12 @@ function nextEdge(env: Env): Fetcher | undefined {
   return edge === undefined ? undefined : (env[`PROCESS_${apiOf(edge)}`] as Fetcher | undefined)
 }
 
+/** Returns the environment for one request to the edge in this process. */
+export function edgeEnv<E extends MemberEnv>(env: E): E {
+  const remote = withRemoteMembers(env as Env) as E
+  return isStrict ? strictEdgeEnv(remote) : remote
+}
+
 /** Wraps the edge so that it can reach the members in all processes. */
 export function wrapEdge(app: ExportedHandler<Env>): ExportedHandler<Env> {
   return {
@@ -80,7 +86,7 @@ export function wrapEdge(app: ExportedHandler<Env>): ExportedHandler<Env> {
       if (!isStrict) return app.fetch(request, withRemoteMembers(env), ctx)
       // A request with an invalid Host header cannot be forwarded. Let the Worker report it.
       const edge = URL.canParse(request.url) ? nextEdge(env) : undefined
-      return edge?.fetch(request) ?? app.fetch(request, strictEdgeEnv(withRemoteMembers(env)), ctx)
+      return edge?.fetch(request) ?? app.fetch(request, edgeEnv(env), ctx)
     },
   }
 }

@@ -6,6 +6,7 @@ import { replicaName } from '../../../../src/cluster/replicas.ts'
 import { LOCAL_SUBREQUEST_LIMIT } from '../../../../src/limits.ts'
 import { bundle, compatibility } from '../runtime/bundle.ts'
 import {
+  BINDING_KEY,
   insideSocket,
   portSocket,
   type Socket,
@@ -20,6 +21,7 @@ import { Runtime, type RuntimeOptions } from '../runtime/runtime.ts'
 import { tlsOptions } from '../runtime/tls.ts'
 import { watchNpm } from './ancestors.ts'
 import { banner } from './banner.ts'
+import { findWrangler, startBridge } from './bridge.ts'
 import {
   allMembers,
   type DataDir,
@@ -45,11 +47,33 @@ import { PRODUCTION_RULES } from './rules.ts'
 /** workerd exited before the cluster was ready. */
 export class StartError extends Error {}
 
+/** How the cluster shares its process with the caller. */
+export interface Host {
+  /** Whether the cluster has the terminal to itself, and reads fault commands from it. */
+  readonly readsStdin: boolean
+  /** The cluster keeps serving until this resolves. */
+  readonly beforeStop?: () => Promise<void>
+}
+
+export interface LocalCluster {
+  readonly url: string
+  /** Stops the cluster and exits the process. */
+  readonly stop: (exitCode: number) => Promise<void>
+}
+
 /**
  * Starts a local cluster and resolves when it is ready. This takes over the process: it changes the
  * working directory and the umask, and exits the process on SIGINT, SIGTERM or SIGHUP.
  */
-export async function startCluster(options: Options): Promise<void> {
+export async function startCluster(
+  requested: Options,
+  host: Host = { readsStdin: true },
+): Promise<LocalCluster | undefined> {
+  const env = authEnv(process.env)
+  const options = { ...requested, service: allowedService(requested, env) }
+  const wrangler = options.service === undefined ? undefined : findWrangler(process.cwd())
+  const bindingKey = randomBytes(32).toString('hex')
+  if (wrangler !== undefined) env[BINDING_KEY] = bindingKey
   // Make all new files private, including those that workerd creates (see runtime/data-dir.ts).
   process.umask(0o077)
   const data = await openDataDir(options.dataDir, options)
@@ -58,7 +82,6 @@ export async function startCluster(options: Options): Promise<void> {
     data.initialMembers.map((initialMember) => initialMember.name),
     options.tls === undefined ? 'http' : 'https',
   )
-  const env = authEnv(process.env)
   const pids = new Map<string, number>()
   const relativeDir = relative('', data.path) || '.'
   const runtimes = prepare(options, data, ports, env, pids).map(
@@ -67,18 +90,19 @@ export async function startCluster(options: Options): Promise<void> {
   const proxies = options.front ? setUpProxies(options, data, ports, env, runtimes) : null
   if (proxies !== null) await serveProcessMetrics(() => pids.values())
   let stopping = false
-  const stop = async () => {
+  const stop = async (exitCode: number) => {
     if (stopping) return
     stopping = true
+    await host.beforeStop?.()
     await shutDown(proxies?.values() ?? [])
     await Promise.all(runtimes.map((runtime) => runtime.stop()))
     removeMembers(data.path)
-    process.exit(0)
+    process.exit(exitCode)
   }
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, stop)
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => stop(0))
   // Keep running if the reader of stdout or stderr goes away.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
-  watchNpm(stop)
+  watchNpm(() => stop(0))
   const started = await Promise.all(runtimes.map((runtime) => runtime.start()))
   const isServed = !started.includes(false) && (proxies === null || (await listen(proxies)))
   if (!isServed) {
@@ -100,10 +124,31 @@ export async function startCluster(options: Options): Promise<void> {
     const address = processesOf(data, ports, options)[0]?.sockets[0]?.address ?? ''
     await addReplicas(address, options.replicas, env.QUORATE_ROOT_PASSWORD)
   }
+  if (wrangler !== undefined && options.service !== undefined && !stopping)
+    if (!(await startBridge(wrangler, options.service, data.path, bindingKey))) await stop(1)
   if (stopping) return
   const authRequired = 'QUORATE_ROOT_PASSWORD' in env
-  process.stdout.write(banner(data, ports, pids, relativeDir, { ...options, authRequired }))
-  if (faults !== null) readFaultCommands(faults)
+  const mode = { ...options, authRequired, isBrief: !host.readsStdin }
+  process.stdout.write(banner(data, ports, pids, relativeDir, mode))
+  if (faults !== null && host.readsStdin) readFaultCommands(faults)
+  return { url: urlAt(ports, ports.common), stop }
+}
+
+/**
+ * Returns the service to register, if any. Every local process can call a registered service as any
+ * user, so a cluster that checks credentials is not registered.
+ */
+function allowedService(
+  { service, tls }: Options,
+  env: Readonly<Record<string, string>>,
+): string | undefined {
+  const checksCertificates = tls?.clientCertAuth || tls?.trustedCa !== undefined
+  if (service === undefined || !('QUORATE_ROOT_PASSWORD' in env || checksCertificates))
+    return service
+  process.stderr.write(
+    'quorate: service bindings are off, because they would bypass the root password or client certificates\n',
+  )
+  return undefined
 }
 
 /** Starts fault injection and, in strict mode, the memory limit. */
@@ -169,7 +214,7 @@ interface Process {
 function processesOf(
   { initialMembers, replicas, separate }: DataDir,
   ports: Ports,
-  { front, strict }: Options,
+  { front, strict, service }: Options,
 ): readonly Process[] {
   const addressOf = (name: string, port: number): string =>
     front ? `${UNIX}${portSocket(name)}` : `${HOST}:${port}`
@@ -178,8 +223,13 @@ function processesOf(
     return { name, address: addressOf(name, port), entrypoint: name }
   })
   const watch = front ? [WATCH_SOCKET] : []
+  const address = `${UNIX}${portSocket('binding')}`
+  const edge =
+    service === undefined
+      ? [cluster]
+      : [cluster, { name: 'binding', address, entrypoint: 'bindingPort' }]
   if (!separate)
-    return [{ name: 'workerd', sockets: [cluster, ...memberSockets, ...watch], member: null }]
+    return [{ name: 'workerd', sockets: [...edge, ...memberSockets, ...watch], member: null }]
   const inside = (process: string): Socket => {
     return { name: 'inside', address: `${UNIX}${insideSocket(process)}`, entrypoint: 'inside' }
   }
@@ -187,7 +237,7 @@ function processesOf(
     initialMembers.some((initialMember) => initialMember.name === name)
   const shared = memberSockets.filter(({ name }) => !isInitialMember(name))
   return [
-    { name: EDGE, sockets: [cluster, ...shared, inside(EDGE), ...watch], member: null },
+    { name: EDGE, sockets: [...edge, ...shared, inside(EDGE), ...watch], member: null },
     ...memberSockets
       .filter(({ name }) => isInitialMember(name))
       .map((socket) => {

@@ -54,6 +54,10 @@ export function bundleOptions(
         ]
       : [`import app from ${name(entry)}`]),
     `export default app`,
+    // Other main modules may not contain the edge.
+    ...(members.length > 0 && /\/(worker\/main|latency\.worker)\.ts$/.test(entry)
+      ? [`export { bindingPort } from ${siblingPath('../cluster/binding-port.worker.ts')}`]
+      : []),
     ...members.map((member) => `export const ${member} = memberPort(app, ${name(member)})`),
     `export const watchPort = createWatchHandler(app, { ${members.join(', ')} })`,
   ].join('\n')

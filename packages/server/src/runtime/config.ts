@@ -64,6 +64,9 @@ export const WATCH_SOCKET: Socket = {
 export const WATCH_KEY = 'WATCH_SOCKET_KEY'
 export const WATCH_HEADER = 'quorate-watch-socket'
 
+/** The variable that holds the key with which the bridge Worker authenticates (bridge.ts). */
+export const BINDING_KEY = 'BINDING_SOCKET_KEY'
+
 /** The name of the disk service for the data directory, as passed to `--directory-path`. */
 export const DATA_SERVICE = 'data'
 /** The disk service for backups, which stands in for an R2 bucket. */

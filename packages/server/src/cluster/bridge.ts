@@ -1,0 +1,105 @@
+/**
+ * Makes a local cluster reachable by a service binding. The format and location of Wrangler's dev
+ * registry are private and vary between versions, so the app's own Wrangler runs a small Worker
+ * under the service's name. That Worker forwards each call to binding-port.worker.ts.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createRequire } from 'node:module'
+import { type AddressInfo, connect, createServer } from 'node:net'
+import { dirname, join } from 'node:path'
+import { pipeline } from 'node:stream'
+import { portSocket } from '../runtime/config.ts'
+import { writeRunFile } from '../runtime/data-dir.ts'
+import { OptionError } from './options.ts'
+import { HOST } from './ports.ts'
+
+const WORKER = `import { WorkerEntrypoint } from 'cloudflare:workers'
+
+function forward({ env, ctx }, path, call, init) {
+  const query = new URLSearchParams({ call: JSON.stringify({ ...call, props: ctx.props ?? {} }) })
+  const headers = { ...init?.headers, authorization: env.KEY }
+  return fetch(env.URL + path + '?' + query, { ...init, headers })
+}
+
+export class QuorateBinding extends WorkerEntrypoint {
+  async call(method, body, { requestId = [], ageMs = 0, minRevision = 0n } = {}) {
+    const call = { method, requestId: [...requestId], ageMs, minRevision: String(minRevision) }
+    const response = await forward(this, '/call', call, { method: 'POST', body })
+    if (response.status === 400) return response.json()
+    if (!response.ok) throw new Error('the local cluster returned HTTP ' + response.status)
+    if (!response.headers.has('content-length')) return response
+    return new Uint8Array(await response.arrayBuffer())
+  }
+  async scope() {
+    return (await forward(this, '/scope')).json()
+  }
+  fetch() {
+    return forward(this, '/session', {}, { headers: { upgrade: 'websocket' } })
+  }
+}
+
+export default { fetch: () => new Response(null, { status: 404 }) }
+`
+
+/** Ends Wrangler when this process exits, even by SIGKILL. Wrangler then removes its entry. */
+const EXIT_WITH_PARENT = `data:text/javascript,process.on('disconnect', () => process.exit())`
+const MAX_OUTPUT_CHARS = 4000
+
+/** Returns the main module of the Wrangler that is installed for the project in `dir`. */
+export function findWrangler(dir: string): string {
+  try {
+    return createRequire(join(dir, 'package.json')).resolve('wrangler')
+  } catch {
+    throw new OptionError(
+      'a service binding requires Wrangler. Run "npm install --save-dev wrangler", or pass --no-service.',
+    )
+  }
+}
+
+/**
+ * Starts the bridge, which runs until this process exits. Resolves to whether it is ready, and
+ * prints Wrangler's output if it exits.
+ */
+export async function startBridge(
+  wrangler: string,
+  service: string,
+  dataDir: string,
+  key: string,
+): Promise<boolean> {
+  const run = dirname(writeRunFile(dataDir, 'bridge.js', WORKER))
+  // A Worker cannot connect to a Unix socket. The socket's path is relative because of its limit.
+  process.chdir(run)
+  const relay = createServer({ noDelay: true }, (socket) =>
+    pipeline(socket, connect(portSocket('binding')), socket, () => {}),
+  )
+  await once(relay.listen(0, HOST).unref(), 'listening')
+  const config = {
+    name: service,
+    main: 'bridge.js',
+    compatibility_date: '2025-09-01',
+    send_metrics: false,
+    vars: { URL: `http://${HOST}:${(relay.address() as AddressInfo).port}`, KEY: key },
+  }
+  const file = writeRunFile(dataDir, 'bridge.json', JSON.stringify(config))
+  const flags = ['--config', file, '--ip', HOST, '--port', '0', '--inspector-port', '0']
+  const child = spawn(
+    process.execPath,
+    ['--import', EXIT_WITH_PARENT, wrangler, 'dev', ...flags, '--log-level', 'error'],
+    // The app's Wrangler environment would add a suffix to the service's name.
+    {
+      detached: true,
+      env: { ...process.env, CLOUDFLARE_ENV: undefined },
+      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    },
+  )
+  let output = ''
+  child.stderr?.on('data', (text) => (output = `${output}${text}`.slice(-MAX_OUTPUT_CHARS)))
+  return new Promise((resolve) => {
+    child.on('message', (message) => String(message).includes('DEV_SERVER_READY') && resolve(true))
+    child.once('close', () => {
+      process.stderr.write(`${output}quorate: Wrangler exited, so "${service}" is unreachable\n`)
+      resolve(false)
+    })
+  })
+}
