@@ -18,18 +18,17 @@ export function quorate({ seed, args = [] } = {}) {
       const { root, logger } = server.config
       const cluster = clusters.get(root) ?? start(root, seed ? ['--seed', seed, ...args] : args)
       const url = await cluster.url
-      const { close, printUrls } = server
-      const user = Symbol()
-      cluster.users.add(user)
+      cluster.users++
+      const { printUrls } = server
       server.printUrls = () => {
         printUrls()
         logger.info(`  \u279c  Quorate: ${url}/ui`)
       }
-      server.close = async () => {
-        await close()
-        cluster.users.delete(user)
-        if (cluster.users.size === 0) await cluster.stop()
-      }
+    },
+    // Vite calls this once for each server that it closes.
+    async buildEnd() {
+      const cluster = clusters.get(this.environment.config.root)
+      if (cluster !== undefined && --cluster.users === 0) await cluster.stop()
     },
   }
 }
@@ -44,7 +43,7 @@ function start(root, args) {
   })
   const exited = once(child, 'exit').finally(() => clusters.delete(root))
   const cluster = {
-    users: new Set(),
+    users: 0,
     url: Promise.race([
       once(child, 'message').then(([{ url }]) => url),
       exited.then(() =>

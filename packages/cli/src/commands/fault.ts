@@ -4,11 +4,11 @@ import { type IncomingMessage, request } from 'node:http'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { Argument, type Command } from 'commander'
-import { FAULTS_SOCKET } from '../../../server/src/cluster/processes.ts'
 import { CommandError } from '../errors.ts'
 import { example } from '../help.ts'
 import { print } from '../output/terminal.ts'
 import { defaultDataDir } from '../project/local.ts'
+import { loadServer } from '../server.ts'
 
 /** The server's command for each action. */
 const VERBS = { kill: 'k', pause: 'p', partition: 'c', restore: 'r', status: '?' } as const
@@ -39,6 +39,7 @@ export function register(program: Command): void {
 }
 
 async function send(dir: string, line: string): Promise<IncomingMessage> {
+  const { FAULTS_SOCKET } = await loadServer()
   // A socket's path is limited to about 100 bytes, so it must be relative.
   process.chdir(join(dir, 'run'))
   const call = request({ socketPath: FAULTS_SOCKET, method: 'POST' }).end(line)

@@ -101,6 +101,10 @@ Then connect from your Worker:
   import { connect } from '@quorate/client'
   const q = connect(env.QUORATE)
 
+Run it locally:
+
+  npx quorate dev -- wrangler dev
+
 The binding acts as the cluster user in props.user. To check that user:
 
   quorate --endpoints <url> --user root doctor

@@ -16,6 +16,7 @@ const defaults = {
   entry,
   compaction: { mode: 'periodic', retention: '0' },
   verbose: false,
+  service: undefined,
   rtt: undefined,
   quotaBytes: 8 * 1024 ** 3,
   leaders: '',

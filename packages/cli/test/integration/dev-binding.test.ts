@@ -1,0 +1,97 @@
+/** Tests `quorate dev` and the Vite plugin in a Wrangler project with a service binding. */
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { expect, onTestFinished, test } from 'vitest'
+import { root, temporaryDir } from '../../../../test/harness/processes.ts'
+
+const CLI = join(root, 'packages/cli/bin/quorate.js')
+const APP = `import { connect } from '@quorate/client'
+export default {
+  async fetch(request, env) {
+    const q = connect(env.QUORATE)
+    await using lock = await q.lock('app/lock')
+    const outside = await q.get('secret').text().catch(() => 'denied')
+    return new Response(await q.get('app/greeting').text() + ' ' + outside)
+  },
+}`
+
+function createProject() {
+  const cwd = temporaryDir(onTestFinished)
+  const props = { user: 'app', prefix: 'app/' }
+  const config = {
+    name: 'app',
+    main: 'index.js',
+    compatibility_date: '2026-09-30',
+    alias: { '@quorate/client': join(root, 'packages/client/src/index.ts') },
+    services: [{ binding: 'QUORATE', service: 'store', entrypoint: 'QuorateBinding', props }],
+  }
+  writeFileSync(join(cwd, 'wrangler.json'), JSON.stringify(config))
+  writeFileSync(join(cwd, 'index.js'), APP)
+  writeFileSync(join(cwd, 'seed.json'), '{"app/greeting":"hello","secret":"x"}')
+  symlinkSync(join(root, 'node_modules'), join(cwd, 'node_modules'))
+  const env = {
+    ...process.env,
+    VITEST: undefined,
+    XDG_CONFIG_HOME: join(cwd, 'config'),
+    CLOUDFLARE_DEV_REGISTRY_PATH: join(cwd, 'registry'),
+    WRANGLER_REGISTRY_PATH: join(cwd, 'registry'),
+    WRANGLER_SEND_METRICS: 'false',
+  }
+  return { cwd, env }
+}
+
+const node = (args: readonly string[], project: object) =>
+  promisify(execFile)('node', args, { ...project, encoding: 'utf8' })
+
+test('an app reads seeded data through its binding, also after losing a region', async () => {
+  const project = createProject()
+  const wrangler = join(root, 'node_modules/wrangler/bin/wrangler.js')
+  const app = ['node', wrangler, 'dev', '--ip', '127.0.0.1', '--port', '0', '--inspector-port', '0']
+  const args = [CLI, 'dev', '--port', '0', '--seed', 'seed.json', '--', ...app]
+  const child = spawn('node', args, { ...project, stdio: ['ignore', 'pipe', 'ignore'] })
+  onTestFinished(() => void child.kill())
+  let output = ''
+  child.stdout.on('data', (text) => (output += text))
+  const READY = /Ready on .*?(http:[\d/.:]+)/
+  await expect.poll(() => output, { timeout: 120_000 }).toMatch(READY)
+  const read = async () => (await fetch(READY.exec(output)?.[1] ?? '')).text()
+  await expect.poll(read, { timeout: 60_000 }).toBe('hello denied')
+  expect((await node([CLI, 'fault', 'kill', 'wnam'], project)).stdout).toMatch(/m1 +wnam +killed/)
+  await expect.poll(read, { timeout: 60_000 }).toBe('hello denied')
+
+  const entry = join(project.cwd, 'registry/store')
+  expect(existsSync(entry)).toBe(true)
+  expect(existsSync(join(project.cwd, '.wrangler/state/quorate/quorate.json'))).toBe(true)
+  child.kill()
+  expect(await once(child, 'exit')).toEqual([0, null])
+  await expect.poll(() => existsSync(entry), { timeout: 60_000 }).toBe(false)
+}, 300_000)
+
+test("a root password turns bindings off, and the command's exit code is returned", async () => {
+  const { cwd, env } = createProject()
+  const args = [CLI, 'dev', '--port', '0', '--together', '--', 'sh', '-c', 'exit 7']
+  const project = { cwd, env: { ...env, QUORATE_ROOT_PASSWORD: 'a-long-root-password' } }
+  const stderr = expect.stringContaining('service bindings are off')
+  await expect(node(args, project)).rejects.toMatchObject({ code: 7, stderr })
+  expect(existsSync(join(cwd, 'registry'))).toBe(false)
+}, 300_000)
+
+test('the Vite plugin keeps one cluster across a restart, and stops it with the server', async () => {
+  const script = `import { createServer } from 'vite'
+import { quorate } from ${JSON.stringify(join(root, 'packages/cli/bin/vite.js'))}
+const plugins = [quorate({ args: ['--port', '0', '--together', '--no-service'] })]
+const server = await createServer({ plugins, server: { host: '127.0.0.1', port: 0 } })
+await server.listen()
+server.printUrls()
+await server.restart()
+server.printUrls()
+await server.close()`
+  // The script exits only if the cluster has stopped.
+  const { stdout } = await node(['--input-type=module', '-e', script], createProject())
+  const urls = stdout.match(/(?<=Quorate: )\S+\/ui/g) ?? []
+  expect(urls.length).toBeGreaterThanOrEqual(2)
+  expect(new Set(urls).size).toBe(1)
+}, 300_000)
