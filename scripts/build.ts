@@ -1,10 +1,12 @@
 /**
- * Builds the published files in `dist/`. There are two self-contained bundles: the `quorate` module
- * for Workers that embed a cluster, and the test Worker that `@quorate/client/testing` runs.
+ * Builds the published files in `dist/`. There are three self-contained bundles: the `quorate`
+ * module for Workers that embed a cluster, its optional dashboard, and the test Worker that
+ * `@quorate/client/testing` runs.
  */
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { updateAssets } from '@quorate/ui/build'
 import { build } from 'esbuild'
 import { compatibility, WORKER_BUILD_OPTIONS } from '../packages/server/src/runtime/bundle.ts'
 import { licenses } from './licenses.ts'
@@ -23,9 +25,17 @@ const { outputFiles, metafile } = await build({
   minifySyntax: true,
   minifyWhitespace: true,
 })
+updateAssets()
+const dashboard = await build({
+  ...WORKER_BUILD_OPTIONS,
+  stdin: { contents: "export { assets as dashboard } from '@quorate/ui/assets'", resolveDir: root },
+  outfile: join(dist, 'dashboard.js'),
+  write: false,
+})
 const { date, flags } = compatibility()
 mkdirSync(dist, { recursive: true })
-for (const { path, contents } of outputFiles) writeAtomically(path, contents)
+for (const { path, contents } of [...outputFiles, ...dashboard.outputFiles])
+  writeAtomically(path, contents)
 writeAtomically(
   join(dist, 'testing.js'),
   `import { fileURLToPath } from 'node:url'

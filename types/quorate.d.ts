@@ -18,9 +18,14 @@ export interface QuorateEnv {
   readonly MEMBERS: DurableObjectNamespace<QuorateMember>
 }
 
+/** The type of `dashboard` from `quorate/dashboard`: static files by path. */
+export type Dashboard = Readonly<Record<string, { readonly type: string; readonly body: string }>>
+
 export interface QuorateOptions {
   /** The path where your router mounts `fetch`, such as `/quorate`. Defaults to the root. */
   readonly path?: string | undefined
+  /** Pass `dashboard` from `quorate/dashboard` to make `fetch` serve it at `<path>/ui`. */
+  readonly dashboard?: Dashboard | undefined
   /** The cluster user that `binding` acts as. Required if the deployment has a password. */
   readonly user?: string | undefined
   /** The name of the cluster. Defaults to `default`. */

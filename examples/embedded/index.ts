@@ -2,16 +2,17 @@
 import { env } from 'cloudflare:workers'
 import { connect } from '@quorate/client'
 import { createQuorate, type QuorateEnv } from 'quorate'
+import { dashboard } from 'quorate/dashboard'
 
 export { QuorateMember } from 'quorate'
 
-const quorate = createQuorate(env as QuorateEnv, { path: '/quorate' })
+const quorate = createQuorate(env as QuorateEnv, { path: '/quorate', dashboard })
 const q = connect(quorate.binding)
 
 export default {
   async fetch(request: Request): Promise<Response> {
     const { pathname } = new URL(request.url)
-    // Serves the HTTP API. Remove this line to keep the cluster private to this Worker.
+    // Serves the dashboard and the HTTP API. Remove this line to keep the cluster private.
     if (pathname.startsWith('/quorate/')) return quorate.fetch(request)
     const visits = await q.stm(async (tx) => {
       const next = Number((await tx.get(`visits${pathname}`))?.text() ?? 0) + 1

@@ -13,7 +13,8 @@ import {
   openBindingSession,
 } from './binding/binding.ts'
 import { validateProps } from './binding/props.ts'
-import { type Env, edge, ports } from './edge.ts'
+import { createEdge, type Env, edge, ports } from './edge.ts'
+import type { Pages } from './http/pages.ts'
 
 export { QuorateBinding, QuorateMember } from './index.ts'
 
@@ -23,6 +24,8 @@ export { QuorateBinding, QuorateMember } from './index.ts'
 export interface QuorateOptions extends BindingProps {
   /** The path at which the app mounts `fetch`, such as `/quorate`. Defaults to the root. */
   readonly path?: string | undefined
+  /** The export of `quorate/dashboard`. If it is set, `fetch` serves it at `<path>/ui`. */
+  readonly dashboard?: Pages | undefined
 }
 
 export interface Quorate {
@@ -46,6 +49,28 @@ const ctx = { waitUntil }
 const isPath = (path: unknown): boolean =>
   path === undefined || (typeof path === 'string' && /^(\/[^/?#\s]+)*$/.test(path))
 
+const isDashboard = (pages: unknown): boolean =>
+  pages === undefined ||
+  (Object.hasOwn(pages ?? {}, '/ui') &&
+    Object.values(pages as Pages).every(
+      (page) => typeof page?.type === 'string' && typeof page.body === 'string',
+    ))
+
+const RULES = {
+  path: ['like "/quorate", with no trailing slash', isPath],
+  dashboard: ['the `dashboard` export of "quorate/dashboard"', isDashboard],
+} as const
+
+/** An app may call `createQuorate` for every request, so each router is built only once. */
+const edges = new WeakMap<Pages, typeof edge>()
+
+function edgeWith(dashboard: Pages | undefined): typeof edge {
+  if (dashboard === undefined) return edge
+  const created = edges.get(dashboard) ?? createEdge(dashboard)
+  edges.set(dashboard, created)
+  return created
+}
+
 /**
  * Returns a handle to the cluster embedded in this Worker. It performs no I/O, so it is safe to
  * call at the top level of a module. Throws a TypeError if `env` has no `MEMBERS` or an option is
@@ -54,10 +79,10 @@ const isPath = (path: unknown): boolean =>
 export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
   const problem =
     typeof env?.MEMBERS?.idFromName === 'function'
-      ? validateProps(options, { path: ['like "/quorate", with no trailing slash', isPath] })
+      ? validateProps(options, RULES)
       : 'env.MEMBERS is missing. Bind the Durable Object class QuorateMember as MEMBERS'
   if (problem !== null) throw new TypeError(`createQuorate: ${problem}`)
-  const { path = '', ...props } = options
+  const { path = '', dashboard, ...props } = options
   const binding = { ports, env, ctx, props }
   return {
     binding: {
@@ -70,7 +95,8 @@ export function createQuorate(env: Env, options: QuorateOptions = {}): Quorate {
       const inner = stripMount(url.pathname, path)
       if (inner === null) return new Response('404 page not found\n', { status: 404 })
       url.pathname = inner
-      const response = await edge.fetch(path === '' ? request : new Request(url, request), env, ctx)
+      const unmounted = path === '' ? request : new Request(url, request)
+      const response = await edgeWith(dashboard).fetch(unmounted, env, ctx)
       return rewriteRedirect(response, url, path)
     },
   }

@@ -33,9 +33,11 @@ export interface Session {
 
 /** The cluster's base URL. This page is served at `<base>/ui`. */
 const url = location.href.replace(/\/ui\/?(?:[?#].*)?$/, '')
+/** Matches the end of the URL only, because an embedded cluster can be mounted at any path. */
+const TARGET = /(?:\/clusters\/([^/]+))?(?:\/members\/[^/]+)?$/
 /** The base URL of the deployment. */
-export const deploymentURL = url.replace(/\/clusters\/[^/]+$/, '')
-export const clusterName = /\/clusters\/([^/]+)/.exec(url)?.[1] ?? 'default'
+export const deploymentURL = url.replace(TARGET, '')
+export const clusterName = TARGET.exec(url)?.[1] ?? 'default'
 /** The sessionStorage key for the token. The password is never stored. */
 const STORAGE_KEY = `quorate ${url}`
 const EVERYTHING: Span = { from: '', to: null }

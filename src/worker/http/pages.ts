@@ -1,6 +1,6 @@
 /**
- * Serves static files alongside the API. Only main.ts passes any, so an app that embeds Quorate
- * does not bundle the dashboard.
+ * Serves static files alongside the API. The caller supplies them, so an app that embeds Quorate
+ * bundles the dashboard only if it imports it.
  */
 import { methodNotAllowed, redirect } from './response.ts'
 

@@ -39,6 +39,14 @@ test.each(INVALID)('createQuorate rejects the options %o', (options, text) => {
   expect(() => createQuorate(env, options as never)).toThrow(text)
 })
 
+test('createQuorate accepts only the files of a dashboard', () => {
+  const dashboard = { '/ui': { type: 'text/html', body: '' } }
+  for (const wrong of [true, null, '/ui', {}, { dashboard }, { ...dashboard, '/docs': null }])
+    expect(() => createQuorate(env, { dashboard: wrong as never })).toThrow(/dashboard must be/)
+  createQuorate(env, { dashboard })
+  createQuorate(env, { dashboard: undefined })
+})
+
 test('createQuorate validates its path and environment', () => {
   for (const path of ['quorate', '/quorate/', '/', 5, null])
     expect(() => createQuorate(env, { path: path as never })).toThrow(/path must be/)

@@ -90,7 +90,18 @@ Then connect from your Worker:
   import { env } from 'cloudflare:workers'
   import { connect } from '@quorate/client'
   import { createQuorate } from 'quorate'
-  const q = connect(createQuorate(env).binding)
+  import { dashboard } from 'quorate/dashboard'
+  const quorate = createQuorate(env, { path: '/quorate', dashboard })
+  const q = connect(quorate.binding)
+
+To use the dashboard and this CLI, add this to your fetch handler:
+
+  if (new URL(request.url).pathname.startsWith('/quorate/'))
+    return quorate.fetch(request)
+
+With wrangler dev running, open http://localhost:8787/quorate/ui, or run:
+
+  quorate --endpoints http://localhost:8787/quorate ls
 `
 const NEXT_SERVICE = `Next, install @quorate/client. It is not on npm yet, so pack it from a clone of
 the repository (see docs/getting-started/quickstart.md).

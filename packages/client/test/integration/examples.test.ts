@@ -110,6 +110,80 @@ test('embedded: counts every visit once, and serves the API under its path prefi
   expect(crossOrigin.status).toBe(403)
 })
 
+describe('embedded: the dashboard', () => {
+  /** Runs the example behind `https://app.example.com` if `isDeployed`, and on loopback if not. */
+  async function embedded(vars: Record<string, string>, isDeployed = false) {
+    const workers = [workerWithMembers('app', join(root, 'examples/embedded/index.ts'), vars)]
+    const upstream = isDeployed ? { upstream: 'https://app.example.com' } : {}
+    const miniflare = new Miniflare({
+      telemetry: { enabled: false },
+      workers,
+      ...upstream,
+    } as never)
+    onTestFinished(() => miniflare.dispose())
+    return (await miniflare.ready).origin
+  }
+
+  test('works under the path prefix, for the default cluster and a named one', async () => {
+    const mount = `${await embedded({})}/quorate`
+    const browser = await launchBrowser()
+    onTestFinished(() => browser.close())
+    expect((await fetch(`${mount}/clusters/default`, { method: 'POST' })).ok).toBe(true)
+    expect((await fetch(`${mount}/clusters/other`, { method: 'POST' })).ok).toBe(true)
+    for (const [name, url] of [
+      ['default', mount],
+      ['other', `${mount}/clusters/other`],
+    ] as const) {
+      const q = connect({ url })
+      await q.put(`first-in-${name}`, '1')
+      const page = await browser.newPage()
+      page.setDefaultTimeout(60_000)
+      const requested: string[] = []
+      page.on('request', (request) => requested.push(request.url()))
+      const socket = page.waitForEvent('websocket')
+      await page.goto(`${url}/#/keys/`)
+      expect(page.url()).toContain(`${url}/ui#`)
+      await page.getByText(`first-in-${name}`).first().waitFor()
+      expect((await socket).url()).toContain(`${url.replace('http', 'ws')}/v3/session`)
+      await q.put(`live-in-${name}`, '2')
+      await page.getByText(`live-in-${name}`).first().waitFor()
+      expect(requested.filter((item) => !item.startsWith(`${mount}/`))).toEqual([])
+    }
+  })
+
+  test('exposes nothing once deployed, until authentication is configured', async () => {
+    const origin = await embedded({}, true)
+    const range = { method: 'POST', body: JSON.stringify({ key: 'AA==', range_end: 'AA==' }) }
+    for (const [path, init] of [
+      ['/ui', {}],
+      ['/clusters/default/ui', {}],
+      ['/clusters', {}],
+      ['/snapshot', {}],
+      ['/v3/session', {}],
+      ['/v3/kv/range', range],
+    ] as const) {
+      const response = await fetch(`${origin}/quorate${path}`, init)
+      expect(response.status, path).toBe(403)
+      expect(await response.text(), path).toContain('access to this deployment is not configured')
+    }
+  })
+
+  test('serves the page but no data without a login, once a password is set', async () => {
+    const password = 'correct horse'
+    const url = `${await embedded({ QUORATE_ROOT_PASSWORD: password }, true)}/quorate`
+    const headers = { authorization: `Basic ${btoa(`root:${password}`)}` }
+    expect((await fetch(`${url}/clusters/default`, { method: 'POST', headers })).ok).toBe(true)
+    await connect({ url, username: 'root', password }).put('a', 'secret')
+    const page = await fetch(`${url}/ui`)
+    expect(page.headers.get('content-security-policy')).toContain("default-src 'none'")
+    for (const session of [false, true]) {
+      const q = connect({ url, session })
+      onTestFinished(() => q.close())
+      await expect(q.get('a')).rejects.toMatchObject({ reason: 'userEmpty' })
+    }
+  })
+})
+
 test('flags: validates a change, lists it in the history and rolls it back', async () => {
   const { curl } = await start('examples/flags/wrangler.toml', 'wrangler.toml')
   const json = async (path: string, method?: string, body?: string): Promise<unknown> =>

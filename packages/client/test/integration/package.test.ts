@@ -241,15 +241,20 @@ if (cluster) console.log((await cluster.connect().put('a', '1')).revision > 1n)`
   expect(run('node', 'test.js')).toBe('true\n')
 })
 
-test('a Worker with an embedded cluster bundles from the installed packages', async () => {
-  const entry = join(project, 'embedded.ts')
-  copyFileSync(join(root, 'examples/embedded/index.ts'), entry)
+test.each([
+  ['embedded', true],
+  ['discovery', false],
+])('the %s example bundles from the packages, with the dashboard: %s', async (name, hasUI) => {
+  const entry = join(project, `${name}.ts`)
+  copyFileSync(join(root, 'examples', name, 'index.ts'), entry)
   const external = ['cloudflare:*', 'node:*']
   const { outputFiles, warnings } = await build({
     ...{ entryPoints: [entry], bundle: true, format: 'esm', write: false, external },
   })
   expect(warnings).toEqual([])
   expect(outputFiles[0]?.text).toContain('extends DurableObject')
+  for (const part of ['<!doctype html>', 'text/css', 'sessionStorage'])
+    expect(outputFiles[0]?.text.includes(part), part).toBe(hasUI)
 })
 
 /** Returns minified, gzipped sizes in kB: loaded initially, loaded on demand, and per file. */
