@@ -3,7 +3,7 @@
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
 import type { Command } from 'commander'
-import { endpointUrls, resolveCredentials, tlsOptions } from './connect.ts'
+import { checkSavedLogin, endpointUrls, resolveCredentials, tlsOptions } from './connect.ts'
 import { CommandError, EXIT } from './errors.ts'
 import { fetchWith } from './fetch.ts'
 import { type Globals, globalsOf } from './globals.ts'
@@ -80,6 +80,7 @@ export async function adminRequestWith(
   }: AdminRequestOptions = {},
 ): Promise<unknown> {
   const [url = ''] = endpointUrls(globals)
+  checkSavedLogin([url], globals)
   const authorization = await authorizationHeader(globals, useToken)
   const upload = body !== undefined && 'stream' in body ? body : undefined
   const response = await fetchWith(tlsOptions(globals))(`${url}${path}`, {

@@ -21,6 +21,7 @@ export async function clientTo(
   globals: Globals,
   overrides: Partial<ConnectOptions> = {},
 ): Promise<Client> {
+  checkSavedLogin(urls, globals)
   const fetch = fetchWith(tlsOptions(globals))
   return connectTo({
     urls,
@@ -31,6 +32,15 @@ export async function clientTo(
     ...(await resolveCredentials(globals)),
     ...overrides,
   })
+}
+
+/** Throws if a profile's password would be sent anywhere but the profile's own URL. */
+export function checkSavedLogin(urls: readonly string[], { savedLogin, password }: Globals): void {
+  if (password === undefined || password !== savedLogin?.password) return
+  const other = urls.find((url) => !`${url}/`.startsWith(`${savedLogin.url}/`))
+  if (other === undefined) return
+  const message = `the profile's password is only for ${savedLogin.url}, not for ${other}`
+  throw new CommandError(message, EXIT.badArguments, 'Use --endpoints and --user instead.')
 }
 
 /** Returns the endpoints as URLs. As in etcdctl, the scheme is optional. TLS flags imply https. */

@@ -83,7 +83,7 @@ function codeFor(error: QuorateError, fallback: number): number {
 
 function adviceFor(error: QuorateError): string | undefined {
   if (hasReason(error, 'userEmpty'))
-    return 'The cluster requires authentication. Use --user NAME:PASSWORD or set QUORATE_USER.'
+    return 'The cluster requires authentication. Use --user NAME:PASSWORD, or save a profile with "quorate login".'
   if (error.code === 'PERMISSION_DENIED')
     return 'Check the permissions with "quorate user get NAME" and "quorate role get ROLE".'
   if (hasReason(error, 'noSpace'))

@@ -5,6 +5,9 @@ import { FORMATS, type Format } from './output/format.ts'
 
 export interface Globals {
   readonly endpoints: readonly string[]
+  readonly profile?: string
+  /** The selected profile's URL, and the password that may be sent only there. */
+  readonly savedLogin?: { readonly url: string; readonly password?: string | undefined }
   readonly clusterName?: string
   readonly user?: string
   readonly password?: string
@@ -45,6 +48,7 @@ export function addGlobals(program: Command): Command {
         ...text.split(',').map((item) => item.trim()),
       ])
       .default(DEFAULT_ENDPOINTS, DEFAULT_ENDPOINTS.join()),
+    new Option('--profile <name>', 'profile saved by "quorate login"'),
     new Option('--cluster-name <name>', 'name of the cluster, if the deployment has several'),
     new Option('--user <name[:password]>', 'username[:password] for authentication'),
     new Option('--password <password>', 'password for authentication, if not in --user'),

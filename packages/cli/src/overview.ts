@@ -9,8 +9,8 @@ const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     dev: 'Run a local cluster',
     init: 'Add Quorate to the Worker in this directory',
     deploy: 'Deploy Quorate to your Cloudflare account',
+    login: 'Save the URL and password of a deployment as a profile',
     doctor: 'Check your project and cluster for problems',
-    verify: 'Test a deployment with a temporary cluster',
   },
   'Common commands:': {
     put: 'Set the value of a key',
@@ -18,7 +18,6 @@ const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     del: 'Delete a key or a range of keys',
     ls: 'List keys as a tree',
     watch: 'Stream changes to keys',
-    lock: 'Acquire a distributed lock',
   },
 }
 
@@ -49,7 +48,7 @@ ${others.join('\n')}
 
 Common options:
   --endpoints <urls>        Cluster URLs (default: 127.0.0.1:2379)
-  --user <name[:password]>  User to authenticate as
+  --profile <name>          Profile saved by "quorate login"
   -w, --write-out <format>  Output format, such as json or table
 
 Run "quorate help <command>" for a command's options and examples.

@@ -16,6 +16,7 @@ import manifest from '../package.json' with { type: 'json' }
 import { checkText, EXIT } from './errors.ts'
 import { addGlobals, discover, parseBoolean } from './globals.ts'
 import { overview } from './overview.ts'
+import { applyProfile } from './profiles.ts'
 
 /** `loadAll` returns the program with every command, which shell completion needs. */
 type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Command>): void }>
@@ -27,6 +28,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     fault: () => import('./commands/fault.ts'),
     init: () => import('./commands/init.ts'),
     deploy: () => import('./commands/deploy.ts'),
+    login: () => import('./commands/login.ts'),
     doctor: () => import('./commands/doctor.ts'),
     verify: () => import('./commands/verify.ts'),
   },
@@ -79,6 +81,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
     'make-mirror': () => import('./commands/make-mirror.ts'),
   },
   'Authentication:': {
+    profile: () => import('./commands/profile.ts'),
     auth: () => import('./commands/auth.ts'),
     user: () => import('./commands/user.ts'),
     role: () => import('./commands/role.ts'),
@@ -163,6 +166,7 @@ export async function programWith(name?: string): Promise<Command> {
         .helpGroup('Other commands:'),
     )
     .exitOverride()
+    .hook('preAction', applyProfile)
     .hook('preAction', discover)
     // List only the first sentence of each description. The command's own help has the rest.
     .configureHelp({

@@ -141,6 +141,9 @@ function buildPlan(
   { name, regions, replicas, jurisdiction, appUser }: DeployOptions,
 ): Plan {
   const globals = globalsOf(command)
+  // Otherwise one deployment's password could become the root password of another.
+  if (globals.savedLogin !== undefined)
+    throw usageError('deploy does not use profiles. Omit --profile and unset QUORATE_PROFILE.')
   const { clusterName: cluster = DEFAULT_CLUSTER } = globals
   const password = globals.password ?? /^root:(.*)$/s.exec(globals.user ?? '')?.[1]
   const unknown = regions?.find((item) => !isRegion(item))
@@ -389,11 +392,10 @@ function formatResult(
   { name, cluster, binding }: Plan,
   { url, password, notes }: DeployResult,
 ): string {
+  const clusterFlag = cluster === DEFAULT_CLUSTER ? '' : ` --cluster-name ${cluster}`
   const shell = [
-    `export QUORATE_ENDPOINTS=${shellWord(url ?? '')}`,
-    ...(cluster === DEFAULT_CLUSTER ? [] : [`export QUORATE_CLUSTER_NAME=${cluster}`]),
-    `export QUORATE_USER=root QUORATE_PASSWORD=${password === undefined ? '…' : shellWord(password)}`,
-    'quorate put hello world',
+    `quorate login ${shellWord(url ?? '')} --profile ${name}${clusterFlag}`,
+    `quorate --profile ${name} put hello world`,
   ]
   const indented = (text: string) => text.trimEnd().replace(/^/gm, '  ')
   const { file, text } = snippetFor(process.cwd(), { path: ['services'], entry: binding })
@@ -401,7 +403,9 @@ function formatResult(
     [`The Worker ${name} is deployed${url === undefined ? '.' : ` at ${url}`}`, ...notes].join(
       '\n',
     ),
-    ...(password === undefined ? [] : ['Save the password below. It is not shown again.']),
+    ...(password === undefined
+      ? []
+      : ['Save the root password below. It is not shown again.', indented(password)]),
     ...(url === undefined ? [] : ['To use it from a shell:', indented(shell.join('\n'))]),
     ...(url === undefined
       ? []

@@ -15,7 +15,7 @@ import { example } from '../help.ts'
 import { type EntryStyle, headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { toGoStruct } from '../output/json.ts'
 import { type CommandOutput, show } from '../output/show.ts'
-import { flushed } from '../output/terminal.ts'
+import { flushed, warn } from '../output/terminal.ts'
 import {
   parseInteger,
   parseKeyRange,
@@ -55,8 +55,10 @@ export function register(program: Command): void {
         throw usageError('--print-value-only requires -w simple')
       const client = await connect(command)
       const style = { hex, valueOnly: options.printValueOnly }
-      if (options.stream) await showPages(command, client, request, style)
-      else show(command, rangeResponse(await client.call(Range, request), style))
+      if (options.stream) return showPages(command, client, request, style)
+      const response = await client.call(Range, request)
+      show(command, rangeResponse(response, style))
+      if (response.count === 0n && request.range_end === undefined) await hintPrefix(client, key)
     })
   example(
     command,
@@ -64,6 +66,18 @@ export function register(program: Command): void {
     'quorate get --prefix flags/ --keys-only',
     'quorate get foo --rev 7 -w json',
   )
+}
+
+/** On a terminal, suggests `--prefix` if a missing key is a folder that contains keys. */
+async function hintPrefix(client: Client, key: string): Promise<void> {
+  if (!process.stdout.isTTY || !process.stderr.isTTY) return
+  const folder = parseKeyRange(key.replace(/\/?$/, '/'), undefined, { prefix: true })
+  // The user may not be allowed to read the folder.
+  const below = await client
+    .call(Range, { ...folder, keys_only: true, limit: 1n })
+    .catch(() => null)
+  if (below?.kvs.length)
+    warn(`There is no key ${key}, but there are keys below it. Add --prefix to read them.\n`)
 }
 
 /** Adds the arguments and options of `get`. `txn` uses them too. */

@@ -51,6 +51,7 @@ function change(
       const client = await connect(command)
       const result = await changeReplicas(client, (current) => choose(current, named))
       print(command, result)
+      if (name === 'remove') warn(`No read replica remains in ${named.join(', ')}.\n`)
       if ((globalsOf(command).clusterName ?? DEFAULT_CLUSTER) === DEFAULT_CLUSTER)
         warn(
           `To route the first read of each new isolate, set QUORATE_REPLICAS="${formatReplicas(result)}" in the Worker.\n`,

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from 'commander'
 import { globalsWithPassword } from '../admin-api.ts'
-import { endpointUrls } from '../connect.ts'
+import { checkSavedLogin, endpointUrls } from '../connect.ts'
 import { EXIT } from '../errors.ts'
 import { example, prose } from '../help.ts'
 import { show } from '../output/show.ts'
@@ -38,6 +38,7 @@ fails, and with code 1 if the checks could not start or were interrupted.`),
       if (url !== undefined) program.setOptionValue('endpoints', [url])
       const globals = await globalsWithPassword(command)
       const [endpoint = ''] = endpointUrls(globals)
+      checkSavedLogin([endpoint], globals)
       const target = { ...globals, endpoints: [endpoint.replace(/\/+$/, '')] }
       // A closed pipe must not end the process before it has deleted the cluster. For the same
       // reason, nothing is written to stdout until then.

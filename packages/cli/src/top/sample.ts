@@ -2,7 +2,14 @@
 import type { Client } from '@quorate/client'
 import { Alarm, LeaseLeases, MemberList, Status, type StatusResponse } from '@quorate/client/rpc'
 import type { Command } from 'commander'
-import { clientTo, connect, endpointUrls, resolveCredentials, tlsOptions } from '../connect.ts'
+import {
+  checkSavedLogin,
+  clientTo,
+  connect,
+  endpointUrls,
+  resolveCredentials,
+  tlsOptions,
+} from '../connect.ts'
 import { fetchWith } from '../fetch.ts'
 import { globalsOf } from '../globals.ts'
 import { type Metrics, parseMetrics } from './metrics.ts'
@@ -51,6 +58,7 @@ export async function createSampler(command: Command): Promise<() => Promise<Clu
     urls: readonly string[],
   ): Promise<MemberSample> => {
     const root = isQuorate ? `${url}/clusters/${clusterName}/members/${name}` : (urls[0] ?? url)
+    checkSavedLogin([root], globals)
     const memberClient = clients.get(root) ?? clientTo([root], globals, { cluster: undefined })
     clients.set(root, memberClient)
     const startedAt = performance.now()

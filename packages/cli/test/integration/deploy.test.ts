@@ -93,7 +93,8 @@ test('the first deploy creates the Worker, a password, and the user that init bi
     SECRET,
   ])
   expect(out).toContain(`QUORATE_ENDPOINTS=${url}\n`)
-  expect(out).toContain(`QUORATE_PASSWORD=${password}\n`)
+  expect(out).toContain(`\n  ${password}\n`)
+  expect(out).toMatch(/quorate login \S+ --profile /)
   expect(out).toContain(`quorate --user root verify ${url}\n`)
   expect(out).toContain('props = { user = "app" }')
   expect(JSON.parse((await asRoot('role get app -w json')).out).perm).toEqual([
@@ -189,7 +190,7 @@ test('an existing Worker gets a password only on request', async () => {
   expect(account().password).toBe(undefined)
   const { out } = await quorate('--endpoints', url, '--password', PASSWORD, 'deploy')
   expect(account().password).toBe(PASSWORD)
-  expect(out).toContain(`QUORATE_PASSWORD='it'\\''s $correct'\n`)
+  expect(out).toContain(`\n  it's $correct\n`)
 })
 
 const twoVersions = (...bindings: Binding[]) => [...deployed(SECRET).versions, { bindings }]
