@@ -1,41 +1,52 @@
 import { type Client, type Entry, type Operation, op } from '@quorate/client'
+import { Txn } from '@quorate/client/rpc'
 import type { Command } from 'commander'
 import { MAX_TXN_OPS, splitIntoBatches } from '../bulk.ts'
 import { connect } from '../connect.ts'
+import { CommandError, EXIT } from '../errors.ts'
 import { formatOption, readItems } from '../files/index.ts'
 import type { Item } from '../files/item.ts'
 import { example, prose } from '../help.ts'
+import { messageOption } from '../message-option.ts'
 import { diffValues } from '../output/diff.ts'
 import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
 import { summarizeValue } from '../output/values.ts'
 import { progress } from '../progress.ts'
 import { usageError } from '../ranges.ts'
 import { hasReason, type Reason } from '../reason.ts'
+import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 
-interface ImportOptions {
+interface ImportOptions extends SettleOption {
+  readonly batches?: boolean
+  readonly message?: string
   readonly format?: 'json' | 'yaml' | 'env' | 'folder'
   readonly delete?: boolean
   readonly dryRun?: boolean
 }
 
 export function register(program: Command): void {
-  const command = program
-    .command('import')
+  const command = addSettleOption(program.command('import'))
     .argument('<file>', 'file or directory to import, or - for stdin')
     .argument('[prefix]', 'prefix to add to each key', '')
     .description(
       prose(`Import keys from a JSON, YAML or .env file, or from a directory.
 
-Keys that already have the same value are skipped. A large import is split into several
-transactions, so it is not atomic. If it is interrupted, run it again.`),
+Keys that already have the same value are skipped. The import is one transaction. It writes nothing
+if the changes do not fit in one, or if another client modifies a key that it is about to change.`),
     )
     .addOption(formatOption())
     .option('--delete', 'delete keys under the prefix that are not in the file and have no lease')
+    .option(
+      '--batches',
+      'use several transactions, which is not atomic; if interrupted, run it again',
+    )
+    .addOption(messageOption())
     .option('--dry-run', 'show the changes without applying them')
     .action(async (file: string, prefix: string, options: ImportOptions) => {
       if (options.delete && prefix === '') throw usageError('--delete requires a prefix')
       const items = await readItems(file, options.format)
-      const importer = new Import(await connect(command), options.dryRun ?? false)
+      const client = await connect(command)
+      const importer = new Import(client, options)
       const keyed = new Map(
         items.map((item) => {
           const key = Buffer.concat([Buffer.from(prefix), item.key])
@@ -45,10 +56,12 @@ transactions, so it is not atomic. If it is interrupted, run it again.`),
       try {
         await importer.put([...keyed.values()])
         if (options.delete) await importer.deleteMissing(prefix, (key) => keyed.has(key))
+        await importer.finish()
       } finally {
         progress(0, 0)
         if (importer.hasResults) process.stderr.write(`${importer.report}\n`)
       }
+      if (!options.dryRun) await settleIfRequested(client, options, { header: importer })
     })
   example(
     command,
@@ -63,6 +76,13 @@ interface ImportEntry {
   readonly item: Item
 }
 
+/** A put, or a delete if there is no value. `entry` is the key as the import read it. */
+interface Write {
+  readonly key: Uint8Array
+  readonly value?: Uint8Array
+  readonly entry: Entry | null
+}
+
 /**
  * How many transactions run concurrently. Running several hides the latency of a distant cluster.
  */
@@ -75,13 +95,63 @@ class Import {
   readonly #paint: Paint = paintFor(process.stdout)
   readonly #counts = { new: 0, changed: 0, same: 0, deleted: 0 }
 
-  constructor(client: Client, isDryRun: boolean) {
+  readonly #options: ImportOptions
+  /** The writes of an atomic import, until `finish` commits them. */
+  #pending: Write[] = []
+  /** The revision of the last write, or 0 if there was none. */
+  revision = 0n
+
+  constructor(client: Client, options: ImportOptions) {
     this.#client = client
-    this.#isDryRun = isDryRun
+    this.#options = options
+    this.#isDryRun = options.dryRun ?? false
+  }
+
+  /** Commits an atomic import. */
+  async finish(): Promise<void> {
+    try {
+      await this.#write(this.#pending)
+    } catch (error) {
+      if (!hasReason(error, ...LIMIT_REASONS)) throw error
+      throw new CommandError(
+        `Nothing was imported, because ${this.#pending.length} changes do not fit in one transaction: ${(error as Error).message}`,
+        EXIT.error,
+        'Use --batches to import them in several transactions, which is not atomic.',
+      )
+    }
+    this.#pending = []
+  }
+
+  async #apply(writes: readonly Write[]): Promise<void> {
+    if (this.#isDryRun) return
+    if (this.#options.batches) await this.#write(writes)
+    else this.#pending.push(...writes)
+  }
+
+  async #write(writes: readonly Write[]): Promise<void> {
+    if (writes.length === 0) return
+    const { succeeded, header } = await this.#client.call(Txn, {
+      compare: (this.#options.batches ? [] : writes).map(({ key, entry }) => ({
+        key,
+        target: 'MOD',
+        result: 'EQUAL',
+        mod_revision: entry?.revision ?? 0n,
+      })),
+      success: writes.map(({ key, value, entry }) =>
+        value === undefined
+          ? { request_delete_range: { key } }
+          : // Keep the existing lease, so that the key still expires with it.
+            { request_put: { key, value, lease: entry?.lease ?? 0n } },
+      ),
+      quorate_message: this.#options.message,
+    })
+    if (!succeeded)
+      throw new CommandError('Nothing was imported, because a key changed meanwhile. Try again.')
+    if (header !== undefined && header.revision > this.revision) this.revision = header.revision
   }
 
   get hasResults(): boolean {
-    return Object.values(this.#counts).some((count) => count > 0)
+    return this.#pending.length === 0 && Object.values(this.#counts).some((count) => count > 0)
   }
 
   get report(): string {
@@ -116,11 +186,7 @@ class Import {
         ? []
         : [{ key, value, entry }]
     })
-    if (!this.#isDryRun)
-      // Keep the existing lease, so that the key still expires with it.
-      await this.#commit(
-        changes.map(({ key, value, entry }) => op.put(key, value, { lease: entry?.lease ?? 0n })),
-      )
+    await this.#apply(changes)
     this.#counts.same += part.length - changes.length
     for (const { key, value, entry } of changes) {
       this.#counts[entry === null ? 'new' : 'changed']++
@@ -134,13 +200,13 @@ class Import {
       // Keys with a lease, such as locks and service registrations, are not expected in the file.
       const missing = page
         .filter(({ lease }) => lease === 0n)
-        .map(({ keyBytes }) => keyBytes)
-        .filter((key) => !isImported(Buffer.from(key).toString('latin1')))
+        .map((entry) => ({ key: entry.keyBytes, entry }))
+        .filter(({ key }) => !isImported(Buffer.from(key).toString('latin1')))
       for (let i = 0; i < missing.length; i += MAX_TXN_OPS)
         await this.#runSplitting(missing.slice(i, i + MAX_TXN_OPS), async (part) => {
-          if (!this.#isDryRun) await this.#commit(part.map((key) => op.delete(key)))
+          await this.#apply(part)
           this.#counts.deleted += part.length
-          for (const key of part) if (this.#isDryRun) await this.#printChange('-', key)
+          for (const { key } of part) if (this.#isDryRun) await this.#printChange('-', key)
         })
     }
   }

@@ -1,17 +1,20 @@
 import type { RollbackResult } from '@quorate/client'
 import type { Command } from 'commander'
 import { connect } from '../connect.ts'
+import { CommandError } from '../errors.ts'
 import { example } from '../help.ts'
 import { messageOption } from '../message-option.ts'
 import { changeRow, formatChange } from '../output/changes.ts'
 import { show } from '../output/show.ts'
 import { paintFor } from '../output/terminal.ts'
+import { confirm } from '../prompt.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions, usageError } from '../ranges.ts'
 import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
 
 interface RollbackOptions extends RangeOptions, SettleOption {
   readonly to: bigint
   readonly dryRun?: boolean
+  readonly yes?: boolean
   readonly message?: string
 }
 
@@ -26,12 +29,21 @@ etcd does not support this command.`,
     )
     .requiredOption('--to <revision>', 'revision to restore; see "quorate history"', parseInteger)
     .option('--dry-run', 'show the changes without making them')
+    .option('-y, --yes', 'skip the preview and confirmation that a terminal shows')
     .addOption(messageOption())
     .action(async (key: string, options: RollbackOptions) => {
       const { to, dryRun = false, message } = options
       if (to < 1n) throw usageError('--to must be at least 1')
       const keys = parseKeys(key, options)
       const client = await connect(command)
+      if (!dryRun && !options.yes && process.stdin.isTTY && process.stderr.isTTY) {
+        const preview = await client.rollback(keys, to, { dryRun: true })
+        const paint = paintFor(process.stderr)
+        for (const change of preview.changes)
+          process.stderr.write(formatChange(change, true, paint))
+        if (preview.changed && !(await confirm(`Restore revision ${to}?`)))
+          throw new CommandError('Canceled. Nothing was changed.')
+      }
       const result = await client.rollback(keys, to, { dryRun, message })
       const { revision, changed, changes } = result
       show(command, {

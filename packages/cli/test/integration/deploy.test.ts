@@ -92,9 +92,8 @@ test('the first deploy creates the Worker, a password, and the user that init bi
     variable('QUORATE_REGIONS', 'weur,enam,apac'),
     SECRET,
   ])
-  expect(out).toContain(`QUORATE_ENDPOINTS=${url}\n`)
+  expect(out).toContain(`quorate login ${url} --profile `)
   expect(out).toContain(`\n  ${password}\n`)
-  expect(out).toMatch(/quorate login \S+ --profile /)
   expect(out).toContain(`quorate --user root verify ${url}\n`)
   expect(out).toContain('props = { user = "app" }')
   expect(JSON.parse((await asRoot('role get app -w json')).out).perm).toEqual([
