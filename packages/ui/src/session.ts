@@ -27,6 +27,8 @@ export interface Session {
   readonly isRoot: boolean
   /** The key ranges that the user may read, sorted. */
   readonly readable: readonly Span[]
+  /** The key ranges that the user may write, sorted. */
+  readonly writable: readonly Span[]
   /** Resolves when the login expires. */
   readonly ended: Promise<void>
 }
@@ -99,7 +101,7 @@ async function open(user?: string, token?: string): Promise<Session | null> {
     // A permission error still proves that the user is authenticated.
     if (!(error instanceof QuorateError && error.code === 'PERMISSION_DENIED')) throw error
   }
-  const readable = user === undefined ? null : await readableRanges(probe, user)
+  const ranges = user === undefined ? null : await permittedRanges(probe, user)
   let end = (): void => {}
   const ended = new Promise<void>((resolve) => {
     end = resolve
@@ -115,8 +117,9 @@ async function open(user?: string, token?: string): Promise<Session | null> {
     request: (path, init) => fetchOrThrow(`${url}${path}`, token, init),
     authorization: token,
     user: user ?? null,
-    isRoot: readable === null,
-    readable: readable ?? [EVERYTHING],
+    isRoot: ranges === null,
+    readable: ranges?.readable ?? [EVERYTHING],
+    writable: ranges?.writable ?? [EVERYTHING],
   }
 }
 
@@ -162,16 +165,19 @@ function once(token: string, onEnd: () => void): () => string {
   }
 }
 
-/** Returns the ranges that a user may read, or null if the user has the root role. */
-async function readableRanges(client: Client, name: string): Promise<readonly Span[] | null> {
+/** Returns the ranges that a user may read and write, or null if the user has the root role. */
+async function permittedRanges(client: Client, name: string) {
   const { roles } = await client.call(UserGet, { name })
   if (roles.includes('root')) return null
   const responses = await Promise.all(roles.map((role) => client.call(RoleGet, { role })))
-  const spans = responses
-    .flatMap(({ perm }) => perm)
-    .filter(({ permType }) => permType !== 'WRITE')
-    .map(({ key, range_end }) => spanOf(toRaw(key), toRaw(range_end)))
-  return mergeSpans(spans)
+  const without = (excluded: 'READ' | 'WRITE') =>
+    mergeSpans(
+      responses
+        .flatMap(({ perm }) => perm)
+        .filter(({ permType }) => permType !== excluded)
+        .map(({ key, range_end }) => spanOf(toRaw(key), toRaw(range_end))),
+    )
+  return { readable: without('WRITE'), writable: without('READ') }
 }
 
 /**

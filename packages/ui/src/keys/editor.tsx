@@ -102,7 +102,7 @@ function ConflictView(props: ConflictProps) {
   const { theirs, mine, isBusy, error, onSave, onDiscard, onBack } = props
   return (
     <div class="conflict" role="alert">
-      <h3>Not saved: the key changed while you were editing</h3>
+      <h2>Not saved: the key changed while you were editing</h2>
       <p>
         {theirs === null
           ? 'Another client deleted it.'

@@ -1,8 +1,9 @@
-/** The panel for all keys with a prefix. An empty prefix selects every key. */
+/** The actions on all keys with a prefix. An empty prefix selects every key. */
 import { useEffect, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { downloadFile, fileTimestamp } from '../parts/download.ts'
+import { Menu } from '../parts/menu.tsx'
 import { clusterName, type Session } from '../session.ts'
 import { Changes } from './changes.tsx'
 import { parseItems } from './item.ts'
@@ -15,11 +16,6 @@ export interface FolderPanelProps {
   readonly raw: Raw
 }
 
-interface KeyCount {
-  readonly count: number
-  readonly revision: bigint
-}
-
 interface ImportPreview {
   readonly differences: readonly ImportChange[]
   /** The number of keys that already have the imported value. */
@@ -27,7 +23,7 @@ interface ImportPreview {
 }
 
 export function FolderPanel({ session, raw }: FolderPanelProps) {
-  const [total, setTotal] = useState<KeyCount | null>(null)
+  const [total, setTotal] = useState(0)
   const [error, setError] = useState<string | null>(null)
   const [status, setStatus] = useState<string | null>(null)
   const [isFollowing, setFollowing] = useState(false)
@@ -39,15 +35,12 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
       setError(describeError(thrown))
     })
   }
-  const count = () =>
-    attempt(async () => setTotal(await countKeys(session, { from: raw, to: prefixEnd(raw) })))
-  useEffect(() => {
-    void count()
-  }, [session])
-  const close = () => {
-    setDialog(null)
-    void count()
-  }
+  const confirmDelete = () =>
+    attempt(async () => {
+      setTotal((await countKeys(session, { from: raw, to: prefixEnd(raw) })).count)
+      setDialog('delete')
+    })
+  const close = () => setDialog(null)
   const download = () =>
     attempt(async () => {
       const { file, count, skipped } = await exportKeys(session, raw, (read) =>
@@ -68,12 +61,7 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
     })
   return (
     <>
-      <p role="status">
-        {status ??
-          (total === null
-            ? 'Counting…'
-            : `${formatKeyCount(total.count)} as of revision ${total.revision}.`)}
-      </p>
+      <p role="status">{status}</p>
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
         <button type="button" aria-pressed={isFollowing} onClick={() => setFollowing(!isFollowing)}>
@@ -95,24 +83,15 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
           />
         </label>
         {raw !== '' && (
-          <button
-            type="button"
-            class="danger"
-            disabled={!total?.count}
-            onClick={() => setDialog('delete')}
-          >
-            Delete folder
-          </button>
+          <Menu
+            label="Folder actions"
+            items={[{ title: 'Delete folder', isDangerous: true, onSelect: confirmDelete }]}
+          />
         )}
       </div>
       {isFollowing && <Changes session={session} raw={raw} />}
       {dialog === 'delete' && (
-        <DeleteAll
-          session={session}
-          raw={raw}
-          many={formatKeyCount(total?.count ?? 0)}
-          onClose={close}
-        />
+        <DeleteAll session={session} raw={raw} many={formatKeyCount(total)} onClose={close} />
       )}
       {dialog !== null && dialog !== 'delete' && (
         <ImportDialog session={session} {...dialog} onDone={setStatus} onClose={close} />

@@ -4,13 +4,16 @@ import { useEffect, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
+import { Menu } from '../parts/menu.tsx'
 import { Preformatted } from '../parts/preformatted.tsx'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import type { Session } from '../session.ts'
 import { Editor, editableFormats } from './editor.tsx'
 import { History } from './history.tsx'
+import { keyHref } from './location.ts'
 import { Message } from './message.tsx'
 import { formatKey, type Raw, toBytes, toRaw } from './raw.ts'
+import { mayWrite } from './read.ts'
 import { availableFormats, type Format, format, formatBytes, isEditable } from './value.ts'
 
 /** Returns a key's entry and keeps it up to date. The entry is undefined while loading. */
@@ -86,10 +89,35 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
       {shown !== undefined ? (
         <EntryView session={session} raw={raw} entry={shown} draft={draft} onDraft={onDraft} />
       ) : entry === null ? (
-        <p class="empty">This key has been deleted.</p>
+        <p class="empty">This key does not exist.</p>
       ) : (
         error === null && <p class="hint">Loading…</p>
       )}
+    </>
+  )
+}
+
+/** Shows the value that a key had at a revision. */
+export function PastValue({
+  session,
+  raw,
+  revision,
+}: KeyPanelProps & { readonly revision: bigint }) {
+  const [entry, setEntry] = useState<Entry | null | undefined>(undefined)
+  const [error, setError] = useState<string | null>(null)
+  useEffect(() => {
+    session.client
+      .get(toBytes(raw), { revision })
+      .then(setEntry, (thrown) => setError(describeError(thrown)))
+  }, [session])
+  return (
+    <>
+      <p>
+        As of revision {String(revision)}. <a href={keyHref(raw)}>Show the current value</a>
+      </p>
+      {error !== null && <Failure>{error}</Failure>}
+      {entry === null && <p class="empty">This key did not exist at that revision.</p>}
+      {entry && <Value value={entry.value} as={availableFormats(entry.value)[0] ?? 'hex'} />}
     </>
   )
 }
@@ -141,14 +169,17 @@ function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
             <span class="space" />
             <button
               type="button"
-              disabled={isMessage || !isEditable(entry.value, as)}
+              disabled={isMessage || !mayWrite(session, raw) || !isEditable(entry.value, as)}
               onClick={() => edit(entry.value)}
             >
               Edit
             </button>
-            <button type="button" class="danger" onClick={() => setDeleting(true)}>
-              Delete
-            </button>
+            {mayWrite(session, raw) && (
+              <Menu
+                label="Key actions"
+                items={[{ title: 'Delete', isDangerous: true, onSelect: () => setDeleting(true) }]}
+              />
+            )}
           </>
         )}
       </div>

@@ -1,68 +1,87 @@
-/** The Keys tab: the key list and the details side by side, or one at a time on narrow screens. */
+/** The Keys tab: the folder or the key that the URL names. */
 import { useState } from 'preact/hooks'
+import { hrefOf, navigate, useRoute } from '../router.ts'
 import type { Session } from '../session.ts'
 import { Editor } from './editor.tsx'
-import { FolderPanel } from './folder-panel.tsx'
-import { KeyList } from './key-list.tsx'
-import { KeyPanel, SegmentedControl } from './key-panel.tsx'
-import { formatKey, rawOf, toBytes } from './raw.ts'
-import type { Node } from './tree.ts'
+import { FolderPage } from './folder-page.tsx'
+import { KeyPanel, PastValue, SegmentedControl } from './key-panel.tsx'
+import { shortName } from './key-table.tsx'
+import { folderHref } from './location.ts'
+import { type Raw, rawOf, toBytes } from './raw.ts'
 import { FORMATS, type Format } from './value.ts'
 
 export function KeysView({ session }: { readonly session: Session }) {
-  const [selected, setSelected] = useState<Node | 'new' | null>(null)
-  const node = selected === 'new' ? null : selected
-  const isSingleKey = selected === 'new' || node?.kind === 'key'
-  return (
-    <div class={`keys fill ${isSingleKey ? 'detailed' : ''}`}>
-      <h1 class="unseen">Keys</h1>
-      <KeyList
-        session={session}
-        selected={node}
-        onSelect={setSelected}
-        onNew={() => setSelected('new')}
-      />
-      <section class="detail" aria-label={isSingleKey ? 'Selected key' : 'Selected keys'}>
-        <header>
-          {selected !== null && (
-            <button type="button" class="back" onClick={() => setSelected(null)}>
-              {isSingleKey ? 'Back' : 'All keys'}
-            </button>
-          )}
-          {selected === null ? (
-            <h2>All keys</h2>
-          ) : (
-            <h2 class="mono break">{node === null ? 'New key' : formatKey(node.raw)}</h2>
-          )}
-        </header>
-        {selected === 'new' && (
-          <NewKey
-            session={session}
-            onDone={(raw) => setSelected(raw === null ? null : { kind: 'key', raw })}
-          />
-        )}
-        {node?.kind === 'key' && <KeyPanel key={node.raw} session={session} raw={node.raw} />}
-        {!isSingleKey && (
-          <FolderPanel key={node?.raw ?? ''} session={session} raw={node?.raw ?? ''} />
+  const route = useRoute()
+  if (route.page === 'key') {
+    const { key: raw, revision } = route
+    return (
+      <section class="keys-page" key={hrefOf(route)}>
+        <Breadcrumbs raw={raw} isKey />
+        {revision === undefined ? (
+          <KeyPanel session={session} raw={raw} />
+        ) : (
+          <PastValue session={session} raw={raw} revision={revision} />
         )}
       </section>
-    </div>
+    )
+  }
+  if (route.page !== 'keys') return null
+  const { prefix, query = '', isCreating } = route
+  const onDone = (key: Raw | null) =>
+    navigate(key === null ? { page: 'keys', prefix } : { page: 'key', key })
+  const onNew = () => navigate({ page: 'keys', prefix, isCreating: true })
+  return (
+    <section class="keys-page" key={folderHref(prefix)}>
+      <Breadcrumbs raw={prefix} isKey={false} />
+      {isCreating ? (
+        <NewKey session={session} prefix={prefix} onDone={onDone} />
+      ) : (
+        <FolderPage session={session} prefix={prefix} query={query} onNew={onNew} />
+      )}
+    </section>
+  )
+}
+
+/** The last breadcrumb has the rest of a key with more segments than this. */
+const MAX_BREADCRUMBS = 12
+
+function Breadcrumbs({ raw, isKey }: { readonly raw: Raw; readonly isKey: boolean }) {
+  const folders = ['']
+  for (
+    let end = raw.indexOf('/') + 1;
+    end > 0 && folders.length < MAX_BREADCRUMBS;
+    end = raw.indexOf('/', end) + 1
+  )
+    if (isKey || end < raw.length) folders.push(raw.slice(0, end))
+  return (
+    <nav class="breadcrumbs" aria-label="Folders">
+      {raw !== '' &&
+        folders.map((folder, i) => (
+          <a key={folder} href={folderHref(folder)}>
+            {i === 0 ? 'All keys' : shortName(folder.slice(folders[i - 1]?.length))}
+          </a>
+        ))}
+      <h1 class="break">
+        {raw === '' ? 'All keys' : shortName(raw.slice(folders.at(-1)?.length))}
+      </h1>
+    </nav>
   )
 }
 
 interface NewKeyProps {
   readonly session: Session
+  readonly prefix: Raw
   readonly onDone: (raw: string | null) => void
 }
 
-function NewKey({ session, onDone }: NewKeyProps) {
+function NewKey({ session, prefix, onDone }: NewKeyProps) {
   const [name, setName] = useState('')
   const [as, setAs] = useState<Format>('text')
-  const raw = rawOf(name)
+  const raw = prefix + rawOf(name)
   return (
     <>
       <label>
-        Key
+        {prefix === '' ? 'Key' : `Key, after ${shortName(prefix)}`}
         <input
           class="mono"
           value={name}

@@ -1,13 +1,13 @@
 /** Reads and watches keys, limited to the ranges that the user may read. */
-import type { Change, WatchOptions } from '@quorate/client'
+import type { Change, Entry, WatchOptions } from '@quorate/client'
 import type { Session, Span } from '../session.ts'
 import { type Raw, toBytes, toRaw } from './raw.ts'
 
 export interface Page {
-  readonly keys: readonly Raw[]
+  /** The entries have no values or leases. */
+  readonly entries: readonly Entry[]
   /** The first key of the next page, or null if this is the last page. */
   readonly next: Raw | null
-  readonly revision: bigint
 }
 
 /** Returns the parts of a range that the user may read. */
@@ -20,32 +20,41 @@ export function readableSpans({ readable }: Session, { from, to }: Span): readon
     .filter((span) => span.to === null || span.from < span.to)
 }
 
+export function mayWrite({ writable }: Session, key: Raw): boolean {
+  return writable.some(({ from, to }) => from <= key && (to === null || key < to))
+}
+
 export function toClientRange({ from, to }: Span) {
   return { from: toBytes(from), ...(to !== null && { to: toBytes(to) }) }
 }
 
 /** Reads the first keys of a range, without their values. */
-export async function readKeys(session: Session, range: Span, limit: number): Promise<Page> {
+export async function readKeys(
+  session: Session,
+  range: Span,
+  limit: number,
+  revision: bigint,
+): Promise<Page> {
   for (const span of readableSpans(session, range)) {
-    const options = { limit, keysOnly: true } as const
+    const options = { limit, keysOnly: true, revision } as const
     const entries = await session.client.getAll(toClientRange(span), options)
     const last = entries.at(-1)
     if (last === undefined) continue
     const isAll = entries.count <= entries.length
     const next = isAll ? span.to : `${toRaw(last.keyBytes)}\0`
-    const keys = entries.map(({ keyBytes }) => toRaw(keyBytes))
-    return { keys, next: next === range.to ? null : next, revision: entries.revision }
+    return { entries, next: next === range.to ? null : next }
   }
-  return { keys: [], next: null, revision: 0n }
+  return { entries: [], next: null }
 }
 
 /** Counts the keys in a range at a single revision. */
 export async function countKeys(
   session: Session,
   range: Span,
+  at = 0n,
 ): Promise<{ readonly count: number; readonly revision: bigint }> {
   let count = 0
-  let revision = 0n
+  let revision = at
   for (const span of readableSpans(session, range)) {
     const options = { limit: 1, keysOnly: true, revision }
     const entries = await session.client.getAll(toClientRange(span), options)

@@ -6,6 +6,7 @@ import type { Page, WebSocketRoute } from 'playwright-core'
 import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { sharedCluster } from '../../../../test/harness/shared-deployment.ts'
 import { type Client, connect, op } from '../../../client/src/index.ts'
+import { LeaseGrant } from '../../../client/src/rpc.ts'
 import {
   axeViolations,
   button,
@@ -26,7 +27,7 @@ beforeAll(async () => {
   q = connect({ url, session: false })
 })
 
-const open = (options?: PageOptions) => openPage(`${url}/ui`, options)
+const open = (route = 'keys/', options?: PageOptions) => openPage(`${url}/ui#/${route}`, options)
 
 test('shows keys and values as plain text, with live updates and history', async () => {
   const evil = '<img src=x onerror=alert(1)>'
@@ -36,14 +37,15 @@ test('shows keys and values as plain text, with live updates and history', async
   await key(page, 'app/').waitFor()
   await key(page, evil).click()
   await page.locator('pre', { hasText: evil }).waitFor()
-  await key(page, 'limits').click()
-  await page.getByText('"cpu": 1').waitFor()
-  await q.put('app/limits', '{"cpu":2}')
-  await page.getByText('"cpu": 2').waitFor()
+  await page.goBack()
   await q.put('app/new', '')
   await key(page, 'new').waitFor()
   await q.delete('app/new')
   await key(page, 'new').waitFor({ state: 'detached' })
+  await key(page, 'limits').click()
+  await page.getByText('"cpu": 1').waitFor()
+  await q.put('app/limits', '{"cpu":2}')
+  await page.getByText('"cpu": 2').waitFor()
   await button(page, 'History').click()
   await page.locator('del', { hasText: '"cpu": 1' }).first().waitFor()
   const first = await q.put('app/limits', '{"cpu":3}')
@@ -93,9 +95,11 @@ test('decodes protobuf with a descriptor set, which stays in the browser', async
   await page.getByText('"items": 5').waitFor()
   expect(sent).toEqual([])
   expect(await axeViolations(page)).toEqual([])
+  await page.goBack()
   await key(page, 'cart2').click()
   await button(page, 'Protobuf').click()
   await page.getByText('cart2 is not a valid shop.Cart').waitFor()
+  await page.goBack()
   await page.reload()
   await key(page, 'cart1').click()
   await button(page, 'Protobuf').click()
@@ -118,16 +122,18 @@ test('does not overwrite or delete a value that the user has not seen', async ()
   await value(page, 'Mine').waitFor()
   expect(await q.get('greeting').text()).toBe('Mine')
   const dialog = page.getByRole('dialog')
-  await button(page, 'Delete').click()
+  await button(page, 'Key actions').click()
+  await page.getByRole('menuitem', { name: 'Delete' }).click()
   await q.put('greeting', 'Unseen')
   await page.locator('pre', { hasText: 'Unseen' }).waitFor()
   await dialog.getByRole('button', { name: 'Delete' }).click()
   await dialog.getByText('Not deleted: another client changed the key.').waitFor()
   expect(await q.get('greeting').text()).toBe('Unseen')
   await dialog.getByRole('button', { name: 'Cancel' }).click()
-  await button(page, 'Delete').click()
+  await button(page, 'Key actions').click()
+  await page.getByRole('menuitem', { name: 'Delete' }).click()
   await dialog.getByRole('button', { name: 'Delete' }).click()
-  await page.getByText('This key has been deleted.').waitFor()
+  await page.getByText('This key does not exist.').waitFor()
   expect(await q.get('greeting')).toBeNull()
 })
 
@@ -150,13 +156,13 @@ test('keeps a draft if the key is changed or deleted during the edit', async () 
   await button(page, 'Edit').click()
   await page.getByLabel('Value as text').fill('on')
   await q.put('switch2', '')
+  await page.goBack()
   await key(page, 'switch2').click()
   await page.getByText('The value is empty.').waitFor()
   await page.getByRole('link', { name: 'Cluster' }).click()
-  await page.getByRole('link', { name: 'Keys' }).click()
+  await page.getByRole('link', { name: 'Keys', exact: true }).click()
   await key(page, 'switch').click()
   await q.delete({ prefix: 'switch' })
-  await key(page, 'switch').waitFor({ state: 'detached' })
   await button(page, 'Save').click()
   await page.getByText('Another client deleted it.').waitFor()
   await button(page, 'Recreate key').click()
@@ -169,6 +175,7 @@ test('follows changes, and exports and imports keys', async () => {
   await q.put('moved/b', 'b')
   const page = await open()
   await key(page, 'moved/').click()
+  await page.getByRole('heading', { name: 'moved/' }).waitFor()
   await button(page, 'Follow changes').click()
   await page.getByText('Waiting for changes').waitFor()
   const changes = page.getByRole('list', { name: 'Changes' }).getByRole('listitem')
@@ -200,9 +207,6 @@ async function openWithGate() {
   const held: (() => void)[] = []
   const gate = {
     isHolding: false,
-    /** The number of messages received from the server so far. */
-    received: 0,
-    held: () => held.length,
     release(): void {
       for (const send of held.splice(0)) send()
     },
@@ -214,37 +218,9 @@ async function openWithGate() {
         if (gate.isHolding) held.push(() => server.send(message))
         else server.send(message)
       })
-      server.onMessage((message) => {
-        gate.received++
-        socket.send(message)
-      })
     })
-  return { page: await open({ prepare }), gate }
+  return { page: await open('keys/', { prepare }), gate }
 }
-
-test('shows the selected folder even if the response for another folder arrives later', async () => {
-  await q.put('first/a', 'a')
-  await q.put('first/b', 'b')
-  await q.put('second/c', 'c')
-  const { page, gate } = await openWithGate()
-  await key(page, 'second/').waitFor()
-  await page.getByText(/keys as of revision/).waitFor()
-  gate.isHolding = true
-  await key(page, 'first/').click()
-  await page.getByText('Counting…').waitFor()
-  await expect.poll(gate.held).toBeGreaterThan(0)
-  gate.isHolding = false
-  await key(page, 'second/').click()
-  await page.getByText('1 key as of revision').waitFor()
-  const { received } = gate
-  gate.release()
-  await expect.poll(() => gate.received).toBeGreaterThan(received)
-  // The page shows this key after it has handled the late responses.
-  await q.put('second-sentinel', '')
-  await key(page, 'second-sentinel').waitFor()
-  await button(page, 'Delete folder').click()
-  await page.getByRole('heading', { name: 'Delete 1 key?' }).waitFor()
-})
 
 const UNREACHABLE = 'The cluster is unavailable'
 const CALL_TIMEOUT_MS = 15_000
@@ -262,7 +238,7 @@ async function openCuttable() {
     })
     await page.route('**/v3/**', (route) => (isDown ? route.abort() : route.continue()))
   }
-  const page = await open({ clock: true, prepare })
+  const page = await open('keys/', { clock: true, prepare })
   const cut = async () => {
     isDown = true
     for (const socket of sockets) await socket.close()
@@ -279,22 +255,16 @@ test('recovers automatically after the cluster was unreachable', async () => {
   await key(page, 'reached').waitFor()
   await cut()
   await key(page, 'reached').click()
-  await page.getByLabel('Filter by prefix').fill('reached')
-  await fastForwardUntil(page.getByText(UNREACHABLE).nth(1), CALL_TIMEOUT_MS)
+  await fastForwardUntil(page.getByText(UNREACHABLE), CALL_TIMEOUT_MS)
   heal()
-  await fastForwardUntil(page.getByText('1 key starting with reached'), RETRY_MS)
   await q.put('reached', 'after')
   await fastForwardUntil(page.locator('pre', { hasText: 'after' }), RETRY_MS)
-  // Each part of the page retries on its own schedule.
   await fastForwardUntil(page.getByText(UNREACHABLE).first(), RETRY_MS, 'detached')
 })
 
 test('does not report authentication as enabled if the cluster was unreachable', async () => {
   const { page, cut, heal } = await openCuttable()
-  await page
-    .getByText(/keys?$/)
-    .first()
-    .waitFor()
+  await page.getByText(/in this folder$/).waitFor()
   await cut()
   await page.getByRole('link', { name: 'Access' }).click()
   await fastForwardUntil(page.getByText(UNREACHABLE), CALL_TIMEOUT_MS)
@@ -307,6 +277,7 @@ test('stops an import when the user cancels it', async () => {
   await q.put('halved/a', 'a')
   const { page, gate } = await openWithGate()
   await key(page, 'halved/').click()
+  await page.getByRole('heading', { name: 'halved/' }).waitFor()
   const names = Array.from({ length: 1000 }, (_, i) => [`n${i}`, 'v'])
   const buffer = Buffer.from(JSON.stringify(Object.fromEntries(names)))
   await page.getByLabel('Import').setInputFiles({ name: 'x.json', mimeType: '', buffer })
@@ -330,38 +301,54 @@ test('stops an import when the user cancels it', async () => {
   expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(imported)
 })
 
-test('loads a large key list on demand', async () => {
-  const names = Array.from({ length: 3000 }, (_, i) => `many/${String(i).padStart(4, '0')}`)
+test('toggles a flag in place and keeps its lease', async () => {
+  const { ID: lease } = await q.call(LeaseGrant, { TTL: 3600n })
+  await q.put('flags/dark', 'false', { lease })
+  await q.put('flags/color', 'teal')
+  const page = await open('keys/flags/')
+  await page
+    .getByRole('row', { name: /^color teal/ })
+    .locator('time')
+    .waitFor()
+  await page.getByRole('switch', { name: 'flags/dark', checked: false }).click()
+  await page.getByRole('switch', { checked: true }).waitFor()
+  const entry = await q.get('flags/dark')
+  expect([entry?.text(), entry?.lease]).toEqual(['true', lease])
+  expect(await axeViolations(page)).toEqual([])
+})
+
+test('keeps the URL of a hostile key and of its revisions across a reload', async () => {
+  const name = Buffer.from('odd/..//a#b?revision=1%41\xff', 'latin1')
+  const { revision } = await q.put(name, 'older')
+  await q.put(name, 'newer')
+  const page = await open('keys/odd/')
+  await key(page, 'a#b?revision=1%41\\xff').click()
+  await page.reload()
+  await value(page, 'newer').waitFor()
+  await page.goto(`${page.url()}?revision=${revision}`)
+  await value(page, 'older').waitFor()
+})
+
+test('pages through a large folder, and continues a search beyond its limit', async () => {
+  const names = Array.from({ length: 10_100 }, (_, i) => `many/${String(i).padStart(5, '0')}`)
   for (let from = 0; from < names.length; from += 100)
     await q
       .txn()
       .then(...names.slice(from, from + 100).map((name) => op.put(name, '')))
       .commit()
-  const page = await open()
-  await page.getByLabel('Filter by prefix').fill('many/')
-  await page.getByLabel('Group keys').selectOption('Flat list')
-  await page.getByText('3,000 keys starting with many/').waitFor()
-  await key(page, 'many/0000').click()
-  expect(await page.getByRole('treeitem').count()).toBeLessThan(100)
-  // Reaching the end of the loaded keys loads more.
-  while (!(await key(page, 'many/2999').isVisible())) await page.keyboard.press('End')
-})
-
-test('keeps the focus on a key when others are inserted above it', async () => {
-  for (const name of ['walk/b', 'walk/c']) await q.put(name, name)
-  const page = await open()
-  await page.getByLabel('Filter by prefix').fill('absent/')
-  await page.getByText('No keys start with "absent/"').waitFor()
-  await page.getByLabel('Filter by prefix').fill('walk/')
-  await page.getByText('2 keys starting with walk/').waitFor()
-  // One call counts the keys and another reads them.
-  await key(page, 'walk/c').waitFor()
-  await page.getByRole('tree').focus()
-  await page.keyboard.press('End')
-  await q.put('walk/a', '')
-  await page.getByText('3 keys starting with walk/').waitFor()
-  await page.keyboard.press('Enter')
-  await page.locator('pre', { hasText: 'walk/c' }).waitFor()
+  const page = await open('keys/')
+  await page.getByRole('row', { name: 'many/ 10,100 keys' }).waitFor()
+  await key(page, 'many/').click()
+  await key(page, '00099').waitFor()
+  expect(await page.getByRole('row').count()).toBe(101)
+  await button(page, 'Next page').click()
+  await key(page, '00100').waitFor()
+  await page.getByLabel('Search keys').fill('0099')
+  await page.waitForURL(/q=0099$/)
+  await page.reload()
+  await page.getByText('Searched 10,000 of 10,100 keys').waitFor()
+  await button(page, 'Continue search').click()
+  await key(page, '10099').waitFor()
 })
 
 test('shows and counts a key that is put before the watch has started', async () => {
@@ -374,12 +361,11 @@ test('shows and counts a key that is put before the watch has started', async ()
       const server = socket.connectToServer()
       socket.onMessage((message) => void held.promise.then(() => server.send(message)))
     })
-  const page = await open({ prepare })
-  await page.getByLabel('Filter by prefix').fill('between/')
-  await page.getByText('1 key starting with').waitFor()
-  await key(page, 'between/early').waitFor()
+  const page = await open('keys/between/', { prepare })
+  await page.getByText('1 key in this folder').waitFor()
+  await key(page, 'early').waitFor()
   await q.put('between/late', '')
   held.resolve()
-  await key(page, 'between/late').waitFor()
-  await page.getByText('2 keys starting with between/').waitFor()
+  await key(page, 'late').waitFor()
+  await page.getByText('2 keys in this folder').waitFor()
 })

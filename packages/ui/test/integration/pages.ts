@@ -73,7 +73,8 @@ export async function axeViolations(page: Page): Promise<string[]> {
   const { violations } = (await page.evaluate('axe.run()')) as AxeResults
   return violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)
 }
-export const key = (page: Page, name: string) => page.getByRole('treeitem', { name, exact: true })
+export const key = (page: Page, name: string) =>
+  page.getByRole('table').getByRole('link', { name, exact: true }).first()
 export const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true })
 /**
  * Locates the saved value. A plain `pre` would also match the conflict diff, which shows the text

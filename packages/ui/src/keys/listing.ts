@@ -1,0 +1,225 @@
+/** The model of the key table: one page of a folder or a search, kept up to date by a watch. */
+import type { Change, Entry } from '@quorate/client'
+import type { Session, Span } from '../session.ts'
+import { type Origin, readOrigins } from './origins.ts'
+import { formatKey, prefixEnd, previewValue, type Raw, toBytes, toRaw } from './raw.ts'
+import { countKeys, follow, readKeys } from './read.ts'
+
+/** What the table keeps of a value. */
+export interface Summary {
+  readonly preview: string
+  readonly size: number
+  readonly lease: bigint
+}
+
+export interface KeyRow {
+  readonly kind: 'key'
+  readonly raw: Raw
+  readonly revision: bigint
+  /** Undefined until it is loaded. */
+  summary?: Summary
+  /** Undefined until it is loaded, and null if it is not known. */
+  origin?: Origin | null
+}
+
+export interface FolderRow {
+  readonly kind: 'folder'
+  readonly raw: Raw
+  count: number
+}
+
+export type Row = KeyRow | FolderRow
+
+export interface ListingOptions {
+  readonly prefix: Raw
+  /** The first key of the page. */
+  readonly from: Raw
+  /** The character that ends a folder name, or '' for a flat list. */
+  readonly separator: string
+  /** A substring to search for, or ''. */
+  readonly query: string
+  /** The maximum number of keys that a search examines. */
+  readonly searchLimit: number
+}
+
+/** The rows per page. A folder with at most this many keys also shows its subfolders' keys. */
+const PAGE_ROWS = 100
+/** A page of large folders ends early, because each of them takes a read. */
+const MAX_FOLDER_READS = 25
+const KEYS_PER_READ = { browse: 500, search: 2000 }
+export const PREVIEW_BYTES = 200
+/**
+ * A value's size is not known until it has been read. Values are therefore read in small batches,
+ * and reading pauses after this many bytes.
+ */
+const VALUE_BUDGET_BYTES = 2 * 1024 * 1024
+const MAX_VALUE_BATCH = 16
+/** The minimum time between lookups of origins, for keys that change all the time. */
+const ORIGIN_INTERVAL_MS = 500
+
+function summarize({ value, lease }: Entry): Summary {
+  return { preview: previewValue(value, PREVIEW_BYTES), size: value.length, lease }
+}
+
+export class Listing {
+  /** Sorted by key. */
+  readonly rows: Row[] = []
+  /** The number of keys with the prefix, or null while the page is loading. */
+  total: number | null = null
+  /** The first key after this page, or null if there is none. */
+  next: Raw | null
+  /** Whether a search has stopped at its limit. */
+  isAtLimit = false
+  arePreviewsPaused = false
+  readonly #session: Session
+  readonly #options: ListingOptions
+  readonly #range: Span
+  readonly #onChange: () => void
+  readonly #controller = new AbortController()
+  #separator = ''
+  #isReadingOrigins = false
+
+  constructor(session: Session, options: ListingOptions, onChange: () => void) {
+    this.#session = session
+    this.#options = options
+    this.#range = { from: options.prefix, to: prefixEnd(options.prefix) }
+    this.#onChange = onChange
+    this.next = options.from
+  }
+
+  /** Loads the page at one revision, and applies later changes until `close`. */
+  async run(): Promise<void> {
+    const { signal } = this.#controller
+    try {
+      const { count, revision } = await countKeys(this.#session, this.#range)
+      if (this.#options.query === '' && count > PAGE_ROWS) this.#separator = this.#options.separator
+      await this.#load(revision)
+      this.total = count
+      this.#onChange()
+      void this.#readOrigins()
+      const options = { signal, startRevision: revision + 1n }
+      await Promise.all([
+        this.readValues(),
+        follow(this.#session, this.#range, options, (changes) => this.#apply(changes)),
+      ])
+    } catch (error) {
+      if (!signal.aborted) throw error
+    }
+  }
+
+  close(): void {
+    this.#controller.abort()
+  }
+
+  async #load(revision: bigint): Promise<void> {
+    const { query, searchLimit } = this.#options
+    const { to } = this.#range
+    let examined = 0
+    for (let reads = 0; this.next !== null && this.rows.length < PAGE_ROWS; reads++) {
+      this.#controller.signal.throwIfAborted()
+      this.isAtLimit = query !== '' && examined >= searchLimit
+      if (this.isAtLimit || (query === '' && reads >= MAX_FOLDER_READS)) break
+      const limit = Math.min(KEYS_PER_READ[query ? 'search' : 'browse'], searchLimit - examined)
+      const page = await readKeys(this.#session, { from: this.next, to }, limit, revision)
+      if (query !== '') examined += page.entries.length
+      for (const entry of page.entries)
+        this.#put({ kind: 'key', raw: toRaw(entry.keyBytes), revision: entry.revision }, true)
+      this.next = page.next
+      const last = this.rows.at(-1)
+      if (last?.kind === 'folder' && page.next?.startsWith(last.raw)) {
+        const rest = { from: page.next, to: prefixEnd(last.raw) }
+        last.count += (await countKeys(this.#session, rest, revision)).count
+        this.next = rest.to === to ? null : rest.to
+      }
+    }
+    this.#truncate(PAGE_ROWS)
+  }
+
+  #truncate(length: number): void {
+    const [first] = this.rows.splice(length)
+    if (first !== undefined) this.next = first.raw
+  }
+
+  /** Returns the position of the row for a key, and the key's folder if it is shown as one. */
+  #locate(key: Raw) {
+    const { length } = this.#options.prefix
+    const end = this.#separator === '' ? -1 : key.indexOf(this.#separator, length)
+    const folder = end < 0 ? null : key.slice(0, end + 1)
+    const at = this.rows.findLastIndex(({ raw }) => raw < (folder ?? key)) + 1
+    const row = this.rows[at]
+    return { folder, at, row: row?.raw === (folder ?? key) ? row : undefined }
+  }
+
+  #put(key: KeyRow, isNew: boolean): void {
+    const { prefix, query } = this.#options
+    const name = query === '' ? '' : formatKey(key.raw.slice(prefix.length))
+    if (!name.toLowerCase().includes(query.toLowerCase())) return
+    const { folder, at, row } = this.#locate(key.raw)
+    if (folder === null) this.rows.splice(at, row === undefined ? 0 : 1, key)
+    else if (row?.kind === 'folder') row.count += Number(isNew)
+    else this.rows.splice(at, 0, { kind: 'folder', raw: folder, count: 1 })
+  }
+
+  #remove(key: Raw): void {
+    const { at, row } = this.#locate(key)
+    if (row?.kind === 'folder' && row.count > 1) row.count--
+    else if (row !== undefined) this.rows.splice(at, 1)
+  }
+
+  #apply(changes: readonly Change[]): void {
+    for (const { keyBytes, entry, revision } of changes) {
+      const raw = toRaw(keyBytes)
+      const isNew = entry?.version === 1
+      this.total = (this.total ?? 0) + (entry === null ? -1 : Number(isNew))
+      if (raw < this.#options.from || (this.next !== null && raw >= this.next)) continue
+      if (entry === null) this.#remove(raw)
+      else this.#put({ kind: 'key', raw, revision, summary: summarize(entry) }, isNew)
+      this.#truncate(2 * PAGE_ROWS)
+    }
+    if (changes.length === 0) return
+    this.#onChange()
+    void this.#readOrigins()
+  }
+
+  #lacking(field: 'summary' | 'origin'): KeyRow[] {
+    if (this.#controller.signal.aborted) return []
+    return this.rows.filter((row): row is KeyRow => row.kind === 'key' && row[field] === undefined)
+  }
+
+  /** Reads missing values until the budget is spent. */
+  async readValues(): Promise<void> {
+    const rows = this.#lacking('summary')
+    let budget = VALUE_BUDGET_BYTES
+    this.arePreviewsPaused = false
+    for (let size = 2; rows.length > 0 && budget > 0 && !this.#controller.signal.aborted; ) {
+      const before = budget
+      const read = async (row: KeyRow) => {
+        const entry = await this.#session.client.get(toBytes(row.raw))
+        budget -= entry?.value.length ?? 0
+        // If the key has changed since, the watch replaces its row.
+        if (entry?.revision === row.revision) row.summary = summarize(entry)
+      }
+      await Promise.all(rows.splice(0, size).map(read))
+      size = before - budget > VALUE_BUDGET_BYTES / 8 ? 1 : Math.min(size * 4, MAX_VALUE_BATCH)
+      this.arePreviewsPaused = budget <= 0 && rows.length > 0
+      this.#onChange()
+    }
+  }
+
+  async #readOrigins(): Promise<void> {
+    if (this.#isReadingOrigins) return
+    this.#isReadingOrigins = true
+    for (let rows = this.#lacking('origin'); rows.length > 0; rows = this.#lacking('origin')) {
+      const versions = rows.map(({ raw, revision }) => ({
+        key: toBytes(raw),
+        modRevision: revision,
+      }))
+      // Without an origin, the table shows only the revision.
+      const origins = await readOrigins(this.#session.client, versions).catch(() => [])
+      for (const [i, row] of rows.entries()) row.origin = origins[i] ?? null
+      this.#onChange()
+      await new Promise((resolve) => setTimeout(resolve, ORIGIN_INTERVAL_MS))
+    }
+    this.#isReadingOrigins = false
+  }
+}
