@@ -83,7 +83,7 @@ const KEEP_ALIVE_MS = 100_000
  */
 export function keepAlive({ client }: Session): () => void {
   const use = () => {
-    const isWriting = document.querySelector('textarea') !== null
+    const isWriting = document.querySelector('.editor') !== null
     if (!document.hidden || isWriting)
       client.get('\0', { consistency: 'serializable' }).catch(() => {})
   }

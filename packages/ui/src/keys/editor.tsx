@@ -1,6 +1,6 @@
 /** The value editor. It saves with compare-and-swap, so it never overwrites a concurrent change. */
 import { type Entry, op } from '@quorate/client'
-import { useState } from 'preact/hooks'
+import { useEffect, useState } from 'preact/hooks'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import type { Session } from '../session.ts'
@@ -32,6 +32,11 @@ export function Editor(props: EditorProps) {
   const [conflict, setConflict] = useState<Conflict | null>(null)
   const [error, setError] = useState<string | null>(null)
   const [isBusy, setBusy] = useState(false)
+  const [message, setMessage] = useState('')
+  const [{ CodeEditor }, setModule] = useState<Partial<typeof import('./code-editor.tsx')>>({})
+  useEffect(() => {
+    import('./code-editor.tsx').then(setModule, (thrown) => setError(describeError(thrown)))
+  }, [])
   const save = async (expected: Entry | null) => {
     setBusy(true)
     setError(null)
@@ -41,7 +46,7 @@ export function Editor(props: EditorProps) {
         .if(keyBytes, 'mod', '==', expected?.revision ?? 0n)
         .then(op.put(keyBytes, mine, { lease: expected?.lease }))
         .else(op.get(keyBytes))
-        .commit()
+        .commit({ message })
       if (succeeded) onDone(true)
       else setConflict({ theirs: results[0], mine })
     } catch (thrown) {
@@ -68,15 +73,22 @@ export function Editor(props: EditorProps) {
         void save(base)
       }}
     >
-      <textarea
-        aria-label={`Value as ${as}`}
-        spellcheck={false}
-        value={text}
-        onInput={({ currentTarget: { value: written } }) => {
-          setText(written)
-          onWrite?.(written)
-        }}
-      />
+      {CodeEditor === undefined ? (
+        <p class="hint">Loading…</p>
+      ) : (
+        <CodeEditor
+          text={text}
+          as={as}
+          onChange={(written) => {
+            setText(written)
+            onWrite?.(written)
+          }}
+        />
+      )}
+      <label>
+        Change message (optional)
+        <input value={message} onInput={(event) => setMessage(event.currentTarget.value)} />
+      </label>
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
         <button type="submit" class="primary" disabled={isBusy}>

@@ -36,7 +36,7 @@ function prettyJson(text: string): string | null {
 }
 
 /** Longer text is never treated as YAML, because parsing it would freeze the page. */
-const MAX_YAML_CHARS = 100_000
+export const MAX_YAML_CHARS = 100_000
 
 /**
  * Converts JSON to YAML, and returns YAML unchanged. Returns null if the value is not a map or a

@@ -301,6 +301,25 @@ test('stops an import when the user cancels it', async () => {
   expect(await q.getAll({ prefix: 'halved/n' })).toHaveLength(imported)
 })
 
+test('marks invalid JSON, and saves a message without changing line endings', async () => {
+  await q.put('crlf', 'a\r\nb')
+  await q.put('json', '{"a":1}')
+  const page = await open('key/json')
+  await button(page, 'Edit').click()
+  await page.getByLabel('Value as json').press('x')
+  await page.locator('.cm-lintPoint-error, .cm-lintRange-error').waitFor({ state: 'attached' })
+  expect(await axeViolations(page)).toEqual([])
+  await page.goto(`${url}/ui#/key/crlf`)
+  await button(page, 'Edit').click()
+  await page.getByLabel('Value as text').press('Enter')
+  await page.keyboard.press('Tab')
+  await page.keyboard.type('why')
+  await button(page, 'Save').click()
+  await button(page, 'Edit').waitFor()
+  expect(await q.get('crlf').text()).toBe('\r\na\r\nb')
+  expect((await q.history('crlf')).revisions[0]?.message).toBe('why')
+})
+
 test('toggles a flag in place and keeps its lease', async () => {
   const { ID: lease } = await q.call(LeaseGrant, { TTL: 3600n })
   await q.put('flags/dark', 'false', { lease })
