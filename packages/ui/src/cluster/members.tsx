@@ -1,7 +1,7 @@
 /** The members table and its actions. */
 import { MemberAdd, MemberPromote, MemberRemove, MoveLeader } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
-import { formatBytes } from '../keys/value.ts'
+import { formatBytes } from '../keys/raw.ts'
 import { ConfirmDialog } from '../parts/dialog.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'

@@ -1,10 +1,11 @@
 /** The value editor. It saves with compare-and-swap, so it never overwrites a concurrent change. */
 import { type Entry, op } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
+import { Diff } from '../changes/diff.tsx'
+import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { Failure } from '../parts/dialog.tsx'
 import type { Session } from '../session.ts'
-import { Diff } from './diff.tsx'
 import { availableFormats, FORMATS, type Format, format, parse } from './value.ts'
 
 export interface EditorProps {
@@ -42,11 +43,12 @@ export function Editor(props: EditorProps) {
     setError(null)
     try {
       const mine = parse(text, as, value)
-      const { succeeded, results } = await session.client
+      const { succeeded, results, revision } = await session.client
         .if(keyBytes, 'mod', '==', expected?.revision ?? 0n)
         .then(op.put(keyBytes, mine, { lease: expected?.lease }))
         .else(op.get(keyBytes))
         .commit({ message })
+      if (succeeded) trackChange(session, revision, 'Saved')
       if (succeeded) onDone(true)
       else setConflict({ theirs: results[0], mine })
     } catch (thrown) {

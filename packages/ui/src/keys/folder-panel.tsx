@@ -1,11 +1,12 @@
 /** The actions on all keys with a prefix. An empty prefix selects every key. */
 import { useEffect, useState } from 'preact/hooks'
+import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { downloadFile, fileTimestamp } from '../parts/download.ts'
 import { Menu } from '../parts/menu.tsx'
+import { hrefOf } from '../router.ts'
 import { clusterName, type Session } from '../session.ts'
-import { Changes } from './changes.tsx'
 import { parseItems } from './item.ts'
 import { formatKey, formatKeyCount, prefixEnd, type Raw, toBytes } from './raw.ts'
 import { countKeys } from './read.ts'
@@ -26,7 +27,6 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
   const [total, setTotal] = useState(0)
   const [error, setError] = useState<string | null>(null)
   const [status, setStatus] = useState<string | null>(null)
-  const [isFollowing, setFollowing] = useState(false)
   const [dialog, setDialog] = useState<ImportPreview | 'delete' | null>(null)
   const attempt = async (work: () => Promise<void>) => {
     setError(null)
@@ -64,9 +64,9 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
       <p role="status">{status}</p>
       {error !== null && <Failure>{error}</Failure>}
       <div class="actions">
-        <button type="button" aria-pressed={isFollowing} onClick={() => setFollowing(!isFollowing)}>
-          Follow changes
-        </button>
+        <a class="button" href={hrefOf({ page: 'changes', prefix: raw })}>
+          Show changes
+        </a>
         <button type="button" onClick={download}>
           Export
         </button>
@@ -89,7 +89,6 @@ export function FolderPanel({ session, raw }: FolderPanelProps) {
           />
         )}
       </div>
-      {isFollowing && <Changes session={session} raw={raw} />}
       {dialog === 'delete' && (
         <DeleteAll session={session} raw={raw} many={formatKeyCount(total)} onClose={close} />
       )}
@@ -123,6 +122,7 @@ function ImportDialog({ session, differences, same, onDone, onClose }: ImportPro
         const done = await importKeys(session, differences, controller.signal, (put) =>
           setProgress(`${formatKeyCount(put)} written…`),
         )
+        if (done > 0) trackChange(session, session.client.revision, 'Import finished')
         onDone(`${formatKeyCount(done)} imported.`)
       }}
       onClose={onClose}
@@ -157,7 +157,10 @@ function DeleteAll({ session, raw, many, onClose }: DeleteAllProps) {
       action="Delete all"
       isDangerous
       isReady={typed === name}
-      onConfirm={() => session.client.delete({ prefix: toBytes(raw) })}
+      onConfirm={async () => {
+        const { revision } = await session.client.delete({ prefix: toBytes(raw) })
+        trackChange(session, revision, 'Deleted')
+      }}
       onClose={onClose}
     >
       <p>

@@ -1,6 +1,8 @@
 /** The panel for a single key: its value, metadata and actions. */
 import { type Entry, op } from '@quorate/client'
 import { useEffect, useState } from 'preact/hooks'
+import { Timeline } from '../changes/timeline.tsx'
+import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { Facts } from '../parts/facts.tsx'
@@ -9,12 +11,11 @@ import { Preformatted } from '../parts/preformatted.tsx'
 import { type LoadFailure, useRetry } from '../parts/retry.ts'
 import type { Session } from '../session.ts'
 import { Editor, editableFormats } from './editor.tsx'
-import { History } from './history.tsx'
 import { keyHref } from './location.ts'
 import { Message } from './message.tsx'
-import { formatKey, type Raw, toBytes, toRaw } from './raw.ts'
+import { formatBytes, formatKey, type Raw, toBytes, toRaw } from './raw.ts'
 import { mayWrite } from './read.ts'
-import { availableFormats, type Format, format, formatBytes, isEditable } from './value.ts'
+import { availableFormats, type Format, format, isEditable } from './value.ts'
 
 /** Returns a key's entry and keeps it up to date. The entry is undefined while loading. */
 function useEntry(session: Session, raw: Raw) {
@@ -93,6 +94,8 @@ export function KeyPanel({ session, raw }: KeyPanelProps) {
       ) : (
         error === null && <p class="hint">Loading…</p>
       )}
+      <h2>History</h2>
+      <Timeline session={session} keys={{ key: raw }} />
     </>
   )
 }
@@ -131,14 +134,12 @@ interface EntryViewProps extends KeyPanelProps {
 function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
   const formats = availableFormats(entry.value)
   const [chosen, setChosen] = useState<Format | 'protobuf' | null>(null)
-  const [tab, setTab] = useState<'value' | 'history'>('value')
   const [isDeleting, setDeleting] = useState(false)
   const isMessage = chosen === 'protobuf'
   const as = formats.find((candidate) => candidate === chosen) ?? formats[0] ?? 'hex'
   const edit = (value: Uint8Array) => {
     const editable = editableFormats(value)
     onDraft({ base: entry, value, as: editable.includes(as) ? as : (editable[0] ?? 'hex') })
-    setTab('value')
   }
   return (
     <>
@@ -152,13 +153,7 @@ function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
         ]}
       />
       <div class="bar tabs">
-        <SegmentedControl
-          options={['value', 'history']}
-          chosen={tab}
-          label="View"
-          onChoose={setTab}
-        />
-        {tab === 'value' && draft === null && (
+        {draft === null && (
           <>
             <SegmentedControl
               options={[...formats, 'protobuf']}
@@ -183,16 +178,14 @@ function EntryView({ session, raw, entry, draft, onDraft }: EntryViewProps) {
           </>
         )}
       </div>
-      {tab === 'history' && <History session={session} entry={entry} onRestore={edit} />}
-      {tab === 'value' &&
-        draft === null &&
+      {draft === null &&
         (isMessage ? (
           <Message raw={raw} value={entry.value} />
         ) : (
           <Value value={entry.value} as={as} />
         ))}
       {draft !== null && (
-        <div hidden={tab !== 'value'}>
+        <div>
           <Editor
             key={draft.value}
             session={session}
@@ -258,12 +251,13 @@ function DeleteKey({ session, entry, onClose }: DeleteKeyProps) {
   // Capture the revision when the dialog opens, so that only the version the user saw is deleted.
   const [{ keyBytes, revision }] = useState(entry)
   const remove = async () => {
-    const { succeeded } = await session.client
+    const result = await session.client
       .if(keyBytes, 'mod', '==', revision)
       .then(op.delete(keyBytes))
       .commit()
-    if (!succeeded)
+    if (!result.succeeded)
       throw new Error('Not deleted: another client changed the key. Review it and try again.')
+    trackChange(session, result.revision, 'Deleted')
   }
   return (
     <ConfirmDialog

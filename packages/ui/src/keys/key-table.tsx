@@ -1,15 +1,15 @@
 /** The rows of the key table. */
 import { op } from '@quorate/client'
 import { useState } from 'preact/hooks'
+import { trackChange } from '../changes/track-change.tsx'
 import { describeError } from '../parts/describe-error.ts'
 import { RelativeTime } from '../parts/relative-time.tsx'
 import { type Column, Table } from '../parts/table.tsx'
 import type { Session } from '../session.ts'
 import { type KeyRow, PREVIEW_BYTES, type Row } from './listing.ts'
 import { folderHref, keyHref } from './location.ts'
-import { formatKey, formatKeyCount, type Raw, toBytes } from './raw.ts'
+import { formatBytes, formatKey, formatKeyCount, type Raw, toBytes } from './raw.ts'
 import { mayWrite } from './read.ts'
-import { formatBytes } from './value.ts'
 
 const MAX_NAME_CHARS = 200
 
@@ -95,11 +95,12 @@ function Preview({ session, row: { raw, revision, summary }, onError }: PreviewP
     setBusy(true)
     onError(null)
     try {
-      const { succeeded } = await session.client
+      const result = await session.client
         .if(toBytes(raw), 'mod', '==', revision)
         .then(op.put(toBytes(raw), String(!isOn), { lease }))
         .commit()
-      if (!succeeded) onError(`Not saved: ${shortName(raw)} has changed. Review it and try again.`)
+      if (result.succeeded) trackChange(session, result.revision, `Set to ${!isOn}`)
+      else onError(`Not saved: ${shortName(raw)} has changed. Review it and try again.`)
     } catch (thrown) {
       onError(describeError(thrown))
     }

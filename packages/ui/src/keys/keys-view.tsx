@@ -1,14 +1,15 @@
 /** The Keys tab: the folder or the key that the URL names. */
-import { useState } from 'preact/hooks'
+import { lazy } from '../parts/lazy.tsx'
 import { hrefOf, navigate, useRoute } from '../router.ts'
 import type { Session } from '../session.ts'
-import { Editor } from './editor.tsx'
 import { FolderPage } from './folder-page.tsx'
-import { KeyPanel, PastValue, SegmentedControl } from './key-panel.tsx'
 import { shortName } from './key-table.tsx'
 import { folderHref } from './location.ts'
-import { type Raw, rawOf, toBytes } from './raw.ts'
-import { FORMATS, type Format } from './value.ts'
+import type { Raw } from './raw.ts'
+
+const KeyPanel = lazy(async () => (await import('./key-panel.tsx')).KeyPanel)
+const PastValue = lazy(async () => (await import('./key-panel.tsx')).PastValue)
+const NewKey = lazy(async () => (await import('./new-key.tsx')).NewKey)
 
 export function KeysView({ session }: { readonly session: Session }) {
   const route = useRoute()
@@ -65,40 +66,5 @@ function Breadcrumbs({ raw, isKey }: { readonly raw: Raw; readonly isKey: boolea
         {raw === '' ? 'All keys' : shortName(raw.slice(folders.at(-1)?.length))}
       </h1>
     </nav>
-  )
-}
-
-interface NewKeyProps {
-  readonly session: Session
-  readonly prefix: Raw
-  readonly onDone: (raw: string | null) => void
-}
-
-function NewKey({ session, prefix, onDone }: NewKeyProps) {
-  const [name, setName] = useState('')
-  const [as, setAs] = useState<Format>('text')
-  const raw = prefix + rawOf(name)
-  return (
-    <>
-      <label>
-        {prefix === '' ? 'Key' : `Key, after ${shortName(prefix)}`}
-        <input
-          class="mono"
-          value={name}
-          spellcheck={false}
-          placeholder="app/config/timeout"
-          onInput={(event) => setName(event.currentTarget.value)}
-        />
-      </label>
-      <SegmentedControl options={FORMATS} chosen={as} label="Value format" onChoose={setAs} />
-      <Editor
-        session={session}
-        keyBytes={toBytes(raw)}
-        base={null}
-        value={new Uint8Array(0)}
-        as={as}
-        onDone={(isSaved) => onDone(isSaved ? raw : null)}
-      />
-    </>
   )
 }

@@ -66,3 +66,12 @@ export function hex(byte: number): string {
 export function formatKeyCount(count: number): string {
   return `${count.toLocaleString('en')} ${count === 1 ? 'key' : 'keys'}`
 }
+
+export function formatBytes(bytes: number): string {
+  if (bytes < 1024) return `${bytes} ${bytes === 1 ? 'byte' : 'bytes'}`
+  const units = ['KiB', 'MiB', 'GiB', 'TiB']
+  let size = bytes / 1024
+  let unit = 0
+  for (; size >= 1024 && unit < units.length - 1; unit++) size /= 1024
+  return `${size < 10 ? size.toFixed(1) : Math.round(size)} ${units[unit]}`
+}

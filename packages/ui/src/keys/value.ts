@@ -28,8 +28,9 @@ function isCompact(value: Uint8Array): boolean {
 
 function prettyJson(text: string): string | null {
   try {
-    const pretty = JSON.stringify(JSON.parse(text), null, 2)
-    return LONG_NUMBER.test(text) ? text : pretty
+    const parsed: unknown = JSON.parse(text)
+    // Reformatting any other text could lose its layout, digits or duplicate names.
+    return JSON.stringify(parsed) === text ? JSON.stringify(parsed, null, 2) : text
   } catch {
     return null
   }
@@ -114,8 +115,10 @@ export function parse(edited: string, as: Format, before: Uint8Array): Uint8Arra
   }
   if (as === 'json') {
     try {
-      const compact = JSON.stringify(JSON.parse(edited))
-      if (!LONG_NUMBER.test(edited) && isCompact(before)) return new TextEncoder().encode(compact)
+      JSON.parse(edited)
+      // Remove only the whitespace outside strings, so that numbers stay as they were typed.
+      const compact = edited.replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, '$1')
+      if (isCompact(before)) return new TextEncoder().encode(compact)
     } catch (error) {
       throw new Error(`Invalid JSON: ${error instanceof Error ? error.message : error}`)
     }
@@ -140,13 +143,4 @@ function fromYaml(edited: string, before: Uint8Array): Uint8Array {
   const compact = JSON.stringify(structure)
   const text = isCompact(before) ? compact : JSON.stringify(structure, null, 2)
   return new TextEncoder().encode(text)
-}
-
-export function formatBytes(bytes: number): string {
-  if (bytes < 1024) return `${bytes} ${bytes === 1 ? 'byte' : 'bytes'}`
-  const units = ['KiB', 'MiB', 'GiB', 'TiB']
-  let size = bytes / 1024
-  let unit = 0
-  for (; size >= 1024 && unit < units.length - 1; unit++) size /= 1024
-  return `${size < 10 ? size.toFixed(1) : Math.round(size)} ${units[unit]}`
 }

@@ -2,7 +2,7 @@
 import { Compact, Defragment, Snapshot } from '@quorate/client/rpc'
 import { useState } from 'preact/hooks'
 import type { ClusterInfo } from '../cluster/poll.ts'
-import { formatBytes } from '../keys/value.ts'
+import { formatBytes } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { downloadFile, fileTimestamp } from '../parts/download.ts'

@@ -1,6 +1,6 @@
 /** The restore dialog: asks for the new cluster's name and shows progress. */
 import { useEffect, useState } from 'preact/hooks'
-import { formatBytes } from '../keys/value.ts'
+import { formatBytes } from '../keys/raw.ts'
 import { describeError } from '../parts/describe-error.ts'
 import { ConfirmDialog, Failure } from '../parts/dialog.tsx'
 import { clusterName, type Session } from '../session.ts'
