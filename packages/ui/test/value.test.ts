@@ -21,6 +21,13 @@ test('a value is unchanged after formatting and parsing', () => {
       expect(parse(format(value, as), as, value), `${text(value)} as ${as}`).toEqual(value)
 })
 
+test('editing JSON changes only what the user changed', () => {
+  const spaced = bytes('{"b": 1.10, "1": 1e3}')
+  expect(format(spaced, 'json')).toBe(text(spaced))
+  const edited = parse('{\n  "a b": 1.10\n}', 'json', bytes('{"a b":1}'))
+  expect(text(edited)).toBe('{"a b":1.10}')
+})
+
 test('reports invalid JSON and hex', () => {
   expect(() => parse('{"a":', 'json', bytes('{}'))).toThrow('Invalid JSON')
   expect(() => parse('0g', 'hex', bytes(''))).toThrow('Invalid hex')

@@ -67,6 +67,8 @@ interface Draft {
 /** Drafts outlive the panel, so that switching keys or tabs does not discard them. */
 const drafts = new WeakMap<Session, Map<Raw, Draft>>()
 
+const confirmUnload = (event: Event) => event.preventDefault()
+
 function useDraft(session: Session, raw: Raw) {
   const sessionDrafts = drafts.get(session) ?? new Map<Raw, Draft>()
   drafts.set(session, sessionDrafts)
@@ -74,6 +76,8 @@ function useDraft(session: Session, raw: Raw) {
   const onDraft = (next: Draft | null) => {
     if (next === null) sessionDrafts.delete(raw)
     else sessionDrafts.set(raw, next)
+    if (sessionDrafts.size > 0) addEventListener('beforeunload', confirmUnload)
+    else removeEventListener('beforeunload', confirmUnload)
     setDraft(next)
   }
   return { draft, onDraft }

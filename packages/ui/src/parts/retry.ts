@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks'
 
 /** The delay before a retry, in milliseconds. */
-export const RETRY_MS = 3000
+const RETRY_MS = 3000
 
 export interface LoadFailure {
   readonly message: string
