@@ -74,7 +74,7 @@ function nextEdge(env: Env): Fetcher | undefined {
 
 /** Returns the environment for one request to the edge in this process. */
 export function edgeEnv<E extends MemberEnv>(env: E): E {
-  const remote = withRemoteMembers(env as Env) as E
+  const remote = withRemoteMembers(env as unknown as Env) as unknown as E
   return isStrict ? strictEdgeEnv(remote) : remote
 }
 
