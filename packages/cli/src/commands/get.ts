@@ -15,7 +15,8 @@ import { example } from '../help.ts'
 import { type EntryStyle, headerFields, kvFields, kvLines } from '../output/entries.ts'
 import { toGoStruct } from '../output/json.ts'
 import { type CommandOutput, show } from '../output/show.ts'
-import { flushed, warn } from '../output/terminal.ts'
+import { flushed } from '../output/terminal.ts'
+import { hintPrefix } from '../prefix-hint.ts'
 import {
   parseInteger,
   parseKeyRange,
@@ -66,18 +67,6 @@ export function register(program: Command): void {
     'quorate get --prefix flags/ --keys-only',
     'quorate get foo --rev 7 -w json',
   )
-}
-
-/** On a terminal, suggests `--prefix` if a missing key is a folder that contains keys. */
-async function hintPrefix(client: Client, key: string): Promise<void> {
-  if (!process.stdout.isTTY || !process.stderr.isTTY) return
-  const folder = parseKeyRange(key.replace(/\/?$/, '/'), undefined, { prefix: true })
-  // The user may not be allowed to read the folder.
-  const below = await client
-    .call(Range, { ...folder, keys_only: true, limit: 1n })
-    .catch(() => null)
-  if (below?.kvs.length)
-    warn(`There is no key ${key}, but there are keys below it. Add --prefix to read them.\n`)
 }
 
 /** Adds the arguments and options of `get`. `txn` uses them too. */

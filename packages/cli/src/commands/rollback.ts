@@ -7,6 +7,7 @@ import { messageOption } from '../message-option.ts'
 import { changeRow, formatChange } from '../output/changes.ts'
 import { show } from '../output/show.ts'
 import { paintFor } from '../output/terminal.ts'
+import { hintPrefix } from '../prefix-hint.ts'
 import { confirm } from '../prompt.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions, usageError } from '../ranges.ts'
 import { addSettleOption, type SettleOption, settleIfRequested } from '../settle.ts'
@@ -50,6 +51,7 @@ etcd does not support this command.`,
         simple: () => ({ styled: describe(result, to, dryRun) }),
         json: () => ({ revision, changed, ...(dryRun && { changes: changes.map(changeRow) }) }),
       })
+      if (!changed && keys instanceof Uint8Array) await hintPrefix(client, key)
       if (!dryRun) await settleIfRequested(client, options, { header: { revision } })
     })
   example(

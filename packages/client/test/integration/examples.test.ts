@@ -1,9 +1,10 @@
 /** Runs each example in workerd with its own configuration, and checks the claims in its README. */
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import net from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { promisify } from 'node:util'
 import { Miniflare } from 'miniflare'
 import { parse } from 'smol-toml'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
@@ -136,6 +137,10 @@ describe('embedded: the dashboard', () => {
     ] as const) {
       const q = connect({ url })
       await q.put(`first-in-${name}`, '1')
+      const cli = [join(root, 'packages/cli/bin/quorate.js'), '--command-timeout', '1m']
+      const get = ['--endpoints', mount, '--cluster-name', name, 'get', `first-in-${name}`]
+      const { stdout } = await promisify(execFile)(process.execPath, [...cli, ...get])
+      expect(stdout).toBe(`first-in-${name}\n1\n`)
       const page = await browser.newPage()
       page.setDefaultTimeout(60_000)
       const requested: string[] = []
