@@ -84,7 +84,7 @@ export function removeProfile(name: string): void {
 export function applyProfile(program: Command, action: Command): void {
   const name: string | undefined = program.opts().profile
   const isUnused = [action, action.parent].some((command) =>
-    ['login', 'profile', 'dev', 'create'].includes(
+    ['login', 'profile', 'dev', 'fault', 'etcd', 'create'].includes(
       command?.parent === program ? command.name() : '',
     ),
   )

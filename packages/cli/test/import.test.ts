@@ -33,5 +33,6 @@ test('a large import writes nothing without --batches', async () => {
   const rejected = await importKeys(200)
   expect(rejected).toMatchObject({ code: 1, writes: [], err: expect.stringContaining('--batches') })
   expect(rejected.err).not.toContain('Imported')
+  expect((await importKeys(200, ['--dry-run'])).err).toContain('needs --batches')
   expect((await importKeys(200, ['--batches'])).writes).toHaveLength(2)
 })

@@ -14,6 +14,7 @@ import { example } from '../help.ts'
 import { changeRow, formatChange } from '../output/changes.ts'
 import { show } from '../output/show.ts'
 import { type Paint, paintFor, print, printable } from '../output/terminal.ts'
+import { hintPrefix } from '../prefix-hint.ts'
 import { parseInteger, parseKeys, type RangeOptions, rangeOptions } from '../ranges.ts'
 import { keyHistory, progressPolling, type Version } from '../versions.ts'
 
@@ -43,7 +44,11 @@ With etcd, only one key can be shown, without times and users.`,
       const keys = parseKeys(key, options)
       const client = await connect(command, progressPolling())
       const items = readHistory(client, key, keys, Number(limit))
-      if (globalsOf(command).writeOut === 'simple') return printHistory(key, items, diff)
+      if (globalsOf(command).writeOut === 'simple') {
+        if (await printHistory(items, diff)) return
+        if (keys instanceof Uint8Array) await hintPrefix(client, key)
+        throw new CommandError(`no history found for key ${printable(key)}`)
+      }
       const rows: object[] = []
       for await (const item of items) if (item !== 'more') rows.push(...rowsOf(item))
       show(command, { simple: () => '', json: () => rows })
@@ -139,11 +144,11 @@ function rowsOf(item: Item): object[] {
   return item.changes.map((change) => ({ revision, ...changeRow(change), ...origin }))
 }
 
+/** Returns whether there was anything to print. */
 async function printHistory(
-  key: string,
   items: AsyncIterable<Item | 'more'>,
   withDiff: boolean,
-): Promise<void> {
+): Promise<boolean> {
   const paint = paintFor(process.stdout)
   const note = (text: string) => print(paint('dim', `${text}\n`))
   let isEmpty = true
@@ -162,7 +167,7 @@ async function printHistory(
         await print(formatChange(change, withDiff && !isCompacted, paint))
     }
   }
-  if (isEmpty) throw new CommandError(`no history found for key ${printable(key)}`)
+  return !isEmpty
 }
 
 function formatOrigin(item: HistoryRevision, paint: Paint): string {

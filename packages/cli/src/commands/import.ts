@@ -9,7 +9,7 @@ import type { Item } from '../files/item.ts'
 import { example, prose } from '../help.ts'
 import { messageOption } from '../message-option.ts'
 import { diffValues } from '../output/diff.ts'
-import { type Paint, paintFor, print, printable, truncate } from '../output/terminal.ts'
+import { type Paint, paintFor, print, printable, truncate, warn } from '../output/terminal.ts'
 import { summarizeValue } from '../output/values.ts'
 import { progress } from '../progress.ts'
 import { usageError } from '../ranges.ts'
@@ -109,6 +109,9 @@ class Import {
 
   /** Commits an atomic import. */
   async finish(): Promise<void> {
+    const { new: created, changed, deleted } = this.#counts
+    if (this.#isDryRun && !this.#options.batches && created + changed + deleted > MAX_TXN_OPS)
+      warn(`A transaction is limited to ${MAX_TXN_OPS} changes, so this import needs --batches.\n`)
     try {
       await this.#write(this.#pending)
     } catch (error) {

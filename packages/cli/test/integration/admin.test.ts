@@ -1,5 +1,6 @@
 /** The admin commands, against a deployment that requires authentication. */
 import { spawn } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
@@ -25,10 +26,14 @@ afterAll(async () => {
 })
 
 /** Runs a command as root and returns its stdout followed by its stderr. */
-async function quorate(...args: readonly string[]): Promise<string> {
-  const fullArgs = ['--endpoints', url, '--user', `root:${PASSWORD}`, ...args]
-  const child = spawn(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...fullArgs], {
+function quorate(...args: readonly string[]): Promise<string> {
+  return runCommand('--endpoints', url, '--user', `root:${PASSWORD}`, ...args)
+}
+
+async function runCommand(...args: readonly string[]): Promise<string> {
+  const child = spawn(process.execPath, [join(root, 'packages/cli/bin/quorate.js'), ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
+    env: { ...process.env, XDG_CONFIG_HOME: dir },
   })
   return (await Promise.all([text(child.stdout), text(child.stderr)])).join('')
 }
@@ -97,4 +102,22 @@ test('recover rejects a cluster that still has a quorum', async () => {
 test('tells a user who is not an admin how to authenticate', async () => {
   const output = await quorate('--user', 'ann:wrong', 'clusters', 'list')
   expect(output).toMatch(/Error: .*\nAuthenticate with --user root/)
+})
+
+test('a saved profile works for keys and for the admin API', async () => {
+  const login = (password: string) =>
+    runCommand('login', url, '--profile', 'prod', '--password', password)
+  const asProfile = (...args: string[]) => runCommand('--profile', 'prod', ...args)
+  expect(await login('wrong')).toContain('authentication failed')
+  expect(await asProfile('ls')).toContain('there is no profile named prod')
+  expect(await login(PASSWORD)).toContain('Saved the profile prod')
+
+  const file = join(dir, 'flags.json')
+  writeFileSync(file, '{"a":true,"b":false}')
+  const flags = ['--message', 'launch', '--settle']
+  expect(await asProfile('import', file, 'flags/', ...flags)).toContain('Imported 2 new')
+  expect(await asProfile('history', 'flags/', '--prefix')).toMatch(
+    /^\d+ .*root.*launch.*\n {2}flags\/a {2}true\n {2}flags\/b {2}false\n$/,
+  )
+  expect(await asProfile('clusters', 'list')).toContain('default, ready')
 })
