@@ -3,6 +3,7 @@ export const CONTENTS: readonly { readonly title: string; readonly pages: readon
   {
     title: 'Getting started',
     pages: [
+      'docs/getting-started/tutorial.md',
       'docs/getting-started/quickstart.md',
       'docs/getting-started/workers.md',
       'docs/getting-started/concepts.md',

@@ -10,7 +10,7 @@ export const HOME_FRONTMATTER = {
     tagline:
       'A key-value store for configuration, feature flags and locks, replicated across regions on Durable Objects.',
     actions: [
-      { theme: 'brand', text: 'Get started', link: '/docs/getting-started/quickstart' },
+      { theme: 'brand', text: 'Get started', link: '/docs/getting-started/tutorial' },
       { theme: 'alt', text: 'Use it in a Worker', link: '/docs/getting-started/workers' },
       { theme: 'alt', text: 'Compare', link: '/docs/getting-started/comparison' },
     ],

@@ -2,7 +2,7 @@
  * Builds `dist/`, the installable package: the CLI bundled with @quorate/server, the Workers that
  * the server runs (`workers/`), and the Worker that `quorate deploy` uploads (`worker/`).
  */
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, transform } from 'esbuild'
@@ -53,6 +53,12 @@ Promise.withResolvers ??= function () {
   ],
 })
 copyFileSync(join(server, 'runtime/guard.sh'), join(dist, 'guard.sh'))
+for (const name of ['common', 'binding', 'embedded'])
+  cpSync(join(root, 'packages/cli/template', name), join(dist, 'template', name), {
+    recursive: true,
+  })
+// Tells `quorate create` that the registry's packages are ours. A nested `npm run` would hide this.
+if (process.env.npm_command === 'publish') writeFileSync(join(dist, 'published'), '')
 writeFileSync(join(dist, 'compatibility.json'), JSON.stringify(compatibility()))
 mkdirSync(join(dist, 'workers'))
 const members = Array.from({ length: MAX_MEMBERS }, (_, i) => `m${i + 1}`)

@@ -6,6 +6,7 @@ const COLUMNS = 80
 /** The commands that get a line of their own, by heading. All others are listed by name only. */
 const FEATURED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'Getting started:': {
+    create: 'Create an app from a template',
     dev: 'Run a local cluster',
     init: 'Add Quorate to the Worker in this directory',
     deploy: 'Deploy Quorate to your Cloudflare account',

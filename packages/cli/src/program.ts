@@ -24,6 +24,7 @@ type Load = () => Promise<{ register(program: Command, loadAll: () => Promise<Co
 /** The commands, grouped by their heading in the help. */
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, Load>>>> = {
   'Getting started:': {
+    create: () => import('./commands/create.ts'),
     dev: () => import('./commands/dev.ts'),
     fault: () => import('./commands/fault.ts'),
     init: () => import('./commands/init.ts'),

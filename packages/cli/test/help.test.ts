@@ -7,14 +7,14 @@ const program = await programWith()
 const names = program.commands.map((command) => command.name())
 
 test.each([[['--help']], [['-h']], [['help']], [[]]])(
-  'quorate %j fits on one screen and starts with dev, init and deploy',
+  'quorate %j fits on one screen and starts with create, dev, init and deploy',
   async (args) => {
     const { out, code } = await quorate(args)
     const lines = out.trimEnd().split('\n')
     expect(code).toBe(0)
     expect(lines.length).toBeLessThanOrEqual(40)
     expect(lines.filter((line) => line.length > 80)).toEqual([])
-    expect(out.match(/(?<=^ {2})\S+/gm)?.slice(0, 3)).toEqual(['dev', 'init', 'deploy'])
+    expect(out.match(/(?<=^ {2})\S+/gm)?.slice(0, 4)).toEqual(['create', 'dev', 'init', 'deploy'])
     expect(out).toContain('quorate help --all')
   },
 )

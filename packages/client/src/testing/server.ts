@@ -145,8 +145,12 @@ function resolveModule(name: string, ...via: readonly string[]): string {
         firstError ??= cause
       }
   const [packageName] = name.split('/')
+  const advice =
+    packageName === 'quorate'
+      ? 'Install it from the same source as @quorate/client'
+      : `Run: npm install --save-dev ${packageName}`
   throw new Error(
-    `@quorate/client/testing requires ${packageName}, which is not installed. Run: npm install --save-dev ${packageName}`,
+    `@quorate/client/testing requires ${packageName}, which is not installed. ${advice}`,
     { cause: firstError },
   )
 }

@@ -1,0 +1,51 @@
+/** Writes the files of a new app. */
+import { cpSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import repository from '../../../../package.json' with { type: 'json' }
+import { TEMPLATE } from './packages.ts'
+
+export type Variant = 'binding' | 'embedded'
+
+const DEV = {
+  binding: 'quorate dev --seed seed.json -- wrangler dev',
+  // The empty URL disables the data center lookup, which does not apply locally.
+  embedded: 'wrangler dev --var SEED:true --var QUORATE_TRACE_URL:',
+}
+
+/** Copies the common files and those of the variant into `app`. */
+export function copyTemplate(app: string, variant: Variant): void {
+  const folders = ['common', variant].map((name) => join(TEMPLATE, name))
+  for (const folder of folders) cpSync(folder, app, { recursive: true })
+  // npm leaves a .gitignore out of a package.
+  renameSync(join(app, 'gitignore'), join(app, '.gitignore'))
+  const render = (file: string, from: readonly string[]) => {
+    const text = from.map((folder) => readFileSync(join(folder, file), 'utf8')).join('\n')
+    writeFileSync(join(app, file), text.replace('my-app', basename(app)))
+  }
+  render('README.md', folders)
+  render('wrangler.jsonc', [app])
+}
+
+/** Writes package.json, with the versions that Quorate itself is tested with. */
+export function writeManifest(
+  app: string,
+  variant: Variant,
+  own: Readonly<Record<string, string>>,
+  needsNode: boolean,
+): void {
+  const pinned = (...names: (keyof typeof repository.devDependencies)[]) =>
+    Object.fromEntries(names.map((name) => [name, repository.devDependencies[name]]))
+  const manifest = {
+    name: basename(app),
+    private: true,
+    type: 'module',
+    scripts: { dev: DEV[variant], test: 'tsc && vitest run', deploy: 'wrangler deploy' },
+    dependencies: { ...own, ...pinned('hono', 'zod') },
+    devDependencies: {
+      ...pinned('@cloudflare/workers-types', 'typescript', 'vitest', 'workerd', 'wrangler'),
+      ...(needsNode && pinned('node')),
+    },
+    allowScripts: repository.allowScripts,
+  }
+  writeFileSync(join(app, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`)
+}

@@ -1,0 +1,5 @@
+declare namespace Cloudflare {
+  interface Env {
+    readonly QUORATE: import('@quorate/client').Binding
+  }
+}

@@ -1,0 +1,25 @@
+import type { Client } from '@quorate/client'
+import { Hono } from 'hono'
+import { z } from 'zod'
+import { page } from './page.ts'
+
+/** Each field is one key, such as `shop/sale`. A field without a key has its default. */
+const schema = z.object({
+  sale: z.boolean().default(false),
+  discount: z.number().min(0).max(100).default(10),
+})
+
+/** Creates the app. `dashboardUrl` is linked from the page during local development. */
+export function createApp(q: Client, dashboardUrl?: string) {
+  // Requests share this cache. If no member responds, it keeps serving the last value.
+  const config = q.config('shop/', schema, { staleIfError: true })
+  const app = new Hono()
+
+  app.get('/', async (c) => {
+    const { sale, discount } = await config.get()
+    const isLocal = ['localhost', '127.0.0.1'].includes(new URL(c.req.url).hostname)
+    return c.html(page(sale ? discount : 0, isLocal ? dashboardUrl : undefined))
+  })
+
+  return app
+}
