@@ -37,6 +37,7 @@ etcd does not support this command.`,
       if (to < 1n) throw usageError('--to must be at least 1')
       const keys = parseKeys(key, options)
       const client = await connect(command)
+      let ifUnchangedSince: bigint | undefined
       if (!dryRun && !options.yes && process.stdin.isTTY && process.stderr.isTTY) {
         const preview = await client.rollback(keys, to, { dryRun: true })
         const paint = paintFor(process.stderr)
@@ -44,8 +45,9 @@ etcd does not support this command.`,
           process.stderr.write(formatChange(change, true, paint))
         if (preview.changed && !(await confirm(`Restore revision ${to}?`)))
           throw new CommandError('Canceled. Nothing was changed.')
+        ifUnchangedSince = preview.revision
       }
-      const result = await client.rollback(keys, to, { dryRun, message })
+      const result = await client.rollback(keys, to, { dryRun, message, ifUnchangedSince })
       const { revision, changed, changes } = result
       show(command, {
         simple: () => ({ styled: describe(result, to, dryRun) }),
